@@ -102,6 +102,19 @@ describe('a leader', () => {
     await sale.expectBooks();
   });
 
+  it('that was the only replica is replaced without an election timeout', async () => {
+    const sale = await selling({ nodes: 3, replicas: 1, ackQuorum: 1 });
+    const { group } = sale;
+    const leader: SimNode = await cluster.waitForLeader(group);
+    const [to = ''] = sale.others();
+    const leads = (id: string): boolean => cluster.node(id).replica(group)?.isLeader === true;
+    await askChange(cluster, group, move(leader.id, to));
+    for (let steps = 0; leads(leader.id) && steps < 1_000; steps += 1) await cluster.run(10);
+    await cluster.run(400);
+    expect(leads(to)).toBe(true);
+    await sale.expectBooks();
+  });
+
   it('is transferred on demand, and stays there', async () => {
     const sale = await selling();
     const { group } = sale;

@@ -109,14 +109,14 @@ export class Router {
 
   /** Updates routes and leaders from the error of a failed attempt. Returns true if the routing information changed. */
   learn(error: RailkvError, route: Route, address: string): boolean | Promise<boolean> {
-    const { directory, leaders, routes } = this.context;
+    const { directory, leaders } = this.context;
     switch (error.reason) {
       case 'EPOCH_STALE':
         if (error.routes.length > 0) return this.insert(error.routes.map(routeFrom));
-        routes.invalidate(route.group);
+        this.#invalidate(route);
         return false;
       case 'GROUP_NOT_FOUND':
-        routes.invalidate(route.group);
+        this.#invalidate(route);
         return false;
       case 'ACK_QUORUM_AWAY':
         return this.isReplaced(route, address);
@@ -124,9 +124,16 @@ export class Router {
         leaders.learn(route.group, error, address);
         // All of the group's nodes may have been replaced while this client was idle, so none of them can redirect it.
         if (error.reason === 'UNREACHABLE' && directory.areUnavailable(route.replicas))
-          routes.invalidate(route.group);
+          this.#invalidate(route);
         return false;
     }
+  }
+
+  /** Keeps a route with newer members, because each of the many calls that used the old one would otherwise discard it again. */
+  #invalidate({ group, range, epoch }: Route): void {
+    const cached = this.known(range.start);
+    if (cached?.group !== group || cached.epoch.confVersion <= epoch.confVersion)
+      this.context.routes.invalidate(group);
   }
 
   /**

@@ -151,7 +151,16 @@ class Run {
     const settled = Object.entries(sale.settled).map(([outcome, count]) => `${count} ${outcome}`);
     if (settled.length > 0) say(`purchases that ended unknown, settled afterwards: ${settled.join(', ')}`);
     const failed = failedCommands(samples.filter(({ dueMs }) => dueMs >= whole.fromMs && dueMs < whole.toMs));
-    if (!this.scenario.mayFail)
+    const { mayFail, overloadPauseMsMax } = this.scenario;
+    if (overloadPauseMsMax !== undefined) {
+      const others = failed.filter(({ outcome }) => outcome !== 'SERVER_BUSY').length;
+      const pauseMs = Math.max(...pausesOf(samples, whole).map(({ lengthMs }) => lengthMs));
+      stage.check(`no purchase failed except with SERVER_BUSY (${others} did)`, others === 0);
+      stage.check(
+        `no line paused for more than ${overloadPauseMsMax} ms (the longest pause was ${pauseMs} ms)`,
+        pauseMs <= overloadPauseMsMax,
+      );
+    } else if (!mayFail)
       stage.check(`no purchase failed after the SDK's retries (${failed.length} did)`, failed.length === 0);
     if (values.seconds !== undefined) writeFileSync(values.seconds, `${secondLines(samples, whole)}\n`);
     say(`load of the machine at the end ${load()}`);

@@ -91,5 +91,7 @@ export interface Scenario {
   readonly limits?: string;
   /** Whether the scenario allows purchases to fail after all retries. */
   readonly mayFail: boolean;
+  /** Set if the scenario may exceed the machine's capacity. SERVER_BUSY is then allowed, but no longer pause of a line than this. */
+  readonly overloadPauseMsMax?: number;
   play(stage: Stage): Promise<void>;
 }

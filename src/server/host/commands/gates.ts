@@ -61,7 +61,8 @@ export class Gates {
   }
 
   notLeader(replica: HostedReplica): RailkvError {
-    const node = replica.leaderNode;
+    // A removed replica never learns of the next leader. It names a voter, because the client's route may list no other replica.
+    const node = replica.leaderNode ?? voterAfterRemoval(replica);
     if (node === undefined || node === this.node.config.nodeId)
       return new RailkvError('NO_LEADER', `group ${replica.group} is electing a leader: try again`, {
         retryAfterMs: 100,
@@ -277,4 +278,9 @@ export class Gates {
       routes: placed === undefined ? [] : [routeToWire(placed, 0)],
     });
   }
+}
+
+function voterAfterRemoval({ id, members, raft }: HostedReplica): string | undefined {
+  const [voter] = raft.configuration.voters;
+  return voter === undefined || members.has(id) ? undefined : members.get(voter)?.node;
 }

@@ -41,6 +41,8 @@ export class Applier<Answer> {
   readonly turn: ApplyTurn;
   #queue: Entry[] = [];
   #waiting = false;
+  /** True from a backlog or a wait for buckets until the queue is empty, because even a few of those entries can take a second. */
+  #isCatchingUp = false;
   #closed = false;
   /** The newest entry format that this version can read. */
   readonly #formatMax: number;
@@ -86,8 +88,9 @@ export class Applier<Answer> {
    */
   run(): boolean {
     if (this.#closed || this.#waiting || this.#queue.length === 0) return false;
+    this.#isCatchingUp ||= hasBacklog(this.replica);
     // Leaders and group 0 have no time limit, because clients wait for a leader and the whole node waits for group 0.
-    const mayWait = hasBacklog(this.replica) && !this.replica.isLeader && !isPlacement(this.replica.group);
+    const mayWait = this.#isCatchingUp && !this.replica.isLeader && !isPlacement(this.replica.group);
     let bytes = 0;
     let done = 0;
     try {
@@ -106,6 +109,7 @@ export class Applier<Answer> {
     }
     if (done === 0) return false;
     this.#queue.splice(0, done);
+    if (this.#queue.length === 0) this.#isCatchingUp = false;
     // The queue may be empty although many committed entries are unapplied, because they must first be read from disk. In that
     // case the turn stays due, so that the follower does not defer them.
     const backlog = this.replica.raft.commit - this.applied.index;
@@ -214,6 +218,7 @@ export class Applier<Answer> {
 
   #waitForBuckets(missing: readonly BucketId[]): void {
     this.#waiting = true;
+    this.#isCatchingUp = true;
     this.replica.buckets.load(missing, true).then(
       () => {
         this.#waiting = false;

@@ -17,6 +17,10 @@ export function wakeGroupsOf(replicas: Iterable<HostedReplica>, node: string): v
   }
 }
 
+interface Availability {
+  isUnavailable(node: string, group: GroupId): boolean;
+}
+
 /** The ticks between the campaigns of successive candidates. This is longer than an election takes. */
 const TURN_TICKS = 3;
 
@@ -32,20 +36,25 @@ const TURN_TICKS = 3;
 export function replaceLeadersOn(
   replicas: Iterable<HostedReplica>,
   node: string,
-  liveness: { isUnavailable(node: string, group: GroupId): boolean },
+  liveness: Availability,
 ): void {
   for (const replica of replicas) {
-    const { group, members, raft } = replica;
     if (replica.closed || replica.isLeader || replica.leaderNode !== node) continue;
-    const successors = [...raft.configuration.voters]
-      .filter((id) => id === replica.id || !liveness.isUnavailable(members.get(id)?.node ?? '', group))
-      .sort((a, b) => a - b);
-    const at = successors.indexOf(replica.id);
-    const place = ((at + group) % successors.length) + (hasBacklog(replica) ? successors.length : 0);
-    if (at < 0) raft.forgetLeader();
-    else raft.startFastFailover(1 + TURN_TICKS * place);
-    replica.stir();
+    replaceLeader(replica, liveness);
   }
+}
+
+/** Starts the election of `replaceLeadersOn` in one group, whose leader is known to be gone. */
+export function replaceLeader(replica: HostedReplica, liveness: Availability): void {
+  const { group, members, raft } = replica;
+  const successors = [...raft.configuration.voters]
+    .filter((id) => id === replica.id || !liveness.isUnavailable(members.get(id)?.node ?? '', group))
+    .sort((a, b) => a - b);
+  const at = successors.indexOf(replica.id);
+  const place = ((at + group) % successors.length) + (hasBacklog(replica) ? successors.length : 0);
+  if (at < 0) raft.forgetLeader();
+  else raft.startFastFailover(1 + TURN_TICKS * place);
+  replica.stir();
 }
 
 /** Wakes a quiesced follower whose leader has halted on a node that is still alive, so that the group elects another leader. */

@@ -75,6 +75,7 @@ export const growAndShrink: Scenario = {
   nodes: 1,
   zones: 1,
   mayFail: false,
+  overloadPauseMsMax: 5_000,
   async play(stage) {
     const { cluster } = stage;
     await stage.quiet('before');

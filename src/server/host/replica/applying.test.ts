@@ -1,0 +1,42 @@
+import { expect, it } from 'vitest';
+import { VERSIONS } from '../../../proto/versions.js';
+import { DEFERRED_MAX } from './apply-turn.js';
+import { Applier, type ApplyingReplica } from './applying.js';
+import { BACKLOG_MS_MIN, BacklogTime } from './backlog-time.js';
+import { InFlight } from './in-flight.js';
+import type { ReplicaHost } from './replica-host.js';
+
+it('a follower applies its backlog in short turns up to the last entry', () => {
+  const commit = DEFERRED_MAX.entries + 5;
+  let nowMs = 0;
+  const clock = { monotonicMs: () => nowMs };
+  const backlogTime = new BacklogTime(clock);
+  const host = { backlogTime, wake: () => {}, node: { env: { clock }, config: { versions: VERSIONS } } };
+  const apply = (): [] => {
+    nowMs += BACKLOG_MS_MIN;
+    return [];
+  };
+  const replica = {
+    group: 2,
+    id: 1,
+    raft: { commit },
+    applied: { index: 0, term: 1 },
+    machine: { missing: () => [], apply },
+    inFlight: new InFlight(),
+    digestTurn: { applied: () => {} },
+    halt: expect.unreachable,
+  };
+  const applier = new Applier(
+    replica as unknown as ApplyingReplica<never>,
+    host as unknown as ReplicaHost,
+    replica.applied,
+  );
+  for (let index = 1; index <= commit; index += 1)
+    applier.take([{ index, term: 1, type: 'normal', data: new Uint8Array(0) }]);
+  for (let turn = 1; turn <= commit; turn += 1) {
+    backlogTime.nextTurn();
+    applier.run();
+    replica.applied = applier.applied;
+    expect(replica.applied.index).toBe(turn);
+  }
+});
