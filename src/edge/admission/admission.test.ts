@@ -102,7 +102,7 @@ describe('the limit of a node', () => {
       for (const [i] of names.entries()) {
         const caller = names[(i + step) % names.length] ?? '';
         const count = Math.min(asks[caller] ?? 0, limit.capacity('sale', caller));
-        if (count < (asks[caller] ?? 0)) limit.refused();
+        if (count < (asks[caller] ?? 0)) limit.refused('sale');
         limit.began(caller, count);
         running.push(...Array.from({ length: count }, () => ({ caller, at: now })));
         if (step >= steps / 2) got.set(caller, (got.get(caller) ?? 0) + count);

@@ -98,7 +98,7 @@ export class Admission {
   refuse(work: Work, count: number): RailkvError {
     this.#refused[work === 'sale' ? 'sale' : 'query'] += count;
     this.parts.observer?.refused(work);
-    this.#node.refused();
+    this.#node.refused(work);
     return retryLater(
       'SERVER_BUSY',
       'this node has too many requests in progress: wait, then retry',

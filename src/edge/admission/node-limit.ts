@@ -12,13 +12,14 @@
  */
 import type { Work } from '../../proto/services.js';
 
+const QUERY_SHARE = 0.8;
 /** The part of the limit that each class of reads may fill. */
 export const READ_SHARES: Readonly<Partial<Record<Work, number>>> = {
   read: 0.9,
   poll: 0.9,
-  query: 0.8,
-  wait: 0.8,
-  bulk: 0.8,
+  query: QUERY_SHARE,
+  wait: QUERY_SHARE,
+  bulk: QUERY_SHARE,
 };
 /** While no request is being rejected, the limit is at least this fraction of the maximum. */
 const BURST_SHARE = 1 / 8;
@@ -34,6 +35,7 @@ export class NodeLimit {
   /** The number of requests that have completed since the limit was last recomputed. */
   #finished = 0;
   #hasRefused = false;
+  #hasRefusedSale = false;
   #updatedMs: number;
 
   constructor(
@@ -70,7 +72,8 @@ export class NodeLimit {
    * Records that a request was rejected. The next recomputed limit may then fall as low as `min`. Without a rejection it stays at
    * or above BURST_SHARE of the maximum.
    */
-  refused(): void {
+  refused(work: Work): void {
+    this.#hasRefusedSale ||= work === 'sale';
     this.#hasRefused = true;
   }
 
@@ -109,7 +112,13 @@ export class NodeLimit {
     const elapsedMs = nowMs - this.#updatedMs;
     if (elapsedMs < UPDATE_INTERVAL_MS) return;
     const inTime = Math.ceil((this.#finished * this.delayMsMax) / elapsedMs);
-    this.#limit = Math.min(this.max, Math.max(this.#hasRefused ? this.min : this.#burst, inTime));
+    // While only reads are refused, the limit falls as they drain, because those of a burst would otherwise leave no capacity for sales.
+    const draining =
+      this.#hasRefused && !this.#hasRefusedSale
+        ? Math.min(this.#limit, Math.ceil(this.#running / QUERY_SHARE))
+        : 0;
+    this.#hasRefusedSale = false;
+    this.#limit = Math.min(this.max, Math.max(draining, this.#hasRefused ? this.min : this.#burst, inTime));
     this.#hasRefused = false;
     this.#finished = 0;
     this.#updatedMs = nowMs;

@@ -5,7 +5,8 @@ import { CostedNode } from './costed-node.js';
 import { EventLoop } from './event-loop.js';
 import { simulateOverload } from './overload.js';
 
-it.each([1, 2, 3])('a node sells through the flood of seed %i', async (seed) => {
+// In the last seed, the admission limit falls while a burst of searches is still waiting.
+it.each([1, 2, 1798694847])('a node sells through the flood of seed %i', async (seed) => {
   const { failure, figures } = await simulateOverload(seed);
   expect(failure).toBeUndefined();
   expect(figures.dropped).toBeGreaterThan(figures.messages / 4);
