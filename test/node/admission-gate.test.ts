@@ -82,6 +82,22 @@ it.each([300, 1_500])('refuses nothing because of a round trip of %d ms, far abo
   expect(store.refused).toBe(0);
 });
 
+it('starves none of a few callers who each wait for their response', async () => {
+  const { gate, store, clock } = scene(100, { floor: 4, targetMs: 0 });
+  let idleAtMs = 0;
+  const serve = () =>
+    new Promise<void>((resolve) => {
+      idleAtMs = Math.max(idleAtMs, clock.monotonicMs()) + 10;
+      clock.after(idleAtMs - clock.monotonicMs(), resolve);
+    });
+  const callers = Array.from({ length: 32 }, async () => {
+    while (clock.monotonicMs() < 3_000) await gate.run('east', serve).catch(() => {});
+  });
+  await clock.advance(5_000);
+  await Promise.all(callers);
+  expect(store.refused).toBe(0);
+});
+
 it('does not take a very slow store for stalled lines', async () => {
   const { offer, store, clock } = scene(3);
   await offer(60, { perSecond: 40 });

@@ -13,6 +13,8 @@ import { type QueueLimits, WaitQueue } from './wait-queue.js';
 
 /** How often waiting requests are checked, in case no request arrives or ends. */
 const CHECK_MS = 50;
+/** A gate is behind while its oldest request has waited longer than this. */
+const BEHIND_MS = 100;
 /** A gate counts as flooded for this long after a refusal. */
 const FLOODED_MS = 1_000;
 
@@ -24,7 +26,7 @@ const BUSY = new RailkvError(
 );
 
 export interface GatePolicy extends DelayPolicy, QueueLimits {
-  /** The gate of a higher class. While its queue is congested, this class gets only its floor. */
+  /** The gate of a higher class. While it is behind, this class gets only its floor. */
   readonly yieldsTo?: Gate;
   /** Returns how much work of a higher class is in progress without a gate. It lowers the limit, down to the floor. */
   readonly backlog?: () => number;
@@ -72,8 +74,8 @@ export class Gate {
     });
   }
 
-  get isCongested(): boolean {
-    return this.#queue.isCongested(this.clock.monotonicMs());
+  get isBehind(): boolean {
+    return this.#queue.waitedMs(this.clock.monotonicMs()) > BEHIND_MS;
   }
 
   get isFlooded(): boolean {
@@ -85,7 +87,7 @@ export class Gate {
    * `run`, such as authentication, because that work alone can use up the CPU.
    */
   refusesEarly(key: string): boolean {
-    if (!this.isFlooded || !(this.isCongested || this.#queue.length >= this.policy.waitingMax)) return false;
+    if (!this.isFlooded || !(this.isBehind || this.#queue.length >= this.policy.waitingMax)) return false;
     const limit = this.#currentLimit(this.clock.monotonicMs());
     if ((this.#partitions.get(key)?.running ?? 0) < limit && this.#hasCapacity(limit)) return false;
     this.#refused();
@@ -150,7 +152,7 @@ export class Gate {
   #currentLimit(nowMs: number): number {
     const { floor, yieldsTo, backlog } = this.policy;
     const limit = this.#limit.current(nowMs) - (backlog?.() ?? 0);
-    return yieldsTo?.isCongested ? floor : Math.max(floor, limit);
+    return yieldsTo?.isBehind ? floor : Math.max(floor, limit);
   }
 
   /** Whether the partitions other than the busiest are below the limit together. */
@@ -180,7 +182,7 @@ export class Gate {
         permit.beganMs,
         this.clock.monotonicMs(),
         permit.wasLight,
-        this.isCongested || this.isFlooded,
+        this.isBehind || this.isFlooded,
       );
     this.#dispatch();
   }

@@ -3,8 +3,8 @@
  * first (adaptive LIFO), because in a flood every request would otherwise wait for the longest allowed time.
  */
 
-/** The queue is congested while its oldest request has waited longer than this. */
-export const CONGESTED_MS = 100;
+/** The queue is congested while its oldest request has waited longer. A shorter time would starve some of a few callers who each wait for their response. */
+const CONGESTED_MS = 500;
 
 export interface QueueLimits {
   /** A further request displaces the oldest one. */
@@ -35,11 +35,11 @@ export class WaitQueue<Request> {
 
   /** Refuses the requests that have waited too long. */
   expire(nowMs: number): void {
-    while (this.#waitedMs(nowMs) > this.limits.waitMsMax) this.#refuseOldest();
+    while (this.waitedMs(nowMs) > this.limits.waitMsMax) this.#refuseOldest();
   }
 
   isCongested(nowMs: number): boolean {
-    return this.#waitedMs(nowMs) > (this.limits.congestedMs ?? CONGESTED_MS);
+    return this.waitedMs(nowMs) > (this.limits.congestedMs ?? CONGESTED_MS);
   }
 
   /** Removes and returns the next request among those that may begin. */
@@ -51,7 +51,8 @@ export class WaitQueue<Request> {
     return at < 0 ? undefined : this.#entries.splice(at, 1)[0]?.request;
   }
 
-  #waitedMs(nowMs: number): number {
+  /** How long the oldest request has waited. */
+  waitedMs(nowMs: number): number {
     return nowMs - (this.#entries[0]?.sinceMs ?? nowMs);
   }
 

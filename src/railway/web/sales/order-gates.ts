@@ -6,7 +6,7 @@ import { hasReason } from '../../sales/public-error.js';
 export type OrderClass = 'order' | 'sold-out';
 
 /** A purchase takes about five requests, each of which an overloaded gateway delays as much as the order, so the target is short. */
-const ORDERS = { floor: 16, targetMs: 100, waitingMax: 512, waitMsMax: 1_000 } as const;
+const ORDERS = { floor: 16, targetMs: 100, waitingMax: 512, waitMsMax: 2_000, congestedMs: 1_500 } as const;
 const SOLD_OUT = { floor: 32, targetMs: 25, waitingMax: 32, waitMsMax: 1_000 } as const;
 
 export function orderGates(clock: Clock, onRefused: (name: OrderClass) => void): Record<OrderClass, Gate> {
