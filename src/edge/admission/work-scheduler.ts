@@ -10,7 +10,9 @@ import { RailkvError } from '../../proto/errors.js';
 import type { AdmissionLimits } from './admission.js';
 import { CallerQueues } from './caller-queues.js';
 import { Slices } from './slices.js';
-import { CONGESTED_MS } from './wait-queue.js';
+
+/** A refusal counts as overload only after this wait, because an earlier one shows only a short deadline. */
+const OVERLOAD_WAIT_MS = 100;
 
 interface ClassPolicy {
   /** How many requests the class may begin in one round of all classes. */
@@ -172,7 +174,7 @@ export class WorkScheduler {
 
   readonly #refuse = ({ job, sinceMs, decide }: Waiter): void => {
     // A very short deadline is no sign of overload.
-    if (this.clock.monotonicMs() - sinceMs > CONGESTED_MS) this.onRefused(job.work);
+    if (this.clock.monotonicMs() - sinceMs > OVERLOAD_WAIT_MS) this.onRefused(job.work);
     decide(false);
   };
 

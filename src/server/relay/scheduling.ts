@@ -44,7 +44,8 @@ export function scheduleCall<Response>(
   const isCommand = rpc === TICKETS.execute;
   if (rpc === SALES_CALLS.buy || (isCommand && isOfSale(request))) scheduler.noteSale();
   if (isCommand && isPublication(request)) return schedulePublication(scheduler, caller.id, run);
-  const work = rpc === TICKETS.readAvailability && isLoad(request) ? 'bulk' : rpc.work;
+  const isBulk = rpc === TICKETS.listOrders || (rpc === TICKETS.readAvailability && isLoad(request));
+  const work = isBulk ? 'bulk' : rpc.work;
   if (!isQueued(work)) return run();
   const isRemote =
     (request.read?.level ?? request.level) === pb.ReadLevel.READ_LEVEL_LINEARIZABLE ||

@@ -62,8 +62,9 @@ export class SnapshotExports {
       whole = true;
     } finally {
       releaseLog();
-      await pin.release();
-      if (to > 0 && replica.isLeader) replica.raft.reportSnapshot(to, whole);
+      await pin.release().finally(() => {
+        if (to > 0 && replica.isLeader) replica.raft.reportSnapshot(to, whole);
+      });
     }
   }
 }
