@@ -11,7 +11,7 @@ import { WaitQueue } from './wait-queue.js';
 /** A slice starts at most this many tasks for each of its milliseconds. */
 export const TASKS_PER_MS = 4;
 /** A task is refused only after this wait, because its client would otherwise return immediately, and refusals would use up the CPU. */
-export const WAIT_MS_MAX = 2_000;
+export const WAIT_MS_MAX = 3_000;
 
 /** Called once: with true when the task may start, or with false when it is shed. */
 type Decide = (isAdmitted: boolean) => void;
