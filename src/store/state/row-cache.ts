@@ -163,11 +163,11 @@ export class CacheOwner {
   }
 
   /** Counts a miss, and the time that `load` takes to read and decode. */
-  miss<T>(load: () => T): T {
+  miss<T>(load: () => T, isSearch = false): T {
     const { cache } = this;
     const startMs = cache.clock.monotonicMs();
     const loaded = load();
-    cache.countMiss(cache.clock.monotonicMs() - startMs);
+    cache.countMiss(cache.clock.monotonicMs() - startMs, isSearch);
     return loaded;
   }
 
@@ -201,6 +201,8 @@ export class RowCache {
   discards = 0;
   /** The time spent reading and decoding rows on misses. */
   loadMs = 0;
+  /** The part of `loadMs` that opened runs without their orders. */
+  searchLoadMs = 0;
   #targetBytes = 0;
 
   /** @param bytesMin The size at which the cache starts, and below which `resize` does not take it. */
@@ -230,9 +232,10 @@ export class RowCache {
     return new CacheOwner(this, onFault);
   }
 
-  countMiss(loadMs: number): void {
+  countMiss(loadMs: number, isSearch = false): void {
     this.misses += 1;
     this.loadMs += loadMs;
+    if (isSearch) this.searchLoadMs += loadMs;
   }
 
   /** Evicts the least recently used items until the rest fit. Never call it while a log entry is being applied. */

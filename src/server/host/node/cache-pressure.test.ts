@@ -60,3 +60,13 @@ it('does not grow the cache for first loads, cheap reloads, one pause or a scan'
   pass(30, 600, 100, 3_000);
   expect(cache.targetBytes).toBe(100);
 });
+
+it('grows the cache only one step for a flood of searches', () => {
+  const cache = cacheOf(64 * 2 ** 20, 2 ** 30);
+  const pass = node(cache);
+  for (let second = 0; second < 30; second += 1) {
+    cache.countMiss(500, true);
+    pass(1, 20, 100);
+  }
+  expect(cache.targetBytes).toBe(96 * 2 ** 20);
+});

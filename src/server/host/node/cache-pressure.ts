@@ -8,7 +8,9 @@ import type { RowCache } from '../../../store/state/row-cache.js';
 
 const WINDOW_MS = 60_000;
 /** The cache grows when reloading takes this part of consecutive samples. One sample may only reflect a pause of the process. */
-const COSTLY = { share: 0.08, samples: 2 } as const;
+const COSTLY = { share: 0.12, samples: 2 } as const;
+/** Searches alone grow the cache only while it is below this size, because a flood of them reads every run of every date. */
+const SEARCHED_BYTES_MAX = 96 * 2 ** 20;
 const RESIZE_FACTOR = 1.5;
 /** The cache shrinks by one step when it has kept its size this long without costly reloading. */
 const SHRINK_AFTER_MS = 600_000;
@@ -19,6 +21,7 @@ export class CachePressure {
   #evictions = 0;
   #discards = 0;
   #loadMs = 0;
+  #searchLoadMs = 0;
   #sampledMs = Number.NEGATIVE_INFINITY;
   #costlySamples = 0;
   /** The size of the cache, and the time since which it has been sufficient. */
@@ -28,16 +31,19 @@ export class CachePressure {
 
   /** Records the load time since the last call, if the cache evicted rows in that interval. The node calls it once a second. */
   sample(nowMs: number): void {
-    const { evictions, discards, loadMs } = this.cache;
+    const { evictions, discards, loadMs, searchLoadMs, targetBytes } = this.cache;
     const evicted = evictions - this.#evictions;
     // The loads of a scan or an import are left out in proportion, because a larger cache would not keep their runs either.
     const reloadMs = ((loadMs - this.#loadMs) * evicted) / Math.max(1, evicted + discards - this.#discards);
     if (reloadMs > 0) this.#intervals.push({ endMs: nowMs, loadMs: reloadMs });
-    this.#resize(nowMs, reloadMs > COSTLY.share * (nowMs - this.#sampledMs));
+    const ignoredMs = targetBytes < SEARCHED_BYTES_MAX ? 0 : searchLoadMs - this.#searchLoadMs;
+    const countedMs = Math.min(reloadMs, loadMs - this.#loadMs - ignoredMs);
+    this.#resize(nowMs, countedMs > COSTLY.share * (nowMs - this.#sampledMs));
     this.#sampledMs = nowMs;
     this.#discards = discards;
     this.#evictions = evictions;
     this.#loadMs = loadMs;
+    this.#searchLoadMs = searchLoadMs;
     while ((this.#intervals[0]?.endMs ?? nowMs) <= nowMs - WINDOW_MS) this.#intervals.shift();
   }
 

@@ -84,7 +84,7 @@ export class OpenRuns {
       const run = known ?? this.#keep(openRun(parts, bucket, depth));
       if (depth === 'scan') run?.cached?.demote();
       return depth !== 'orders' || run?.table !== undefined ? run : undefined;
-    });
+    }, depth !== 'orders');
   }
 
   *adopt(bucket: BucketId, rows: Rows): Generator<number, void> {
