@@ -1,7 +1,4 @@
-/**
- * Runs two scenarios in a short form during a sale: transferring leaders and moving replicas, and replacing a permanently lost
- * node.
- */
+/** Replaces a permanently lost node during a short sale, which also moves replicas. `npm run operations` has the other scenarios. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -17,8 +14,8 @@ async function operations(...args: string[]): Promise<Said> {
 }
 
 describe('operations during a sale', () => {
-  it.each(['move', 'dead-node'])('%s: no purchase fails, and the audit finds nothing', async (name) => {
-    const said = await operations('--scenario', name, '--minutes', '0.1', '--rate', '40');
+  it('dead-node: no purchase fails, and the audit finds nothing', async () => {
+    const said = await operations('--scenario', 'dead-node', '--minutes', '0.1', '--rate', '40');
     expect(said.out).toMatch(/audit: nothing sold twice, nothing lost/);
     expect(said.out).toMatch(/operations: passed\n$/);
     expect(said.code).toBe(0);
