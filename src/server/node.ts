@@ -6,6 +6,7 @@
  * stops the transport, writes checkpoints and closes the store.
  */
 
+import type { WorkScheduler } from '../edge/admission/work-scheduler.js';
 import type { Audit } from '../edge/identity/audit.js';
 import { rateLimitRefusals } from '../edge/identity/audit-rate-limit.js';
 import { endProcess } from '../env/end-process.js';
@@ -52,6 +53,8 @@ export interface RailNodeOptions {
   readonly memory?: ClusterMemory;
   /** Receives the audit records and the outcomes of the calls that peers forward, which do not pass the client listener. */
   readonly forwarded?: { readonly audit: Audit; readonly answered: Answered };
+  /** Queues the calls that peers forward, together with those of the client listener. */
+  readonly scheduler?: WorkScheduler;
   /** Called when the scrubber begins to read a group. */
   readonly onScrub?: (group: number) => void;
 }
@@ -80,7 +83,8 @@ export class RailNode implements NodeRef {
     this.#changes = new NodeChangesService(this, lines);
     const { audit, answered } = options.forwarded ?? { audit: () => {}, answered: () => {} };
     const methods = new Map<string, RelayedMethod>();
-    const calls = new ForwardedCalls(this, methods, rateLimitRefusals(options.env, audit));
+    const limitedAudit = rateLimitRefusals(options.env, audit);
+    const here = new ForwardedCalls(this, methods, limitedAudit);
     this.services = {
       tickets: meteredTickets(new NodeTicketsService(this, answers, lines), traffic, options.env.clock),
       kv: new NodeKvService(this),
@@ -90,10 +94,15 @@ export class RailNode implements NodeRef {
       operations: new NodeOperationsService(this),
       owed: new NodeOutboxService(this),
       forwarding: forwarder,
-      typed: new NodeTypedService({ node: this, here: calls, forwarder }),
+      typed: new NodeTypedService({ node: this, here, forwarder }),
     };
     // The methods are added last, because the typed calls are among them and also use them.
     for (const [path, method] of methodsOf(this.services, answered)) methods.set(path, method);
+    const calls = new ForwardedCalls(
+      this,
+      methodsOf(this.services, answered, options.scheduler),
+      limitedAudit,
+    );
     this.#forwarding = { calls, results: forwarder };
   }
 

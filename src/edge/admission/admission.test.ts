@@ -255,3 +255,38 @@ it('a service has no query rate, and is still refused at the limit of the node',
   };
   expect(refusal(flood).reason).toBe('SERVER_BUSY');
 });
+
+describe('a node that completes 300 of 1,200 offered sales a second', () => {
+  /** Returns the mean wait of the last 20 s of a minute. */
+  function flood(inFlightMin: number) {
+    const { made, clock } = admission({ inFlightMin, inFlightMax: 65_536, eventLoopDelay: 150 });
+    const queue: number[] = [];
+    const waits: number[] = [];
+    for (; clock.now < 60_000; clock.now += 10) {
+      const admitted = Math.min(12, made.salesCapacity('shop'));
+      if (admitted < 12) made.refuse('sale', 12 - admitted);
+      made.begin('shop', admitted);
+      queue.push(...Array(admitted).fill(clock.now));
+      for (const beganMs of queue.splice(0, 3)) {
+        made.release('shop', 1, clock.now - beganMs);
+        if (clock.now >= 40_000) waits.push(clock.now - beganMs);
+      }
+    }
+    expect(waits).toHaveLength(6_000);
+    return { made, clock, waitMs: waits.reduce((sum, ms) => sum + ms) / waits.length };
+  }
+
+  it('lets a sale wait for about a second, and admits a burst again afterwards', () => {
+    const { made, clock, waitMs } = flood(0);
+    expect(waitMs).toBeLessThan(1_300);
+    for (let second = 0; second < 20; second += 1) {
+      clock.now += 1_000;
+      made.salesCapacity('shop');
+    }
+    expect(made.stats().limit).toBe(8_192);
+  });
+
+  it('keeps a configured inFlightMin', () => {
+    expect(flood(2_048).waitMs).toBeGreaterThan(3_000);
+  });
+});

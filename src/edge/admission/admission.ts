@@ -14,6 +14,7 @@ export interface AdmissionLimits {
   readonly queriesPerSecond: number;
   readonly queriesBurst: number;
   readonly callers: number;
+  /** 0 is `auto`. */
   readonly inFlightMin: number;
   readonly inFlightMax: number;
   /** The latency target in milliseconds: the node admits only as many requests as it can finish in this time. */
@@ -90,8 +91,9 @@ export class Admission {
     this.#node.began(caller, count);
   }
 
-  release(caller: string, count = 1): void {
-    this.#node.ended(caller, count);
+  /** @param commandMs How long the requests took, if they were commands. */
+  release(caller: string, count = 1, commandMs?: number): void {
+    this.#node.ended(caller, count, commandMs);
   }
 
   /** Counts requests that were rejected at the concurrency limit, and returns the error to send to their caller. */

@@ -11,7 +11,10 @@
  *   the node stalls and the heaviest caller's requests pile up, the other callers keep their capacity.
  */
 import type { Work } from '../../proto/services.js';
+import { SaleLimit } from './sale-limit.js';
 
+/** The lowest limit if `inFlightMin` is `auto`. */
+const AUTO_MIN = 2_048;
 const QUERY_SHARE = 0.8;
 /** The part of the limit that each class of reads may fill. */
 export const READ_SHARES: Readonly<Partial<Record<Work, number>>> = {
@@ -27,6 +30,9 @@ const BURST_SHARE = 1 / 8;
 const UPDATE_INTERVAL_MS = 400;
 
 export class NodeLimit {
+  /** Undefined if the minimum is configured, because the node must then admit that many requests however slow it is. */
+  readonly #sales: SaleLimit | undefined;
+  readonly #min: number;
   #limit: number;
   #running = 0;
   readonly #inFlightByCaller = new Map<string, number>();
@@ -38,12 +44,15 @@ export class NodeLimit {
   #hasRefusedSale = false;
   #updatedMs: number;
 
+  /** @param min The lowest limit, or 0 for `auto`. */
   constructor(
-    private readonly min: number,
+    min: number,
     private readonly max: number,
     private readonly delayMsMax: number,
     private readonly nowMs: () => number,
   ) {
+    this.#sales = min === 0 ? new SaleLimit() : undefined;
+    this.#min = min || Math.min(AUTO_MIN, max);
     this.#limit = this.#burst;
     this.#updatedMs = nowMs();
   }
@@ -85,7 +94,8 @@ export class NodeLimit {
     if (own > this.#heaviestInFlight) this.#heaviest = caller;
   }
 
-  ended(caller: string, count = 1): void {
+  /** @param commandMs How long the requests took, if they were commands. */
+  ended(caller: string, count = 1, commandMs?: number): void {
     const left = (this.#inFlightByCaller.get(caller) ?? 0) - count;
     if (left < 0)
       throw new Error(`caller ${caller} released ${count} requests, but has only ${left + count} in flight`);
@@ -93,6 +103,7 @@ export class NodeLimit {
     else this.#inFlightByCaller.set(caller, left);
     this.#running -= count;
     this.#finished += count;
+    if (commandMs !== undefined) this.#sales?.completed(count, commandMs);
   }
 
   /**
@@ -104,13 +115,14 @@ export class NodeLimit {
   }
 
   get #burst(): number {
-    return Math.max(this.min, Math.floor(this.max * BURST_SHARE));
+    return Math.max(this.#min, Math.floor(this.max * BURST_SHARE));
   }
 
   #updateLimit(): void {
     const nowMs = this.nowMs();
     const elapsedMs = nowMs - this.#updatedMs;
     if (elapsedMs < UPDATE_INTERVAL_MS) return;
+    this.#sales?.update(elapsedMs);
     const inTime = Math.ceil((this.#finished * this.delayMsMax) / elapsedMs);
     // While only reads are refused, the limit falls as they drain, because those of a burst would otherwise leave no capacity for sales.
     const draining =
@@ -118,7 +130,8 @@ export class NodeLimit {
         ? Math.min(this.#limit, Math.ceil(this.#running / QUERY_SHARE))
         : 0;
     this.#hasRefusedSale = false;
-    this.#limit = Math.min(this.max, Math.max(draining, this.#hasRefused ? this.min : this.#burst, inTime));
+    const floor = Math.min(this.#hasRefused ? this.#min : this.#burst, this.#sales?.current ?? Infinity);
+    this.#limit = Math.min(this.max, Math.max(draining, Math.ceil(floor), inTime));
     this.#hasRefused = false;
     this.#finished = 0;
     this.#updatedMs = nowMs;

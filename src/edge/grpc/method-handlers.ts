@@ -83,11 +83,13 @@ export function unaryHandler<Request, Decoded extends Request, Response, Decoded
     releaseWhenClosed(call);
     const startedMs = clock.monotonicMs();
     let admitted: string | undefined;
+    let isSale = false;
     let audited: AuditedAct | undefined;
     const end = (failure: pb.Failure.$Properties | undefined, response?: Buffer): void => {
-      if (admitted !== undefined) admission.release(admitted);
+      const tookMs = clock.monotonicMs() - startedMs;
+      if (admitted !== undefined) admission.release(admitted, 1, isSale ? tookMs : undefined);
       if (audited) parts.audit({ ...audited, result: failure?.reason ?? 'DONE' });
-      parts.ended(method.path, failure?.reason ?? 'OK', clock.monotonicMs() - startedMs);
+      parts.ended(method.path, failure?.reason ?? 'OK', tookMs);
       if (failure) respond(grpcStatus(failure));
       else respond(null, response);
     };
@@ -98,11 +100,9 @@ export function unaryHandler<Request, Decoded extends Request, Response, Decoded
       const request = decodeRequest(method.requestDeserialize, call.request);
       const from = call.getPeer();
       audited = auditedRequest(method.path, context.caller, from, request);
-      const isCounted = admission.admit(
-        typeof work === 'function' ? work(request) : work,
-        context.caller.id,
-        context.caller.role,
-      );
+      const kind = typeof work === 'function' ? work(request) : work;
+      isSale = kind === 'sale';
+      const isCounted = admission.admit(kind, context.caller.id, context.caller.role);
       if (isCounted) admitted = context.caller.id;
       run(context, request, call.request, from).then((response) => {
         let bytes: Buffer;

@@ -54,13 +54,14 @@ class CommandsOfStream {
     if (commands.length === 0) return;
     const audited = this.#auditedAmong(commands);
     admission.begin(caller.id, commands.length);
+    const beganMs = this.parts.clock.monotonicMs();
     let open = commands.length;
     const { length } = taken;
     this.#bytes += length;
     this.relay.begin({ path, caller, deadlineMs: contexts.defaultDeadline() }, taken, {
       part: (outcomes, answered) => {
         open -= answered;
-        admission.release(caller.id, answered);
+        admission.release(caller.id, answered, this.parts.clock.monotonicMs() - beganMs);
         if (audited) this.#audit(audited, responseDeserialize(outcomes).outcomes);
         this.stream.reply(answered, [Buffer.from(outcomes)]);
       },

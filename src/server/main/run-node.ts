@@ -77,6 +77,7 @@ export interface ServedNode {
 
 export type NodeFactory = (parts: {
   readonly onScrub: (group: number) => void;
+  readonly scheduler: WorkScheduler;
   readonly config: NodeConfig;
   readonly env: Env;
   readonly disk: Disk;
@@ -173,7 +174,9 @@ class NodeRun {
     const audit: Audit = (line) => this.#auditLog.record(line);
     const answered: Answered = (outcomes) => this.#metrics.outcomes(outcomes);
     const overload = new OverloadRecord(env.clock);
+    const scheduler = new WorkScheduler(env.clock, limits, overload.refused);
     this.#node = createNode({
+      scheduler,
       forwarded: { audit, answered },
       config: asRemembered(nodeConfig(options), this.#remembered, options.peers),
       env,
@@ -199,7 +202,6 @@ class NodeRun {
         },
       },
     });
-    const scheduler = new WorkScheduler(env.clock, limits, overload.refused);
     this.#clients = new ListenerThread({
       env,
       program: options.listenerProgram ?? LISTENER_PROGRAM,

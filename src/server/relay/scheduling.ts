@@ -31,7 +31,7 @@ const isPublication = (request: Request): boolean => kindOf(request) === 'publis
 const isLoad = ({ cursors = [] }: Request): boolean =>
   cursors.every(({ revision, nextRun }) => !revision || Boolean(nextRun));
 
-/** Runs a unary call when it is its turn. Without a scheduler, as for the calls that another listener has admitted, it begins now. */
+/** Runs a unary call when it is its turn. Without a scheduler, as for the steps of a typed call that has had its turn, it begins now. */
 export function scheduleCall<Response>(
   scheduler: WorkScheduler | undefined,
   rpc: Rpc,
@@ -50,7 +50,8 @@ export function scheduleCall<Response>(
   const isRemote =
     (request.read?.level ?? request.level) === pb.ReadLevel.READ_LEVEL_LINEARIZABLE ||
     Boolean(request.read?.minPosition);
-  return scheduler.run({ work, caller: caller.id, deadlineMs, isRemote }, run);
+  // Bulk reads always take a place, because archiving reads whole runs linearizably.
+  return scheduler.run({ work, caller: caller.id, deadlineMs, isRemote: isRemote && work !== 'bulk' }, run);
 }
 
 /**
