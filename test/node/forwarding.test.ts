@@ -2,6 +2,7 @@
 
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { RailkvClient } from '../../src/client/api.js';
+import { WorkScheduler } from '../../src/edge/admission/work-scheduler.js';
 import type { AuditLine } from '../../src/edge/identity/audit.js';
 import { FORWARDED_BYTES_MAX } from '../../src/proto/forwarding.js';
 import { pb } from '../../src/proto/index.js';
@@ -202,4 +203,12 @@ describe('a caller that is limited to key prefixes', () => {
     await expect(put('stock/1')).rejects.toMatchObject({ reason: 'PERMISSION_DENIED' });
     expect(pb.Outcome.decode((await put('basket/1')).response!).answer?.kv?.found).toBe(true);
   });
+});
+
+it('queues a forwarded read under the name of its caller', async () => {
+  await start({ queuesCalls: true });
+  const queued = vi.spyOn(WorkScheduler.prototype, 'run');
+  const request = pb.KvScanRequest.encode({ routed: { group: PLAIN_GROUP }, from: 'a' }).finish();
+  await cluster.finish(forward({ id: 'admin', role: 'operator' }, { method: 'Kv/Scan', request }));
+  expect(queued.mock.calls.map(([job]) => job)).toMatchObject([{ work: 'query', caller: 'admin' }]);
 });

@@ -32,6 +32,8 @@ export interface ClusterOptions {
   readonly versions?: Versions;
   readonly sales?: SalesMode;
   readonly storeLimits?: Partial<StoreLimits>;
+  /** Whether forwarded calls wait in the queues of admission control. */
+  readonly queuesCalls?: boolean;
   readonly log?: Logger;
   readonly emit?: (event: SimEvent) => void;
 }
@@ -52,8 +54,10 @@ export class Cluster {
   readonly storeLimits: Partial<StoreLimits>;
   /** The sum of the forward jumps that all nodes' clocks have made together. */
   skippedMs = 0;
+  readonly queuesCalls: boolean;
 
   constructor(options: ClusterOptions) {
+    this.queuesCalls = options.queuesCalls ?? false;
     this.random = new SeededRandom(options.seed);
     this.log = options.log ?? silentLogger;
     this.storeLimits = { ...SIM_STORE_LIMITS, ...options.storeLimits };

@@ -3,11 +3,13 @@
  * ends by a power cut, by its own decision, or gracefully.
  */
 
+import { WorkScheduler } from '../../src/edge/admission/work-scheduler.js';
 import type { Audit } from '../../src/edge/identity/audit.js';
 import { endProcess } from '../../src/env/end-process.js';
 import type { Env } from '../../src/env/env.js';
 import type { Versions } from '../../src/proto/versions.js';
 import type { GroupId } from '../../src/raft/ids.js';
+import { DEFAULT_LIMITS } from '../../src/server/config/limits.js';
 import type { NodeAddress, NodeConfig } from '../../src/server/host/node-config.js';
 import type { HostedReplica } from '../../src/server/host/replica/hosted-replica.js';
 import { RailNode } from '../../src/server/node.js';
@@ -166,6 +168,7 @@ export class SimNode implements NodeView {
       disk: this.store.disk,
       transport,
       storeLimits: this.cluster.storeLimits,
+      ...(this.cluster.queuesCalls && { scheduler: new WorkScheduler(clock, DEFAULT_LIMITS) }),
       forwarded: { audit: (line) => this.audit(line), answered: () => {} },
       memory: {
         known: (nodes) => this.#remember(nodes),
