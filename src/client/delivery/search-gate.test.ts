@@ -11,7 +11,7 @@ import { SEARCHES_FLOOR, SearchGate } from './search-gate.js';
 function gated(costMs: number) {
   const clock = new VirtualClock();
   const lifetime = new Lifetime();
-  const gate = new SearchGate(clock);
+  const gate = new SearchGate(clock, { areAllUnavailable: () => false });
   const served = { count: 0, untilMs: 0 };
   const search = (timeoutMs: number, signal?: AbortSignal): Promise<number | RailkvError> => {
     const deadline = new Deadline(clock, lifetime, timeoutMs, signal);
@@ -99,4 +99,14 @@ test('a begun search is finished although its retries exceed the budget', async 
     return {};
   });
   expect(results.flatMap(({ unanswered }) => unanswered)).toEqual([]);
+});
+
+test('waiting searches fail with UNREACHABLE while every node is down', async () => {
+  const { cluster, railkv, run } = await testClient();
+  for (const { clientAddress } of await run(railkv.cluster.nodes())) cluster.down.add(clientAddress);
+  const search = (): Promise<unknown> =>
+    railkv.tickets
+      .search({ from: 'A', to: 'B', date: '2026-12-01', timeoutMs: 1_000 })
+      .catch((error: RailkvError) => error.reason);
+  expect(new Set(await run(times(300, search)))).toEqual(new Set(['UNREACHABLE']));
 });

@@ -10,6 +10,7 @@ import type { Clock, Timer } from '../../env/env.js';
 import { RailkvError, type Reason } from '../../proto/errors.js';
 import { BACKOFF_CAP_MS } from '../retry/backoff.js';
 import type { Deadline, SearchPermit } from '../retry/deadline.js';
+import type { NodeDirectory } from '../routing/node-directory.js';
 
 export const SEARCHES_FLOOR = 16;
 const TARGET_MS = 200;
@@ -38,11 +39,14 @@ export class SearchGate {
   #running = 0;
   #floodedUntilMs = Number.NEGATIVE_INFINITY;
 
-  constructor(private readonly clock: Clock) {}
+  constructor(
+    private readonly clock: Clock,
+    private readonly directory: Pick<NodeDirectory, 'areAllUnavailable'>,
+  ) {}
 
   /**
    * Runs `search` once it is admitted, and sets `deadline.permit` for its reads.
-   * @throws RailkvError SERVER_BUSY without having called `search`, or the error of `search`.
+   * @throws RailkvError SERVER_BUSY or UNREACHABLE without having called `search`, or the error of `search`.
    */
   async run<T>(deadline: Deadline, search: () => Promise<T>): Promise<T> {
     if (this.#waiting.length === 0 && this.#hasCapacity()) this.#running += 1;
@@ -75,6 +79,8 @@ export class SearchGate {
       if (waiter.begin === undefined) this.#leave(); // It was admitted just after its wait had ended.
       waiter.begin = undefined;
       deadline.throwIfEnded();
+      if (this.directory.areAllUnavailable())
+        throw new RailkvError('UNREACHABLE', 'no node responds: check the nodes and the network');
       this.#floodedUntilMs = this.clock.monotonicMs() + FLOODED_MS;
       throw new RailkvError(
         'SERVER_BUSY',

@@ -44,7 +44,7 @@ export class Itineraries implements ItinerariesApi {
     private readonly services: Pick<ServiceCalls, 'ask'>,
     private readonly orders: Pick<OrdersApi, 'fares'>,
   ) {
-    this.#gate = new SearchGate(context.env.clock);
+    this.#gate = new SearchGate(context.env.clock, context.directory);
   }
 
   async search(request: ItinerarySearchRequest): Promise<ItinerarySearchResult> {

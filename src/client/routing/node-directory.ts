@@ -88,6 +88,11 @@ export class NodeDirectory {
     return this.addressesOf(nodes).every((address) => this.isUnavailable(address));
   }
 
+  /** Returns true if every known node was recently unreachable. */
+  areAllUnavailable(): boolean {
+    return [...this.#addresses.values()].every((address) => this.isUnavailable(address));
+  }
+
   /** Returns every address without duplicates, nodes first and then seeds. */
   allAddresses(): readonly string[] {
     return [...new Set([...this.#addresses.values(), ...this.seeds])];

@@ -50,7 +50,7 @@ export class Search {
     private readonly reads: Reads,
   ) {
     this.#cache = new StationCache(context.env.clock);
-    this.#gate = new SearchGate(context.env.clock);
+    this.#gate = new SearchGate(context.env.clock, context.directory);
   }
 
   async run(request: SearchRequest): Promise<SearchResult> {
