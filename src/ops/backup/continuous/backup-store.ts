@@ -8,7 +8,6 @@
 import { randomBytes } from 'node:crypto';
 import { promisify } from 'node:util';
 import { deflateRaw, inflateRawSync } from 'node:zlib';
-import { inParallel } from '../../../env/in-parallel.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { type BackupKeys, decrypt, encrypt, SALT_BYTES, UnreadableObject } from './encryption.js';
 import type { Target } from './target.js';
@@ -79,9 +78,9 @@ export class BackupStore {
     return plain;
   }
 
-  /** Lists the numbered objects or folders of a folder, in order. Other names are ignored. */
+  /** Lists the numbered objects or folders of a folder, in any order. Other names are ignored. */
   async *numbers(folder: string, from = 0): AsyncGenerator<number> {
-    for await (const name of this.target.list(this.pathOf(folder), from > 0 ? numbered(from - 1) : ''))
+    for await (const { name } of this.target.list(this.pathOf(folder), from > 0 ? numbered(from - 1) : ''))
       if (NUMBERED.test(name)) yield Number.parseInt(name, 10);
   }
 
@@ -93,10 +92,10 @@ export class BackupStore {
     const names: string[] = [];
     let deleted = 0;
     const flush = (): Promise<void> =>
-      inParallel(names.splice(0), CONCURRENCY, (name) => this.target.delete(this.pathOf(folder + name)));
-    for await (const name of this.target.list(this.pathOf(folder))) {
+      this.target.delete(names.splice(0).map((name) => this.pathOf(folder + name)));
+    for await (const { name } of this.target.list(this.pathOf(folder))) {
       if (!NUMBERED.test(name.slice(0, DIGITS)) || name.endsWith('/')) continue;
-      if (Number.parseInt(name, 10) >= end) break;
+      if (Number.parseInt(name, 10) >= end) continue;
       deleted += 1;
       if (names.push(name) === DELETES_PER_BATCH) await flush();
     }
@@ -108,15 +107,15 @@ export class BackupStore {
 /** Returns the ids of the clusters that have a backup at the target. */
 export async function clustersAt(target: Target): Promise<string[]> {
   const ids: string[] = [];
-  for await (const folder of target.list('')) {
+  for await (const { name: folder } of target.list('')) {
     if (!/^[\w.-]+\/$/.test(folder)) continue;
-    for await (const name of target.list(`${folder}log/`))
+    for await (const { name } of target.list(`${folder}log/`))
       if (NUMBERED.test(name)) {
         ids.push(folder.slice(0, -1));
         break;
       }
   }
-  return ids;
+  return ids.sort();
 }
 
 /** Turns the failure to read one object into a value, for a reader that goes on. */

@@ -86,7 +86,9 @@ export async function readBases(store: BackupStore): Promise<Bases> {
     new Map<number, UnreadableObject>(),
   ];
   let lastNumber = 0;
-  for await (const number of store.numbers(BASE_FOLDER)) {
+  const numbers: number[] = [];
+  for await (const number of store.numbers(BASE_FOLDER)) numbers.push(number);
+  for (const number of numbers.sort((a, b) => a - b)) {
     const manifest = await store.find(manifestName(number)).catch(asFault);
     if (manifest === undefined) unfinished.push(number);
     else if (manifest instanceof UnreadableObject) unreadable.set(number, manifest);
@@ -116,6 +118,6 @@ export function chunkReader(
 
 /** The manifest is deleted first, so that an interruption leaves no base that seems complete. @returns the number of pieces */
 export async function deleteBase(store: BackupStore, number: number): Promise<number> {
-  await store.target.delete(store.pathOf(manifestName(number)));
+  await store.target.delete([store.pathOf(manifestName(number))]);
   return await store.deleteBelow(baseFolder(number), Infinity);
 }

@@ -2,7 +2,7 @@
 import type * as S3 from '@aws-sdk/client-s3';
 import { describe } from '../../../env/describe.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { type Target, unusable } from './target.js';
+import { type Listed, type Target, unusable } from './target.js';
 
 /** The version is pinned, because later ones need a newer Node.js than railkv does. */
 const CLIENT = '@aws-sdk/client-s3@3.1194.0';
@@ -86,28 +86,25 @@ export class S3Target implements Target {
     });
   }
 
-  async *list(folder: string, after = ''): AsyncGenerator<string> {
+  async *list(folder: string, after = ''): AsyncGenerator<Listed> {
     const { Bucket, Key: Prefix } = this.#object(folder);
     let from: Partial<S3.ListObjectsV2Request> = after === '' ? {} : { StartAfter: Prefix + after };
     for (;;) {
       const page = await this.#call((options) =>
         this.#client.listObjectsV2({ ...from, Bucket, Prefix, Delimiter: '/' }, options),
       );
-      const paths = [
-        ...(page.Contents ?? []).map(({ Key }) => Key),
-        ...(page.CommonPrefixes ?? []).map((each) => each.Prefix),
-      ];
-      yield* paths
-        .map((path = '') => path.slice(Prefix.length))
-        .filter((name) => name > after)
-        .sort();
+      const folders = (page.CommonPrefixes ?? []).map((each) => ({ Key: each.Prefix, Size: 0 }));
+      yield* [...(page.Contents ?? []), ...folders]
+        .map(({ Key = '', Size = 0 }) => ({ name: Key.slice(Prefix.length), bytes: Size }))
+        .filter(({ name }) => name > after);
       if (!page.NextContinuationToken) return;
       from = { ContinuationToken: page.NextContinuationToken };
     }
   }
 
-  async delete(name: string): Promise<void> {
-    await this.#call((options) => this.#client.deleteObject(this.#object(name), options));
+  async delete(names: readonly string[]): Promise<void> {
+    for (const name of names)
+      await this.#call((options) => this.#client.deleteObject(this.#object(name), options));
   }
 
   close(): void {

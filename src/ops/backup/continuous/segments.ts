@@ -82,7 +82,7 @@ export async function positionsAt(store: BackupStore, header: SegmentHeader): Pr
 /** Returns the highest number of a segment, or `from` if there is no higher one. */
 export async function lastSegment(store: BackupStore, from: number): Promise<number> {
   let last = from;
-  for await (const number of store.numbers(LOG_FOLDER, from)) last = number;
+  for await (const number of store.numbers(LOG_FOLDER, from)) last = Math.max(last, number);
   return last;
 }
 

@@ -3,7 +3,7 @@ import { deflateRawSync } from 'node:zlib';
 import type { Random } from '../../../../env/env.js';
 import { BackupStore } from '../backup-store.js';
 import { parseKeys, SALT_BYTES } from '../encryption.js';
-import type { Target } from '../target.js';
+import type { Listed, Target } from '../target.js';
 
 export const TEST_KEY = `railkv-backup-${'0'.repeat(64)}`;
 
@@ -26,17 +26,20 @@ export class MemoryTarget implements Target {
     return this.objects.get(name);
   }
 
-  async *list(folder: string, after = ''): AsyncGenerator<string> {
+  async *list(folder: string, after = ''): AsyncGenerator<Listed> {
     const inside = [...this.objects.keys()].filter((path) => path.startsWith(folder));
     yield* [...new Set(inside.map((path) => path.slice(folder.length).replace(/\/.*/, '/')))]
       .filter((name) => name > after)
-      .sort();
+      .sort()
+      .map((name) => ({ name, bytes: this.objects.get(folder + name)?.length ?? 0 }));
   }
 
-  async delete(name: string): Promise<void> {
-    await this.onChange(name, 'before');
-    this.objects.delete(name);
-    await this.onChange(name, 'after');
+  async delete(names: readonly string[]): Promise<void> {
+    for (const name of names) {
+      await this.onChange(name, 'before');
+      this.objects.delete(name);
+      await this.onChange(name, 'after');
+    }
   }
 
   close(): void {}
