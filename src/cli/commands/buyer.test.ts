@@ -31,6 +31,7 @@ describe('railkv buyer erase', () => {
     expect([code, erased]).toMatchObject([EXIT.ok, [{ force: false }]]);
     expect(stdout).toContain('erased the contact details and the list of 2 orders of alice');
     expect(stdout).toMatch(/Raft logs +the erased values, for up to 24 hours/);
+    expect(stdout).toMatch(/continuous backup +everything, for backup.keep plus two days/);
     const json = JSON.parse((await erase(SETTLED, '--yes', '-o', 'json')).stdout);
     expect(json.remains[0]).toMatchObject({ place: 'Raft logs', until: '2026-11-23T12:00:00.000Z' });
     expect(stdout).not.toContain('tombstone');

@@ -126,6 +126,10 @@ function remainsOf({ lastRunDate }: BuyerErasure, nowMs: number) {
       place: 'audit logs',
       text: "the buyer's name, also in the record of this erasure, until the logs are rotated",
     },
+    {
+      place: 'continuous backup',
+      text: "everything, for backup.keep plus two days while railkv backup run is running; a stopped backup or a former cluster's never expires, so delete it with railkv backup prune",
+    },
   ];
 }
 

@@ -48,6 +48,16 @@ describe('railkv recover', () => {
     expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({ plan: { lostNodes: ['n2', 'n3'] } });
   });
 
+  it.each([
+    [2, true],
+    [3, false],
+  ])('names the backup only if sales may be lost (ack quorum %i)', async (ackQuorum, isNamed) => {
+    const { stdout } = await plan(
+      survivor({ configuration: { ...sampleGroup(3, 1, 2).configuration, ackQuorum } }),
+    );
+    expect(stdout.includes('railkv backup list')).toBe(isNamed);
+  });
+
   it('skips and names a group whose leader is alive', async () => {
     const configuration = { ...sampleGroup(3, 1, 2).configuration, ackQuorum: 1 };
     const leading = { role: 'leader', configuration };

@@ -35,8 +35,11 @@ export function renderPlan(plan: RecoveryPlan, survey: Survey, colours: Colours)
     plan.groups.length > 0 ? table : 'no group has lost its quorum\n',
     ...plan.gone.map(
       ({ group, nodes }) =>
-        `${colours.red('gone:')} group ${group} has no replica left (it was on ${nodes.join(', ')}): it can only be restored from a snapshot\n`,
+        `${colours.red('gone:')} group ${group} has no replica left (it was on ${nodes.join(', ')}): only a restore of the whole cluster, from the continuous backup or a snapshot, brings it back\n`,
     ),
+    plan.gone.length > 0 || plan.groups.some(({ loss }) => loss.mayLose)
+      ? 'a continuous backup may have sales that the surviving nodes lack: check railkv backup list before you apply this plan (docs/operations.md, Lost quorum)\n'
+      : '',
     renderLed(plan, survey, colours),
     plan.healthy > 0
       ? `${plural(plan.healthy, 'group')} can elect a leader and ${plan.healthy === 1 ? 'is' : 'are'} left alone\n`
