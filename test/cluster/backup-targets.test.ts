@@ -37,6 +37,7 @@ function conforms(open: () => Promise<Target>, openBroken: () => Promise<Target>
     expect(await target.get('test-1')).toBeUndefined();
     await expect(testTarget(await openBroken(), 'test-2')).rejects.toMatchObject({
       reason: 'BACKUP_TARGET_UNUSABLE',
+      isPermanent: true,
     });
   });
 
@@ -45,6 +46,20 @@ function conforms(open: () => Promise<Target>, openBroken: () => Promise<Target>
     const created = await Promise.all(contents.map((bytes) => target.create('race/object', bytes)));
     expect(created.filter(Boolean)).toHaveLength(1);
     expect((await target.get('race/object'))?.equals(contents[created.indexOf(true)]!)).toBe(true);
+  });
+
+  it('lists the sizes after a name, and deletes a batch that has an absent object', async () => {
+    const names = ['sizes/a', 'sizes/b&b', 'sizes/c/d'];
+    const listed = async (after: string): Promise<Record<string, number>> => {
+      const sizes: Record<string, number> = {};
+      for await (const { name, bytes } of target.list('sizes/', after)) sizes[name] = bytes;
+      return sizes;
+    };
+    for (const name of names) await target.create(name, Buffer.from(name));
+    await target.delete([]);
+    expect(await listed('a')).toEqual({ 'b&b': 9, 'c/': 0 });
+    await target.delete(['sizes/absent', ...names]);
+    for (const name of names) expect(await target.get(name)).toBeUndefined();
   });
 
   it('lists and deletes more objects than a page, and leaves other names and clusters alone', async () => {
@@ -85,6 +100,9 @@ describe.skipIf(lacksS3())('an S3 server', () =>
       return await S3Target.open(s3.settings);
     },
     () =>
-      S3Target.open({ ...s3!.settings, credentials: { accessKeyId: 'railway', secretAccessKey: 'wrong' } }),
+      S3Target.open({
+        ...s3!.settings,
+        credentials: () => ({ accessKeyId: 'railway', secretAccessKey: 'wrong' }),
+      }),
   ),
 );

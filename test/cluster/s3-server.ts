@@ -23,6 +23,7 @@ export interface S3Server {
 }
 
 export async function startS3(directory: string): Promise<S3Server> {
+  process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
   const { S3 } = await loadS3Client();
   const ports = await freePorts(PORT_FLAGS.length);
   const [endpoint, bucket, region] = [`http://127.0.0.1:${ports[0]}`, 'backups', 'us-east-1'];
@@ -81,7 +82,7 @@ export async function startS3(directory: string): Promise<S3Server> {
   await server.untilReady().finally(() => client.destroy());
   return {
     server,
-    settings: { bucket, prefix: 'railkv/', endpoint, region, credentials: CREDENTIALS },
+    settings: { bucket, prefix: 'railkv/', endpoint, region, credentials: () => CREDENTIALS },
     section: { to: `s3://${bucket}/railkv`, endpoint, credentialsFrom },
   };
 }

@@ -15,7 +15,7 @@ export function s3PlaceOf(to: string): { bucket: string; prefix: string } | unde
 }
 
 /** @returns An error message, or undefined for a valid target. The message omits the text, because a URL may contain a password. */
-export const targetProblem = (to: string): string | undefined =>
+const targetProblem = (to: string): string | undefined =>
   to === '' || (/^\w{2,}:\//.test(to) && s3PlaceOf(to) === undefined)
     ? "must be a directory or s3://BUCKET/PREFIX; give a server's URL as the endpoint"
     : undefined;
@@ -30,7 +30,78 @@ export const backupSchema = z.strictObject({
     .default(DEFAULT_KEEP_MS),
   endpoint: webAddress('the URL of an S3-compatible server').optional(),
   region: z.string('must be a region, such as eu-central-1').min(1, 'is empty').optional(),
+  addressing: z.enum(['path', 'virtual'], 'must be path or virtual').optional(),
   credentialsFrom: secretSource('ACCESS_KEY_ID:SECRET_ACCESS_KEY').optional(),
 });
 
 export type ConfiguredBackup = Readonly<z.output<typeof backupSchema>>;
+
+type Place = Omit<ConfiguredBackup, 'keyFrom' | 'keep'>;
+
+interface Misread {
+  readonly key: 'to' | 'endpoint' | 'region' | 'addressing';
+  readonly fault: string;
+  readonly next: string;
+}
+
+const AS_URL = 'write the target as s3://BUCKET/PREFIX';
+const OR_LOCAL = 'or begin a local folder of this name with ./';
+
+/** Finds a setting that would not do what it seems to say. The schema accepts these, because they must not keep a node from starting. */
+export function misreadSetting(place: Place): Misread | undefined {
+  const [fault, bucket] = [targetProblem(place.to), s3PlaceOf(place.to)?.bucket];
+  if (fault !== undefined)
+    return { key: 'to', fault, next: `${AS_URL}, or as the path of a mounted directory` };
+  return bucket === undefined ? misreadDirectory(place) : misreadBucket(place, bucket);
+}
+
+function misreadDirectory({ to, endpoint, region, addressing, credentialsFrom }: Place): Misread | undefined {
+  const key = 'to';
+  if (/^\s*s3(:|\/\/)/i.test(to)) return { key, fault: 'is not a valid s3:// URL', next: AS_URL };
+  if (/^([^/]{2,}:|\\\\)/.test(to))
+    return {
+      key,
+      fault: 'looks like a path on another host, but would be a local folder',
+      next: `mount the remote directory and give its local path, ${OR_LOCAL}`,
+    };
+  if (/^[~$]/.test(to))
+    return {
+      key,
+      fault: `begins with ${to[0]}, which is not expanded`,
+      next: `write the full path, ${OR_LOCAL}`,
+    };
+  if (endpoint !== undefined)
+    return { key, fault: 'is a directory, but the backup has an endpoint', next: AS_URL };
+  if (!/^[./]/.test(to) && (region ?? addressing ?? credentialsFrom) !== undefined)
+    return {
+      key,
+      fault: 'is a directory, but the backup has settings for S3',
+      next: `${AS_URL}, ${OR_LOCAL}`,
+    };
+  return undefined;
+}
+
+function misreadBucket({ to, endpoint, region, addressing }: Place, bucket: string): Misread | undefined {
+  if (/\.amazonaws\.com$|^\d+(\.\d+){3}$/.test(bucket) || /\?\w+=/.test(to))
+    return {
+      key: 'to',
+      fault: 'has a host or a query',
+      next: `${AS_URL}, and give the endpoint and the region separately`,
+    };
+  if (region !== undefined && !/^[\w-]+$/.test(region))
+    return { key: 'region', fault: 'is not the code of a region', next: 'write, for example, eu-central-1' };
+  if (endpoint === undefined) return undefined;
+  if (!/^https?:\/\/[^@?#]+$/i.test(endpoint) || !URL.canParse(endpoint))
+    return {
+      key: 'endpoint',
+      fault: 'must be an http:// or https:// URL without a user or a query',
+      next: 'write, for example, https://s3.example.com:9000',
+    };
+  if (addressing === 'virtual' && /^(\[|[\d.]+$)/.test(new URL(endpoint).hostname))
+    return {
+      key: 'addressing',
+      fault: 'is virtual, but the endpoint is an IP address',
+      next: "use the addressing path, or the server's host name",
+    };
+  return undefined;
+}

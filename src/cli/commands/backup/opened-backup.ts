@@ -1,32 +1,54 @@
 /** Opens the backup that a command names, and presents its points. */
 import { resolve } from 'node:path';
+import { describe } from '../../../env/describe.js';
 import { type Contents, readContents } from '../../../ops/backup/continuous/backup-contents.js';
 import { BackupStore, clustersAt } from '../../../ops/backup/continuous/backup-store.js';
 import type { Point } from '../../../ops/backup/continuous/segments.js';
-import { type BackupValues, type OpenBackup, openBackup } from '../../../ops/backup/continuous/settings.js';
+import {
+  type BackupValues,
+  backupSettings,
+  type OpenBackup,
+  openBackup,
+} from '../../../ops/backup/continuous/settings.js';
 import { readSecret } from '../../../ops/launch/secret-source.js';
 import { CommandFailed } from '../../../text/command-failed.js';
+import { escapeControls } from '../../../text/escape.js';
 import { UsageError } from '../../../text/usage-error.js';
 import type { Invocation, Result } from '../../invocation.js';
+
+const WAITING_EVERY_MS = 10_000;
 
 export interface ClusterValues extends BackupValues {
   readonly from?: string;
 }
 
 export async function withBackup(
-  { terminal: { env } }: Invocation,
+  { terminal }: Invocation,
   values: BackupValues,
   use: (backup: OpenBackup) => Promise<Result>,
 ): Promise<Result> {
-  const backup = await openBackup(values, (source, setting, folder) =>
-    readSecret(source, setting, { env, place: (path) => resolve(folder, path) }),
-  );
-  return await use(backup).finally(() => backup.target.close());
+  const { env } = terminal;
+  const settings = backupSettings(values, {
+    env,
+    readSecret: (source, setting, folder) =>
+      readSecret(source, setting, { env, place: (path) => resolve(folder, path) }),
+  });
+  let shownMs = -Infinity;
+  const backup = await openBackup(settings, (error, leftMs) => {
+    if (terminal.now() - shownMs < WAITING_EVERY_MS) return;
+    shownMs = terminal.now();
+    // On a terminal, the line replaces a progress bar, which is drawn again below it.
+    const start = terminal.errIsTty ? '\r\x1b[K' : '';
+    terminal.err(
+      `${start}waiting: ${escapeControls(describe(error))}; retrying for up to ${Math.ceil(leftMs / 1_000)} s\n`,
+    );
+  });
+  return await use(backup).finally(() => backup.patient.close());
 }
 
 /** Returns the store of the named cluster, or those of all clusters. @throws CommandFailed NO_RESTORE_POINT if there is none */
 export async function storesOf(
-  { target, keys }: OpenBackup,
+  { patient: target, keys }: OpenBackup,
   from: string | undefined,
 ): Promise<BackupStore[]> {
   const all = await clustersAt(target);

@@ -369,6 +369,11 @@ describe('railkv deploy', () => {
       'backup: { to: here, keyFrom: mail.password }\ndeploy:\n  backup: { host: b1 }',
       'backup.to: must be an s3:// URL or /var/backups/railkv/continuous',
     ],
+    [
+      'deploy:',
+      'backup: { to: s3://sales, region: EU West, keyFrom: mail.password }\ndeploy:\n  backup: { host: b1 }',
+      'backup.region: is not the code of a region',
+    ],
     ['  snapshots:', '  snapshot:', '22:3 deploy.snapshot: is not a key'],
   ])('refuses a file in which %j becomes %j, and writes nothing', async (from, to, complaint) => {
     const site = new TrialSite(FILE.replace(from, to));

@@ -9,7 +9,7 @@ import { type Listed, type Target, unusable } from './target.js';
 const LISTED_PER_BATCH = 256;
 const DELETE_CONCURRENCY = 16;
 /** Other errors, such as EIO and ESTALE from a network file system, may pass. */
-const PERMANENT = /^E(ACCES|PERM|NOTDIR|ISDIR|ROFS|LOOP|NAMETOOLONG|NOSPC|DQUOT|NOTSUP|RR_.*)$/;
+const PERMANENT = /^E(ACCES|EXIST|PERM|NOTDIR|ISDIR|ROFS|LOOP|NAMETOOLONG|NOSPC|DQUOT|NOTSUP|RR_.*)$/;
 
 export class DirectoryTarget implements Target {
   /** @param name An absolute path. */

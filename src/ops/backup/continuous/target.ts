@@ -4,6 +4,8 @@ import { EXIT } from '../../../proto/exit-codes.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 
 export const DELETES_MAX = 1_000;
+/** The test of a target is repeated, because the first write to a server that has just started can be slow enough to count as a stall. */
+const TEST_ATTEMPTS = 3;
 
 export interface Listed {
   readonly name: string;
@@ -58,6 +60,15 @@ export const unusable = (target: Pick<Target, 'name'>, why: unknown, isPermanent
  * @throws CommandFailed BACKUP_TARGET_UNUSABLE
  */
 export async function testTarget(target: Target, name: string): Promise<void> {
+  for (let attempt = 1; ; attempt += 1)
+    try {
+      return await tryOperations(target, name);
+    } catch (error) {
+      if (attempt === TEST_ATTEMPTS || !(error instanceof TargetUnusable) || error.isPermanent) throw error;
+    }
+}
+
+async function tryOperations(target: Target, name: string): Promise<void> {
   await target.create(name, Buffer.from('first'));
   const overwrites = await target.create(name, Buffer.from('second'));
   const kept = await target.get(name);

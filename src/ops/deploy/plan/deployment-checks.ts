@@ -4,7 +4,7 @@ import { basename, dirname, join, sep } from 'node:path';
 import { isLoopback, isWildcardHost } from '../../../edge/address.js';
 import { isLoopbackUrl } from '../../../railway/config/web-section.js';
 import { whyUnreadable } from '../../../text/why-unreadable.js';
-import { s3PlaceOf } from '../../config/backup-section.js';
+import { misreadSetting, s3PlaceOf } from '../../config/backup-section.js';
 import type { Finding, Path } from '../../config/config-document.js';
 import { filesIn } from '../folder-files.js';
 import { BACKUP_DIRECTORY } from '../machine-manifest.js';
@@ -220,6 +220,8 @@ function backupChecks({ config: { backup }, processes }: Deployment): Finding[] 
   if (processes.backup === undefined) return [];
   if (backup === undefined)
     return when(true, ['deploy', 'backup'], 'needs the section backup, with the keys to and keyFrom');
+  const misread = misreadSetting(backup);
+  if (misread !== undefined) return when(true, ['backup', misread.key], `${misread.fault}: ${misread.next}`);
   return when(
     s3PlaceOf(backup.to) === undefined && join(backup.to, sep) !== join(BACKUP_DIRECTORY, sep),
     ['backup', 'to'],
