@@ -1,4 +1,4 @@
-/** Reports a continuous backup that is behind, or that keeps data for too long. A cluster that expects none reports nothing. */
+/** Reports a continuous backup that is behind or damaged, or that keeps data for too long. A cluster that expects none reports nothing. */
 import type { BackupStatus } from '../client/index.js';
 import { formatElapsed } from '../text/format.js';
 import type { ClusterView } from './cluster-view.js';
@@ -33,6 +33,13 @@ export function backupProblems(view: Pick<ClusterView, 'nodes'>): Problem[] {
       subject: 'cluster',
       message: `the backup is behind (${describeBackup(backup)})${cause && `: ${cause}`}`,
       next: 'check that railkv backup run is running, and read its log; if this cluster needs no backup: railkv backup off',
+    });
+  if (backup.damage !== undefined)
+    problems.push({
+      kind: 'backup-damaged',
+      subject: 'cluster',
+      message: `some points may not be restorable, because ${backup.damage}`,
+      next: 'see the gaps with railkv backup list, find out why the target loses data, and then acknowledge the loss: railkv backup base',
     });
   if (backup.retentionOverdue)
     problems.push({

@@ -19,6 +19,7 @@ export const PROBLEM_KINDS = [
   'low-disk',
   'cache-too-small',
   'backup-behind',
+  'backup-damaged',
   'backup-overdue',
   'clock',
   'certificate',

@@ -38,18 +38,21 @@ it('backs up across a key rotation, restores a time and a point, and refuses wha
     return clusters[0].changes.some((change) => (before = change.before));
   });
 
+  expect(await backup.command('base')).toBe('saved a new base\n');
+
   cluster.nodes.railkv('cert', 'backup', '--dir', 'other');
   const wrongKey = ['--key-from', pathOf('other/backup.key')];
   await refuses('ALREADY_EXISTS', 'prune', clusterId, '--yes');
   await refuses('BACKUP_KEY_WRONG', 'prune', clusterId, '--yes', ...wrongKey);
   await backup.process.end('SIGTERM');
   expect(await backup.command('off')).toContain('expects no continuous backup');
+  await refuses('BACKUP_NOT_RUNNING', 'base');
   await cluster.nodes.endAll('SIGKILL');
   renameSync(pathOf('data'), pathOf('former'));
 
   expect(await backup.command('verify', '--drill')).toContain('restored and audited 3 groups');
   await refuses('BACKUP_KEY_WRONG', 'restore', ...wrongKey);
-  await refuses('NO_RESTORE_POINT', 'restore', '--to', '2020-01-01T08:00+08:00');
+  await refuses('NO_RESTORE_POINT', 'restore', '--to', '2020-01-01 08:00+08');
   await refuses('CONFIRMATION_NEEDED', 'restore', '--to', before.at);
   expect(existsSync(pathOf('data'))).toBe(false);
   await backup.command('restore', '--to', before.at, '--yes');

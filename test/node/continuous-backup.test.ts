@@ -6,13 +6,15 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { connectOver } from '../../src/client/connect.js';
 import type { RailkvClient } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
-import { changesSince, periodsOf, readContents } from '../../src/ops/backup/continuous/backup-contents.js';
+import { BASE_REQUEST_KEY, retentionLockKey } from '../../src/ops/backup/backup-keys.js';
+import { periodsOf, readContents } from '../../src/ops/backup/continuous/backup-contents.js';
 import type { BackupStore } from '../../src/ops/backup/continuous/backup-store.js';
 import { pieceName } from '../../src/ops/backup/continuous/bases.js';
 import { newBackupKey } from '../../src/ops/backup/continuous/encryption.js';
+import { changesAfter, changesSince } from '../../src/ops/backup/continuous/later-changes.js';
 import { snapshotOfPoint, verifyBackup } from '../../src/ops/backup/continuous/point-snapshot.js';
-import { changesAfter, choosePoint, type Wanted } from '../../src/ops/backup/continuous/restore-point.js';
-import { segmentName } from '../../src/ops/backup/continuous/segments.js';
+import { choosePoint, type Wanted } from '../../src/ops/backup/continuous/restore-point.js';
+import { encodeSegment, hashOf, readSegment, segmentName } from '../../src/ops/backup/continuous/segments.js';
 import { Shipper } from '../../src/ops/backup/continuous/shipper.js';
 import { MemoryTarget, seededStore } from '../../src/ops/backup/continuous/testing/memory-target.js';
 import { LogGap, LogTail } from '../../src/ops/backup/log/log-tail.js';
@@ -227,7 +229,10 @@ describe.each<[string, (path: string) => unknown]>([
       message: expect.stringContaining(`the last usable point is point ${usable} `),
     };
     await expect(restored()).rejects.toMatchObject(error);
-    await expect(verifyBackup(job, await readContents(store))).rejects.toMatchObject(error);
+    expect(await verifyBackup(job, await readContents(store))).toMatchObject({
+      newest: { point: { number: usable } },
+      faults: [{ reason: error.reason }],
+    });
     expect(await restored({ number: usable })).toEqual(['one']);
   });
 
@@ -237,7 +242,7 @@ describe.each<[string, (path: string) => unknown]>([
     await buy('two');
     const contents = await readContents(store);
     damage(store.pathOf(pieceName(contents.bases[1]!.number, 0)));
-    await expect(verifyBackup(job, contents)).rejects.toMatchObject({ reason: 'SNAPSHOT_DAMAGED' });
+    expect((await verifyBackup(job, contents)).faults).toMatchObject([{ reason: 'SNAPSHOT_DAMAGED' }]);
     expect(await restored()).toEqual(['one', 'two']);
     damage(store.pathOf(pieceName(contents.bases[0]!.number, 0)));
     await expect(restored()).rejects.toThrow('no point is usable');
@@ -270,5 +275,125 @@ it('lists a later erasure, and has the erased address in no object after the ret
 it('reports a retention that cannot delete', async () => {
   vi.spyOn(target, 'delete').mockRejectedValue(new Error('the object is locked'));
   for (let day = 0; day < 5; day += 1) await nextDay();
+  await sim.sleep(30_000);
   expect(running.shipper.report).toMatchObject({ retentionOverdue: true, cause: 'the object is locked' });
+});
+
+/** A start checks the target, as the process otherwise does every ten minutes. */
+async function restart(): Promise<void> {
+  running.stop();
+  running = start();
+  await sim.sleep(6_000);
+}
+
+function truncate(name: string): void {
+  target.objects.set(store.pathOf(name), target.objects.get(store.pathOf(name))!.subarray(0, -1));
+}
+
+const baseNumbers = async (): Promise<readonly number[]> => (await readContents(store)).finished;
+
+it('reports a truncated segment of an old period, saves one base for it, and forgets it after a requested base', async () => {
+  await buy('one');
+  const cut = await newest();
+  await buy('two');
+  await nextDay();
+  truncate(segmentName(cut));
+  await restart();
+  await restart();
+  expect(running.shipper.report.damage).toContain(segmentName(cut));
+  expect(await baseNumbers()).toHaveLength(3);
+  expect(await periodsOf(await readContents(store))).toMatchObject([
+    { to: { number: cut - 1 } },
+    { bases: 2 },
+  ]);
+  const before = await choose();
+  await sim.cluster.finish(client.kv.put(BASE_REQUEST_KEY, 'now'));
+  await sim.sleep(6_000);
+  expect(await sim.cluster.finish(client.kv.get(BASE_REQUEST_KEY))).toBeUndefined();
+  await restart();
+  expect(running.shipper.report.damage).toBeUndefined();
+  expect(await baseNumbers()).toHaveLength(4);
+  expect(await changesAfter(job, await readContents(store), before)).toMatchObject({ writes: 0 });
+});
+
+it('frees a full target once it has the lock, but leaves an unfinished base until it has written a segment', async () => {
+  await nextDay();
+  const [old, kept] = await baseNumbers();
+  running.stop();
+  const unfinished = store.pathOf(pieceName(kept! - 1, 0));
+  target.objects.set(unfinished, Buffer.of(1));
+  const full = vi.spyOn(target, 'create').mockRejectedValue(new Error('no space left'));
+  const lock = await sim.cluster.finish(client.kv.lock(retentionLockKey('tickets')));
+  clock.offsetMs += 2 * DAY_MS;
+  await restart();
+  expect(await baseNumbers()).toEqual([old, kept]);
+  await sim.cluster.finish(lock.release());
+  await sim.sleep(10_000);
+  expect([await baseNumbers(), target.objects.has(unfinished)]).toEqual([[kept], true]);
+  full.mockRestore();
+  await sim.sleep(6_000);
+  expect(target.objects.has(unfinished)).toBe(false);
+});
+
+it('counts the later writes of plain keys, and lists a large deletion with the point before it', async () => {
+  const chosen = await choose();
+  for (let at = 0; at < 20; at += 1) await sim.railway.kv.put(`k${at}`, '<kept>');
+  await sim.sleep(2_000);
+  const before = await newest();
+  await sim.railway.kv.deletePrefix('k');
+  await sim.sleep(2_000);
+  const contents = await readContents(store);
+  expect(await changesAfter(job, contents, chosen)).toMatchObject({ writes: 40, purchases: 0 });
+  expect(await changesSince(job, contents, 0)).toMatchObject([{ deleted: 20, before: { number: before } }]);
+});
+
+it('finds a later erasure in the index or in its segment, and admits the loss of both', async () => {
+  const chosen = await choose();
+  await buy('one');
+  await sim.cluster.finish(client.orders.eraseBuyer('ann'));
+  for (const name of ['two', 'three', 'four']) await buy(name);
+  const contents = await readContents(store);
+  const index = [...target.objects.keys()].find((path) => path.includes('erasures/'))!;
+  const segment = index.replace('erasures', 'log');
+  const get = vi.spyOn(target, 'get');
+  const without = (...lost: string[]) => {
+    get.mockImplementation(async (path) => (lost.includes(path) ? undefined : target.objects.get(path)));
+    return changesAfter(job, contents, chosen);
+  };
+  const whole = { purchases: 4, erased: new Set(['ann']), isWhole: true };
+  expect(await without(segment)).toMatchObject(whole);
+  expect(get).toHaveBeenCalledTimes(2);
+  expect(await without(index)).toMatchObject(whole);
+  expect(await without(index, segment)).toMatchObject({ purchases: 4, isWhole: false });
+});
+
+it('finds the writes, erasures, pauses and faults of segments without totals', async () => {
+  const number = await newest();
+  await sim.cluster.finish(client.orders.eraseBuyer('ann'));
+  await buy('one');
+  clock.offsetMs += 100_000;
+  await buy('two');
+  const cut = await newest();
+  await buy('three');
+  running.stop();
+  await store.deleteBelow('erasures/', Infinity);
+  let previous = '';
+  for (const each of await store.numbers('log/')) {
+    const { header, logs } = await readSegment(store, each);
+    const bytes = encodeSegment({ ...header, previous, totals: undefined }, logs);
+    previous = hashOf(bytes);
+    target.objects.delete(store.pathOf(segmentName(each)));
+    await store.create(segmentName(each), bytes, (attempt) => attempt());
+  }
+  await restart();
+  await buy('four');
+  const contents = await readContents(store);
+  expect(await changesAfter(job, contents, await choose({ number }))).toMatchObject({
+    purchases: 4,
+    erased: new Set(['ann']),
+    isWhole: true,
+  });
+  expect(await periodsOf(contents)).toMatchObject([{}, { to: { number: contents.last } }]);
+  truncate(segmentName(cut));
+  expect((await periodsOf(contents)).at(-1)?.to.number).toBe(cut - 1);
 });

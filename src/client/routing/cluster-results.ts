@@ -92,6 +92,7 @@ const backupFrom = ({ report, reportAgeMs }: pb.BackupStatus.$Properties): Backu
   ...(report && { reportAgeMs: reportAgeMs ?? 0 }),
   cause: report?.cause ?? '',
   retentionOverdue: report?.retentionOverdue ?? false,
+  ...(report?.damage && { damage: report.damage }),
 });
 
 export function nodeStatusFrom(status: pb.NodeStatusResponse): NodeStatus {

@@ -298,6 +298,8 @@ export interface BackupStatus {
   readonly cause: string;
   /** True if the target has objects that should have been deleted. */
   readonly retentionOverdue: boolean;
+  /** Describes the missing or truncated objects that no operator has acknowledged. Absent if there are none. */
+  readonly damage?: string;
 }
 
 /** A node's cache of decoded rows. */

@@ -2755,6 +2755,9 @@ export namespace railkv {
             /** BackupReport retentionOverdue. */
             retentionOverdue: boolean;
 
+            /** BackupReport damage. */
+            damage: string;
+
             /**
              * Creates a new BackupReport instance using the specified properties.
              * @param [properties] Properties to set
@@ -2798,6 +2801,9 @@ export namespace railkv {
 
                 /** BackupReport retentionOverdue */
                 retentionOverdue?: (boolean|null);
+
+                /** BackupReport damage */
+                damage?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

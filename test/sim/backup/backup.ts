@@ -111,7 +111,10 @@ export class SimBackup {
       });
     }
     const store = this.#storeOf(this.#processes.objects);
-    return this.#replay(store, await verifyBackup(JOB, await readContents(store)));
+    const { newest, faults } = await verifyBackup(JOB, await readContents(store));
+    if (newest === undefined || faults.length > 0)
+      return this.world.fail('ReplayIsIdentical', faults[0]?.message ?? 'the backup has no exact point');
+    return this.#replay(store, newest);
   }
 
   #storeOf(objects: Map<string, Buffer>): BackupStore {

@@ -3,13 +3,14 @@ import { type Command, Option } from 'commander';
 import type { BackupValues } from '../../../ops/backup/continuous/settings.js';
 import { type Cli, examples } from '../../cli.js';
 import { clusterOptions, outputOption } from '../../options.js';
+import { requestBase } from './base.js';
 import { type ListValues, list, prune, type VerifyValues, verify } from './inspect.js';
 import { type PointValues, restore } from './restore.js';
 import { off, run } from './run.js';
 
 const RUN_NOTES = `It reads the backup section of the cluster file (docs/backup.md), and runs until it is stopped. Run one for each cluster. It keeps no local state, so it can move to another machine.
 From its first start on, railkv status reports the backup's lag. It prints "ready: ..." on standard error, and its log on standard output.`;
-const RESTORE_NOTES = `It needs only the target and the key. The new cluster gets its own id. Going back in time discards all later sales and recalls no refund, so the command counts the later purchases and asks first.
+const RESTORE_NOTES = `It needs only the target and the key. The new cluster gets its own id. Going back in time discards all later sales and recalls no refund, so the command counts the later writes and asks first.
 The disk needs space for two more copies of the data while the command runs.`;
 
 /** Adds the options that find a backup without a running cluster. */
@@ -23,6 +24,10 @@ function targetOptions(command: Command, choosesCluster = true): Command {
     new Option('--key-from <source>', 'the key file, or env:NAME'),
     new Option('--endpoint <url>', 'the URL of an S3-compatible server'),
     new Option('--region <region>', 'the region of the bucket'),
+    new Option('--addressing <style>', 'whether the bucket is in the path or in the host name').choices([
+      'path',
+      'virtual',
+    ]),
     new Option('--credentials-from <source>', 'a file with ACCESS_KEY_ID:SECRET_ACCESS_KEY, or env:NAME'),
   ];
   if (choosesCluster)
@@ -41,7 +46,7 @@ export function addBackup(parent: Command, cli: Cli): void {
     .description('Show the periods that can be restored.')
     .option(
       '--changes <duration>',
-      'also list the imports, amendments and erasures of this recent time, each with the point before it',
+      'also list the imports, amendments, large deletions and erasures of this recent time, each with the point before it',
     );
   targetOptions(listing)
     .addHelpText('after', examples(['railkv backup list', 'railkv backup list --changes 2h']))
@@ -69,7 +74,7 @@ export function addBackup(parent: Command, cli: Cli): void {
       ).conflicts('data'),
     )
     .option('--skip-erasures', 'do not repeat the erasures that follow the point')
-    .option('--yes', 'do not ask before discarding later purchases');
+    .option('--yes', 'do not ask before discarding later writes');
   targetOptions(restoring)
     .addHelpText(
       'after',
@@ -87,7 +92,7 @@ export function addBackup(parent: Command, cli: Cli): void {
     );
   const verifying = backup
     .command('verify')
-    .description('Decrypt every object of the backup, and check that none is missing.')
+    .description('Decrypt every object of the backup, and report all that are missing or corrupt.')
     .option(
       '--drill',
       'also restore the newest point into a temporary folder (TMPDIR), audit it and delete it',
@@ -125,6 +130,18 @@ function addRunning(backup: Command, cli: Cli): void {
       examples(['railkv backup run', 'railkv backup run --config /etc/railkv/cluster.yaml'], RUN_NOTES),
     )
     .action((values: BackupValues) => cli.run(running, 'serves', (invocation) => run(invocation, values)));
+  const saving = backup
+    .command('base')
+    .description('Make the running backup save a base now, and wait until it is complete.');
+  clusterOptions(saving)
+    .addHelpText(
+      'after',
+      examples(
+        ['railkv backup base'],
+        'Later points then need no earlier object. It also acknowledges the faults that railkv status reports as backup-damaged.',
+      ),
+    )
+    .action(() => cli.run(saving, 'changes', requestBase));
   const stopping = backup
     .command('off')
     .description('Record that the cluster has no continuous backup, after its process was stopped.');

@@ -1,17 +1,19 @@
 /** `railkv backup list`, `verify` and `prune`. */
 import { tmpdir } from 'node:os';
 import {
-  changesSince,
+  type Contents,
   describePoint,
-  type ListedChange,
   periodsOf,
   readContents,
+  withLastUsable,
 } from '../../../ops/backup/continuous/backup-contents.js';
 import { asFault, type BackupStore } from '../../../ops/backup/continuous/backup-store.js';
-import { verifyBackup } from '../../../ops/backup/continuous/point-snapshot.js';
+import type { UnreadableObject } from '../../../ops/backup/continuous/encryption.js';
+import { changesSince, type ListedChange } from '../../../ops/backup/continuous/later-changes.js';
+import { type Verified, verifyBackup } from '../../../ops/backup/continuous/point-snapshot.js';
+import { choosePoint, type Usable } from '../../../ops/backup/continuous/restore-point.js';
 import { pruneCluster } from '../../../ops/backup/continuous/retention.js';
-import { readSegment } from '../../../ops/backup/continuous/segments.js';
-import { IDLE_POINT_MS } from '../../../ops/backup/continuous/shipper.js';
+import { IDLE_POINT_MS, readSegment } from '../../../ops/backup/continuous/segments.js';
 import { drill } from '../../../ops/backup/continuous/work-folder.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { CommandFailed } from '../../../text/command-failed.js';
@@ -35,6 +37,8 @@ export type ListValues = ClusterValues & { readonly changes?: string };
 export type VerifyValues = ClusterValues & { readonly drill?: true };
 
 const NAMES_MAX = 3;
+/** Further faults are only counted, because a lost folder or key can affect millions of objects. */
+const FAULTS_MAX = 1_000;
 
 export function list(invocation: Invocation, values: ListValues): Promise<Result> {
   const sinceMs =
@@ -61,10 +65,12 @@ async function listCluster(
 ): Promise<{ human: string; json: Json; hasFaults: boolean }> {
   const { colours } = invocation;
   const contents = await readContents(store);
-  const faults = [...contents.faults];
-  const periods = await periodsOf(contents, (fault) => faults.push(fault));
+  const found = new Map<string, UnreadableObject>();
+  const onFault = (fault: UnreadableObject): void => void found.set(fault.object, fault);
+  const periods = await periodsOf(contents, onFault);
   const changes =
-    sinceMs === undefined ? undefined : await changesSince(jobOf(invocation), contents, sinceMs);
+    sinceMs === undefined ? undefined : await changesSince(jobOf(invocation), contents, sinceMs, onFault);
+  const faults = [...found.values()];
   const periodRows = periods.flatMap(({ from, to, bases }, at) => [
     ...(at === 0
       ? []
@@ -84,8 +90,8 @@ async function listCluster(
     changeRows &&
       (changeRows.length > 0
         ? renderTable(['TIME', right('POINT BEFORE'), 'CHANGE'], changeRows, colours)
-        : 'no import, amendment or erasure in that time\n'),
-    ...faults.map(({ reason, message }) => `${colours.red(reason)} ${message}\n`),
+        : 'no import, amendment, large deletion or erasure in that time\n'),
+    ...faultLines(faults, colours.red).map((line) => `${line}\n`),
   ];
   const json = {
     clusterId: store.clusterId,
@@ -96,10 +102,29 @@ async function listCluster(
   return { human: human.filter(Boolean).join(''), json, hasFaults: faults.length > 0 };
 }
 
-const changeJson = ({ atMs, before, published, amended, cancelled, erased }: ListedChange): Json => ({
+const faultLines = (
+  faults: readonly UnreadableObject[],
+  colour: (text: string) => string = String,
+): string[] => [
+  ...(faults.length > FAULTS_MAX
+    ? [`(${plural(faults.length - FAULTS_MAX, 'earlier fault')} not shown)`]
+    : []),
+  ...faults.slice(-FAULTS_MAX).map(({ reason, message }) => `${colour(reason)} ${message}`),
+];
+
+const changeJson = ({
+  atMs,
+  before,
+  published,
+  deleted,
+  amended,
+  cancelled,
+  erased,
+}: ListedChange): Json => ({
   at: timeOf(atMs),
   before: before === undefined ? null : pointJson(before),
   published,
+  deleted,
   amended: [...amended],
   cancelled: [...cancelled],
   erased: [...erased],
@@ -111,16 +136,24 @@ function describeChange(change: ListedChange): string {
     const more = names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : '';
     return names.length > 0 && `${kind} ${names.slice(0, NAMES_MAX).join(', ')}${more}`;
   });
-  return [change.published > 0 && `published ${plural(change.published, 'run')}`, ...named]
+  return [
+    change.published > 0 && `published ${plural(change.published, 'run')}`,
+    change.deleted > 0 && `deleted ${plural(change.deleted, 'key')}`,
+    ...named,
+  ]
     .filter(Boolean)
     .join('; ');
 }
 
 export const verify = (invocation: Invocation, values: VerifyValues): Promise<Result> =>
   withContents(invocation, values, async (contents) => {
-    const { terminal, colours } = invocation;
+    const { colours } = invocation;
     const { store, bases, last } = contents;
-    const newest = await verifyBackup(jobOf(invocation), contents);
+    const verified = await verifyBackup(jobOf(invocation), contents);
+    const drilled =
+      values.drill && verified.newest && (await timeDrill(invocation, contents, verified.newest));
+    if (verified.faults.length > 0) throw failureOf(verified, drilled);
+    const newest = verified.newest ?? (await choosePoint(jobOf(invocation), contents, {}));
     const segments = last + 1 - bases[0]!.number;
     const human = `${colours.green('ok')} ${plural(bases.length, 'base')} and ${plural(segments, 'segment')} of cluster ${store.clusterId} are intact; the newest is ${describePoint(newest.point)}\n`;
     const json = {
@@ -129,15 +162,45 @@ export const verify = (invocation: Invocation, values: VerifyValues): Promise<Re
       segments,
       point: pointJson(newest.point),
     };
-    if (!values.drill) return { human, json };
-    const beganMs = terminal.now();
-    const { groups } = await drill(jobOf(invocation), contents, newest, tmpdir());
-    const durationMs = terminal.now() - beganMs;
+    if (drilled === undefined) return { human, json };
     return {
-      human: `${human}${colours.green('drill')}: restored and audited ${plural(groups, 'group')} in ${(durationMs / 1_000).toFixed(1)} s, and deleted them again\n`,
-      json: { ...json, drill: { groups, durationMs } },
+      human: `${human}${colours.green('drill')}: ${describeDrill(drilled)}\n`,
+      json: { ...json, drill: { ...drilled } },
     };
   });
+
+interface Drilled {
+  readonly groups: number;
+  readonly durationMs: number;
+}
+
+/** It lists the target and chooses the point again, because a real restore spends that time too. */
+async function timeDrill(invocation: Invocation, { store }: Contents, { point }: Usable): Promise<Drilled> {
+  const [job, beganMs] = [jobOf(invocation), invocation.terminal.now()];
+  const contents = await readContents(store);
+  const chosen = await choosePoint(job, contents, { number: point.number });
+  const { groups } = await drill(job, contents, chosen, tmpdir());
+  return { groups, durationMs: invocation.terminal.now() - beganMs };
+}
+
+const describeDrill = ({ groups, durationMs }: Drilled): string =>
+  `restored and audited ${plural(groups, 'group')} in ${(durationMs / 1_000).toFixed(1)} s, and deleted them again`;
+
+function failureOf({ faults, newest }: Verified, drilled: Drilled | undefined): CommandFailed {
+  const { reason, message, details } = withLastUsable(faults[0]!, newest?.point);
+  const lines = [
+    message,
+    ...faultLines(faults.slice(1)),
+    ...(drilled ? [`drill: ${describeDrill(drilled)}`] : []),
+  ];
+  return new CommandFailed(reason, lines.join('\n'), {
+    next:
+      reason === 'SNAPSHOT_DAMAGED'
+        ? `if the cluster is running, save a new base with railkv backup base; otherwise ${details.next}`
+        : `${details.next}`,
+    metadata: { ...details.metadata, faults: String(faults.length) },
+  });
+}
 
 export const prune = (
   invocation: Invocation,

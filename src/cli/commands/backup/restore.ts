@@ -1,8 +1,9 @@
 /** `railkv backup restore`. Nothing is created in the nodes' directories until the whole point has been replayed and checked. */
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { describePoint } from '../../../ops/backup/continuous/backup-contents.js';
+import { changesAfter } from '../../../ops/backup/continuous/later-changes.js';
 import { snapshotOfPoint } from '../../../ops/backup/continuous/point-snapshot.js';
-import { changesAfter, choosePoint } from '../../../ops/backup/continuous/restore-point.js';
+import { choosePoint } from '../../../ops/backup/continuous/restore-point.js';
 import { inWorkFolder, moveSnapshot } from '../../../ops/backup/continuous/work-folder.js';
 import { FOLDER_MODE } from '../../../ops/backup/manifest.js';
 import { type RestoreValues, restorePlace } from '../../../ops/backup/restore.js';
@@ -39,10 +40,10 @@ export async function restore(invocation: Invocation, values: PointValues): Prom
   return await withContents(invocation, values, async (contents) => {
     const job = jobOf(invocation);
     const chosen = await choosePoint(job, contents, wanted);
-    const { purchases, erased, isWhole } = await changesAfter(job, contents, chosen);
+    const { writes, purchases, erased, isWhole } = await changesAfter(job, contents, chosen);
     const point = describePoint(chosen.point);
-    const loss = `${point} is followed by ${plural(purchases, 'purchase')}${isWhole ? '' : ', and by changes that the backup lacks'}`;
-    if ((values.to ?? values.point) !== undefined && (purchases > 0 || !isWhole) && !values.yes)
+    const loss = `${point} is followed by ${plural(writes, 'write')}, including ${plural(purchases, 'purchase')}${isWhole ? '' : ', and by changes that the backup lacks'}`;
+    if ((values.to ?? values.point) !== undefined && (writes > 0 || !isWhole) && !values.yes)
       await confirm(invocation, `${loss}; the restore discards them, and recalls no refund`);
     const pendingErasures = values.skipErasures ? [] : [...erased];
     if (snapshot !== undefined) mkdirSync(snapshot, { recursive: true, mode: FOLDER_MODE });
@@ -56,13 +57,18 @@ export async function restore(invocation: Invocation, values: PointValues): Prom
       erased.size === 0
         ? ''
         : `erased after the point, and ${values.skipErasures ? 'now restored' : 'erased again after the reconciliation'}: ${[...erased].join(', ')}\n`;
+    const unknown = isWhole
+      ? ''
+      : 'the backup may lack later erasures: repeat them from your own records with railkv buyer erase\n';
     return {
       ...result,
-      human: `${loss}\n${erasures}${String(result.human)}`,
+      human: `${loss}\n${erasures}${unknown}${String(result.human)}`,
       json: {
         ...(result.json as object),
         point: pointJson(chosen.point),
+        laterWrites: writes,
         laterPurchases: purchases,
+        laterChangesKnown: isWhole,
         pendingErasures,
       },
     };
@@ -80,9 +86,10 @@ async function keep(folder: string, directory: string): Promise<Result> {
 
 /** The offset is required, because a wrong time zone would silently discard hours of sales. @throws UsageError */
 function parseExactTime(text: string): number {
-  const [, date = '', time, offset] =
-    /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|[+-]\d\d:?\d\d)$/i.exec(text.trim()) ?? [];
-  const ms = Date.parse(`${date}T${time}${offset}`);
+  const [, date = '', time, offset = ''] =
+    /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|[+-]\d\d(?::?\d\d)?)$/i.exec(text.trim()) ??
+    [];
+  const ms = Date.parse(`${date}T${time}${offset.replace(/^[+-]\d\d$/, '$&:00')}`);
   if (isCalendarDate(date) && Number.isFinite(ms)) return ms;
   throw new UsageError(
     `--to '${text}' is not a time with a UTC offset`,

@@ -2,10 +2,13 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RailkvError } from '../../../client/index.js';
+import { describe } from '../../../env/describe.js';
 import type { Logger } from '../../../env/env.js';
 import { listenForStop } from '../../../env/stop-signals.js';
-import { BackupStore } from '../../../ops/backup/continuous/backup-store.js';
-import type { BackupValues } from '../../../ops/backup/continuous/settings.js';
+import { readContents, surveyOf } from '../../../ops/backup/continuous/backup-contents.js';
+import { BackupStore, clustersAt } from '../../../ops/backup/continuous/backup-store.js';
+import { applyRetention } from '../../../ops/backup/continuous/retention.js';
+import type { BackupValues, OpenBackup } from '../../../ops/backup/continuous/settings.js';
 import { Shipper } from '../../../ops/backup/continuous/shipper.js';
 import { testTarget } from '../../../ops/backup/continuous/target.js';
 import { jobEnv } from '../../../ops/launch/job-env.js';
@@ -20,7 +23,14 @@ export const run = (invocation: Invocation, values: BackupValues): Promise<Resul
   withBackup(invocation, values, async ({ target, keys, keepMs }) => {
     const env = jobEnv('backup');
     onParentGone(() => process.exit());
-    await testTarget(target, `test-${randomBytes(8).toString('hex')}`);
+    const test = (): Promise<void> => testTarget(target, `test-${randomBytes(8).toString('hex')}`);
+    await test().catch(async (error: unknown) => {
+      const isFreed = await freeSpace(invocation, { target, keys, keepMs }, env.clock.wallMs()).catch(
+        (why: unknown) => env.log.warn({ why: describe(why) }, 'retention failed'),
+      );
+      if (!isFreed) throw error;
+      await test();
+    });
     reportState(invocation, 'waiting', 'it needs the nodes, and a first restore point');
     const store = new BackupStore(target, keys, await clusterIdOf(invocation, env.log));
     const [signals, stop] = [listenForStop(), new AbortController()];
@@ -40,6 +50,20 @@ export const run = (invocation: Invocation, values: BackupValues): Promise<Resul
     await shipper.run(stop.signal).finally(signals.release);
     return { human: '', json: undefined };
   });
+
+/** Applies the retention to a target that fails its test, because it may be full. @returns false if it has no backup to free */
+async function freeSpace(
+  invocation: Invocation,
+  { target, keys, keepMs }: Omit<OpenBackup, 'patient'>,
+  nowMs: number,
+): Promise<boolean> {
+  if ((await clustersAt(target).catch(() => [])).length === 0) return false;
+  const client = await invocation.client();
+  const store = new BackupStore(target, keys, (await client.cluster.describe()).clusterId);
+  return (
+    (await applyRetention({ store, client }, await surveyOf(await readContents(store)), nowMs - keepMs)) > 0
+  );
+}
 
 /** Waits for the cluster, because the nodes may start after this process. */
 async function clusterIdOf(invocation: Invocation, log: Logger): Promise<string> {

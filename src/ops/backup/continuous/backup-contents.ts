@@ -1,26 +1,41 @@
-/** Reads what a backup can restore: its periods, its recent changes, and whether every object is intact. */
-import { inParallel } from '../../../env/in-parallel.js';
+/**
+ * The one model of a target's contents, from which the status, the listing, the retention, the verification and the restore all work.
+ * `Contents` has the whole bases and the end of the log. A `Survey` adds the segments that each base can reach.
+ */
 import { CommandFailed } from '../../../text/command-failed.js';
 import type { BackupJob } from '../backup-job.js';
-import { asFault, type BackupStore, CONCURRENCY } from './backup-store.js';
-import { type Base, pieceName, readBases } from './bases.js';
+import type { BackupStore } from './backup-store.js';
+import { type Base, type Bases, readBases } from './bases.js';
 import { UnreadableObject } from './encryption.js';
-import { addChanges, type Changes, noChanges } from './later-changes.js';
-import { lastSegment, type Point, readSegment, readSegments, type Segment } from './segments.js';
+import { ERASURE_FOLDER } from './erasure-index.js';
+import { type BlockCache, continues, readSpans } from './log-spans.js';
+import { SegmentSizes } from './segment-sizes.js';
+import { lastSegment, type Point, readSegments, type Segment } from './segments.js';
 
 export type Progressing = Pick<BackupJob, 'progress'>;
 
-export interface Contents {
+export interface Contents extends Bases {
   readonly store: BackupStore;
-  /** The readable bases, oldest first. */
-  readonly bases: readonly Base[];
+  /** Objects with a lower number are ignored. */
+  readonly from: number;
+  /** The segment at which the oldest finished base began. Without a base, it is beyond `last`. */
+  readonly first: number;
   /** The number of the newest segment. */
   readonly last: number;
-  /** The bases that cannot be read. */
-  readonly faults: readonly UnreadableObject[];
 }
 
-/** Every point from `from` to `to` can be restored. */
+export interface Survey {
+  readonly contents: Contents;
+  /** The bases that can restore a point, each with the last segment that it serves. Like the periods, they have the oldest first. */
+  readonly usable: ReadonlyMap<Base, number>;
+  readonly periods: readonly Period[];
+  /** The faults of the bases, and then those of the log. */
+  readonly faults: readonly UnreadableObject[];
+  /** The lowest number of a stored segment. */
+  readonly lowest: number;
+}
+
+/** Every point and every time from `from` to `to` can be restored. */
 export interface Period {
   readonly from: Point;
   readonly to: Point;
@@ -49,119 +64,86 @@ export function withLastUsable(fault: UnreadableObject, usable: Point | undefine
   );
 }
 
-export async function readContents(store: BackupStore): Promise<Contents> {
-  const { complete, unreadable, lastNumber } = await readBases(store);
-  const last = await lastSegment(store, Math.max(lastNumber, complete.at(-1)?.first.number ?? 0));
-  return { store, bases: complete, last, faults: [...unreadable.values()] };
+/** @param range Without `last`, the log ends at the highest number that any object mentions. */
+export async function readContents(
+  store: BackupStore,
+  range: { readonly from?: number; readonly last?: number } = {},
+): Promise<Contents> {
+  const { from = 0 } = range;
+  const bases = await readBases(store, from);
+  const mentioned = Math.max(
+    0,
+    ...bases.finished,
+    ...bases.unfinished,
+    ...bases.manifests.map(({ first }) => first.number),
+  );
+  const last = range.last ?? (await store.highest(ERASURE_FOLDER, await lastSegment(store, mentioned)));
+  return { ...bases, store, from, first: bases.finished[0] ?? last + 1, last };
 }
 
-/** Reads the segments from a number to the newest, and shows the progress. */
+/** The bases that can replay up to a segment, if the log is unbroken from `unbrokenFrom` to it. */
+const basesServing = ({ bases }: Contents, unbrokenFrom: number, segment: number): Base[] =>
+  bases.filter(({ number, first }) => number >= unbrokenFrom && first.number <= segment);
+
+/** Lists the log, and reads a few headers. The listing begins after `last` was determined, so a running writer causes no false gap. */
+export async function surveyOf(contents: Contents, cache: BlockCache = new Map()): Promise<Survey> {
+  const { store } = contents;
+  const sizes = await SegmentSizes.list(store, contents.from);
+  const { spans, faults } = await readSpans({ store, sizes, cache }, contents.first, contents.last);
+  const [usable, periods] = [new Map<Base, number>(), [] as Period[]];
+  let unbrokenFrom = 0;
+  for (const [at, span] of spans.entries()) {
+    if (!continues(spans[at - 1], span)) unbrokenFrom = span.first;
+    const serving = basesServing(contents, unbrokenFrom, span.last);
+    if (serving[0] === undefined) continue;
+    for (const base of serving) usable.set(base, span.last);
+    // A base serves a later span only across a pause, which ends with a point.
+    const from = serving[0].first.number >= span.first ? serving[0].first : span.opening!;
+    const to = span.lastExact && span.lastExact.number > from.number ? span.lastExact : from;
+    const bases = 1 + serving.filter(({ first }) => first.number > from.number).length;
+    periods.push({ from: await firstExact(store, from, to), to, bases });
+  }
+  return { contents, usable, periods, faults: [...contents.faults, ...faults], lowest: sizes.lowest };
+}
+
+/** A period begins at an exact point if it has one, because a time never selects an inexact point. */
+async function firstExact(store: BackupStore, from: Point, to: Point): Promise<Point> {
+  if (from.exact) return from;
+  for await (const segment of readSegments(store, from.number + 1, to.number))
+    if ('header' in segment && segment.header.point?.exact) return segment.header.point;
+  return to;
+}
+
+/** @param onFault Receives every fault of the survey. */
+export async function periodsOf(
+  contents: Contents,
+  onFault?: (fault: UnreadableObject) => void,
+): Promise<readonly Period[]> {
+  const { periods, faults } = await surveyOf(contents);
+  for (const fault of faults) onFault?.(fault);
+  return periods;
+}
+
+/** Reads the segments from a number to the newest, each with the newest base that serves it, and shows the progress. */
 export async function* segmentsFrom(
   job: Progressing,
-  { store, last }: Contents,
+  contents: Contents,
   first: number,
-): AsyncGenerator<Segment | UnreadableObject> {
-  const progress = job.progress('reading segments', last + 1 - first);
-  let done = 0;
+): AsyncGenerator<(Segment & { readonly base: Base | undefined }) | UnreadableObject> {
+  const progress = job.progress('reading segments', contents.last + 1 - first);
+  let [done, unbrokenFrom] = [0, first];
   try {
-    for await (const segment of readSegments(store, first, last)) {
-      yield segment;
+    for await (const segment of readSegments(contents.store, first, contents.last)) {
       progress.update(++done);
+      if (segment instanceof UnreadableObject) {
+        unbrokenFrom = first + done;
+        yield segment;
+      } else {
+        const { number, series } = segment.header;
+        yield { ...segment, base: basesServing(contents, Math.max(unbrokenFrom, series), number).at(-1) };
+      }
     }
   } finally {
     progress.stop();
   }
-}
-
-/**
- * Reads only the last readable segment of each series. Oldest first.
- * @param onFault Receives the unreadable segments that follow it.
- */
-export async function periodsOf(
-  { store, bases, last }: Contents,
-  onFault?: (fault: UnreadableObject) => void,
-): Promise<Period[]> {
-  const periods: Period[] = [];
-  for (let number = last; number >= (bases[0]?.number ?? Infinity); ) {
-    const segment = await readSegment(store, number).catch(asFault);
-    if (segment instanceof UnreadableObject) {
-      onFault?.(segment);
-      // A missing key can affect the segments of many days.
-      if (segment.reason === 'BACKUP_KEY_WRONG') break;
-      number -= 1;
-      continue;
-    }
-    const { series, lastExact } = segment.header;
-    const own = bases.filter((base) => base.series === series && base.first.number <= number);
-    const from = own[0]?.first;
-    if (from !== undefined)
-      periods.unshift({
-        from,
-        to: lastExact && lastExact.number > from.number ? lastExact : from,
-        bases: own.length,
-      });
-    number = series - 1;
-  }
-  return periods;
-}
-
-export interface ListedChange extends Changes {
-  readonly atMs: number;
-  /** The last exact point that does not contain the change. */
-  readonly before: Point | undefined;
-}
-
-/** Changes that follow each other within this time are listed as one, because an import spans many segments. */
-const SAME_CHANGE_MS = 3_000;
-
-/** Lists the imports, amendments, cancellations and erasures since a time. */
-export async function changesSince(
-  job: Progressing,
-  contents: Contents,
-  sinceMs: number,
-): Promise<ListedChange[]> {
-  const { bases } = contents;
-  const start = bases.findLast(({ first }) => first.endedMs <= sinceMs) ?? bases[0];
-  if (start === undefined) return [];
-  const listed: ListedChange[] = [];
-  let before: Point | undefined;
-  let latest = { kinds: '', atMs: 0 };
-  for await (const segment of segmentsFrom(job, contents, start.number)) {
-    if (segment instanceof UnreadableObject) throw withLastUsable(segment, before);
-    const { writtenMs: atMs, point, series } = segment.header;
-    const found = atMs >= sinceMs ? addChanges(noChanges(), segment) : noChanges();
-    const present = [found.published, found.amended.size, found.cancelled.size, found.erased.size].map(
-      Boolean,
-    );
-    if (present.includes(true)) {
-      if (present.join() === latest.kinds && atMs - latest.atMs <= SAME_CHANGE_MS)
-        addChanges(listed.at(-1)!, segment);
-      else listed.push({ ...found, atMs, before });
-      latest = { kinds: present.join(), atMs };
-    }
-    if (point?.exact && bases.some((base) => base.series === series && base.first.number <= point.number))
-      before = point;
-  }
-  return listed;
-}
-
-/** Returns the contents without the bases that have an unreadable piece. */
-export async function checkPieces(job: Progressing, contents: Contents): Promise<Contents> {
-  const pieces = contents.bases.flatMap((base) =>
-    Array.from({ length: base.pieces }, (_, piece) => ({ base, piece })),
-  );
-  const faults = new Map<Base, UnreadableObject>();
-  const progress = job.progress('reading bases', pieces.length);
-  let done = 0;
-  await inParallel(pieces, CONCURRENCY, async ({ base, piece }) => {
-    await contents.store
-      .read(pieceName(base.number, piece))
-      .catch((error: unknown) => faults.set(base, asFault(error)));
-    progress.update(++done);
-  }).finally(() => progress.stop());
-  return {
-    ...contents,
-    bases: contents.bases.filter((base) => !faults.has(base)),
-    faults: [...contents.faults, ...faults.values()],
-  };
 }

@@ -4,20 +4,20 @@
  *     CLUSTER/log/NUMBER              a segment of the logs
  *     CLUSTER/base/NUMBER/NUMBER      a piece of the base that began after that segment
  *     CLUSTER/base/NUMBER/manifest
+ *     CLUSTER/erasures/NUMBER         the buyers whom that segment erases
  */
 import { randomBytes } from 'node:crypto';
 import { promisify } from 'node:util';
 import { deflateRaw, inflateRawSync } from 'node:zlib';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { type BackupKeys, decrypt, encrypt, SALT_BYTES, UnreadableObject } from './encryption.js';
-import type { Target } from './target.js';
+import { DELETES_MAX, type Target } from './target.js';
 
 /** An object is closed once it has this many bytes before compression, so that none exceeds 8 MiB. */
 export const OBJECT_BYTES = 4 * 1_024 * 1_024;
 export const CONCURRENCY = 16;
 const DIGITS = 12;
 const NUMBERED = new RegExp(`^\\d{${DIGITS}}/?$`);
-const DELETES_PER_BATCH = 1_000;
 
 export const numbered = (number: number): string => String(number).padStart(DIGITS, '0');
 
@@ -36,6 +36,11 @@ const REAL: Packing = {
 /** Repeats an attempt until it succeeds, or gives up. */
 export type Retry = <Result>(attempt: () => Promise<Result>) => Promise<Result>;
 
+interface Opened {
+  readonly plain: Buffer;
+  readonly storedBytes: number;
+}
+
 export class BackupStore {
   constructor(
     readonly target: Target,
@@ -44,44 +49,79 @@ export class BackupStore {
     private readonly packing = REAL,
   ) {}
 
+  /** Returns the same backup through another view of its target. */
+  through(target: Target): BackupStore {
+    return new BackupStore(target, this.keys, this.clusterId, this.packing);
+  }
+
   pathOf(name: string): string {
     return `${this.clusterId}/${name}`;
   }
 
   /**
    * Creates an object. Every attempt sends the same bytes, so an attempt that timed out is distinguished from another writer.
+   * @returns the stored size
    * @throws CommandFailed ALREADY_EXISTS
    */
-  async create(name: string, plain: Uint8Array, retry: Retry): Promise<void> {
+  async create(name: string, plain: Uint8Array, retry: Retry): Promise<number> {
     const { target, packing } = this;
     const path = this.pathOf(name);
     const bytes = encrypt(this.keys, path, await packing.deflate(plain), packing.salt());
     if (
       await retry(async () => (await target.create(path, bytes)) || (await target.get(path))?.equals(bytes))
     )
-      return;
+      return bytes.length;
     throw new CommandFailed('ALREADY_EXISTS', `another process has written ${path} in ${target.name}`, {
       next: 'run only one railkv backup run for each cluster',
     });
   }
 
   /** @throws UnreadableObject */
-  async find(name: string): Promise<Buffer | undefined> {
+  async find(name: string): Promise<Opened | undefined> {
     const bytes = await this.target.get(this.pathOf(name));
-    return bytes && inflateRawSync(decrypt(this.keys, this.pathOf(name), bytes));
+    return (
+      bytes && {
+        plain: inflateRawSync(decrypt(this.keys, this.pathOf(name), bytes)),
+        storedBytes: bytes.length,
+      }
+    );
+  }
+
+  /** @throws UnreadableObject */
+  async open(name: string): Promise<Opened> {
+    const opened = await this.find(name);
+    if (opened === undefined) throw new UnreadableObject(this.pathOf(name), 'is missing');
+    return opened;
   }
 
   /** @throws UnreadableObject */
   async read(name: string): Promise<Buffer> {
-    const plain = await this.find(name);
-    if (plain === undefined) throw new UnreadableObject(this.pathOf(name), 'is missing');
-    return plain;
+    return (await this.open(name)).plain;
   }
 
   /** Lists the numbered objects or folders of a folder, in any order. Other names are ignored. */
-  async *numbers(folder: string, from = 0): AsyncGenerator<number> {
-    for await (const { name } of this.target.list(this.pathOf(folder), from > 0 ? numbered(from - 1) : ''))
-      if (NUMBERED.test(name)) yield Number.parseInt(name, 10);
+  async *list(folder: string, from = 0): AsyncGenerator<{ number: number; bytes: number }> {
+    for await (const { name, bytes } of this.target.list(
+      this.pathOf(folder),
+      from > 0 ? numbered(from - 1) : '',
+    )) {
+      const number = Number.parseInt(name, 10);
+      if (NUMBERED.test(name) && number >= from) yield { number, bytes };
+    }
+  }
+
+  /** Returns the sorted numbers of a small folder. */
+  async numbers(folder: string, from = 0): Promise<number[]> {
+    const numbers = new Set<number>();
+    for await (const { number } of this.list(folder, from)) numbers.add(number);
+    return [...numbers].sort((a, b) => a - b);
+  }
+
+  /** Returns the highest number in a folder, or `from` if there is no higher one. */
+  async highest(folder: string, from: number): Promise<number> {
+    let highest = from;
+    for await (const { number } of this.list(folder, from)) highest = Math.max(highest, number);
+    return highest;
   }
 
   /**
@@ -97,9 +137,9 @@ export class BackupStore {
       if (!NUMBERED.test(name.slice(0, DIGITS)) || name.endsWith('/')) continue;
       if (Number.parseInt(name, 10) >= end) continue;
       deleted += 1;
-      if (names.push(name) === DELETES_PER_BATCH) await flush();
+      if (names.push(name) === DELETES_MAX) await flush();
     }
-    await flush();
+    if (names.length > 0) await flush();
     return deleted;
   }
 }
@@ -122,4 +162,10 @@ export async function clustersAt(target: Target): Promise<string[]> {
 export function asFault(error: unknown): UnreadableObject {
   if (error instanceof UnreadableObject) return error;
   throw error;
+}
+
+/** Marks a transfer that is awaited later, or never if its caller ends first. Its failure would otherwise end the process. */
+export function started<Result>(transfer: Promise<Result>): Promise<Result> {
+  transfer.catch(() => {});
+  return transfer;
 }

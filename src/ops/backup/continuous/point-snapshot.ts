@@ -4,9 +4,11 @@ import { join } from 'node:path';
 import { CommandFailed } from '../../../text/command-failed.js';
 import type { BackupJob } from '../backup-job.js';
 import { type ReplayInput, replayToSnapshot } from '../replay/to-snapshot.js';
-import { type Contents, checkPieces, withLastUsable } from './backup-contents.js';
+import type { Contents } from './backup-contents.js';
 import { asFault, type BackupStore } from './backup-store.js';
-import { baseFolder, chunkReader } from './bases.js';
+import { baseFolder, chunkReader, readPieces } from './bases.js';
+import type { UnreadableObject } from './encryption.js';
+import { readErasures } from './erasure-index.js';
 import { choosePoint, scanPoints, type Usable } from './restore-point.js';
 import { positionsAt, readLogs } from './segments.js';
 
@@ -64,15 +66,34 @@ export async function snapshotOfPoint(
   }
 }
 
-/**
- * Decrypts every object, and checks the chain of the segments.
- * @returns the newest exact point
- * @throws CommandFailed for the first fault
- */
-export async function verifyBackup(job: BackupJob, contents: Contents): Promise<Usable> {
-  const intact = await checkPieces(job, contents);
-  const { found, faults } = await scanPoints(job, intact, contents.bases[0], {});
-  const [fault] = [...intact.faults, ...faults];
-  if (fault !== undefined) throw withLastUsable(fault, found?.point);
-  return found ?? (await choosePoint(job, contents, {}));
+export interface Verified {
+  /** The newest exact point that can be restored. */
+  readonly newest: Usable | undefined;
+  readonly faults: readonly UnreadableObject[];
+}
+
+/** Decrypts every object, and checks the chain of the segments. It continues after a fault. */
+export async function verifyBackup(job: BackupJob, contents: Contents): Promise<Verified> {
+  const { store, manifests, first } = contents;
+  const faults = new Map(contents.faults.map((fault) => [fault.object, fault]));
+  const onFault = (fault: UnreadableObject): void => void faults.set(fault.object, fault);
+  const bases = new Set(contents.bases);
+  const progress = job.progress(
+    'reading bases',
+    manifests.reduce((sum, { pieces }) => sum + pieces, 0),
+  );
+  let done = 0;
+  try {
+    for (const base of manifests)
+      for (const fault of await readPieces(store, base, () => progress.update(++done))) {
+        onFault(fault);
+        bases.delete(base);
+      }
+  } finally {
+    progress.stop();
+  }
+  const scan = await scanPoints(job, { ...contents, bases: [...bases] }, first, {});
+  scan.faults.forEach(onFault);
+  await readErasures(store, first, onFault);
+  return { newest: scan.found, faults: [...faults.values()] };
 }

@@ -9,9 +9,7 @@ import {
 } from './backup-contents.js';
 import type { Base } from './bases.js';
 import { UnreadableObject } from './encryption.js';
-import { addChanges, type Changes, noChanges } from './later-changes.js';
-import type { Point, SegmentHeader } from './segments.js';
-import { IDLE_POINT_MS } from './shipper.js';
+import { DISTANCE_MS_MAX, type Point, type SegmentHeader } from './segments.js';
 
 /** With neither field, the newest exact point is wanted. */
 export interface Wanted {
@@ -29,8 +27,6 @@ export interface Usable {
 
 /** The operator must choose if the backup goes on for longer than this after its newest exact point. */
 const NEWER_MS_MAX = 10_000;
-/** A time that is further from the point before it counts as a gap, because even an idle cluster has points more often. */
-const DISTANCE_MS_MAX = 1.5 * IDLE_POINT_MS;
 
 interface Scan {
   /** The last point that is wanted or is exact and precedes the wanted one, and the first exact point after the wanted one. */
@@ -46,31 +42,24 @@ interface Scan {
 const fits = ({ number = Infinity, beforeMs = Infinity }: Wanted, point: Point): boolean =>
   point.number <= number && point.endedMs <= beforeMs;
 
-/** Reads the segments from a base on, until it has passed the wanted point. */
+/** Reads the segments from a number on, until it has passed the wanted point. */
 export async function scanPoints(
   job: Progressing,
   contents: Contents,
-  start: Base | undefined,
+  start: number | undefined,
   wanted: Wanted,
 ): Promise<Scan> {
   const scan: Scan = { faults: [] };
   if (start === undefined) return scan;
-  /** The bases from which the segments so far are an unbroken series. */
-  let serving: Base[] = [];
-  for await (const segment of segmentsFrom(job, contents, start.number)) {
+  for await (const segment of segmentsFrom(job, contents, start)) {
     if (segment instanceof UnreadableObject) {
       scan.fault ??= segment;
       scan.faults.push(segment);
-      serving = [];
       continue;
     }
-    const { header } = segment;
-    const { number, series, point } = header;
-    serving = contents.bases.filter(
-      (each) => each.series === series && (each.number === number || serving.includes(each)),
-    );
+    const { header, base } = segment;
+    const { number, point } = header;
     scan.newest = header;
-    const base = serving.findLast(({ first }) => first.number <= number);
     if (base === undefined || point === undefined) continue;
     if (!point.exact && number !== wanted.number) scan.inexact = point;
     else if (!fits(wanted, point)) return { ...scan, next: { point, header, base } };
@@ -81,6 +70,7 @@ export async function scanPoints(
         fault: undefined,
         newest: undefined,
       });
+    if (number === wanted.number) break;
   }
   return scan;
 }
@@ -89,9 +79,9 @@ export async function scanPoints(
 export async function choosePoint(job: Progressing, contents: Contents, wanted: Wanted): Promise<Usable> {
   const { bases } = contents;
   const start = bases.findLast(({ first }) => fits(wanted, first)) ?? bases[0];
-  let scan = await scanPoints(job, contents, start, wanted);
+  let scan = await scanPoints(job, contents, start?.number, wanted);
   if (scan.found === undefined && start !== bases[0])
-    scan = await scanPoints(job, contents, bases[0], wanted);
+    scan = await scanPoints(job, contents, bases[0]?.number, wanted);
   const { found, next, inexact } = scan;
   if (found !== undefined && isWanted(found, scan, wanted)) return found;
   const fault =
@@ -118,8 +108,8 @@ export async function choosePoint(job: Progressing, contents: Contents, wanted: 
 
 function isWanted({ point, header }: Usable, { fault, newest }: Scan, { number, beforeMs }: Wanted): boolean {
   if (number !== undefined) return point.number === number;
-  if (fault !== undefined) return false;
-  if (newest !== undefined && newest.series !== header.series) return beforeMs === point.endedMs;
+  if (fault !== undefined || (newest !== undefined && newest.series !== header.series))
+    return beforeMs === point.endedMs;
   if (beforeMs !== undefined) return beforeMs - point.endedMs <= DISTANCE_MS_MAX;
   return (newest?.writtenMs ?? 0) - header.writtenMs <= NEWER_MS_MAX;
 }
@@ -129,19 +119,4 @@ function whatIsMissing({ number, beforeMs }: Wanted, { newest }: Scan): string {
   if (beforeMs !== undefined)
     return `${new Date(beforeMs).toISOString()} is in a gap of the backup, or outside its retention`;
   return `the backup goes on until ${new Date(newest?.writtenMs ?? 0).toISOString()}, but has no exact point with a base near its end`;
-}
-
-/** @returns What a restore of the point discards. `isWhole` is false if a gap or an unreadable segment may hide more. */
-export async function changesAfter(
-  job: Progressing,
-  contents: Contents,
-  { header }: Usable,
-): Promise<Changes & { isWhole: boolean }> {
-  const changes = { ...noChanges(), isWhole: true };
-  if (header.number === contents.last) return changes;
-  for await (const segment of segmentsFrom(job, contents, header.number + 1)) {
-    changes.isWhole &&= 'header' in segment && segment.header.series === header.series;
-    if ('header' in segment) addChanges(changes, segment);
-  }
-  return changes;
 }

@@ -1,30 +1,78 @@
 /** Deletes the objects that no point within the retention needs. Erased personal data thus leaves the backup too. */
+import type { RailkvClient } from '../../../client/index.js';
+import { retentionLockKey } from '../backup-keys.js';
+import { readContents, type Survey, surveyOf } from './backup-contents.js';
 import type { BackupStore } from './backup-store.js';
-import { type Base, deleteBase, readBases } from './bases.js';
+import { BASE_FOLDER, type Base, deleteBase, hasManifest, readPieces } from './bases.js';
+import { ERASURE_FOLDER } from './erasure-index.js';
 import { LOG_FOLDER } from './segments.js';
 
-/**
- * Keeps the newest base that can restore the time `sinceMs`, or else the oldest base, and everything since it began. No base may be in
- * progress, because unfinished ones are deleted.
- * @returns the bases that remain
- */
-export async function applyRetention(store: BackupStore, sinceMs: number): Promise<Base[]> {
-  const { complete, unfinished, unreadable } = await readBases(store);
-  const numbers = [...complete.map(({ number }) => number), ...unreadable.keys()];
-  // A base that this key file cannot read is kept like any other, because its key may still exist.
-  const oldest = numbers.length > 0 ? Math.min(...numbers) : 0;
-  const firstKept = complete.findLast(({ first }) => first.endedMs <= sinceMs)?.number ?? oldest;
-  for (const number of [...numbers.filter((each) => each < firstKept), ...unfinished])
-    await deleteBase(store, number);
-  await store.deleteBelow(LOG_FOLDER, firstKept);
-  return complete.filter(({ number }) => number >= firstKept);
+export interface RetentionParts {
+  readonly store: BackupStore;
+  readonly client: Pick<RailkvClient, 'kv'>;
 }
 
-/** Deletes the whole backup of a cluster. @returns the number of pieces and segments */
+/** The newest usable base that can restore the time `sinceMs`, or else the oldest base, if that is usable. */
+function firstKept({ contents, usable }: Survey, sinceMs: number): Base | undefined {
+  return [...usable.keys()].findLast(
+    ({ first, number }) => first.endedMs <= sinceMs || number === contents.first,
+  );
+}
+
+/**
+ * Keeps the newest usable base that can restore the time `sinceMs`, and everything since it began. It writes nothing to the target.
+ * @param survey Covers the whole backup.
+ * @param ownedUpTo Unfinished bases up to this number are deleted. The caller must have written that segment or a later one, which ends
+ *   every earlier process.
+ * @returns the number below which no base remains, or 0
+ * @throws RailkvError LOCK_HELD or LOCK_LOST
+ */
+export async function applyRetention(
+  { store, client }: RetentionParts,
+  survey: Survey,
+  sinceMs: number,
+  ownedUpTo = 0,
+): Promise<number> {
+  const { contents } = survey;
+  for (const number of contents.unfinished)
+    if (number <= ownedUpTo && !(await hasManifest(store, number))) await deleteBase(store, number);
+  const kept = firstKept(survey, sinceMs);
+  if (kept === undefined) return 0;
+  if (kept.number > contents.first) {
+    const lock = await client.kv.lock(retentionLockKey(store.clusterId), { waitMs: 0 });
+    try {
+      await checkWhole(store, kept);
+      for (const number of contents.finished.filter((each) => each < kept.number)) {
+        lock.signal.throwIfAborted();
+        await deleteBase(store, number);
+      }
+    } finally {
+      await lock.release().catch(() => {}); // The lock then expires.
+    }
+  }
+  if (survey.lowest < kept.number || kept.number > contents.first) await deleteLog(store, kept.number);
+  return kept.number;
+}
+
+/** Checks a base again under the lock, because the survey may have taken minutes. Pieces without recorded sizes have to be read. */
+async function checkWhole(store: BackupStore, base: Base): Promise<void> {
+  const [fault] = base.sizes === undefined ? await readPieces(store, base) : [];
+  if (fault !== undefined) throw fault;
+  const { usable } = await surveyOf(
+    await readContents(store, { from: base.number, last: base.first.number }),
+  );
+  if (![...usable.keys()].some(({ number }) => number === base.number))
+    throw new Error(`base ${base.number} is no longer whole, so the older bases are kept`);
+}
+
+/** The index goes first, because the remaining segments make the next retention finish an interrupted one. */
+async function deleteLog(store: BackupStore, end: number): Promise<number> {
+  return (await store.deleteBelow(ERASURE_FOLDER, end)) + (await store.deleteBelow(LOG_FOLDER, end));
+}
+
+/** Deletes the whole backup of a cluster. @returns the number of objects, without the manifests */
 export async function pruneCluster(store: BackupStore): Promise<number> {
-  const { complete, unfinished, unreadable } = await readBases(store);
   let deleted = 0;
-  for (const number of [...complete.map((base) => base.number), ...unfinished, ...unreadable.keys()])
-    deleted += await deleteBase(store, number);
-  return deleted + (await store.deleteBelow(LOG_FOLDER, Infinity));
+  for (const number of await store.numbers(BASE_FOLDER)) deleted += await deleteBase(store, number);
+  return deleted + (await deleteLog(store, Infinity));
 }

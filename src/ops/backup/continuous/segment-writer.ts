@@ -3,7 +3,19 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '../../../env/env.js';
 import type { Positions, Round } from '../log/log-tail.js';
 import type { BackupStore, Retry } from './backup-store.js';
-import { encodeSegment, hashOf, readSegment, type SegmentHeader, segmentName } from './segments.js';
+import { writeErasures } from './erasure-index.js';
+import { addChanges, type Changes, noChanges } from './segment-changes.js';
+import {
+  encodeSegment,
+  hashOf,
+  isPause,
+  type Point,
+  readSegment,
+  type Segment,
+  type SegmentHeader,
+  segmentName,
+  type Totals,
+} from './segments.js';
 
 const SEGMENTS_PER_KEYFRAME = 60;
 
@@ -13,15 +25,26 @@ export interface WriterParts {
   readonly retry: Retry;
 }
 
+type Stored = Pick<Segment, 'hash' | 'storedBytes'>;
+
+const noTotals = (since: number): Totals => ({
+  since,
+  resumed: since,
+  bytesBefore: 0,
+  writes: 0,
+  purchases: 0,
+  erasures: 0,
+});
+
 export class SegmentWriter {
   /** The positions up to which the entries are durable. */
   positions: Positions;
 
-  /** @param last The header of the newest durable segment, whose hash is `hash`. */
+  /** @param last The header of the newest durable segment, which `stored` describes too. */
   private constructor(
     private readonly parts: WriterParts,
     public last: SegmentHeader,
-    private hash: string,
+    private stored: Stored,
     private keyframe: Positions,
   ) {
     this.positions = new Map([...keyframe, ...last.positions]);
@@ -35,22 +58,23 @@ export class SegmentWriter {
       writtenMs: parts.clock.wallMs(),
       keyframe: number,
       positions: [...positions],
+      totals: noTotals(number),
     };
     return new SegmentWriter(parts, header, await write(parts, header, []), positions);
   }
 
   /** @throws UnreadableObject */
   static async resume(parts: WriterParts, number: number): Promise<SegmentWriter> {
-    const { header, hash } = await readSegment(parts.store, number);
+    const { header, hash, storedBytes } = await readSegment(parts.store, number);
     const keyframe = await readSegment(parts.store, header.keyframe);
-    return new SegmentWriter(parts, header, hash, new Map(keyframe.header.positions));
+    return new SegmentWriter(parts, header, { hash, storedBytes }, new Map(keyframe.header.positions));
   }
 
   /**
    * @param round The round that these entries complete, if they do.
    * @param needsKeyframe Makes the segment and its successors independent of the earlier ones.
    */
-  async append(logs: readonly Uint8Array[], round?: Round, needsKeyframe = false): Promise<void> {
+  async append(logs: readonly Uint8Array[], round?: Round, needsKeyframe = false): Promise<Changes> {
     const { last } = this;
     const number = last.number + 1;
     const positions = round?.positions ?? this.positions;
@@ -61,10 +85,11 @@ export class SegmentWriter {
       beganMs: round.beganMs,
       endedMs: round.endedMs,
     };
+    const changes = addChanges(noChanges(), { logs });
     const header: SegmentHeader = {
       number,
       series: last.series,
-      previous: this.hash,
+      previous: this.stored.hash,
       writtenMs: this.parts.clock.wallMs(),
       keyframe: isKeyframe ? number : last.keyframe,
       positions: [...positions].filter(
@@ -72,11 +97,29 @@ export class SegmentWriter {
       ),
       point,
       lastExact: point?.exact ? point : last.lastExact,
+      totals: this.#nextTotals(changes, point),
     };
-    this.hash = await write(this.parts, header, logs);
+    this.stored = await write(this.parts, header, logs);
     this.last = header;
     this.positions = positions;
     if (isKeyframe) this.keyframe = positions;
+    // The index follows its segment, so that a process that is refused writes none.
+    if (changes.erased.size > 0)
+      await writeErasures(this.parts.store, number, changes.erased, this.parts.retry);
+    return changes;
+  }
+
+  #nextTotals({ writes, purchases, erased }: Changes, point: Point | undefined): Totals {
+    const { number, lastExact, totals } = this.last;
+    const before = totals ?? noTotals(number + 1);
+    return {
+      since: before.since,
+      resumed: isPause(lastExact, point) ? number + 1 : before.resumed,
+      bytesBefore: totals === undefined ? 0 : totals.bytesBefore + this.stored.storedBytes,
+      writes: before.writes + writes,
+      purchases: before.purchases + purchases,
+      erasures: before.erasures + Number(erased.size > 0),
+    };
   }
 }
 
@@ -84,8 +127,7 @@ async function write(
   { store, retry }: WriterParts,
   header: SegmentHeader,
   logs: readonly Uint8Array[],
-): Promise<string> {
+): Promise<Stored> {
   const bytes = encodeSegment(header, logs);
-  await store.create(segmentName(header.number), bytes, retry);
-  return hashOf(bytes);
+  return { hash: hashOf(bytes), storedBytes: await store.create(segmentName(header.number), bytes, retry) };
 }

@@ -7,11 +7,16 @@
 import { createHash } from 'node:crypto';
 import { pb } from '../../../proto/index.js';
 import type { LogPosition, Positions } from '../log/log-tail.js';
-import { asFault, type BackupStore, CONCURRENCY, numbered } from './backup-store.js';
+import { asFault, type BackupStore, CONCURRENCY, numbered, started } from './backup-store.js';
 import { UnreadableObject } from './encryption.js';
 
 export const LOG_FOLDER = 'log/';
 const LENGTH_BYTES = 4;
+/** An idle cluster gets a point this often, which shows that nothing is missing. */
+export const IDLE_POINT_MS = 60_000;
+/** A time that is further from the point before it is in a gap, because even an idle cluster has points more often. */
+export const DISTANCE_MS_MAX = 1.5 * IDLE_POINT_MS;
+const BLOCK_SEGMENTS = 256;
 
 export interface Point {
   readonly number: number;
@@ -19,6 +24,20 @@ export interface Point {
   /** The wall clock of the backup process before and after the cut. */
   readonly beganMs: number;
   readonly endedMs: number;
+}
+
+/** Running totals, from which a reader learns about the segments between two headers without reading them. */
+export interface Totals {
+  /** The first segment that is counted. It belongs to the same series. */
+  readonly since: number;
+  /** The latest segment whose point ended a pause, or else `since`. */
+  readonly resumed: number;
+  /** The stored size of the segments before this one. The other totals include this segment. */
+  readonly bytesBefore: number;
+  readonly writes: number;
+  readonly purchases: number;
+  /** The number of segments that erase a buyer. */
+  readonly erasures: number;
 }
 
 export interface SegmentHeader {
@@ -36,11 +55,14 @@ export interface SegmentHeader {
   readonly point?: Point | undefined;
   /** The newest exact point of the series so far. */
   readonly lastExact?: Point | undefined;
+  /** Absent if version 0.5 wrote the segment. */
+  readonly totals?: Totals | undefined;
 }
 
 export interface Segment {
   readonly header: SegmentHeader;
   readonly hash: string;
+  readonly storedBytes: number;
   /** Encoded. The entries of a round that was interrupted appear again in later segments. */
   readonly logs: readonly Uint8Array[];
 }
@@ -60,7 +82,7 @@ export function encodeSegment(header: SegmentHeader, logs: readonly Uint8Array[]
 
 /** @throws UnreadableObject */
 export async function readSegment(store: BackupStore, number: number): Promise<Segment> {
-  const bytes = await store.read(segmentName(number));
+  const { plain: bytes, storedBytes } = await store.open(segmentName(number));
   const frames: Buffer[] = [];
   for (let at = 0; at < bytes.length; ) {
     const start = at + LENGTH_BYTES;
@@ -70,6 +92,7 @@ export async function readSegment(store: BackupStore, number: number): Promise<S
   return {
     header: JSON.parse(String(frames[0])) as SegmentHeader,
     hash: hashOf(bytes),
+    storedBytes,
     logs: frames.slice(1),
   };
 }
@@ -80,18 +103,18 @@ export async function positionsAt(store: BackupStore, header: SegmentHeader): Pr
 }
 
 /** Returns the highest number of a segment, or `from` if there is no higher one. */
-export async function lastSegment(store: BackupStore, from: number): Promise<number> {
-  let last = from;
-  for await (const number of store.numbers(LOG_FOLDER, from)) last = Math.max(last, number);
-  return last;
-}
+export const lastSegment = (store: BackupStore, from: number): Promise<number> =>
+  store.highest(LOG_FOLDER, from);
 
-/** Checks with a listing that the segments `first` to `last` exist. */
-export async function hasSegments(store: BackupStore, first: number, last: number): Promise<boolean> {
-  let count = 0;
-  for await (const number of store.numbers(LOG_FOLDER, first)) if (number <= last) count += 1;
-  return count > last - first;
-}
+/** Whether `point` is exact, and some times between it and the exact point before it cannot be restored. */
+export const isPause = (lastExact: Point | undefined, point: Point | undefined): boolean =>
+  lastExact !== undefined && point?.exact === true && point.endedMs - lastExact.endedMs > DISTANCE_MS_MAX;
+
+/** A reader that goes backwards takes segments without totals in blocks, so that it can read ahead. */
+export const blockStart = (number: number): number => number - (number % BLOCK_SEGMENTS);
+
+export const brokenChain = (store: BackupStore, number: number): UnreadableObject =>
+  new UnreadableObject(store.pathOf(segmentName(number)), 'does not continue the segment before it');
 
 /** Reads the segments `first` to `last` in order, several ahead, and checks their chain of hashes. It continues after a fault. */
 export async function* readSegments(
@@ -102,21 +125,15 @@ export async function* readSegments(
   const ahead: Promise<Segment | UnreadableObject>[] = [];
   let previous: string | undefined;
   for (let number = first; number <= last; number += 1) {
-    while (ahead.length < CONCURRENCY && number + ahead.length <= last) {
-      const read = readSegment(store, number + ahead.length).catch(asFault);
-      read.catch(() => {}); // The reader may end before it awaits this segment.
-      ahead.push(read);
-    }
+    while (ahead.length < CONCURRENCY && number + ahead.length <= last)
+      ahead.push(started(readSegment(store, number + ahead.length).catch(asFault)));
     let segment = await ahead.shift()!;
     if (
       'header' in segment &&
       segment.header.series !== number &&
       segment.header.previous !== (previous ?? segment.header.previous)
     )
-      segment = new UnreadableObject(
-        store.pathOf(segmentName(number)),
-        'does not continue the segment before it',
-      );
+      segment = brokenChain(store, number);
     previous = 'header' in segment ? segment.hash : undefined;
     yield segment;
   }

@@ -1,30 +1,30 @@
 /**
  * The backup process. It ships the new entries of all groups every second, saves a base once a day and after each gap, and applies the
- * retention. It only reads from the cluster, so a target that is dead, slow or full cannot fail a sale.
+ * retention. No sale waits for it, so a target that is dead, slow or full cannot fail one.
  */
 import { type RailkvClient, RailkvError } from '../../../client/index.js';
 import { describe } from '../../../env/describe.js';
-import type { Env } from '../../../env/env.js';
-import { DAY_MS } from '../../../proto/dates.js';
 import { pb } from '../../../proto/index.js';
 import { CommandFailed } from '../../../text/command-failed.js';
-import { type BackupReport, LogGap, LogTail } from '../log/log-tail.js';
+import { BASE_REQUEST_KEY } from '../backup-keys.js';
+import { type BackupReport, LogGap, LogTail, type Round } from '../log/log-tail.js';
+import { readContents } from './backup-contents.js';
 import { asFault, type BackupStore, OBJECT_BYTES, type Retry } from './backup-store.js';
-import { type Base, readBases, writeBaseManifest, writePieces } from './bases.js';
-import { applyRetention } from './retention.js';
+import { type Base, writeBaseManifest, writePieces } from './bases.js';
+import { retryingTarget } from './retrying-target.js';
 import { SegmentWriter, type WriterParts } from './segment-writer.js';
-import { hasSegments, lastSegment, type Point } from './segments.js';
+import { IDLE_POINT_MS, type Point } from './segments.js';
+import { CHECK_MS, TargetWatch, type WatchParts } from './target-watch.js';
 
 const ROUND_MS = 1_000;
-/** An idle cluster gets a point this often, which shows that nothing is missing. */
-export const IDLE_POINT_MS = 60_000;
+const POLL_MS = ROUND_MS / 4;
 /** While no round begins, the pins and the report are renewed this often. */
 const HOLD_MS = 2_000;
 const RETRY_MS_MAX = 4_000;
+const CHECK_RETRY_MS_MAX = 30_000;
 const BASE_RETRY_MS_MAX = 600_000;
-const RETENTION_MS = 600_000;
-/** Data leaves the backup within its retention plus this time. */
-const RETENTION_SLACK_MS = 2 * DAY_MS;
+/** The pieces of a failed base are deleted within this time. */
+const CLEANUP_MS = 60_000;
 /** The failures that no retry can end. */
 const FATAL = new Set([
   'ALREADY_EXISTS',
@@ -35,11 +35,8 @@ const FATAL = new Set([
   'PERMISSION_DENIED',
 ]);
 
-export interface ShipperParts {
+export interface ShipperParts extends WatchParts {
   readonly client: RailkvClient;
-  readonly env: Pick<Env, 'clock' | 'log'>;
-  readonly store: BackupStore;
-  readonly keepMs: number;
   /** The version of this program. */
   readonly version: string;
   /** Called once the process has written its first segment. */
@@ -47,20 +44,27 @@ export interface ShipperParts {
 }
 
 /** The work that can fail independently, in the order in which the causes of a lag are reported. */
-const WORKS = ['shipping', 'base', 'retention'] as const;
+const WORKS = ['shipping', 'check', 'base', 'retention'] as const;
 type Work = (typeof WORKS)[number];
+
+const withoutRequestId = (why = ''): string => why.replace(/, request id \S+/, '');
 
 export class Shipper {
   readonly #tail: LogTail;
+  /** Repeats single requests, because a check with thousands of them would otherwise rarely end. */
+  readonly #patient: BackupStore;
+  readonly #watch: TargetWatch;
   readonly #stop = new AbortController();
   readonly #failures = new Map<Work, string>();
   readonly #writing: WriterParts;
   /** Undefined until a series has begun, and after a gap. */
   #writer: SegmentWriter | undefined;
   #lastNumber = 0;
-  #bases: readonly Base[] = [];
-  /** The bases up to this number serve no new point, because a segment after them has vanished. */
-  #brokenBase = 0;
+  /** The newest segment that this process has appended, or 0. */
+  #ownNumber = 0;
+  /** The base in progress has a higher number than this. */
+  #savingAfter = Infinity;
+  #isBaseRequested = false;
   /** Receives the writer after the next round, which ends with a keyframe. */
   #onKeyframe: ((writer: SegmentWriter) => void) | undefined;
   /** Monotonic times: the start of the last round, of the last written one, and of the last exact one that can be restored. */
@@ -71,6 +75,11 @@ export class Shipper {
 
   constructor(private readonly parts: ShipperParts) {
     this.#tail = new LogTail(parts.client, parts.env, 'backup');
+    const onWait = (): void => this.#stop.signal.throwIfAborted();
+    this.#patient = parts.store.through(
+      retryingTarget(parts.store.target, { clock: parts.env.clock, forMs: CHECK_RETRY_MS_MAX, onWait }),
+    );
+    this.#watch = new TargetWatch({ ...parts, store: this.#patient });
     this.#writing = { store: parts.store, clock: parts.env.clock, retry: this.#retrying('shipping') };
   }
 
@@ -82,18 +91,20 @@ export class Shipper {
     });
     const work = async (): Promise<void> => {
       await this.#writing.retry(() => this.#resume());
-      await Promise.all([this.#ship(), this.#hold(), this.#maintain()]);
+      await Promise.all([this.#ship(), this.#hold(), this.#maintain(), this.#saveBases()]);
     };
     await Promise.race([stopped, work()]).finally(() => this.#stop.abort());
   }
 
   get report(): BackupReport {
-    const { env, keepMs } = this.parts;
+    const { env } = this.parts;
+    const { damage, checkedMs, isRetentionOverdue } = this.#watch;
+    const withoutBase = checkedMs > -Infinity ? 'a base is being saved' : 'the target is being checked';
     const [failure] = WORKS.flatMap((work) => this.#failures.get(work) ?? []);
     const isSlow = env.clock.monotonicMs() - this.#roundMs > HOLD_MS;
     const waiting =
       this.#base === undefined
-        ? 'a base is being saved'
+        ? withoutBase
         : isSlow
           ? 'a round is still being read or uploaded'
           : this.#whyInexact;
@@ -103,26 +114,22 @@ export class Shipper {
           ? undefined
           : Math.ceil(env.clock.monotonicMs() - this.#restorableMs),
       cause: failure ?? waiting,
-      retentionOverdue:
-        (this.#bases[0]?.beganMs ?? Infinity) < env.clock.wallMs() - keepMs - RETENTION_SLACK_MS,
+      retentionOverdue: isRetentionOverdue,
+      ...(damage && { damage }),
     };
   }
 
   /** The newest base that serves new points. */
   get #base(): Base | undefined {
-    return this.#bases.findLast(
-      ({ series, number }) => series === this.#writer?.last.series && number > this.#brokenBase,
-    );
+    const { base } = this.#watch;
+    return base?.series === this.#writer?.last.series ? base : undefined;
   }
 
   async #resume(): Promise<void> {
-    const { store, client, env } = this.parts;
-    const bases = await readBases(store);
-    this.#bases = bases.complete;
-    this.#lastNumber = await lastSegment(
-      store,
-      Math.max(bases.lastNumber, bases.complete.at(-1)?.first.number ?? 0),
-    );
+    const { client, env } = this.parts;
+    const { manifests, last } = await readContents(this.#patient);
+    this.#watch.learn(manifests);
+    this.#lastNumber = last;
     const resumed =
       this.#lastNumber > 0
         ? await SegmentWriter.resume(this.#writing, this.#lastNumber).catch(asFault)
@@ -165,7 +172,7 @@ export class Shipper {
     const take = async (log: pb.GroupLog): Promise<void> => {
       const encoded = pb.GroupLog.encode(log).finish();
       if (bytes > 0 && bytes + encoded.length > OBJECT_BYTES) {
-        await writer.append(logs.splice(0));
+        await this.#append(writer, logs.splice(0));
         bytes = 0;
       }
       logs.push(encoded);
@@ -178,12 +185,25 @@ export class Shipper {
       round.positions.size !== writer.positions.size ||
       (isExact && !writer.last.point?.exact);
     if (isNew || onKeyframe !== undefined || beganMs - this.#writtenMs >= IDLE_POINT_MS) {
-      await writer.append(logs, round, onKeyframe !== undefined);
+      await this.#append(writer, logs, round, onKeyframe !== undefined);
       this.#writtenMs = beganMs;
       onKeyframe?.(writer);
     }
     this.#whyInexact = round.why;
-    if (isExact && this.#base !== undefined) this.#restorableMs = beganMs;
+    const isUnseen = this.#failures.has('check') && beganMs - this.#watch.checkedMs > 2 * CHECK_MS;
+    if (isExact && this.#base !== undefined && !isUnseen) this.#restorableMs = beganMs;
+  }
+
+  async #append(
+    writer: SegmentWriter,
+    logs: Uint8Array[],
+    round?: Round,
+    needsKeyframe = false,
+  ): Promise<void> {
+    const { baseRequests } = await writer.append(logs, round, needsKeyframe);
+    if (baseRequests > 0) this.#isBaseRequested = true;
+    if (this.#ownNumber === 0) this.#watch.checkWithin(0);
+    this.#ownNumber = writer.last.number;
   }
 
   async #hold(): Promise<never> {
@@ -194,39 +214,59 @@ export class Shipper {
     }
   }
 
-  /** Bases and the retention take turns, because the retention deletes unfinished bases. It comes first, because it frees a full target. */
+  /**
+   * Checks the target, and applies the retention. It waits for the first segment, because a process that is refused must change nothing,
+   * or else for a failure, because only the retention frees a full target.
+   */
   async #maintain(): Promise<never> {
-    const { store, keepMs, env } = this.parts;
-    for (let retentionMs = -Infinity, pauseMs = ROUND_MS; ; await this.#sleep(pauseMs)) {
-      const isBaseDue =
-        Math.abs(env.clock.wallMs() - (this.#base?.beganMs ?? Infinity)) >= Math.min(keepMs, DAY_MS);
-      if (isBaseDue || env.clock.monotonicMs() - retentionMs >= RETENTION_MS) {
-        retentionMs = env.clock.monotonicMs();
-        await this.#attempt('retention', async () => {
-          this.#bases = await applyRetention(store, env.clock.wallMs() - keepMs);
-          await this.#checkSegments();
-        });
-      }
-      // No base can begin while shipping fails, and waiting for one would keep the retention from running.
-      const isDone =
-        !isBaseDue ||
-        (!this.#failures.has('shipping') && (await this.#attempt('base', () => this.#saveBase())));
-      pauseMs = isDone
-        ? ROUND_MS
-        : Math.min(2 * pauseMs, this.#base === undefined ? RETRY_MS_MAX : BASE_RETRY_MS_MAX);
+    while (this.#ownNumber === 0 && !this.#failures.has('shipping')) await this.#sleep(POLL_MS);
+    const watch = this.#watch;
+    for (let pauseMs = POLL_MS; ; await this.#sleep(POLL_MS)) {
+      if (!watch.isCheckDue) continue;
+      const [ownedUpTo, before] = [Math.min(this.#ownNumber, this.#savingAfter), this.#base];
+      const checked = await this.#attempt('check', () =>
+        watch.check(this.#writer?.last.number ?? this.#lastNumber),
+      );
+      if (before !== undefined && watch.base === undefined) this.#restorableMs = undefined;
+      const survey = checked?.result;
+      const isDone = survey
+        ? await this.#attempt('retention', () => watch.applyRetention(survey, ownedUpTo))
+        : checked;
+      pauseMs = isDone ? POLL_MS : Math.min(2 * pauseMs, CHECK_MS);
+      if (!isDone) watch.checkWithin(checked ? pauseMs : 0);
+      if (!checked) await this.#sleep(Math.min(pauseMs, CHECK_RETRY_MS_MAX));
     }
   }
 
-  /** A lost segment makes all later points of its base unusable, as after writes to a directory whose volume was not mounted. */
-  async #checkSegments(): Promise<void> {
-    const { store, env } = this.parts;
-    const [base, writer] = [this.#base, this.#writer];
-    if (!base || !writer || (await hasSegments(store, base.number, writer.last.number))) return;
-    env.log.warn({ why: 'the target has lost a segment' }, 'backup has a gap, so a new base is needed');
-    this.#brokenBase = base.number;
+  async #saveBases(): Promise<never> {
+    while (this.#watch.checkedMs === -Infinity) await this.#sleep(POLL_MS);
+    const { clock } = this.parts.env;
+    for (let pauseMs = ROUND_MS, failedMs = -Infinity; ; await this.#sleep(POLL_MS)) {
+      const isUrgent = this.#base === undefined || this.#isBaseRequested;
+      const waitMs = Math.min(pauseMs, isUrgent ? RETRY_MS_MAX : BASE_RETRY_MS_MAX);
+      if (!(isUrgent || this.#watch.isBaseDue) || clock.monotonicMs() < failedMs + waitMs) continue;
+      this.#savingAfter = this.#ownNumber;
+      const isDone = await this.#attempt('base', () => this.#saveIfWanted());
+      this.#savingAfter = Infinity;
+      [pauseMs, failedMs] = isDone ? [ROUND_MS, -Infinity] : [2 * waitMs, clock.monotonicMs()];
+      if (!isDone) this.#watch.checkWithin(CLEANUP_MS);
+    }
   }
 
-  async #saveBase(): Promise<void> {
+  /** The command repeats its request while it waits, so a request may be forgotten after a failure, or be fulfilled already. */
+  async #saveIfWanted(): Promise<void> {
+    const { kv } = this.parts.client;
+    const isRequested = this.#isBaseRequested;
+    this.#isBaseRequested = false;
+    const request = isRequested ? await kv.get(BASE_REQUEST_KEY) : undefined;
+    if (isRequested && request === undefined) return;
+    if (isRequested) this.#watch.checkWithin(0);
+    if ((await this.#saveBase(isRequested)) && request)
+      await kv.compareAndDelete(BASE_REQUEST_KEY, request.value);
+  }
+
+  /** @returns false if a gap has ended the base's series */
+  async #saveBase(isRequested: boolean): Promise<boolean> {
     const { store, client, env, version } = this.parts;
     const { writer, last, positions } = await this.#nextKeyframe();
     const { number, series, writtenMs: beganMs } = last;
@@ -242,8 +282,8 @@ export class Shipper {
     };
     let first = covering();
     for (; first === undefined; first = covering()) {
-      if (this.#writer !== writer) return;
-      await this.#sleep(ROUND_MS / 4);
+      if (this.#writer !== writer) return false;
+      await this.#sleep(POLL_MS);
     }
     const manifest = {
       clusterId: store.clusterId,
@@ -253,13 +293,23 @@ export class Shipper {
       ackQuorum,
       groups,
     };
-    const base = { number, series, beganMs, first, ...pieces, manifest };
+    const base = {
+      number,
+      series,
+      beganMs,
+      first,
+      ...pieces,
+      manifest,
+      knownFaults: this.#watch.faultyObjects,
+      isRequested,
+    };
     await writeBaseManifest(store, base, retry);
-    this.#bases = [...this.#bases, base];
+    this.#watch.saved(base);
     env.log.info(
       { base: number, groups: groups.length, pieces: base.pieces, point: first.number },
       'base saved',
     );
+    return true;
   }
 
   #nextKeyframe(): Promise<Pick<SegmentWriter, 'last' | 'positions'> & { writer: SegmentWriter }> {
@@ -300,7 +350,8 @@ export class Shipper {
         (error instanceof CommandFailed || error instanceof RailkvError) && FATAL.has(error.reason);
       if (isFatal || this.#stop.signal.aborted) throw error;
       const why = describe(error);
-      if (this.#failures.get(work) !== why) log.warn({ work, why }, 'backup failed, and is retried');
+      if (withoutRequestId(this.#failures.get(work)) !== withoutRequestId(why))
+        log.warn({ work, why }, 'backup failed, and is retried');
       this.#failures.set(work, why);
       return undefined;
     }

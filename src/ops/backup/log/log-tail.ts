@@ -34,6 +34,7 @@ export interface BackupReport {
   readonly lagMs: number | undefined;
   readonly cause: string;
   readonly retentionOverdue: boolean;
+  readonly damage?: string;
 }
 
 interface Cut extends Pick<Round, 'beganMs' | 'endedMs'> {

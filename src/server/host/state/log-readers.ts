@@ -62,7 +62,8 @@ export class LogReaders {
 
   record(report: pb.BackupReport.$Properties): void {
     const cause = (report.cause ?? '').slice(0, CAUSE_LENGTH_MAX);
-    this.#report = { report: { ...report, cause }, atMs: this.node.env.clock.monotonicMs() };
+    const damage = (report.damage ?? '').slice(0, CAUSE_LENGTH_MAX);
+    this.#report = { report: { ...report, cause, damage }, atMs: this.node.env.clock.monotonicMs() };
   }
 
   /** The backup's last report, with the time since then added to its lag. Undefined if no backup is expected. */
