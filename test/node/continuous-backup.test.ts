@@ -62,7 +62,8 @@ beforeEach(async () => {
   const { cluster, services } = sim;
   clock = new NodeClock(cluster.time);
   const transport = new ServicesTransport(cluster, { id: 'backup', role: 'operator' }, () => services);
-  const env = { clock, random: cluster.random.fork(), log: silentLogger };
+  // Only the process skips days, because the nodes refuse the commands of a client whose clock is far ahead.
+  const env = { clock: new NodeClock(cluster.time), random: cluster.random.fork(), log: silentLogger };
   client = await cluster.finish(
     connectOver(transport, env, { seeds: [cluster.nodes[0]!.address], caller: 'backup' }),
   );
@@ -320,7 +321,7 @@ it('frees a full target once it has the lock, but leaves an unfinished base unti
   await nextDay();
   const [old, kept] = await baseNumbers();
   running.stop();
-  const unfinished = store.pathOf(pieceName(kept! - 1, 0));
+  const unfinished = store.pathOf(pieceName(old! - 1, 0));
   target.objects.set(unfinished, Buffer.of(1));
   const full = vi.spyOn(target, 'create').mockRejectedValue(new Error('no space left'));
   const lock = await sim.cluster.finish(client.kv.lock(retentionLockKey('tickets')));
