@@ -29,8 +29,9 @@ export type Where = (typeof PLACES)[number];
 /**
  * `nodes` simulates whole clusters with clients. `core` simulates only Raft, and runs many more schedules in the same time.
  * `railway` simulates weeks of feeds, trains and payments. `overload` simulates a flood at one node.
+ * `target` simulates backup processes at a target that damages its objects.
  */
-const STAGES = ['nodes', 'core', 'railway', 'overload'] as const;
+const STAGES = ['nodes', 'core', 'railway', 'overload', 'target'] as const;
 export type Stage = (typeof STAGES)[number];
 
 export interface PlantedBug {

@@ -33,7 +33,13 @@ interface PlantedResult {
 }
 
 /** The most seeds that are tried for one bug. */
-export const BUDGET: Readonly<Record<Stage, number>> = { nodes: 120, core: 2_000, railway: 60, overload: 20 };
+export const BUDGET: Readonly<Record<Stage, number>> = {
+  nodes: 120,
+  core: 2_000,
+  railway: 60,
+  overload: 20,
+  target: 40,
+};
 export const FIRST_SEED_DEFAULT = 1;
 
 /** @returns whether every bug was found by its property, and the tree without bugs passed the same seeds */
@@ -51,7 +57,7 @@ export async function runPlanted(options: PlantedOptions): Promise<boolean> {
   const workshop = new Workshop(project);
   try {
     write(
-      `${bugs.length} planted bugs, ${jobs} at a time; at most ${BUDGET.nodes} seeds of whole nodes, ${BUDGET.core} of cores, ${BUDGET.overload} of floods or ${BUDGET.railway} of the railway each, from ${firstSeed} on`,
+      `${bugs.length} planted bugs, ${jobs} at a time; at most ${BUDGET.nodes} seeds of whole nodes, ${BUDGET.core} of cores, ${BUDGET.overload} of floods, ${BUDGET.target} of backup targets or ${BUDGET.railway} of the railway each, from ${firstSeed} on`,
     );
     write(row('bug', 'found by', 'seeds', 'runs'));
     const results: PlantedResult[] = [];
