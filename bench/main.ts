@@ -15,6 +15,7 @@ const BENCHMARKS: Readonly<Record<string, string>> = {
   itineraries: 'CPU, memory and latency of the search for journeys with changes, on a GTFS feed',
   rpc: 'CPU of the SDK and of a node at its gRPC side, with no store behind it',
   scheduler: 'what placement decides for large clusters, and how long that takes',
+  'backup-size': 'requests, time and memory of list, restore and prune on a generated backup of many days',
 };
 
 const given = process.argv.slice(2);
