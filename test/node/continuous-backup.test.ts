@@ -8,12 +8,13 @@ import type { RailkvClient } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
 import { BASE_REQUEST_KEY, retentionLockKey } from '../../src/ops/backup/backup-keys.js';
 import { periodsOf, readContents } from '../../src/ops/backup/continuous/backup-contents.js';
-import type { BackupStore } from '../../src/ops/backup/continuous/backup-store.js';
+import { type BackupStore, clustersAt } from '../../src/ops/backup/continuous/backup-store.js';
 import { pieceName } from '../../src/ops/backup/continuous/bases.js';
 import { newBackupKey } from '../../src/ops/backup/continuous/encryption.js';
 import { changesAfter, changesSince } from '../../src/ops/backup/continuous/later-changes.js';
 import { snapshotOfPoint, verifyBackup } from '../../src/ops/backup/continuous/point-snapshot.js';
 import { choosePoint, type Wanted } from '../../src/ops/backup/continuous/restore-point.js';
+import { pruneCluster } from '../../src/ops/backup/continuous/retention.js';
 import { encodeSegment, hashOf, readSegment, segmentName } from '../../src/ops/backup/continuous/segments.js';
 import { Shipper } from '../../src/ops/backup/continuous/shipper.js';
 import { MemoryTarget, seededStore } from '../../src/ops/backup/continuous/testing/memory-target.js';
@@ -397,4 +398,41 @@ it('finds the writes, erasures, pauses and faults of segments without totals', a
   expect(await periodsOf(contents)).toMatchObject([{}, { to: { number: contents.last } }]);
   truncate(segmentName(cut));
   expect((await periodsOf(contents)).at(-1)?.to.number).toBe(cut - 1);
+});
+
+it('keeps the older base if the next one is corrupt at its right size, and reads that one once', async () => {
+  await nextDay();
+  await buy('one');
+  const number = await newest();
+  const piece = store.pathOf(pieceName((await baseNumbers())[1]!, 0));
+  target.objects.get(piece)!.fill(7, 60, 64);
+  const get = vi.spyOn(target, 'get');
+  clock.offsetMs += DAY_MS;
+  await nextDay();
+  expect(get.mock.calls.filter(([path]) => path === piece)).toHaveLength(1);
+  expect(running.shipper.report.damage).toContain(piece);
+  expect(await restored({ number })).toEqual(['one']);
+  for (let day = 0; day < 2; day += 1) await nextDay();
+  expect([target.objects.has(piece), running.shipper.report.damage]).toEqual([false, undefined]);
+});
+
+it('keeps and finds the points before a base that was saved while the clock was behind', async () => {
+  await buy('one');
+  const beforeMs = clock.wallMs();
+  await buy('two');
+  clock.offsetMs -= 10 * DAY_MS;
+  await sim.sleep(5_000);
+  clock.offsetMs += 10 * DAY_MS;
+  await sim.sleep(5_000);
+  expect(await baseNumbers()).toHaveLength(3);
+  expect(await restored({ beforeMs })).toEqual(['one']);
+});
+
+it.each(['base', 'erasures'])('finds and prunes a backup that has only its folder %s', async (folder) => {
+  await sim.cluster.finish(client.orders.eraseBuyer('ann'));
+  await buy('one');
+  await target.delete([...target.objects.keys()].filter((path) => !path.includes(folder)));
+  expect(await clustersAt(target)).toEqual(['tickets']);
+  await pruneCluster(store);
+  expect(target.objects.size).toBe(0);
 });

@@ -1,6 +1,7 @@
 /** `railkv backup restore`. Nothing is created in the nodes' directories until the whole point has been replayed and checked. */
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { describePoint } from '../../../ops/backup/continuous/backup-contents.js';
+import { clustersAt } from '../../../ops/backup/continuous/backup-store.js';
 import { changesAfter } from '../../../ops/backup/continuous/later-changes.js';
 import { snapshotOfPoint } from '../../../ops/backup/continuous/point-snapshot.js';
 import { choosePoint } from '../../../ops/backup/continuous/restore-point.js';
@@ -45,6 +46,13 @@ export async function restore(invocation: Invocation, values: PointValues): Prom
     const loss = `${point} is followed by ${plural(writes, 'write')}, including ${plural(purchases, 'purchase')}${isWhole ? '' : ', and by changes that the backup lacks'}`;
     if ((values.to ?? values.point) !== undefined && (writes > 0 || !isWhole) && !values.yes)
       await confirm(invocation, `${loss}; the restore discards them, and recalls no refund`);
+    const { target, clusterId } = contents.store;
+    const others =
+      values.from === undefined ? [] : (await clustersAt(target)).filter((id) => id !== clusterId);
+    const elsewhere =
+      others.length === 0
+        ? ''
+        : `if ${others.join(' or ')} was restored from this cluster, repeat its erasures too; railkv backup list --changes shows them\n`;
     const pendingErasures = values.skipErasures ? [] : [...erased];
     if (snapshot !== undefined) mkdirSync(snapshot, { recursive: true, mode: FOLDER_MODE });
     const result = await inWorkFolder(parent, async (work) => {
@@ -62,7 +70,7 @@ export async function restore(invocation: Invocation, values: PointValues): Prom
       : 'the backup may lack later erasures: repeat them from your own records with railkv buyer erase\n';
     return {
       ...result,
-      human: `${loss}\n${erasures}${unknown}${String(result.human)}`,
+      human: `${loss}\n${erasures}${unknown}${elsewhere}${String(result.human)}`,
       json: {
         ...(result.json as object),
         point: pointJson(chosen.point),

@@ -3,14 +3,14 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RailkvError } from '../../../client/index.js';
 import { describe } from '../../../env/describe.js';
-import type { Logger } from '../../../env/env.js';
+import type { Env, Logger } from '../../../env/env.js';
 import { listenForStop } from '../../../env/stop-signals.js';
-import { readContents, surveyOf } from '../../../ops/backup/continuous/backup-contents.js';
+import { readContents } from '../../../ops/backup/continuous/backup-contents.js';
 import { BackupStore, clustersAt } from '../../../ops/backup/continuous/backup-store.js';
-import { applyRetention } from '../../../ops/backup/continuous/retention.js';
 import type { BackupValues, OpenBackup } from '../../../ops/backup/continuous/settings.js';
 import { Shipper } from '../../../ops/backup/continuous/shipper.js';
 import { testTarget } from '../../../ops/backup/continuous/target.js';
+import { TargetWatch } from '../../../ops/backup/continuous/target-watch.js';
 import { jobEnv } from '../../../ops/launch/job-env.js';
 import { onParentGone } from '../../../ops/local-cluster/parent-pipe.js';
 import { reportState } from '../../deployed-job.js';
@@ -25,8 +25,8 @@ export const run = (invocation: Invocation, values: BackupValues): Promise<Resul
     onParentGone(() => process.exit());
     const test = (): Promise<void> => testTarget(target, `test-${randomBytes(8).toString('hex')}`);
     await test().catch(async (error: unknown) => {
-      const isFreed = await freeSpace(invocation, { target, keys, keepMs }, env.clock.wallMs()).catch(
-        (why: unknown) => env.log.warn({ why: describe(why) }, 'retention failed'),
+      const isFreed = await freeSpace(invocation, { target, keys, keepMs }, env).catch((why: unknown) =>
+        env.log.warn({ why: describe(why) }, 'retention failed'),
       );
       if (!isFreed) throw error;
       await test();
@@ -55,14 +55,17 @@ export const run = (invocation: Invocation, values: BackupValues): Promise<Resul
 async function freeSpace(
   invocation: Invocation,
   { target, keys, keepMs }: Omit<OpenBackup, 'patient'>,
-  nowMs: number,
+  env: Pick<Env, 'clock' | 'log'>,
 ): Promise<boolean> {
   if ((await clustersAt(target).catch(() => [])).length === 0) return false;
   const client = await invocation.client();
   const store = new BackupStore(target, keys, (await client.cluster.describe()).clusterId);
-  return (
-    (await applyRetention({ store, client }, await surveyOf(await readContents(store)), nowMs - keepMs)) > 0
-  );
+  const watch = new TargetWatch({ store, client, env, keepMs });
+  const { last } = await readContents(store);
+  const survey = await watch.check(last);
+  if (survey === undefined || survey.usable.size === 0) return false;
+  await watch.applyRetention(survey, 0);
+  return true;
 }
 
 /** Waits for the cluster, because the nodes may start after this process. */

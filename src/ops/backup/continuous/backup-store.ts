@@ -147,15 +147,16 @@ export class BackupStore {
 /** Returns the ids of the clusters that have a backup at the target. */
 export async function clustersAt(target: Target): Promise<string[]> {
   const ids: string[] = [];
-  for await (const { name: folder } of target.list('')) {
-    if (!/^[\w.-]+\/$/.test(folder)) continue;
-    for await (const { name } of target.list(`${folder}log/`))
-      if (NUMBERED.test(name)) {
-        ids.push(folder.slice(0, -1));
-        break;
-      }
-  }
+  for await (const { name } of target.list(''))
+    if (/^[\w.-]+\/$/.test(name) && (await hasBackup(target, name))) ids.push(name.slice(0, -1));
   return ids.sort();
+}
+
+/** A backup without a log counts too, because it still has personal data to prune. */
+async function hasBackup(target: Target, folder: string): Promise<boolean> {
+  for (const kind of ['log/', 'base/', 'erasures/'])
+    for await (const { name } of target.list(folder + kind)) if (NUMBERED.test(name)) return true;
+  return false;
 }
 
 /** Turns the failure to read one object into a value, for a reader that goes on. */

@@ -189,3 +189,12 @@ export async function deleteBase(store: BackupStore, number: number): Promise<nu
   await store.target.delete([store.pathOf(manifestName(number))]);
   return await store.deleteBelow(baseFolder(number), Infinity);
 }
+
+/** Omits each base with an earlier time than a base before it, because the clock was behind. Times after `nowMs` are wrong themselves. */
+export function withoutBackdated(bases: readonly Base[], nowMs: number): Base[] {
+  let latestMs = -Infinity;
+  return bases.filter(({ first: { endedMs } }) => {
+    if (endedMs <= nowMs) latestMs = Math.max(latestMs, endedMs);
+    return endedMs >= latestMs;
+  });
+}

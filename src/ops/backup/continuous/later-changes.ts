@@ -1,6 +1,7 @@
 /** Finds the changes that an operator must know of before going back: writes, imports, amendments, deletions and erasures. */
 import { type Contents, type Progressing, segmentsFrom } from './backup-contents.js';
 import { asFault, type BackupStore } from './backup-store.js';
+import { withoutBackdated } from './bases.js';
 import { UnreadableObject } from './encryption.js';
 import { readErasures } from './erasure-index.js';
 import type { Usable } from './restore-point.js';
@@ -25,7 +26,9 @@ export async function changesSince(
   sinceMs: number,
   onFault?: (fault: UnreadableObject) => void,
 ): Promise<ListedChange[]> {
-  const start = contents.bases.findLast(({ first }) => first.endedMs <= sinceMs)?.number ?? contents.first;
+  const start =
+    withoutBackdated(contents.bases, Infinity).findLast(({ first }) => first.endedMs <= sinceMs)?.number ??
+    contents.first;
   const listed: ListedChange[] = [];
   let before: Point | undefined;
   let latest = { kinds: '', atMs: 0 };

@@ -7,7 +7,7 @@ import {
   segmentsFrom,
   withLastUsable,
 } from './backup-contents.js';
-import type { Base } from './bases.js';
+import { type Base, withoutBackdated } from './bases.js';
 import { UnreadableObject } from './encryption.js';
 import { DISTANCE_MS_MAX, type Point, type SegmentHeader } from './segments.js';
 
@@ -78,7 +78,8 @@ export async function scanPoints(
 /** @throws CommandFailed NO_RESTORE_POINT, SNAPSHOT_DAMAGED or BACKUP_KEY_WRONG */
 export async function choosePoint(job: Progressing, contents: Contents, wanted: Wanted): Promise<Usable> {
   const { bases } = contents;
-  const start = bases.findLast(({ first }) => fits(wanted, first)) ?? bases[0];
+  const dated = wanted.beforeMs === undefined ? bases : withoutBackdated(bases, wanted.beforeMs);
+  const start = dated.findLast(({ first }) => fits(wanted, first)) ?? bases[0];
   let scan = await scanPoints(job, contents, start?.number, wanted);
   if (scan.found === undefined && start !== bases[0])
     scan = await scanPoints(job, contents, bases[0]?.number, wanted);

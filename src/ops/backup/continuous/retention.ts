@@ -3,7 +3,7 @@ import type { RailkvClient } from '../../../client/index.js';
 import { retentionLockKey } from '../backup-keys.js';
 import { readContents, type Survey, surveyOf } from './backup-contents.js';
 import type { BackupStore } from './backup-store.js';
-import { BASE_FOLDER, type Base, deleteBase, hasManifest, readPieces } from './bases.js';
+import { BASE_FOLDER, type Base, deleteBase, hasManifest, withoutBackdated } from './bases.js';
 import { ERASURE_FOLDER } from './erasure-index.js';
 import { LOG_FOLDER } from './segments.js';
 
@@ -12,15 +12,15 @@ export interface RetentionParts {
   readonly client: Pick<RailkvClient, 'kv'>;
 }
 
-/** The newest usable base that can restore the time `sinceMs`, or else the oldest base, if that is usable. */
-function firstKept({ contents, usable }: Survey, sinceMs: number): Base | undefined {
-  return [...usable.keys()].findLast(
-    ({ first, number }) => first.endedMs <= sinceMs || number === contents.first,
+/** The newest usable base that is older than the retention, or else the oldest base, if that is usable. */
+export function firstKept({ contents, usable }: Survey, nowMs: number, keepMs: number): Base | undefined {
+  return withoutBackdated([...usable.keys()], nowMs).findLast(
+    ({ first, number }) => first.endedMs <= nowMs - keepMs || number === contents.first,
   );
 }
 
 /**
- * Keeps the newest usable base that can restore the time `sinceMs`, and everything since it began. It writes nothing to the target.
+ * Keeps the base `kept`, whose pieces the caller has read, and everything since it began. It writes nothing to the target.
  * @param survey Covers the whole backup.
  * @param ownedUpTo Unfinished bases up to this number are deleted. The caller must have written that segment or a later one, which ends
  *   every earlier process.
@@ -30,13 +30,12 @@ function firstKept({ contents, usable }: Survey, sinceMs: number): Base | undefi
 export async function applyRetention(
   { store, client }: RetentionParts,
   survey: Survey,
-  sinceMs: number,
+  kept: Base | undefined,
   ownedUpTo = 0,
 ): Promise<number> {
   const { contents } = survey;
   for (const number of contents.unfinished)
     if (number <= ownedUpTo && !(await hasManifest(store, number))) await deleteBase(store, number);
-  const kept = firstKept(survey, sinceMs);
   if (kept === undefined) return 0;
   if (kept.number > contents.first) {
     const lock = await client.kv.lock(retentionLockKey(store.clusterId), { waitMs: 0 });
@@ -54,10 +53,8 @@ export async function applyRetention(
   return kept.number;
 }
 
-/** Checks a base again under the lock, because the survey may have taken minutes. Pieces without recorded sizes have to be read. */
+/** Checks a base again under the lock, because the survey may have taken minutes. */
 async function checkWhole(store: BackupStore, base: Base): Promise<void> {
-  const [fault] = base.sizes === undefined ? await readPieces(store, base) : [];
-  if (fault !== undefined) throw fault;
   const { usable } = await surveyOf(
     await readContents(store, { from: base.number, last: base.first.number }),
   );

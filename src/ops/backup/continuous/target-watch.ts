@@ -3,10 +3,10 @@ import type { Env } from '../../../env/env.js';
 import { DAY_MS } from '../../../proto/dates.js';
 import { plural } from '../../../text/format.js';
 import { readContents, type Survey, surveyOf } from './backup-contents.js';
-import { type Base, manifestName } from './bases.js';
+import { type Base, manifestName, readPieces } from './bases.js';
 import { UnreadableObject } from './encryption.js';
 import type { BlockCache } from './log-spans.js';
-import { applyRetention, type RetentionParts } from './retention.js';
+import { applyRetention, firstKept, type RetentionParts } from './retention.js';
 
 export const CHECK_MS = 600_000;
 /** The part of a longer log before its newest base is checked only this often, because every 1,000 segments cost a request. */
@@ -32,6 +32,8 @@ export class TargetWatch {
   #faults: readonly UnreadableObject[] = [];
   /** The bases that the target should have, oldest first. */
   #known: readonly Base[] = [];
+  /** The faults of each base that the retention has read. No listing shows them. */
+  readonly #read = new Map<number, readonly UnreadableObject[]>();
   readonly #cache: BlockCache = new Map();
 
   constructor(private readonly parts: WatchParts) {}
@@ -99,7 +101,9 @@ export class TargetWatch {
     const from = isWhole ? 0 : (before ?? known.at(-1)!).number;
     if (isWhole) this.#wholeDueMs = beganMs + WHOLE_CHECK_MS;
     const contents = await readContents(store, { from, last });
-    const survey = await surveyOf(contents, this.#cache);
+    const bases = contents.bases.filter(({ number }) => !this.#read.get(number)?.length);
+    const faults = [...contents.faults, ...contents.finished.flatMap((each) => this.#read.get(each) ?? [])];
+    const survey = await surveyOf({ ...contents, bases, faults }, this.#cache);
     const usable = [...survey.usable.keys()];
     if (this.base === before) this.base = usable.findLast((base) => survey.usable.get(base) === last);
     this.checkedMs = beganMs;
@@ -117,9 +121,21 @@ export class TargetWatch {
     return survey;
   }
 
+  /** A base is read before the older ones are deleted, because corruption can keep the size of a piece. */
   async applyRetention(survey: Survey, ownedUpTo: number): Promise<void> {
-    const { env, keepMs } = this.parts;
-    const first = await applyRetention(this.parts, survey, env.clock.wallMs() - keepMs, ownedUpTo);
+    const { store, env, keepMs } = this.parts;
+    const kept = firstKept(survey, env.clock.wallMs(), keepMs);
+    if (kept !== undefined && kept.number > survey.contents.first && !this.#read.has(kept.number)) {
+      const faults = await readPieces(store, kept);
+      this.#read.set(kept.number, faults);
+      if (faults.length > 0) {
+        this.checkWithin(0);
+        const usable = new Map([...survey.usable].filter(([base]) => base !== kept));
+        return await this.applyRetention({ ...survey, usable }, ownedUpTo);
+      }
+    }
+    const first = await applyRetention(this.parts, survey, kept, ownedUpTo);
+    for (const number of this.#read.keys()) if (number < first) this.#read.delete(number);
     this.#known = this.#known.filter(({ number }) => number >= first);
     if (first > survey.contents.first && this.#faults.length > 0) this.checkWithin(0);
   }
