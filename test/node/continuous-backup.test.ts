@@ -416,6 +416,16 @@ it('keeps the older base if the next one is corrupt at its right size, and reads
   expect([target.objects.has(piece), running.shipper.report.damage]).toEqual([false, undefined]);
 });
 
+it('keeps the older base if the first segment of the next one is corrupt at its right size', async () => {
+  await buy('one');
+  const number = await newest();
+  await nextDay();
+  target.objects.get(store.pathOf(segmentName((await baseNumbers())[1]!)))!.fill(7, 60, 64);
+  clock.offsetMs += DAY_MS;
+  await nextDay();
+  expect(await restored({ number })).toEqual(['one']);
+});
+
 it('keeps and finds the points before a base that was saved while the clock was behind', async () => {
   await buy('one');
   const beforeMs = clock.wallMs();

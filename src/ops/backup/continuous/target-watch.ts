@@ -1,4 +1,5 @@
 /** The backup process's knowledge of its target. It surveys the target periodically, and decides when a base or the retention is due. */
+
 import type { Env } from '../../../env/env.js';
 import { DAY_MS } from '../../../proto/dates.js';
 import { plural } from '../../../text/format.js';
@@ -7,6 +8,7 @@ import { type Base, manifestName, readPieces } from './bases.js';
 import { UnreadableObject } from './encryption.js';
 import type { BlockCache } from './log-spans.js';
 import { applyRetention, firstKept, type RetentionParts } from './retention.js';
+import { readSegments } from './segments.js';
 
 export const CHECK_MS = 600_000;
 /** The part of a longer log before its newest base is checked only this often, because every 1,000 segments cost a request. */
@@ -121,12 +123,14 @@ export class TargetWatch {
     return survey;
   }
 
-  /** A base is read before the older ones are deleted, because corruption can keep the size of a piece. */
+  /** A base and the log up to its first point are read before older ones are deleted, because corruption can keep an object's size. */
   async applyRetention(survey: Survey, ownedUpTo: number): Promise<void> {
     const { store, env, keepMs } = this.parts;
     const kept = firstKept(survey, env.clock.wallMs(), keepMs);
     if (kept !== undefined && kept.number > survey.contents.first && !this.#read.has(kept.number)) {
       const faults = await readPieces(store, kept);
+      for await (const segment of readSegments(store, kept.number, kept.first.number))
+        if (segment instanceof UnreadableObject) faults.push(segment);
       this.#read.set(kept.number, faults);
       if (faults.length > 0) {
         this.checkWithin(0);
