@@ -193,6 +193,7 @@ const LEVELS: readonly { readonly entry: number; readonly placement: number }[] 
   { entry: 17, placement: 11 },
   { entry: 17, placement: 12 },
   { entry: 18, placement: 13 },
+  { entry: 18, placement: 13 },
 ];
 
 /** The cluster level that introduced each feature. A feature may be used once the cluster has reached that level. */
@@ -227,6 +228,7 @@ export const LEVEL_OF = {
   backup: 25,
   salesStop: 25,
   facts: 26,
+  orderedRequests: 27,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

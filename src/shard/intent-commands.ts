@@ -11,6 +11,7 @@ import { fail } from '../env/invariant.js';
 import type { pb } from '../proto/index.js';
 import { PLACEMENT_GROUP } from '../proto/keys.js';
 import { placementReplicasFor } from '../proto/placement-size.js';
+import { LEVEL_OF } from '../proto/versions.js';
 import type { GroupId } from '../raft/ids.js';
 import { type PlacedGroup, wantedOf, withIntent } from './descriptor.js';
 import {
@@ -38,6 +39,7 @@ import type { PlacementAnswer, ReplicationPlan } from './placement-answer.js';
 import { isText, type PlacementRefusal, REPLICAS_MAX, refuse } from './placement-check.js';
 import { stayingNodes } from './placement-replicas.js';
 import type { PlacementState } from './placement-state.js';
+import { contradicts, FOR_ALL_PREFIX, laterForAll, withNumbersOf } from './request-order.js';
 
 /** Records a request and starts its operator, in place of the group's running one. */
 export function changeGroup(
@@ -48,7 +50,7 @@ export function changeGroup(
   const request = { ...requestFromWire(wire), direct: false };
   const refusal = checkRequest(state, request);
   if (refusal !== undefined) return refusal;
-  supersede(state, request.group, `superseded by a request of ${request.caller}: ${request.text}`, timeMs);
+  supersede(state, request.group, supersededBy(request), timeMs);
   record(state, request, timeMs);
   return { kind: 'noted', revision: state.head.revision };
 }
@@ -89,7 +91,9 @@ export function reportChangesIntent(
 
 /**
  * Adopts a request from the group's own log. It wins over everything that group 0 has accepted meanwhile, because the group may
- * have carried it out already. This happens in the entry that records the group's new configuration version, so the placement
+ * have carried it out already. The exception is a later request for all groups (request-order.ts).
+ *
+ * This happens in the entry that records the group's new configuration version, so the placement
  * driver never sees that version together with an older intent.
  * @param children the groups that the same report has split off
  */
@@ -111,11 +115,17 @@ export function adoptFromReport(
   const isSame = runningRequest(held.intent)?.id === request.id;
   supersede(state, id, isSame ? 'the group continued the request while group 0 had no leader' : why, timeMs);
   const earlier = request.earlier.filter((each) => isValid(each) && isUnadopted(each, held.intent));
+  const later = isOrdered(state) ? laterForAll(held.intent, [...earlier, request]) : undefined;
   changeIntent(state, id, ({ requests }) => ({
     adoptedConfVersion: request.epoch.confVersion,
     requests: [
-      ...overridden(requests, [...earlier, request], why),
-      ...earlier.map((each) => ({ ...each, timeMs })),
+      ...(later ? requests : overridden(requests, [...earlier, request], why)),
+      ...earlier.map(
+        (each): GroupRequest =>
+          later && contradicts(each, later)
+            ? { ...each, timeMs, result: 'replaced', message: supersededBy(later) }
+            : { ...each, timeMs },
+      ),
     ].reduce(withRequest, []),
   }));
   for (const { steps, result } of earlier)
@@ -123,10 +133,17 @@ export function adoptFromReport(
   const group = known(state, id);
   const abandoned = earlier.flatMap(({ steps }) => arrivals(steps));
   state.putGroup({ ...group, placementLearners: [...new Set([...group.placementLearners, ...abandoned])] });
-  record(state, request, timeMs);
+  const adopted = later ? withNumbersOf(later, request, group.ackQuorum) : request;
+  record(state, adopted, timeMs);
+  if (later && contradicts(request, later)) supersede(state, id, supersededBy(later), timeMs);
   if (request.epoch.rangeVersion < group.epoch.rangeVersion)
-    for (const child of children) changeIntent(state, child, () => ({ wanted: request.wanted }));
+    for (const child of children) changeIntent(state, child, () => ({ wanted: adopted.wanted }));
 }
+
+const isOrdered = ({ head }: PlacementState): boolean => head.level >= LEVEL_OF.orderedRequests;
+
+const supersededBy = ({ caller, text }: Pick<GroupRequest, 'caller' | 'text'>): string =>
+  `superseded by a request of ${caller}: ${text}`;
 
 /**
  * Marks the finished requests that the group's leader had not seen when it made the direct ones, and whose numbers those
@@ -230,7 +247,9 @@ export function setReplication(
   { timeMs, caller }: EntryEnvelope,
 ): PlacementAnswer {
   const plan = planReplication(state, asked);
-  if (plan.kind === 'refused' || !plan.changed) return plan;
+  // A group that seems to have the numbers gets the record too, because it may have a direct request that group 0 does not know yet.
+  const recordsAll = asked.all === true && isOrdered(state);
+  if (plan.kind === 'refused' || !(plan.changed || recordsAll)) return plan;
   const { head, view } = state;
   // A group without an intent may still refer to the default, and must keep its number when the default changes.
   for (const group of view.groups())
@@ -238,13 +257,24 @@ export function setReplication(
       state.putGroup({ ...group, wantedReplicas: head.defaultReplicas, revision: state.touch() });
   const revision = state.touch({ defaultReplicas: plan.replicas, defaultAckQuorum: plan.ackQuorum });
   const text = `want ${plan.replicas} voters and ack quorum ${plan.ackQuorum} in all groups`;
-  for (const [group, wanted] of plan.groups) {
-    if (runningRequest(known(state, group).intent) !== undefined)
-      supersede(state, group, `superseded by a request of ${caller}: ${text}`, timeMs);
-    changeIntent(state, group, ({ requests, wanted: before, version: intentVersion }) => {
-      const request = { ...requestFromWire({}), id: `all-${revision}`, group, caller, text, timeMs };
+  for (const { group, intent } of [...view.groups()]) {
+    const planned = plan.groups.get(group);
+    if (planned === undefined && (!recordsAll || group === PLACEMENT_GROUP)) continue;
+    if (planned && runningRequest(intent)) supersede(state, group, supersededBy({ caller, text }), timeMs);
+    changeIntent(state, group, (held) => {
+      const { wanted: before, version: intentVersion } = held;
+      const [wanted, running] = [planned ?? before, runningRequest(held)];
+      const request = {
+        ...requestFromWire({}),
+        id: `${FOR_ALL_PREFIX}${revision}`,
+        group,
+        caller,
+        text,
+        timeMs,
+      };
       const done = { ...request, wanted, before, intentVersion, kind: 'resize', result: 'done' } as const;
-      return { wanted, requests: withRequest(requests, done) };
+      const requests = withRequest(held.requests, done);
+      return { wanted, requests: running && !planned ? withRequest(requests, running) : requests };
     });
   }
   return plan;

@@ -256,16 +256,46 @@ describe('while group 0 has no leader', () => {
     expect(admin.results()).not.toContain('replaced');
   });
 
-  it('the change that the group carried out wins over one that group 0 accepted meanwhile', async () => {
+  /** Makes changes while group 0 is cut off from the group, and waits until the cluster has settled afterwards. */
+  async function whileCutOff(changes: (admin: Administered) => Promise<unknown>): Promise<Administered> {
     const admin = await withLonePlacement();
-    const { cluster, client } = admin;
-    cluster.network.isolate('n1', ['n2', 'n3', 'n4', 'n5']);
-    await cluster.run(4_000);
-    await cluster.finish(client.operations.setReplication({ replicas: 3, ackQuorum: 1, all: true }));
-    await admin.change({ kind: 'setAckQuorum', ackQuorum: 3 });
-    cluster.network.heal();
-    await cluster.finish(client.operations.setMaintenance({ on: false }));
-    await cluster.run(30_000);
+    admin.cluster.network.isolate('n1', ['n2', 'n3', 'n4', 'n5']);
+    await admin.cluster.run(4_000);
+    await changes(admin);
+    admin.cluster.network.heal();
+    await admin.cluster.finish(admin.client.operations.setMaintenance({ on: false }));
+    await admin.cluster.run(30_000);
+    return admin;
+  }
+  const setAll = ({ cluster, client }: Administered, ackQuorum: number) =>
+    cluster.finish(client.operations.setReplication({ replicas: 3, ackQuorum, all: true }));
+
+  // Group 0 believes that the group has an ack quorum of 2 already.
+  it.each([1, 2])('a later change of all groups to an ack quorum of %i wins', async (ackQuorum) => {
+    const admin = await whileCutOff(async (cutOff) => {
+      await cutOff.change({ kind: 'addReplica', node: spareOf(cutOff), ackQuorum: 3 });
+      await setAll(cutOff, ackQuorum);
+    });
+    expect([admin.voters().length, admin.meta()?.configuration.ackQuorum]).toEqual([3, ackQuorum]);
+    expect(admin.intent()?.requests.at(-1)).toMatchObject({ direct: true, result: 'replaced' });
+  });
+
+  it('a transfer of the leadership does not undo a change of all groups', async () => {
+    let next = '';
+    const admin = await whileCutOff(async (cutOff) => {
+      await setAll(cutOff, 3);
+      next = cutOff.followers()[0]!;
+      await cutOff.change({ kind: 'transferLeader', node: next });
+    });
+    expect([admin.leader(), admin.meta()?.configuration.ackQuorum]).toEqual([next, 3]);
+    expect(admin.results()).not.toContain('replaced');
+  });
+
+  it('a change of the group wins over an earlier change of all groups', async () => {
+    const admin = await whileCutOff(async (cutOff) => {
+      await setAll(cutOff, 1);
+      await cutOff.change({ kind: 'setAckQuorum', ackQuorum: 3 });
+    });
     expect(admin.meta()?.configuration.ackQuorum).toBe(3);
     expect(admin.intent()?.requests.slice(-2)).toMatchObject([
       { result: 'replaced', message: expect.stringContaining('set the ack quorum to 3') },

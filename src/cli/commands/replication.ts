@@ -148,8 +148,11 @@ async function setReplication(invocation: Invocation, replicas: string, values: 
     },
   });
   const state = all ? `every group has ${numbers(target)}` : `new groups get ${numbers(target)}`;
-  if (!plan.changed && (!all || unfinished(before, target).length === 0))
+  if (!plan.changed && (!all || unfinished(before, target).length === 0)) {
+    // The request must still win over an earlier change of one group that group 0 has not learned yet.
+    if (all && !dryRun) await client.operations.setReplication(asked, invocation.call);
     return present(`nothing to do: ${state}`, true);
+  }
   if (dryRun) {
     const what = all ? `the defaults and ${plural(plan.groups, 'group')}` : 'the defaults';
     return present(plan.changed ? `would set ${what}; nothing was changed` : 'already in progress', false);

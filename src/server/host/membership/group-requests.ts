@@ -217,6 +217,7 @@ export class GroupRequests {
     const recorded = {
       ...request,
       direct: true,
+      timeMs: request.timeMs || Math.floor(this.node.env.clock.wallMs()),
       operatorId: 0,
       epoch: { ...epoch, confVersion: epoch.confVersion + 1 },
     };
