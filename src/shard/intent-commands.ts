@@ -89,18 +89,24 @@ export function reportChangesIntent(
   return isValid(request) && isUnadopted(request, held.intent);
 }
 
+/** How a report has changed a group's descriptor. */
+export interface ReportEffect {
+  readonly former: PlacedGroup;
+  /** The groups that it has split off. */
+  readonly children: readonly GroupId[];
+}
+
 /**
  * Adopts a request from the group's own log. It wins over everything that group 0 has accepted meanwhile, because the group may
  * have carried it out already. The exception is a later request for all groups (request-order.ts).
  *
  * This happens in the entry that records the group's new configuration version, so the placement
  * driver never sees that version together with an older intent.
- * @param children the groups that the same report has split off
  */
 export function adoptFromReport(
   state: PlacementState,
   report: pb.GroupReport.$Properties,
-  children: readonly GroupId[],
+  effect: ReportEffect | undefined,
   timeMs: number,
 ): void {
   const id = report.group ?? 0;
@@ -132,13 +138,21 @@ export function adoptFromReport(
     if (result === 'done') for (const step of steps) prefer(state, id, step);
   const group = known(state, id);
   const abandoned = earlier.flatMap(({ steps }) => arrivals(steps));
+  if (isOrdered(state) && effect) abandoned.push(...newLearners(effect.former, group));
   state.putGroup({ ...group, placementLearners: [...new Set([...group.placementLearners, ...abandoned])] });
   const adopted = later ? withNumbersOf(later, request, group.ackQuorum) : request;
   record(state, adopted, timeMs);
   if (later && contradicts(request, later)) supersede(state, id, supersededBy(later), timeMs);
   if (request.epoch.rangeVersion < group.epoch.rangeVersion)
-    for (const child of children) changeIntent(state, child, () => ({ wanted: adopted.wanted }));
+    for (const child of effect?.children ?? [])
+      changeIntent(state, child, () => ({ wanted: adopted.wanted }));
 }
+
+/** A group keeps only its latest requests, so the one that added such a learner may be unknown. A wanted learner stays in any case. */
+const newLearners = (former: PlacedGroup, { replicas }: PlacedGroup): string[] =>
+  replicas
+    .filter(({ learner, node }) => learner && former.replicas.every((each) => each.node !== node))
+    .map(({ node }) => node);
 
 const isOrdered = ({ head }: PlacementState): boolean => head.level >= LEVEL_OF.orderedRequests;
 

@@ -37,6 +37,7 @@ import {
   changeGroup,
   checkRequest,
   planReplication,
+  type ReportEffect,
   setReplication,
 } from './intent-commands.js';
 import { setLeaderZone } from './leader-zone-command.js';
@@ -341,7 +342,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     const revision = this.#state.nextRevision;
     let nextGroup = nextGroupId(head.nextGroup, recoveryEpoch);
     let changed = false;
-    const children = new Map<number, number[]>();
+    const effects = new Map<number, ReportEffect>();
     for (const report of asked.reports ?? []) {
       const held = view.group(report.group ?? 0);
       if (held === undefined) {
@@ -353,10 +354,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
       const after = afterReport(held, report, view, nextGroup);
       if (after === undefined) continue;
       nextGroup = after.nextGroup;
-      children.set(
-        held.group,
-        after.groups.slice(1).map(({ group }) => group),
-      );
+      effects.set(held.group, { former: held, children: after.groups.slice(1).map(({ group }) => group) });
       this.#state.putGroups(
         after.groups.map((group) => ({
           ...group,
@@ -369,7 +367,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     }
     if (changed) this.#state.setHead({ ...head, nextGroup, revision });
     for (const report of asked.reports ?? [])
-      adoptFromReport(this.#state, report, children.get(report.group ?? 0) ?? [], timeMs);
+      adoptFromReport(this.#state, report, effects.get(report.group ?? 0), timeMs);
     return { kind: 'reported', revision: this.revision };
   }
 

@@ -280,6 +280,20 @@ describe('while group 0 has no leader', () => {
     expect(admin.intent()?.requests.at(-1)).toMatchObject({ direct: true, result: 'replaced' });
   });
 
+  it('the learner of an abandoned request is removed although later requests have displaced its record', async () => {
+    const admin = await whileCutOff(async (cutOff) => {
+      const node = spareOf(cutOff);
+      await cutOff.cluster.node(node).running.core.installs.stop();
+      await cutOff.change({ kind: 'addReplica', node }, { wait: false });
+      await cutOff.cluster.until(() => cutOff.learners().includes(node), 'the learner exists');
+      cutOff.cluster.node(node).kill();
+      await cutOff.cluster.run(4_000);
+      for (const ackQuorum of [3, 2, 3, 2]) await cutOff.change({ kind: 'setAckQuorum', ackQuorum });
+      await cutOff.start(node);
+    });
+    expect([admin.voters().length, admin.learners()]).toEqual([3, []]);
+  });
+
   it('a transfer of the leadership does not undo a change of all groups', async () => {
     let next = '';
     const admin = await whileCutOff(async (cutOff) => {
