@@ -6,6 +6,8 @@ import type { KeyRange } from './range-map.js';
 export const CHANGES_WAIT_MS_MAX = 20_000;
 /** The most calls that wait for a change on one node. */
 export const CHANGES_WAITING_MAX = 5_000;
+/** The limit of watches times groups for Keys.Watch at one node. A watch has one read in progress for each group in its range. */
+export const WATCH_READS_MAX = 6_000;
 /** How long the feed remembers a deleted key. The cursor of a consumer that pauses for longer may expire. */
 export const TOMBSTONE_KEPT_MS = 24 * 3_600_000;
 

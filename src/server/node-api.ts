@@ -15,6 +15,7 @@ import type {
   OWED,
   PLACEMENT_CATALOGUE,
   PLACEMENT_OPERATIONS,
+  Served,
   ServedAll,
   ServedEncoded,
   TICKETS,
@@ -29,11 +30,17 @@ export const THIS_NODE: Caller = { id: 'node', role: 'reader' };
  */
 export type Reply = (outcomes: pb.Outcome.$Properties[]) => void;
 
+/** Adds a signal to a handler. It aborts when the caller has left, and ends the work that has not been proposed. */
+type WithSignal<Handler extends (...call: never[]) => unknown> = (
+  ...call: [...Parameters<Handler>, signal?: AbortSignal]
+) => ReturnType<Handler>;
+
 /**
  * `execute` resolves with the state machine's result, which may be a refusal such as "sold out", or with a failure. Its promise
  * rejects only if an invariant is broken.
  */
 export interface TicketsService extends Omit<ServedAll<typeof TICKETS>, 'queryLine' | 'getRun'> {
+  readonly execute: WithSignal<Served<typeof TICKETS.execute>>;
   /** Executes a batch with one log entry per group. It uses a callback, because a promise per command would be too costly. */
   executeBatch(caller: Caller, batch: pb.CommandBatch.$Properties, deadlineMs: number, reply: Reply): void;
   readonly queryLine: ServedEncoded<typeof TICKETS.queryLine>;
@@ -42,7 +49,9 @@ export interface TicketsService extends Omit<ServedAll<typeof TICKETS>, 'queryLi
 
 export type KvService = ServedAll<typeof KV>;
 
-export type ChangesService = ServedAll<typeof CHANGES>;
+export interface ChangesService extends ServedAll<typeof CHANGES> {
+  readonly keys: WithSignal<Served<typeof CHANGES.keys>>;
+}
 
 /** A change fails with NOT_LEADER, and the metadata leader_node and leader_address, when another node leads group 0. */
 export interface PlacementService extends Omit<ServedAll<typeof PLACEMENT_CATALOGUE>, 'findStations'> {
@@ -88,6 +97,7 @@ export interface ForwardingService {
     from: string,
     request: pb.ForwardRequest.$Properties,
     deadlineMs: number,
+    signal?: AbortSignal,
   ): Promise<pb.ForwardResponse.$Properties>;
 }
 
@@ -97,8 +107,16 @@ export interface TypedService {
    * Serves one of TYPED_CALLS.
    * @param from The caller's address and port.
    * @param request The decoded request of the method at `path`.
+   * @param signal Ends every attempt that has not been proposed.
    */
-  call(path: string, caller: Caller, from: string, request: unknown, deadlineMs: number): Promise<unknown>;
+  call(
+    path: string,
+    caller: Caller,
+    from: string,
+    request: unknown,
+    deadlineMs: number,
+    signal?: AbortSignal,
+  ): Promise<unknown>;
   /** Serves Keys.Watch. The iteration ends when the signal aborts. */
   watch(
     caller: Caller,

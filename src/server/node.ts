@@ -184,6 +184,10 @@ export class RailNode implements NodeRef {
     return this.#core === undefined ? 'the node is starting' : this.#core.notReady();
   }
 
+  isCutOff(): boolean {
+    return this.core.isolation.isCutOff();
+  }
+
   figures(): Partial<ReturnType<NodeCore['figures']>> & { readonly waitingReads: number } {
     return { ...this.#core?.figures(), waitingReads: this.#changes.waits.size };
   }

@@ -22,6 +22,10 @@ const WAIT_MS = 10_000;
 const BACKLOG_READS_MAX = 8;
 /** The interval at which a feed of all railway lines checks for new lines. */
 const NEW_LINES_MS = 10_000;
+/** Pages of keys share a batch only up to this size, so that the batch of a slow consumer fits into one gRPC message. */
+const BATCH_BYTES = 256 * 1_024;
+/** An upper bound on the encoded size of a changed key, apart from its name and value. */
+const CHANGE_BYTES = 32;
 
 const NO_CURSOR = new Uint8Array(0);
 
@@ -53,7 +57,7 @@ export class Subscription<Change> {
   /** The parts that need a request. */
   #due: Part[] = [];
   /** The responses that the consumer has not received yet. */
-  #arrived: { readonly part: Part; readonly page: pb.ChangesResponse | undefined }[] = [];
+  readonly #arrived: { readonly part: Part; readonly page: pb.ChangesResponse | undefined }[] = [];
   #backlogReads = 0;
   #failure: { readonly error: unknown } | undefined;
   #wake: () => void = () => {};
@@ -83,7 +87,7 @@ export class Subscription<Change> {
       for (let wasCaughtUp = false; ; await this.#arrival()) {
         const { changes, hasMoved } = this.#takeArrived();
         const parts = this.#parts.values();
-        const caughtUp = parts.every(({ isCurrent }) => isCurrent);
+        const caughtUp = this.#arrived.length === 0 && parts.every(({ isCurrent }) => isCurrent);
         if (hasMoved || changes.length > 0 || (caughtUp && !wasCaughtUp))
           yield batchOf(this.source.scope, parts, changes, caughtUp);
         if (caughtUp && !this.#follows) return;
@@ -154,7 +158,9 @@ export class Subscription<Change> {
 
   #request(part: Part): void {
     if (!part.isCurrent) this.#backlogReads += 1;
-    const level = this.#follows ? 'session' : 'linearizable';
+    // The first page makes the whole first pass linearizable, because no later page is older than its cursor.
+    const beginsWatch = this.source.scope.kind === 'keys' && part.cursor.length === 0;
+    const level = this.#follows && !beginsWatch ? 'session' : 'linearizable';
     const { skipExisting } = part;
     this.#outlastingOutages((isRetry) => {
       const waitMs = part.isCurrent && !isRetry ? WAIT_MS : 0;
@@ -188,10 +194,19 @@ export class Subscription<Change> {
     }
   }
 
-  /** Advances the parts past the pages that have arrived, and returns the changes of those pages. */
+  #pagesOfBatch(): number {
+    let bytes = 0;
+    for (const [at, { page }] of this.#arrived.entries()) {
+      for (const { key, value } of page?.keys ?? [])
+        bytes += Buffer.byteLength(key) + value.length + CHANGE_BYTES;
+      if (bytes > BATCH_BYTES) return Math.max(1, at);
+    }
+    return this.#arrived.length;
+  }
+
+  /** Advances the parts past the pages of the next batch, and returns the changes of those pages. */
   #takeArrived(): { readonly changes: readonly Change[]; readonly hasMoved: boolean } {
-    const arrived = this.#arrived;
-    this.#arrived = [];
+    const arrived = this.#arrived.splice(0, this.#pagesOfBatch());
     let hasMoved = false;
     const changes = arrived.flatMap(({ part, page }) => {
       if (!part.isCurrent) this.#backlogReads -= 1;

@@ -10,7 +10,9 @@ import type { Audit } from '../identity/audit.js';
 import { CallContexts, type ContextLimits, callerFromMetadata } from './call-context.js';
 import { Health } from './health.js';
 import { GrpcListener } from './listener.js';
+import { allowLongDeadlines } from './long-deadlines.js';
 import { asBytes, type CallEnded, type HandlerParts } from './method-handlers.js';
+import { rejectOversized } from './oversized-requests.js';
 import { addReflection } from './reflection.js';
 import { RequestTimeout } from './request-timeout.js';
 import type { SecureIdentity } from './secure-identity.js';
@@ -74,6 +76,7 @@ export class CallListener {
     private readonly sweep: () => void = () => {},
   ) {
     const { env, limits, clusterId, admission } = parts;
+    allowLongDeadlines();
     this.#reading = new RequestTimeout(limits.requestRead, env.clock.monotonicMs);
     this.#listener = new GrpcListener(
       {
@@ -85,7 +88,7 @@ export class CallListener {
         distrustedMs: DISTRUSTED_MS,
       },
       {
-        interceptors: [this.#reading.interceptor],
+        interceptors: [rejectOversized(limits.clientMessage), this.#reading.interceptor],
         'grpc.keepalive_time_ms': limits.clientPing,
         'grpc.keepalive_timeout_ms': limits.clientPing,
       },
@@ -133,8 +136,8 @@ export class CallListener {
   }
 
   /** Sets the status that grpc.health.v1 reports for the process and for each of its services. */
-  setServing(serving: boolean): void {
-    this.#health.setServing(serving);
+  setServing(serving: boolean, except?: readonly string[]): void {
+    this.#health.setServing(serving, except);
   }
 
   /** Rejects new calls, waits up to `limits.drain` for calls in progress, and then closes all connections. */

@@ -10,7 +10,7 @@ type Watch = ServerWritableStream<unknown, unknown>;
 export class Health {
   readonly #statuses = new HealthImplementation();
   readonly #watches = new Set<Watch>();
-  #serving: boolean | undefined;
+  readonly #serving = new Map<string, boolean>();
 
   constructor(private readonly services: readonly string[]) {
     this.setServing(false);
@@ -22,11 +22,14 @@ export class Health {
     });
   }
 
-  setServing(serving: boolean): void {
-    if (serving === this.#serving) return;
-    this.#serving = serving;
-    for (const service of ['', ...this.services])
-      this.#statuses.setStatus(service, serving ? 'SERVING' : 'NOT_SERVING');
+  /** @param except The services that do not serve although the process does. */
+  setServing(serving: boolean, except: readonly string[] = []): void {
+    for (const service of ['', ...this.services]) {
+      const serves = serving && !except.includes(service);
+      if (serves === this.#serving.get(service)) continue;
+      this.#serving.set(service, serves);
+      this.#statuses.setStatus(service, serves ? 'SERVING' : 'NOT_SERVING');
+    }
   }
 
   /** Sends NOT_SERVING to all watchers and ends their streams. */

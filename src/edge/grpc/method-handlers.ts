@@ -71,11 +71,22 @@ export function decodeRequest<Request>(decode: (bytes: Buffer) => Request, bytes
   }
 }
 
+/** Reports that a caller has cancelled its call or lost its connection, or that the deadline has passed. */
+export interface Cancellable {
+  once(event: 'cancelled', listener: () => void): unknown;
+}
+
 export function unaryHandler<Request, Decoded extends Request, Response, DecodedResponse extends Response>(
   parts: HandlerParts,
   method: Method<Request, Decoded, Response, DecodedResponse>,
   work: Work | ((request: Decoded) => Work),
-  run: (context: CallContext, request: Decoded, encoded: Buffer, from: string) => Promise<Response>,
+  run: (
+    context: CallContext,
+    request: Decoded,
+    encoded: Buffer,
+    from: string,
+    call: Cancellable,
+  ) => Promise<Response>,
 ): handleUnaryCall<Buffer, Buffer> {
   const { clock, admission } = parts;
   return (call, respond) => {
@@ -104,7 +115,7 @@ export function unaryHandler<Request, Decoded extends Request, Response, Decoded
       isSale = kind === 'sale';
       const isCounted = admission.admit(kind, context.caller.id, context.caller.role);
       if (isCounted) admitted = context.caller.id;
-      run(context, request, call.request, from).then((response) => {
+      run(context, request, call.request, from, call).then((response) => {
         let bytes: Buffer;
         try {
           bytes = method.responseSerialize(response);

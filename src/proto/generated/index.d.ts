@@ -5262,6 +5262,9 @@ export namespace railkv {
             /** PeerFrame requests. */
             requests: railkv.v1.GroupRequest[];
 
+            /** PeerFrame cancelledCalls. */
+            cancelledCalls: number[];
+
             /**
              * Creates a new PeerFrame instance using the specified properties.
              * @param [properties] Properties to set
@@ -5333,6 +5336,9 @@ export namespace railkv {
                 /** PeerFrame requests */
                 requests?: (railkv.v1.GroupRequest.$Properties[]|null);
 
+                /** PeerFrame cancelledCalls */
+                cancelledCalls?: (number[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -5352,6 +5358,7 @@ export namespace railkv {
               forwardedCalls?: railkv.v1.ForwardedCall.$Shape[]|null;
               forwardedResults?: railkv.v1.ForwardedResult.$Shape[]|null;
               requests?: railkv.v1.GroupRequest.$Shape[]|null;
+              cancelledCalls?: number[]|null;
               $unknowns?: Uint8Array[];
             };
         }

@@ -30,6 +30,7 @@ export interface Awaited {
 interface Wait extends Awaited {
   /** On the monotonic clock. */
   readonly untilMs: number;
+  readonly signal: AbortSignal | undefined;
   readonly end: () => void;
 }
 
@@ -57,7 +58,7 @@ export class ChangeWaits {
    * @param untilMs on the monotonic clock
    * @throws RailkvError SERVER_BUSY if too many reads are waiting
    */
-  until(awaited: Awaited, untilMs: number): Promise<void> {
+  until(awaited: Awaited, untilMs: number, signal?: AbortSignal): Promise<void> {
     const { replica, isReady, keys } = awaited;
     // The group may have changed since the caller read it.
     if (isReadyOrFails(awaited)) return Promise.resolve();
@@ -78,7 +79,7 @@ export class ChangeWaits {
     this.size += 1;
     this.#schedule();
     if (keys !== undefined) this.#listen(replica, watched);
-    return new Promise((end) => watched.waits.add({ replica, isReady, keys, untilMs, end }));
+    return new Promise((end) => watched.waits.add({ replica, isReady, keys, untilMs, signal, end }));
   }
 
   #listen(replica: TicketReplica, watched: Watched): void {
@@ -110,7 +111,7 @@ export class ChangeWaits {
     const endsAll = stopping || isReplaced(replica, watched) || (isStale && !watched.isStale);
     watched.isStale = isStale;
     const nowMs = env.clock.monotonicMs();
-    this.#end(watched, ({ untilMs }) => endsAll || nowMs >= untilMs);
+    this.#end(watched, ({ untilMs, signal }) => endsAll || signal?.aborted === true || nowMs >= untilMs);
     this.#endReady(watched);
     if (watched.waits.size > 0) return;
     watched.stopListening?.();

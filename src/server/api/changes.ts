@@ -52,9 +52,9 @@ export class NodeChangesService implements ChangesService {
     this.waits = new ChangeWaits(node);
   }
 
-  async keys(caller: Caller, request: Request, deadlineMs: number): Promise<Response> {
+  async keys(caller: Caller, request: Request, deadlineMs: number, signal?: AbortSignal): Promise<Response> {
     authoriseRange(caller, { start: request.range?.start ?? NOTHING, end: request.range?.end ?? NOTHING });
-    return await this.#serve('keys', request, deadlineMs);
+    return await this.#serve('keys', request, deadlineMs, signal);
   }
 
   runs(_caller: Caller, request: Request, deadlineMs: number): Promise<Response> {
@@ -69,7 +69,12 @@ export class NodeChangesService implements ChangesService {
     );
   }
 
-  async #serve(kind: FeedKind, request: Request, deadlineMs: number): Promise<Response> {
+  async #serve(
+    kind: FeedKind,
+    request: Request,
+    deadlineMs: number,
+    signal?: AbortSignal,
+  ): Promise<Response> {
     const { core } = this.node;
     const { clock } = core.env;
     const cursor = checkedCursor(core, request);
@@ -92,7 +97,7 @@ export class NodeChangesService implements ChangesService {
         if (clock.monotonicMs() >= catchesUpUntilMs) throw value.behind;
         await this.waits.until(value, catchesUpUntilMs);
       } else if (value.isQuiet && clock.monotonicMs() < waitsUntilMs) {
-        await this.waits.until(value, waitsUntilMs);
+        await this.waits.until(value, waitsUntilMs, signal);
         waitsUntilMs = 0;
       } else return { ...value.response, asOf };
     }

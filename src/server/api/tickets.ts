@@ -31,17 +31,30 @@ export class NodeTicketsService implements TicketsService {
     caller: Caller,
     request: pb.ExecuteRequest.$Properties,
     deadlineMs: number,
+    signal?: AbortSignal,
   ): Promise<pb.Outcome.$Properties> {
     return new Promise((resolve) => {
       const { routed, command } = request;
       const commands = [{ sequence: 0, routed: routed ?? null, command: command ?? NOTHING }];
-      this.executeBatch(caller, { commands }, deadlineMs, ([outcome]) => {
-        if (outcome !== undefined) resolve(outcome);
-      });
+      this.executeBatch(
+        caller,
+        { commands },
+        deadlineMs,
+        ([outcome]) => {
+          if (outcome !== undefined) resolve(outcome);
+        },
+        signal,
+      );
     });
   }
 
-  executeBatch(caller: Caller, batch: pb.CommandBatch.$Properties, deadlineMs: number, reply: Reply): void {
+  executeBatch(
+    caller: Caller,
+    batch: pb.CommandBatch.$Properties,
+    deadlineMs: number,
+    reply: Reply,
+    signal?: AbortSignal,
+  ): void {
     const { env, registry } = this.node.core;
     const deadline = monotonicDeadline(env.clock, deadlineMs);
     for (const { group, buyer, commands } of partsOf(batch.commands ?? [])) {
@@ -56,6 +69,7 @@ export class NodeTicketsService implements TicketsService {
           prefixes: caller.prefixes,
           commands,
           deadlineMs: deadline,
+          signal,
           reply,
           takesUnconfirmed: (item, line) => {
             if (!this.lines.isUnconfirmed(group, line)) return false;

@@ -16,6 +16,7 @@ import { KV, TICKETS } from '../../proto/services.js';
 import { errorFromFailure } from '../../proto/status-details.js';
 import { whyUndecodable } from '../../proto/why-undecodable.js';
 import type { NodeRef } from '../host/node/node-core.js';
+import type { OpenStream } from '../relay/relay.js';
 import type { RelayedMethod } from '../relay/relayed-calls.js';
 
 /** The most forwarded calls in progress, from all peers together. The peers' admission control has already counted each of them. */
@@ -26,6 +27,9 @@ type Result = Pick<pb.ForwardedResult.$Properties, 'response' | 'failure'>;
 export class ForwardedCalls {
   /** The latest call of each peer. */
   readonly #latest = new Map<string, { readonly incarnation: number; readonly id: number }>();
+  /** The calls in progress that can be cancelled, by `nameOf`. */
+  readonly #open = new Map<string, OpenStream>();
+  /** It omits the reads of the change feed, which `ChangeWaits` limits. */
   #inProgress = 0;
 
   /** @param methods The node's methods, by gRPC path. */
@@ -44,11 +48,19 @@ export class ForwardedCalls {
     const latest = this.#latest.get(peer);
     if (latest?.incarnation === incarnation && id <= latest.id) return;
     this.#latest.set(peer, { incarnation, id });
-    this.#inProgress += 1;
-    this.#serve(peer, `${call.from} through node ${peer}`, call, (result) => {
-      this.#inProgress -= 1;
+    const name = nameOf(peer, incarnation, id);
+    const count = FORWARDABLE.get(call.asked?.method ?? '')?.work === 'wait' ? 0 : 1;
+    this.#inProgress += count;
+    const listen = (stream: OpenStream): void => void this.#open.set(name, stream);
+    this.#serve(peer, `${call.from} through node ${peer}`, call, listen, (result) => {
+      this.#inProgress -= count;
+      this.#open.delete(name);
       this.node.core.versions.send(peer, { forwardedResults: [{ id, incarnation, ...result }] });
     });
+  }
+
+  cancel(peer: string, incarnation: number, id: number): void {
+    this.#open.get(nameOf(peer, incarnation, id))?.cancel();
   }
 
   /** Runs a request that a typed call at this node makes, under the same checks and with the same audit record. */
@@ -57,6 +69,7 @@ export class ForwardedCalls {
     from: string,
     asked: pb.ForwardRequest.$Properties,
     deadlineMs: number,
+    signal: AbortSignal,
   ): Promise<Buffer> {
     const { env, config } = this.node.core;
     const call = {
@@ -66,20 +79,27 @@ export class ForwardedCalls {
       prefixes: [...prefixes],
       timeoutMs: deadlineMs - env.clock.wallMs(),
     };
-    return new Promise((resolve, reject) =>
-      this.#serve(config.nodeId, from, call, ({ response, failure }) =>
+    let open: OpenStream | undefined;
+    const listen = (stream: OpenStream): void => {
+      open = stream;
+    };
+    const cancel = (): void => open?.cancel();
+    signal.addEventListener('abort', cancel);
+    return new Promise<Buffer>((resolve, reject) =>
+      this.#serve(config.nodeId, from, call, listen, ({ response, failure }) =>
         failure ? reject(errorFromFailure(failure)) : resolve(Buffer.from(response ?? [])),
       ),
-    );
+    ).finally(() => signal.removeEventListener('abort', cancel));
   }
 
   #serve(
     peer: string,
     from: string,
     call: pb.ForwardedCall.$Properties,
+    listen: (stream: OpenStream) => void,
     respond: (result: Result) => void,
   ): void {
-    const { env } = this.node.core;
+    const { env, liveness } = this.node.core;
     const { asked, caller: id, role } = call;
     const method = FORWARDABLE.get(asked?.method ?? '');
     let audited: AuditedAct | undefined;
@@ -115,6 +135,13 @@ export class ForwardedCalls {
       const request = Buffer.from(asked?.request ?? []);
       audited = auditedRequest(method.path, caller, from, decoded(method.requestDeserialize, request));
       authoriseCall(role, method.path);
+      // A command may have spent a partition in a socket's buffer, while its cancellation was lost or its deadline passed.
+      if (method.path === TICKETS.execute.path && !liveness.isInContact(peer))
+        throw new RailkvError(
+          'NO_LEADER',
+          `the command from node ${peer} may have been delayed by an outage, so it was not run: retry`,
+          { retryAfterMs: 100 },
+        );
       if (this.#inProgress > IN_PROGRESS_MAX)
         throw new RailkvError(
           'SERVER_BUSY',
@@ -123,12 +150,14 @@ export class ForwardedCalls {
         );
       const deadlineMs = env.clock.wallMs() + (call.timeoutMs ?? 0);
       const prefixes = call.prefixes?.length ? call.prefixes : undefined;
-      serve({ caller: { ...caller, prefixes }, deadlineMs, done, fail, part() {}, listen() {} }, request);
+      serve({ caller: { ...caller, prefixes }, deadlineMs, done, fail, part() {}, listen }, request);
     } catch (error) {
       fail(error);
     }
   }
 }
+
+const nameOf = (peer: string, incarnation: number, id: number): string => `${peer} ${incarnation} ${id}`;
 
 /** Removes pairs from the end of a scan's page until it can be forwarded. */
 function shortenedPage(response: Buffer): Buffer {

@@ -3,27 +3,39 @@
  *
  * A call is sent once and never repeated, because only its client can retry safely. A call that was not sent fails with an error
  * that proves that it did not run. A call that was sent and gets no result fails with UNKNOWN, because it may have run.
+ * A cancelled call keeps its place until its result arrives, so that cancelling is no way around the limits.
  */
+import { decodeRequest } from '../../edge/grpc/method-handlers.js';
 import { authoriseCall } from '../../edge/identity/permissions.js';
 import type { Timer } from '../../env/env.js';
+import { WATCH_READS_MAX } from '../../proto/changes.js';
 import { RailkvError } from '../../proto/errors.js';
 import { FORWARDABLE, FORWARDED_BYTES_MAX } from '../../proto/forwarding.js';
 import type { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
+import { CHANGES } from '../../proto/services.js';
 import { errorFromFailure } from '../../proto/status-details.js';
+import { CANCELLATION_PROTOCOL } from '../../proto/versions.js';
 import { monotonicDeadline } from '../api/call-deadline.js';
 import type { NodeRef } from '../host/node/node-core.js';
 import type { ForwardingService } from '../node-api.js';
 
 /** The limits of the calls that wait for their results. They keep forwarded calls from delaying Raft messages for long. */
 export const CALLS_MAX = 1_024;
-/** Reads that wait for a change are forwarded only while fewer calls than this wait, so that they leave room for commands. */
-const CALLS_BEFORE_WAIT_MAX = CALLS_MAX / 2;
+/** Pages of the change feed are forwarded only while fewer calls than this wait, so that they leave room for commands. */
+const CALLS_BEFORE_PAGE_MAX = CALLS_MAX / 2;
 const BYTES_MAX = 4 * 2 ** 20;
 /** How often the waiting calls are checked for a deadline that has passed or a leader that is gone. */
 const CHECK_MS = 50;
 
+/** The calls in progress that share a limit, and the size of their requests. */
+interface Usage {
+  calls: number;
+  bytes: number;
+}
+
 interface Waiting {
+  readonly usage: Usage;
   readonly node: string;
   /** The incarnation of the process to which the call was sent. */
   readonly incarnation: number;
@@ -36,7 +48,9 @@ interface Waiting {
 
 export class Forwarder implements ForwardingService {
   readonly #waiting = new Map<number, Waiting>();
-  #bytes = 0;
+  readonly #active: Usage = { calls: 0, bytes: 0 };
+  /** The reads that wait for a change. They have their own limit, because they are idle for most of their time. */
+  readonly #idle: Usage = { calls: 0, bytes: 0 };
   #lastId = 0;
   #timer: Timer | undefined;
 
@@ -47,11 +61,13 @@ export class Forwarder implements ForwardingService {
     from: string,
     asked: pb.ForwardRequest.$Properties,
     wallDeadlineMs: number,
+    signal?: AbortSignal,
   ): Promise<pb.ForwardResponse.$Properties> {
     const { env, liveness, versions } = this.node.core;
     const node = asked.nodeId ?? '';
     const bytes = asked.request?.length ?? 0;
-    this.#check(caller, asked.method ?? '', node, bytes);
+    if (signal?.aborted === true) throw this.#notSent(node, 'the call was cancelled');
+    const usage = this.#admit(caller, asked, node, bytes);
     const deadlineMs = monotonicDeadline(env.clock, wallDeadlineMs);
     const timeoutMs = Math.max(1, Math.floor(deadlineMs - env.clock.monotonicMs()));
     this.#lastId += 1;
@@ -67,8 +83,11 @@ export class Forwarder implements ForwardingService {
     };
     if (!versions.send(node, { forwardedCalls: [call] }))
       throw this.#notSent(node, 'it has no connection to that node');
-    return await new Promise((resolve, reject) => {
+    const cancel = (): void => this.#cancel(node, id);
+    signal?.addEventListener('abort', cancel);
+    return await new Promise<pb.ForwardResponse.$Properties>((resolve, reject) => {
       this.#waiting.set(id, {
+        usage,
         node,
         incarnation: liveness.incarnation(node),
         bytes,
@@ -76,9 +95,15 @@ export class Forwarder implements ForwardingService {
         resolve,
         reject,
       });
-      this.#bytes += bytes;
+      usage.calls += 1;
+      usage.bytes += bytes;
       this.#checkLater();
-    });
+    }).finally(() => signal?.removeEventListener('abort', cancel));
+  }
+
+  #cancel(node: string, id: number): void {
+    const { versions } = this.node.core;
+    if (versions.protocolWith(node) >= CANCELLATION_PROTOCOL) versions.send(node, { cancelledCalls: [id] });
   }
 
   /** Completes a call with the result that a peer sent. A result for a call that has ended, or for an earlier process, is dropped. */
@@ -99,7 +124,8 @@ export class Forwarder implements ForwardingService {
   }
 
   /** @throws RailkvError INVALID_REQUEST, PERMISSION_DENIED, NO_LEADER or SERVER_BUSY. */
-  #check({ role }: Caller, name: string, node: string, bytes: number): void {
+  #admit({ role }: Caller, asked: pb.ForwardRequest.$Properties, node: string, bytes: number): Usage {
+    const name = asked.method ?? '';
     const method = FORWARDABLE.get(name);
     if (method === undefined)
       throw new RailkvError(
@@ -111,11 +137,19 @@ export class Forwarder implements ForwardingService {
     if (blocker !== undefined) throw this.#notSent(node, blocker);
     if (bytes > FORWARDED_BYTES_MAX)
       throw this.#notSent(node, `the request has ${bytes} bytes, and the limit is ${FORWARDED_BYTES_MAX}`);
-    const callsMax = method.work === 'wait' ? CALLS_BEFORE_WAIT_MAX : CALLS_MAX;
-    if (this.#waiting.size >= callsMax || this.#bytes + bytes > BYTES_MAX)
+    const isFeed = method.path === CHANGES.keys.path;
+    // At an older node, so many waiting reads would leave no room for commands.
+    const isIdle =
+      isFeed &&
+      this.node.core.versions.protocolWith(node) >= CANCELLATION_PROTOCOL &&
+      decodeRequest(CHANGES.keys.requestDeserialize, Buffer.from(asked.request ?? [])).waitMs > 0;
+    const usage = isIdle ? this.#idle : this.#active;
+    const callsMax = isIdle ? WATCH_READS_MAX : isFeed ? CALLS_BEFORE_PAGE_MAX : CALLS_MAX;
+    if (usage.calls >= callsMax || usage.bytes + bytes > BYTES_MAX)
       throw new RailkvError('SERVER_BUSY', 'this node is forwarding too many calls: wait, then retry', {
         retryAfterMs: 200,
       });
+    return usage;
   }
 
   #notSent(node: string, why: string): RailkvError {
@@ -142,14 +176,16 @@ export class Forwarder implements ForwardingService {
       if (nowMs < deadlineMs && liveness.isReachable(node) && liveness.incarnation(node) === incarnation)
         continue;
       this.#remove(id, waiting);
+      this.#cancel(node, id);
       waiting.reject(
         new RailkvError('UNKNOWN', `the call was forwarded to node ${node}, which did not respond`),
       );
     }
   }
 
-  #remove(id: number, { bytes }: Waiting): void {
+  #remove(id: number, { usage, bytes }: Waiting): void {
     this.#waiting.delete(id);
-    this.#bytes -= bytes;
+    usage.calls -= 1;
+    usage.bytes -= bytes;
   }
 }

@@ -40,6 +40,9 @@ export interface ClientServerParts extends CallListenerParts {
 
 type AnyMethod = Method<unknown, unknown, unknown, unknown>;
 
+/** The callers of these services depend on the node's peers, and choose another node only by its health status. */
+const TYPED_SERVICES: readonly (keyof typeof CLIENT_SERVICES)[] = ['railkv.v1.Keys', 'railkv.v1.Sales'];
+
 export class ClientServer {
   readonly #listener: CallListener;
   readonly #commands: BatchStreams;
@@ -84,8 +87,8 @@ export class ClientServer {
   }
 
   /** Sets the status that grpc.health.v1 reports for the node and each of its services. */
-  setServing(serving: boolean): void {
-    this.#listener.setServing(serving);
+  setServing(serving: boolean, isCutOff = false): void {
+    this.#listener.setServing(serving, isCutOff ? TYPED_SERVICES : []);
   }
 
   /** Rejects new calls, waits up to `limits.drain` for the calls in progress, and then closes. */
@@ -126,7 +129,7 @@ function relayed(parts: HandlerParts, relay: Relay, given: AnyMethod): UntypedHa
       parts,
       withEncodedResponse(FORWARDING.forward),
       forwardedWork,
-      (context, asked, _, from) => relay.unary(context, withAddress(asked, from)),
+      (context, asked, _, from, call) => relay.unary(context, withAddress(asked, from), call),
     );
   const method = withEncodedResponse(given);
   const work = workOfMethod(method.path);
@@ -135,10 +138,13 @@ function relayed(parts: HandlerParts, relay: Relay, given: AnyMethod): UntypedHa
       relay.serverStream(context, request, ended),
     );
   if (TYPED_CALLS.some(({ path }) => path === method.path))
-    return unaryHandler(parts, method, work, (context, _, request, from) =>
-      relay.unary(context, withAddress({ request }, from)),
+    return unaryHandler(parts, method, work, (context, _, request, from, call) =>
+      relay.unary(context, withAddress({ request }, from), call),
     );
-  return unaryHandler(parts, method, given === TICKETS.execute ? commandWork : work, (context, _, request) =>
-    relay.unary(context, request),
+  return unaryHandler(
+    parts,
+    method,
+    given === TICKETS.execute ? commandWork : work,
+    (context, _, request, _from, call) => relay.unary(context, request, call),
   );
 }

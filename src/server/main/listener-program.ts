@@ -110,7 +110,7 @@ async function listen(address: string): Promise<void> {
 
 mailbox.read<Omit<ToListener, 'tls' | 'tokenKeys'>>({
   listen: (address) => void listen(address),
-  serving: (isServing) => server.setServing(isServing),
+  serving: (isServing, isCutOff) => server.setServing(isServing, isCutOff),
   report: () => void report().then((made) => write('reported', made)),
   drain: () => void server.stop().then(() => write('drained')),
   // Wait one turn of the event loop, because calls that the node has just ended send their audit lines during this turn.

@@ -46,6 +46,7 @@ export class ListenerThread {
   /** The callers that wait for a report, in the order of their requests. */
   readonly #reports: ((report: ListenerReport) => void)[] = [];
   #isServing = false;
+  #isCutOff = false;
   #isExiting = false;
   #watchTimer: Timer | undefined;
 
@@ -121,9 +122,11 @@ export class ListenerThread {
   }
 
   /** Sets the status that grpc.health.v1 reports for the node and each of its services. */
-  setServing(isServing: boolean): void {
-    if (isServing !== this.#isServing) this.#write('serving', isServing);
+  setServing(isServing: boolean, isCutOff: boolean): void {
+    if (isServing !== this.#isServing || isCutOff !== this.#isCutOff)
+      this.#write('serving', isServing, isCutOff);
     this.#isServing = isServing;
+    this.#isCutOff = isCutOff;
   }
 
   report(): Promise<ListenerReport> {

@@ -72,6 +72,8 @@ export interface ServedNode {
   stop(): Promise<void>;
   /** @returns The reason why the node cannot serve yet, or undefined if it is ready. */
   notReady(): string | undefined;
+  /** Whether the running node can neither commit nor forward a command. */
+  isCutOff?(): boolean;
   figures?(): ScrapedFigures | undefined;
 }
 
@@ -304,7 +306,7 @@ class NodeRun {
 
   #watchReadiness(): void {
     if (this.#phase !== 'running') return;
-    this.#clients.setServing(this.#notReady() === undefined);
+    this.#clients.setServing(this.#notReady() === undefined, this.#node.isCutOff?.() ?? false);
     this.#readinessTimer = this.env.clock.after(READINESS_MS, () => this.#watchReadiness());
   }
 

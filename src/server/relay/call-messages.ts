@@ -16,7 +16,7 @@ export interface CallToNode {
   ): void;
   /** Carries the next request of a stream. For a server stream, it means that the caller can receive one more message. */
   more(id: number, request: Buffer): void;
-  /** Reports that the caller has closed or cancelled the stream. */
+  /** Reports that the caller has closed the stream or cancelled the call. */
   cancel(id: number): void;
   /**
    * A barrier. The node responds with `done` once it has begun or queued all earlier calls.

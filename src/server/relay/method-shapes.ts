@@ -18,6 +18,13 @@ export type Answered = (outcomes: readonly pb.Outcome.$Properties[]) => void;
 
 export const OUTCOMES_PER_MESSAGE = 1_000;
 
+/** Returns a signal that aborts when a unary call is cancelled. Call it before the call waits for anything. */
+export function cancellationOf(call: ServedCall): AbortSignal {
+  const cancelled = new AbortController();
+  call.listen({ more() {}, cancel: () => cancelled.abort() });
+  return cancelled.signal;
+}
+
 export function unary<Request, Decoded extends Request, Response, DecodedResponse extends Response>(
   method: Method<Request, Decoded, Response, DecodedResponse>,
   run: (request: Decoded, call: ServedCall) => Promise<Response>,
@@ -103,7 +110,7 @@ export function forward(forwarding: ForwardingService): MethodRow {
   const serve: RelayedMethod = (call, request) => {
     const { asked, from } = pb.ForwardedCall.decode(request);
     forwarding
-      .forward(call.caller, from, asked ?? {}, call.deadlineMs)
+      .forward(call.caller, from, asked ?? {}, call.deadlineMs, cancellationOf(call))
       .then((response) => call.done(responseSerialize(response)))
       .catch((error: unknown) => call.fail(error));
   };
@@ -116,8 +123,9 @@ export function typedCall(rpc: Rpc, typed: TypedService, scheduler?: WorkSchedul
   const serve: RelayedMethod = (call, wrapped) => {
     const { asked, from } = pb.ForwardedCall.decode(wrapped);
     const request = decodeRequest(requestDeserialize, Buffer.from(asked?.request ?? []));
+    const signal = cancellationOf(call);
     scheduleCall(scheduler, rpc, call, request, () =>
-      typed.call(path, call.caller, from, request, call.deadlineMs),
+      typed.call(path, call.caller, from, request, call.deadlineMs, signal),
     )
       .then((response) => call.done(responseSerialize(response)))
       .catch((error: unknown) => call.fail(error));

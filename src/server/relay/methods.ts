@@ -17,6 +17,7 @@ import { errorFromFailure } from '../../proto/status-details.js';
 import type { Services } from '../node-api.js';
 import {
   type Answered,
+  cancellationOf,
   commandBatch,
   follow,
   forward,
@@ -66,16 +67,20 @@ export const methodsOf = (
   scheduler?: WorkScheduler,
 ): ReadonlyMap<string, RelayedMethod> =>
   new Map([
-    ...UNARY_METHODS.filter(({ rpc }) => rpc !== TICKETS.execute).map((method) =>
+    ...UNARY_METHODS.filter(({ rpc }) => rpc !== TICKETS.execute && rpc !== CHANGES.keys).map((method) =>
       unary(method.rpc, (request, call) =>
         scheduleCall(scheduler, method.rpc, call, request, () =>
           method.run(services, call.caller, request, call.deadlineMs),
         ),
       ),
     ),
+    unary(CHANGES.keys, (request, call) =>
+      services.changes.keys(call.caller, request, call.deadlineMs, cancellationOf(call)),
+    ),
     unary(TICKETS.execute, async (request, call) => {
+      const signal = cancellationOf(call);
       const outcome = await scheduleCall(scheduler, TICKETS.execute, call, request, () =>
-        services.tickets.execute(call.caller, request, call.deadlineMs),
+        services.tickets.execute(call.caller, request, call.deadlineMs, signal),
       );
       answered([outcome]);
       // A failed unary call ends with a gRPC error status. Only a command in a batch returns its failure inside a message.

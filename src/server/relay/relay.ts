@@ -1,5 +1,6 @@
 /** The listener thread's side of the relay, which forwards calls to the node's thread. The other side is relayed-calls.ts. */
 import type { CallContext } from '../../edge/grpc/call-context.js';
+import type { Cancellable } from '../../edge/grpc/method-handlers.js';
 import { fail } from '../../env/invariant.js';
 import { Slab } from '../../env/slab.js';
 import type { RailkvError } from '../../proto/errors.js';
@@ -49,8 +50,11 @@ export class Relay {
     this.#write('echo', this.#open.add({ done, failed: done }), reader);
   }
 
-  unary(context: CallContext, request: Buffer): Promise<Buffer> {
-    return new Promise((done, failed) => this.begin(context, request, { done, failed }));
+  unary(context: CallContext, request: Buffer, call?: Cancellable): Promise<Buffer> {
+    return new Promise((done, failed) => {
+      const { cancel } = this.stream(context, request, { done, failed });
+      call?.once('cancelled', cancel);
+    });
   }
 
   stream(context: CallContext, request: Buffer, answers: Answers): OpenStream {

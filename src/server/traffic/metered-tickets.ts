@@ -38,10 +38,10 @@ export function meteredTickets(tickets: TicketsService, traffic: Traffic, clock:
     };
   return {
     ...(Object.fromEntries(QUERY_NAMES.map((name) => [name, metered(name)])) as Queries),
-    async execute(caller, request, deadlineMs) {
+    async execute(caller, request, deadlineMs, signal) {
       const since = clock.monotonicMs();
       traffic.commands(caller.id, [{ command: request.command ?? null }]);
-      const outcome = await tickets.execute(caller, request, deadlineMs);
+      const outcome = await tickets.execute(caller, request, deadlineMs, signal);
       traffic.outcomes([outcome], clock.monotonicMs() - since);
       return outcome;
     },

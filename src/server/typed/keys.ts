@@ -1,10 +1,12 @@
 /** The handlers of the Keys service. Each checks its request, and translates it into one call of the SDK. */
 import type { RailkvClient } from '../../client/api.js';
+import { watchedRange } from '../../client/kv/key-ranges.js';
 import type { KvCondition, KvOperation, KvRange } from '../../client/kv/kv-types.js';
 import { fail } from '../../env/invariant.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { keyProblem, ttlProblem, txnProblem, valueProblem } from '../../proto/kv-txn.js';
+import type { KeyRange } from '../../proto/range-map.js';
 import type { KEYS } from '../../proto/services.js';
 import { countProblem } from '../../store/tickets/commands/field-rules.js';
 import { SCAN_LIMIT_DEFAULT, SCAN_VALUE_BYTES } from '../../store/tickets/limits.js';
@@ -63,30 +65,44 @@ export const KEY_HANDLERS: Handlers<typeof KEYS> = {
   },
 };
 
-/** An outage that outlasts the retries of one read ends the watch, because its caller may do better at another node. */
+/** Checks the request of a watch, and returns the encoded keys that it selects. */
+export function checkedWatchRange(request: pb.WatchKeysRequest): KeyRange {
+  const { key } = request;
+  const range = rangeOf(request);
+  if (key !== '') check(keyProblem(key));
+  if (key !== '' && Object.keys(range).length > 0)
+    check({ field: 'key', message: 'cannot be combined with prefix, start or end' });
+  try {
+    return watchedRange(key === '' ? range : { key });
+  } catch (error) {
+    if (error instanceof RailkvError && error.metadata['field'] === 'to')
+      check({ field: 'end', message: 'leaves no key to watch: correct prefix, start or end' });
+    throw error;
+  }
+}
+
+export const watchInterrupted = (why: string): RailkvError =>
+  new RailkvError(
+    'UNREACHABLE',
+    `the watch was interrupted: resume it from its last cursor, at any node (${why})`,
+  );
+
+/**
+ * An outage that outlasts the retries of one read ends the watch, because its caller may do better at another node. A busy node only
+ * delays it, because opening the watch again would add to the load.
+ */
 export async function* watchKeys(
   client: RailkvClient,
   request: pb.WatchKeysRequest,
   signal: AbortSignal,
 ): AsyncGenerator<pb.WatchKeysResponse.$Properties, void, undefined> {
   const { key, cursor, skipExisting } = request;
-  const range = rangeOf(request);
-  if (key !== '') check(keyProblem(key));
-  if (key !== '' && Object.keys(range).length > 0)
-    check({ field: 'key', message: 'cannot be combined with prefix, start or end' });
-  const onError = (cause: RailkvError): never => {
-    const message = `the watch was interrupted: resume it from its last cursor, at any node (${cause.message})`;
-    throw new RailkvError('UNREACHABLE', message, { cause });
+  const onError = ({ reason, message }: RailkvError): void => {
+    if (reason !== 'SERVER_BUSY') throw watchInterrupted(message);
   };
-  const selection = { ...range, ...(key && { key }), ...(cursor && { cursor }) };
-  try {
-    for await (const batch of client.kv.watch({ ...selection, skipExisting, signal, onError }))
-      yield { changes: [...batch.changes], cursor: batch.cursor, caughtUp: batch.caughtUp };
-  } catch (error) {
-    if (error instanceof RailkvError && error.metadata['field'] === 'to')
-      check({ field: 'end', message: 'leaves no key to watch: correct prefix, start or end' });
-    throw error;
-  }
+  const selection = { ...rangeOf(request), ...(key && { key }), ...(cursor && { cursor }) };
+  for await (const batch of client.kv.watch({ ...selection, skipExisting, signal, onError }))
+    yield { changes: [...batch.changes], cursor: batch.cursor, caughtUp: batch.caughtUp };
 }
 
 function rangeOf({ prefix, start, end }: pb.ScanKeysRequest | pb.WatchKeysRequest): KvRange {

@@ -36,6 +36,8 @@ export interface Origin {
   readonly from: string;
   /** Absolute time in milliseconds since the epoch, or Infinity. */
   readonly deadlineMs: number;
+  /** Aborts when the call ends for any reason. */
+  readonly signal: AbortSignal;
 }
 
 export class NodeTransport implements ClientTransport {
@@ -153,10 +155,12 @@ export class NodeTransport implements ClientTransport {
 
   async #send(asked: pb.ForwardRequest.$Properties, deadlineMs: number): Promise<Buffer> {
     const { node, here, forwarder } = this.paths;
-    const { caller, from } = this.origin;
+    const { caller, from, signal } = this.origin;
+    if (signal.aborted) throw abortReason(signal);
     try {
-      if (asked.nodeId === node.core.config.nodeId) return await here.run(caller, from, asked, deadlineMs);
-      const { response } = await forwarder.forward(caller, from, asked, deadlineMs);
+      if (asked.nodeId === node.core.config.nodeId)
+        return await here.run(caller, from, asked, deadlineMs, signal);
+      const { response } = await forwarder.forward(caller, from, asked, deadlineMs, signal);
       return Buffer.from(response ?? []);
     } catch (error) {
       if (error instanceof RailkvError) this.lastError = error;

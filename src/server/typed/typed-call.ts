@@ -9,7 +9,7 @@ import { type Problem, requestIdProblem } from '../../store/tickets/commands/fie
 export interface TypedCall {
   /** A client that acts under the caller's identity. */
   readonly client: RailkvClient;
-  /** The time that the call has left, and a signal that aborts when that time is over. */
+  /** The time that the call has left, and a signal that aborts when that time is over or the caller has left. */
   readonly options: Required<CallOptions>;
 }
 

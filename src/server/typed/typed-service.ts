@@ -2,23 +2,32 @@
  * Serves the typed calls (Keys and Sales), whose callers know nothing about groups. Each call gets an SDK client of its own inside
  * the node, which routes and retries. The clients share only their routes, so no call can act under another caller's identity.
  */
+import { setMaxListeners } from 'node:events';
 import type { RailkvClient } from '../../client/api.js';
 import { connectOver } from '../../client/connect.js';
+import { onAbort } from '../../client/retry/on-abort.js';
 import { RouteCache } from '../../client/routing/route-cache.js';
 import { fail } from '../../env/invariant.js';
+import { WATCH_READS_MAX } from '../../proto/changes.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
+import { type KeyRange, overlaps } from '../../proto/range-map.js';
 import { KEYS, type Rpc, SALES_CALLS } from '../../proto/services.js';
 import { monotonicDeadline } from '../api/call-deadline.js';
+import { isPlacement } from '../host/new-group.js';
 import type { TypedService } from '../node-api.js';
-import { KEY_HANDLERS, watchKeys } from './keys.js';
-import { type CallPaths, NodeTransport, type Origin, OWN_ADDRESS } from './node-transport.js';
+import { checkedWatchRange, KEY_HANDLERS, watchInterrupted, watchKeys } from './keys.js';
+import { type CallPaths, NodeTransport, OWN_ADDRESS } from './node-transport.js';
 import { SALES_HANDLERS } from './sales.js';
 import type { TypedCall } from './typed-call.js';
 
-/** The most watches that one node streams. Their reads fit into the share that the forwarder allows for waiting reads. */
+/** The most watches that one node streams. Each can hold unread responses in memory. */
 export const WATCHES_MAX = 500;
+/** How often a watch checks whether its node is cut off. */
+const CUT_OFF_CHECK_MS = 1_000;
+
+const ENDED = new RailkvError('DEADLINE_EXCEEDED', 'the call was cancelled');
 
 type Handler = (call: TypedCall, request: never) => Promise<unknown>;
 
@@ -30,6 +39,7 @@ const HANDLERS = new Map([...byPath(KEYS, KEY_HANDLERS), ...byPath(SALES_CALLS, 
 export class NodeTypedService implements TypedService {
   readonly #routes = new RouteCache();
   #watches = 0;
+  #watchReads = 0;
 
   constructor(private readonly paths: CallPaths) {}
 
@@ -39,63 +49,108 @@ export class NodeTypedService implements TypedService {
     from: string,
     request: unknown,
     deadlineMs: number,
+    cancelled?: AbortSignal,
   ): Promise<unknown> {
     const handler = HANDLERS.get(path) ?? fail(`${path} is not a typed call`);
     const { clock } = this.paths.node.core.env;
-    const timeoutMs = Math.max(1, monotonicDeadline(clock, deadlineMs) - clock.monotonicMs());
-    const { client, transport } = await this.#connect({ caller, from, deadlineMs });
-    const timeout = new AbortController();
-    const timer = clock.after(timeoutMs, () => timeout.abort(outOfTime(transport.lastError)));
+    const timeoutMs = monotonicDeadline(clock, deadlineMs) - clock.monotonicMs();
+    if (timeoutMs <= 0) throw forCaller(outOfTime(undefined));
+    const { signal, end } = lifetimeOf(cancelled);
+    const transport = new NodeTransport(this.paths, { caller, from, deadlineMs, signal });
+    const timer = clock.after(timeoutMs, () => end(outOfTime(transport.lastError)));
+    let client: RailkvClient | undefined;
     try {
-      return await handler({ client, options: { timeoutMs, signal: timeout.signal } }, request as never);
+      signal.throwIfAborted();
+      client = await this.#connect(transport, caller);
+      return await handler({ client, options: { timeoutMs, signal } }, request as never);
     } catch (error) {
-      throw forCaller(error);
+      throw forCaller(error, (request as { requestId?: string }).requestId);
     } finally {
       timer.cancel();
-      await client.close();
+      end();
+      await client?.close();
     }
   }
 
   async *watch(
     caller: Caller,
     request: pb.WatchKeysRequest,
-    signal: AbortSignal,
+    left: AbortSignal,
   ): AsyncGenerator<pb.WatchKeysResponse.$Properties, void, undefined> {
-    if (this.#watches >= WATCHES_MAX)
-      throw new RailkvError(
-        'SERVER_BUSY',
-        `this node already streams ${WATCHES_MAX} watches, which is the maximum: watch one prefix instead of many keys, or call another node`,
-        { retryAfterMs: 1_000 },
-      );
-    this.#watches += 1;
+    const { env, isolation } = this.paths.node.core;
+    const release = this.#admitWatch(checkedWatchRange(request));
+    const { signal, end } = lifetimeOf(left);
+    const check = (): void => {
+      if (isolation.isCutOff()) end(watchInterrupted('this node is cut off from its peers'));
+      else timer = env.clock.after(CUT_OFF_CHECK_MS, check);
+    };
+    let timer = env.clock.after(CUT_OFF_CHECK_MS, check);
     let client: RailkvClient | undefined;
     try {
-      ({ client } = await this.#connect({ caller, from: '', deadlineMs: Number.POSITIVE_INFINITY }));
+      const origin = { caller, from: '', deadlineMs: Number.POSITIVE_INFINITY, signal };
+      client = await this.#connect(new NodeTransport(this.paths, origin), caller);
       yield* watchKeys(client, request, signal);
     } catch (error) {
-      if (!signal.aborted) throw forCaller(error);
+      if (!left.aborted) throw forCaller(error);
     } finally {
-      this.#watches -= 1;
+      release();
+      timer.cancel();
+      end();
       await client?.close();
     }
   }
 
-  async #connect(origin: Origin): Promise<{ client: RailkvClient; transport: NodeTransport }> {
-    const { clock, random, log } = this.paths.node.core.env;
-    const transport = new NodeTransport(this.paths, origin);
-    const options = { seeds: [OWN_ADDRESS], caller: origin.caller.id };
-    return { client: await connectOver(transport, { clock, random, log }, options, this.#routes), transport };
+  /**
+   * Counts a watch, and returns the function that releases it.
+   * @throws RailkvError SERVER_BUSY
+   */
+  #admitWatch(watched: KeyRange): () => void {
+    const groups = this.paths.node.core.view.groups();
+    const reads = groups.filter(({ group, range }) => !isPlacement(group) && overlaps(range, watched)).length;
+    if (this.#watches >= WATCHES_MAX || this.#watchReads + reads > WATCH_READS_MAX)
+      throw new RailkvError(
+        'SERVER_BUSY',
+        `this node already streams ${this.#watches} of at most ${WATCHES_MAX} watches, and ${this.#watchReads} of at most ${WATCH_READS_MAX} watches times groups, to which this watch would add ${reads}: share one watch among consumers, or call another node`,
+        { retryAfterMs: 1_000 },
+      );
+    this.#watches += 1;
+    this.#watchReads += reads;
+    return () => {
+      this.#watches -= 1;
+      this.#watchReads -= reads;
+    };
   }
+
+  #connect(transport: NodeTransport, { id }: Caller): Promise<RailkvClient> {
+    const { clock, random, log } = this.paths.node.core.env;
+    return connectOver(transport, { clock, random, log }, { seeds: [OWN_ADDRESS], caller: id }, this.#routes);
+  }
+}
+
+/** Returns the signal for all requests of one call. It aborts when the caller cancels, or when `end` is called. */
+function lifetimeOf(cancelled: AbortSignal | undefined): {
+  signal: AbortSignal;
+  end: (why?: RailkvError) => void;
+} {
+  const ended = new AbortController();
+  setMaxListeners(0, ended.signal); // A search or a watch has a request for each of its groups.
+  const end = (why = ENDED): void => {
+    stopListening();
+    ended.abort(why);
+  };
+  const stopListening = onAbort(cancelled, end);
+  if (cancelled?.aborted === true) end();
+  return { signal: ended.signal, end };
 }
 
 /** Returns the error of a call whose time is over. The SDK replaces it with UNKNOWN if a command may have run. */
 function outOfTime(last: RailkvError | undefined): RailkvError {
   if (last?.retry === 'later' || last?.retry === 'elsewhere') return last;
-  return new RailkvError('DEADLINE_EXCEEDED', 'the deadline passed, and this call changed nothing: retry');
+  return new RailkvError('DEADLINE_EXCEEDED', 'the deadline passed');
 }
 
 /** Replaces the errors whose next step only the SDK can take. */
-function forCaller(error: unknown): unknown {
+function forCaller(error: unknown, requestId = ''): unknown {
   if (!(error instanceof RailkvError)) return error;
   const { reason, message, metadata, retryAfterMs } = error;
   if (reason === 'UNKNOWN')
@@ -104,6 +159,15 @@ function forCaller(error: unknown): unknown {
       `the call may or may not have taken effect: repeat it with the request_id ${metadata['requestId']}, at any node`,
       { metadata: { ...metadata } },
     );
+  // The caller's own id stays unusable, so a status that asks for the same request would make it retry in vain.
+  if (reason === 'ABANDONED' && requestId !== '')
+    return new RailkvError(
+      reason,
+      `the request ${requestId} never ran, and can no longer run: repeat it with a new request_id`,
+      { metadata: { ...metadata } },
+    );
+  if (reason === 'ABANDONED' || reason === 'DEADLINE_EXCEEDED')
+    return new RailkvError('NO_LEADER', 'no replica served the call in time, and it changed nothing: retry');
   if (error.retry !== 'elsewhere' || reason === 'UNREACHABLE') return error;
   // The status codes of routing errors, such as NOT_FOUND, would look like final results.
   return new RailkvError('NO_LEADER', `no replica served the call in time (${reason}: ${message}): retry`, {

@@ -45,11 +45,17 @@ export class KeyAccess {
     private readonly waitingMax: number,
   ) {}
 
-  /** Authenticates the request, and runs `work` with its caller's rights. */
-  async use<Result>(context: Context, work: (kv: KvApi) => Promise<Result>): Promise<Result> {
+  /** Authenticates the request, and runs `work` with its caller's rights. The signal aborts when the caller disconnects. */
+  async use<Result>(
+    context: Context,
+    work: (kv: KvApi, signal: AbortSignal) => Promise<Result>,
+  ): Promise<Result> {
+    // The adapter creates the signal on first use, and would miss a disconnection before that.
+    const { signal } = context.req.raw;
     try {
-      return await this.clients.use(this.#tokenOf(context), ({ kv }) => work(kv));
+      return await this.clients.use(this.#tokenOf(context), ({ kv }) => work(kv, signal));
     } catch (error) {
+      if (signal.aborted) throw new PublicError('UNKNOWN', 'The caller closed the connection.');
       if (error instanceof PublicError || !(error instanceof RailkvError) || !CALLER_FAULTS.has(error.reason))
         throw error;
       throw new PublicError(error.reason, error.message, { metadata: error.metadata });
@@ -94,7 +100,10 @@ export class KeyAccess {
         `${this.waitingMax} requests are waiting for changes, the maximum of this gateway: try again in a second`,
       );
     const stop = new AbortController();
-    const timer = this.clock.after(waitMs, () => stop.abort());
+    from.signal?.throwIfAborted();
+    const end = (): void => stop.abort();
+    from.signal?.addEventListener('abort', end);
+    const timer = this.clock.after(waitMs, end);
     this.#waiting += 1;
     try {
       for await (const batch of kv.watch({ ...from, signal: stop.signal }))

@@ -2,7 +2,13 @@
 import { isUtf8 } from 'node:buffer';
 import type { HonoRequest } from 'hono';
 import type { z } from 'zod';
-import type { KvApi, KvEntry, KvTransaction, KvTxnResult } from '../../../client/index.js';
+import {
+  type KvApi,
+  type KvEntry,
+  type KvTransaction,
+  type KvTxnResult,
+  RailkvError,
+} from '../../../client/index.js';
 import { authoriseKey } from '../../../edge/identity/permissions.js';
 import { isoIn } from '../../../text/time-zones.js';
 import { PublicError } from '../../sales/public-error.js';
@@ -21,6 +27,7 @@ interface KeyRequest<Query = unknown, Body = unknown> {
   readonly kv: KvApi;
   readonly keys: KeyAccess;
   readonly req: HonoRequest;
+  readonly signal: AbortSignal;
   readonly query: Query;
   readonly body: Body;
 }
@@ -59,11 +66,11 @@ function keyCall<Query extends z.ZodObject, Body extends z.ZodType, Result exten
               'This gateway does not serve plain keys. Set web.plainKeys to true in the cluster file.',
             );
           const { req } = context;
-          const result: object = await keys.use(context, async (kv) => {
+          const result: object = await keys.use(context, async (kv, signal) => {
             checkEncoding(req.url);
             const query = (call.query && readQuery(call.query, req.url)) as z.output<Query>;
             const body = (call.body && (await readBody(call.body, context))) as z.output<Body>;
-            return await run({ kv, keys, req, query, body });
+            return await run({ kv, keys, req, signal, query, body });
           });
           const etag = call.hasRevisionTag &&
             'revision' in result && { etag: `"${String(result.revision)}"` };
@@ -88,8 +95,8 @@ export const KEY_OPERATIONS: readonly Operation[] = [
     response: schemas.keyEntry,
     hasRevisionTag: true,
     refusals: ['KEY_NOT_FOUND'],
-    run: async ({ kv, query: { name } }) => {
-      const found = await kv.get(unreserved(name), { read: 'linearizable' });
+    run: async ({ kv, signal, query: { name } }) => {
+      const found = await kv.get(unreserved(name), { read: 'linearizable', signal });
       if (found === undefined) throw refusal('KEY_NOT_FOUND');
       return { key: name, ...entryJson(found, true) };
     },
@@ -106,7 +113,7 @@ export const KEY_OPERATIONS: readonly Operation[] = [
     body: schemas.keyRequest,
     response: schemas.keyWritten,
     hasRevisionTag: true,
-    refusals: ['CAS_MISMATCH', 'REQUEST_ID_REUSED'],
+    refusals: ['CAS_MISMATCH', 'REQUEST_ID_REUSED', 'ABANDONED'],
     run: async (request) => {
       const { revision } = await write(request, { op: 'put', key: request.query.name, ...request.body });
       return { revision };
@@ -121,7 +128,7 @@ export const KEY_OPERATIONS: readonly Operation[] = [
     query: schemas.keyQuery,
     headers: PRECONDITIONS,
     response: schemas.keyDeleted,
-    refusals: ['CAS_MISMATCH', 'REQUEST_ID_REUSED'],
+    refusals: ['CAS_MISMATCH', 'REQUEST_ID_REUSED', 'ABANDONED'],
     run: async (request) => {
       const { revision, results } = await write(request, { op: 'delete', key: request.query.name });
       return { found: results[0]?.found ?? false, revision };
@@ -137,11 +144,11 @@ export const KEY_OPERATIONS: readonly Operation[] = [
     query: schemas.keysQuery,
     response: schemas.keyChanges,
     refusals: ['CURSOR_EXPIRED'],
-    run: async ({ kv, keys, query: { name, prefix, cursor, wait = 0 } }) => {
+    run: async ({ kv, keys, signal, query: { name, prefix, cursor, wait = 0 } }) => {
       if (name !== undefined && prefix !== undefined)
         throw invalid([{ field: 'name', detail: 'cannot be combined with prefix' }]);
       const selection = name === undefined ? { prefix: unreserved(prefix ?? '') } : { key: unreserved(name) };
-      const batch = await keys.changes(kv, { ...selection, ...(cursor && { cursor }) }, wait * 1_000);
+      const batch = await keys.changes(kv, { ...selection, signal, ...(cursor && { cursor }) }, wait * 1_000);
       const changes = batch.changes.map((change) => {
         const { key, deleted } = change;
         return { key, ...entryJson(change, !deleted), deleted };
@@ -166,6 +173,7 @@ export const KEY_OPERATIONS: readonly Operation[] = [
       'RESULT_TOO_LARGE',
       'TAG_DIVIDED',
       'REQUEST_ID_REUSED',
+      'ABANDONED',
     ],
     run: async (request) => {
       const { succeeded, revision, results } = await transact(request, request.body);
@@ -223,7 +231,7 @@ function preconditionsOf(req: HonoRequest, key: string): Condition[] {
   });
 }
 
-function transact({ kv, req }: KeyRequest, lists: Transaction): Promise<KvTxnResult> {
+async function transact({ kv, req, signal }: KeyRequest, lists: Transaction): Promise<KvTxnResult> {
   const { conditions = [], success = [], failure = [] } = lists;
   const options = req.header('idempotency-key') === undefined ? {} : { requestId: readIdempotencyKey(req) };
   // The SDK checks that each item has the fields of its kind.
@@ -232,7 +240,14 @@ function transact({ kv, req }: KeyRequest, lists: Transaction): Promise<KvTxnRes
     success: success.map(decoded),
     failure: failure.map(decoded),
   };
-  return kv.txn(transaction as KvTransaction, options);
+  try {
+    return await kv.txn(transaction as KvTransaction, { ...options, signal });
+  } catch (error) {
+    if (!(error instanceof RailkvError) || error.reason !== 'ABANDONED') throw error;
+    throw options.requestId === undefined
+      ? new PublicError('NO_LEADER', 'The write did not run in time, and changed nothing. Repeat it.')
+      : new PublicError('ABANDONED', 'The write did not run in time. Repeat it with a new Idempotency-Key.');
+  }
 }
 
 function decoded({ base64, ...item }: Condition | Step): object {

@@ -11,6 +11,8 @@ import type { Reply } from '../../node-api.js';
 export interface Requester extends Sender {
   /** On the monotonic clock. */
   readonly deadlineMs: number;
+  /** Aborts when the caller has left. The commands are then dropped, unless they have been proposed. */
+  readonly signal?: AbortSignal | undefined;
   readonly reply: Reply;
 }
 

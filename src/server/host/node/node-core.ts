@@ -40,6 +40,7 @@ import { SnapshotExports } from '../state/snapshot-exports.js';
 import { SnapshotInstalls } from '../state/snapshot-installs.js';
 import { CachePressure } from './cache-pressure.js';
 import { DiskSpace } from './disk-space.js';
+import { Isolation } from './isolation.js';
 import type { NodeComponents } from './node-components.js';
 import { type NodeStats, nodeStats } from './node-stats.js';
 import { NodeTicker } from './node-ticker.js';
@@ -85,6 +86,7 @@ export class NodeCore implements NodeComponents {
   readonly versions: PeerVersions;
   readonly liveness: PeerLiveness;
   readonly neighbours: Neighbours;
+  readonly isolation: Isolation = new Isolation(this);
 
   readonly gates: Gates;
   readonly deadlines: HoldDeadlines;

@@ -17,7 +17,10 @@ import type { NodeCore } from './node-core.js';
 
 /** The two ends of the calls that nodes forward for clients (server/forwarding). */
 export interface Forwarding {
-  readonly calls: { take(fromNode: string, incarnation: number, call: pb.ForwardedCall.$Properties): void };
+  readonly calls: {
+    take(fromNode: string, incarnation: number, call: pb.ForwardedCall.$Properties): void;
+    cancel(fromNode: string, incarnation: number, id: number): void;
+  };
   readonly results: { take(fromNode: string, result: pb.ForwardedResult.$Properties): void };
 }
 
@@ -122,6 +125,7 @@ function takeFrame(
     core.receivedReports.take(fromNode, frame);
   if (frame.orders && frame.orders.length > 0) core.orders.take(frame.orders);
   for (const call of frame.forwardedCalls ?? []) calls.take(fromNode, incarnation, call);
+  for (const id of frame.cancelledCalls ?? []) calls.cancel(fromNode, incarnation, id);
   for (const result of frame.forwardedResults ?? []) results.take(fromNode, result);
 }
 

@@ -98,6 +98,8 @@ const SLOW_ALONE_TIMEOUTS = 5;
 const LOST_TIMEOUTS = 10;
 /** Group 0 counts as leaderless after this many election timeouts without contact with a leader. That outlasts a normal failover. */
 const NO_PLACEMENT_TIMEOUTS = 3;
+/** Contact with a peer counts as lost once it has echoed no heartbeat of this many election timeouts. */
+const NO_CONTACT_TIMEOUTS = 3;
 
 export class PeerLiveness {
   readonly #peers = new Map<string, Peer>();
@@ -354,6 +356,12 @@ export class PeerLiveness {
     const peer = this.#peers.get(nodeId);
     if (peer?.heardMs === undefined) return Number.NEGATIVE_INFINITY;
     return peer.sentMs === 0 ? peer.heardMs : peer.echoMs;
+  }
+
+  /** True if frames have recently passed in both directions. The frames that now arrive from the node were then sent recently too. */
+  isInContact(nodeId: string): boolean {
+    const allowedMs = NO_CONTACT_TIMEOUTS * this.#silenceMs * (this.patienceWith(nodeId) ?? 1);
+    return this.clock.monotonicMs() - this.sentAfterMs(nodeId) < allowedMs + this.#echoHeldMs;
   }
 
   /** Returns the fields with which our next heartbeat echoes the last heartbeat from a node. */
