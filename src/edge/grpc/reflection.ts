@@ -55,6 +55,8 @@ function withFiles(definitions: PackageDefinition): PackageDefinition {
  * Corrects three deviations of protobufjs from google/protobuf/descriptor.proto, because clients that validate descriptors would
  * reject the whole file. The entry type of a map field `seat_labels` must be named SeatLabelsEntry, not Seat_labels. The `end` of
  * a reserved range must be exclusive. A file must list its imports, and only the standard error details use a type of another package.
+ *
+ * Fields get no `json_name`, because it would rename the JSON fields that scripts read from grpcurl.
  */
 function asSpecified(bytes: Buffer): Buffer {
   const file = descriptors.FileDescriptorProto.decode(bytes);
@@ -63,7 +65,24 @@ function asSpecified(bytes: Buffer): Buffer {
   return Buffer.from(descriptors.FileDescriptorProto.encode(file).finish());
 }
 
+/**
+ * Marks the `optional` fields, which protobufjs describes only as members of a oneof with the name `_field`. Such synthetic oneofs must
+ * follow all real ones.
+ */
+function markOptional(message: IDescriptorProto): void {
+  const declared = message.oneofDecl ?? [];
+  const synthetic = declared.filter(({ name }) => name?.startsWith('_'));
+  message.oneofDecl = [...declared.filter((oneof) => !synthetic.includes(oneof)), ...synthetic];
+  for (const field of message.field ?? []) {
+    const oneof = Object.hasOwn(field, 'oneofIndex') ? declared[field.oneofIndex ?? 0] : undefined;
+    if (oneof === undefined) continue;
+    field.oneofIndex = message.oneofDecl.indexOf(oneof);
+    if (synthetic.includes(oneof)) field.proto3Optional = true;
+  }
+}
+
 function correct(message: IDescriptorProto): void {
+  markOptional(message);
   for (const range of message.reservedRange ?? []) range.end = (range.end ?? 0) + 1;
   for (const nested of message.nestedType ?? []) {
     correct(nested);

@@ -533,6 +533,22 @@ describe('health and reflection', () => {
     expect(details?.dependency).toEqual(imported.map(({ name }) => name));
   });
 
+  it('marks optional fields, and keeps the JSON names that grpcurl prints', async () => {
+    server = await TestServer.start({});
+    const files = await filesOf('railkv.v1.Keys');
+    const messages: readonly IDescriptorProto[] = files.flatMap(({ messageType }) => messageType);
+    const fields = messages.flatMap(({ field }) => field ?? []);
+    expect(fields.filter(({ jsonName }) => jsonName)).toEqual([]);
+    expect(fields.filter((each) => each.proto3Optional).map(({ name }) => name)).toContain('expected_price');
+    for (const { field = [], oneofDecl = [] } of messages) {
+      const optional = field.filter((each) => each.proto3Optional);
+      for (const { name, oneofIndex = 0 } of optional) {
+        expect(oneofDecl[oneofIndex]?.name).toBe(`_${name}`);
+        expect(oneofIndex).toBeGreaterThanOrEqual(oneofDecl.length - optional.length);
+      }
+    }
+  });
+
   it('describes reserved field ranges with an exclusive end', async () => {
     server = await TestServer.start({});
     const files = await filesOf('railkv.v1.Admin');
