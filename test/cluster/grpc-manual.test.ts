@@ -1,18 +1,16 @@
 /** Runs the examples of docs/grpc.md with grpcurl and Python, against three real nodes with the sample timetable. */
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseOrderReference } from '../../src/proto/order-reference.js';
 import { until } from '../until.js';
 import { type Watched, watch } from './faults/command-line.js';
 import { TicketCluster } from './faults/ticket-cluster.js';
+import { grpcExample, PYTHON } from './grpc-examples.js';
 import { projectRoot } from './project-root.js';
 
-/** Debian's packages are installed for this interpreter only. */
-const PYTHON = '/usr/bin/python3';
 const DATE = new Date(Date.now() + 2 * 86_400_000).toISOString().slice(0, 10);
-const PAGE = readFileSync(join(projectRoot, 'docs/grpc.md'), 'utf8');
 
 const lacks = (command: string): boolean =>
   process.env['RAILKV_CI'] === undefined && spawnSync('sh', ['-c', command]).status !== 0;
@@ -54,9 +52,10 @@ describe.skipIf(lacksGrpcurl && lacksPython)('the gRPC manual', () => {
   async function block(text: string, group = 1): Promise<string> {
     const leader = await leaderOf(group);
     const nodes = cluster.nodes.nodes.toSorted((a, b) => Number(b.id === leader) - Number(a.id === leader));
-    const found = [...PAGE.matchAll(/^```\w+\n([^`]*)^```/gm)].find(([, code]) => code?.includes(text));
-    if (found?.[1] === undefined) throw new Error(`docs/grpc.md has no block with ${text}`);
-    return found[1].replaceAll(/127\.0\.0\.1:720(\d)/g, (_, number) => nodes[Number(number) - 1]!.client);
+    return grpcExample(
+      text,
+      nodes.map(({ client }) => client),
+    );
   }
 
   const run = (program: string, ...args: string[]): Watched =>
@@ -94,8 +93,9 @@ describe.skipIf(lacksGrpcurl && lacksPython)('the gRPC manual', () => {
     },
   );
 
-  it.skipIf(lacksPython)('Python puts and buys, also after splits and after leaders are killed', async () => {
+  it.skipIf(lacksPython)('Python puts, buys and watches, also after splits and killed leaders', async () => {
     await printed('sh', '-ec', await block('protoc'));
+    writeFileSync(join(cluster.directory, 'cluster.py'), await block('healthCheckConfig'));
     expect(await printed(PYTHON, '-c', await block('Unpack'))).toBe(
       'INVALID_ARGUMENT INVALID_REQUEST ttl_ms\n',
     );
@@ -106,6 +106,7 @@ describe.skipIf(lacksGrpcurl && lacksPython)('the gRPC manual', () => {
       const [reference = '', state] = out.split(' ');
       expect([parseOrderReference(reference)?.orderId, state]).toEqual([`trip-${passenger}`, 'sold']);
       expect((await cluster.client.kv.get('visitor', { read: 'linearizable' }))?.text).toBe(passenger);
+      expect(out).toContain(`watched ${passenger}\n`);
       return out;
     };
     const first = await visit('A');
