@@ -66,6 +66,14 @@ describe('the jobs and processes of a deployment', () => {
     ).toEqual([]);
   });
 
+  it('advises the data directory for a joined node, which the cluster file may not list', async () => {
+    const nodes = (await viewOf({})).nodes.map((each) => ({
+      ...each,
+      node: { ...each.node, nodeId: 'n4', joined: true as const },
+    }));
+    expect(startNode('n4', nodes)).toMatch(/railkv serve --data DIR$/);
+  });
+
   it('advises systemctl only in a deployed cluster', async () => {
     expect(startNode('n3', (await viewOf({ n1: {} })).nodes)).toContain('systemctl start railkv@n3');
     expect(startNode('n3', (await viewOf({})).nodes)).toBe('railkv serve --node n3');

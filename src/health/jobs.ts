@@ -27,9 +27,10 @@ function deployedOf(nodes: readonly NodeView[]): NodeStatus['deployed'] {
 
 /** Returns the advice for starting a node. On a deployed machine, `railkv serve` would run it as the wrong user. */
 export function startNode(nodeId: string, nodes: readonly NodeView[]): string {
-  return deployedOf(nodes) === undefined
-    ? `railkv serve --node ${shellWord(nodeId)}`
-    : `run systemctl start railkv@${nodeId} on its machine`;
+  if (deployedOf(nodes) !== undefined) return `run systemctl start railkv@${nodeId} on its machine`;
+  return nodes.some(({ node }) => node.nodeId === nodeId && 'joined' in node)
+    ? `repeat the command with which ${nodeId} joined, or run railkv serve --data DIR`
+    : `railkv serve --node ${shellWord(nodeId)}`;
 }
 
 /** Returns the periodic jobs. Returns none if their records cannot be read, because that fault is reported elsewhere. */

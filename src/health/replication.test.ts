@@ -2,7 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { runWith } from '../cli/testing/fakes.js';
 import { sampleCluster, sampleGroup, sampleNode, sampleTimetable } from '../cli/testing/samples.js';
 import { EXIT } from '../proto/exit-codes.js';
+import { NODE_HEALTHS } from '../proto/placement-names.js';
 import { LEVEL_OF } from '../proto/versions.js';
+import { replicationOf } from './replication.js';
 
 interface Seen {
   readonly nodes?: number;
@@ -61,4 +63,13 @@ describe('the replication in railkv status', () => {
     expect(await status(replication)).toMatchObject({ code: EXIT.attention, problems: ['group-stalled'] });
     expect((await status(replication, { leader: 0 })).problems).toEqual(['group-without-leader']);
   });
+});
+
+it('counts a joined node as unavailable only after its first report', () => {
+  const joined = { joinId: 'j', health: NODE_HEALTHS.indexOf('disconnected'), stateSinceMs: 5 };
+  const nodes = [
+    { node: { ...joined, nodeId: 'new', healthSinceMs: 5 } },
+    { node: { ...joined, nodeId: 'dead', healthSinceMs: 9 } },
+  ];
+  expect(replicationOf({ nodes, replication: {} } as never)?.unavailable).toEqual(['dead']);
 });

@@ -4,7 +4,7 @@ import { LEVEL_OF } from '../proto/versions.js';
 import { plural } from '../text/format.js';
 import { shellWord } from '../text/shell-word.js';
 import { type ClusterView, clusterLevel } from './cluster-view.js';
-import { healthOf, stateOf } from './node-state.js';
+import { type Descriptor, healthOf, stateOf } from './node-state.js';
 import type { Problem } from './problem.js';
 
 /** The groups that have the same actual and wanted numbers. */
@@ -27,7 +27,7 @@ export interface Replication {
   readonly unexplained: readonly { readonly group: number; readonly node: string }[];
   /** The number of nodes that are neither removed nor being decommissioned. */
   readonly stayingNodes: number;
-  /** The ids of those among them that do not report to the placement driver. */
+  /** The ids of those among them that have stopped reporting to the placement driver. */
   readonly unavailable: readonly string[];
 }
 
@@ -56,9 +56,15 @@ export function replicationOf({
       node: nodeId ?? '',
     })),
     stayingNodes: staying.length,
-    unavailable: staying.flatMap((node) => (healthOf(node) === 'up' ? [] : [node?.nodeId ?? ''])),
+    unavailable: staying.flatMap((node) =>
+      healthOf(node) === 'up' || isStarting(node) ? [] : [node?.nodeId ?? ''],
+    ),
   };
 }
+
+/** A join records a node as disconnected until its first report. */
+const isStarting = (node: Descriptor | null | undefined): boolean =>
+  healthOf(node) === 'disconnected' && Boolean(node?.joinId) && node?.healthSinceMs === node?.stateSinceMs;
 
 export const groupsIn = (shapes: readonly ReplicationShape[]): number =>
   shapes.reduce((sum, { count }) => sum + count, 0);

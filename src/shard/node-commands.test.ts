@@ -181,6 +181,16 @@ describe('a node’s lifecycle', () => {
     expect(setState(machine, 'n3', DECOMMISSIONING ?? 0)).toMatchObject({ changed: true });
   });
 
+  it('is not advised to lower the number of replicas if it is the last node', () => {
+    const machine = machineOn(new MemoryBucket());
+    const nodes = [{ ...joining('n1'), placement: true }];
+    apply(machine, { bootstrap: { ...BOOTSTRAP, nodes, defaultReplicas: 1, defaultAckQuorum: 1 } });
+    expect(setState(machine, 'n1', DECOMMISSIONING ?? 0)).toMatchObject({
+      reason: 'NOT_ENOUGH_NODES',
+      message: expect.not.stringContaining('replication set'),
+    });
+  });
+
   it('is decommissioned although group 0 is on all nodes, because group 0 may shrink', () => {
     const machine = machineOn(new MemoryBucket());
     const nodes = [1, 2, 3, 4, 5].map((n) => ({ ...joining(`n${n}`), placement: true }));

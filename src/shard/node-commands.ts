@@ -247,6 +247,11 @@ function checkEnough(
     .filter(({ group }) => group !== PLACEMENT_GROUP)
     .reduce((most, { wantedReplicas }) => Math.max(most, wantedReplicas), head.defaultReplicas);
   if (staying >= wanted) return undefined;
+  if (staying === 0)
+    return refuse(
+      'NOT_ENOUGH_NODES',
+      `${leaving} is the last node, so no other can take its replicas: add ${wanted} first (railkv serve --join)`,
+    );
   return refuse(
     'NOT_ENOUGH_NODES',
     `groups need ${wanted} replicas on different nodes, and without ${leaving} only ${staying} ${staying === 1 ? 'node remains' : 'nodes remain'}: add ${wanted - staying} first, or lower the number (railkv replication set ${Math.max(1, staying)} --all)${health === 'up' ? '' : `, or if its disk is permanently lost, run railkv node decommission ${leaving} --lost`}`,

@@ -92,12 +92,13 @@ describe('railkv start', () => {
         'error: n2 has no directory, but n1, n3 have. Nothing was started or created, because a node that restarts empty ' +
           'has lost its votes and the sales that it acknowledged. (NODE_DIRECTORY_MISSING)',
         ' next: choose one of these',
+        '  - it joined with --data: take it out of the cluster file, and start it with railkv serve --data DIR',
         `  - it was moved: move it back to ${join(directory, 'data/n2')}, or set dataDirectory in the cluster file`,
         '  - its disk is lost: rename n2 to n4 in the cluster file, keeping its addresses, and start again: it joins as a new node; ' +
           'then run railkv node decommission n2 --lost',
         '  - it is lost: start each remaining node by hand: railkv serve --node n1',
         '    (lines with a majority of their replicas on these nodes keep selling), and keep the directories of all nodes',
-        `  - nothing here is worth keeping: remove ${join(directory, 'data/n1')}, ${join(directory, 'data/n3')} and start again; every sale is then gone`,
+        '  - you want a new, empty cluster: set another dataDirectory in the cluster file',
         '',
       ].join('\n'),
     );

@@ -46,8 +46,8 @@ function notServing(cluster: Cluster, node: SimNode, record: RequestRecord): str
 }
 
 /**
- * Checks that the node hosts its share of voters. If every node could host any group, the counts may differ by at most one. Two
- * kinds of group cannot be moved to the node: the placement group (group 0), which is never rebalanced, and a group whose
+ * Checks that the node hosts its share of voters. If every node could host any group, the counts may differ by at most one. Three
+ * kinds of group cannot be moved to the node: the placement group (group 0) and a group with one voter, which are never rebalanced, and a group whose
  * replicas or leader an administrator has chosen, which is not rebalanced for an hour.
  */
 function hasLittle(cluster: Cluster, node: SimNode, record: RequestRecord): string | undefined {
@@ -61,7 +61,11 @@ function hasLittle(cluster: Cluster, node: SimNode, record: RequestRecord): stri
       .map(({ group }) => group);
   const votes = groupsOn(node.id, false).length;
   const carried = new Set([PLACEMENT_GROUP, ...groupsOn(node.id, true)]);
-  const canMove = (group: number): boolean => !carried.has(group) && !record.hasChoice(group);
+  const single = view
+    .groups()
+    .filter(({ replicas }) => replicas.filter(({ learner }) => !learner).length === 1);
+  const canMove = (group: number): boolean =>
+    !single.some((each) => each.group === group) && !carried.has(group) && !record.hasChoice(group);
   for (const { node: id, state } of view.nodes()) {
     const groups = groupsOn(id, false);
     if (state === 'active' && groups.length > votes + 1 && groups.some(canMove))

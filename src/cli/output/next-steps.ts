@@ -30,7 +30,8 @@ export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
   UNKNOWN: 'check that all nodes are up: railkv status; then check whether the change was applied',
   REPLICA_DAMAGED: 'find the corrupt replica: railkv status --groups',
   INTERNAL: "read the node's log for the cause",
-  NOT_IMPLEMENTED: 'use the same version for the nodes and this command: railkv version',
+  NOT_IMPLEMENTED:
+    'give client addresses in --join and --cluster, and use the same version for the nodes and this command: railkv version',
   // --- the request itself ---
   INVALID_REQUEST: "correct the value that the message names; the command's --help lists its arguments",
   MESSAGE_TOO_LARGE:

@@ -84,3 +84,7 @@ describe('a call that failed before a node responded', () => {
     expect(error).toMatchObject({ reason: 'UNREACHABLE', cause });
   });
 });
+
+it('asks for the client address if a method is missing, as it is at a peer address', () => {
+  expect(said('NOT_IMPLEMENTED', '', 12)).toContain('client address');
+});

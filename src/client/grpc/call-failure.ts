@@ -68,7 +68,7 @@ function failureMessage(
     case 'SERVER_BUSY':
       return `${address} is too busy to accept the call`;
     case 'NOT_IMPLEMENTED':
-      return `${address} does not implement this method: it runs another version, or is not a railkv node`;
+      return `${address} does not implement this method: check that this is a node's client address and not its peer address; otherwise it runs another version, or is not a railkv node`;
     case 'UNAUTHENTICATED':
     case 'PERMISSION_DENIED':
       return `the call to ${address} was rejected by a proxy or other intermediary, not by a railkv node`;

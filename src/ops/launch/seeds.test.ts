@@ -2,6 +2,7 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { writeKnownCluster } from '../../server/main/known-cluster.js';
 import { UsageError } from '../../text/usage-error.js';
 import { findSeeds } from './seeds.js';
 
@@ -29,6 +30,22 @@ describe('seeds', () => {
     );
     expect(findSeeds({ ...nothing, env })).toEqual(['elsewhere:1']);
     expect(findSeeds({ ...nothing, config, env })).toEqual(['127.0.0.1:7201', '127.0.0.1:7202']);
+  });
+
+  it.each([
+    ['n1:1', ['n1:1', 'n2:1']],
+    ['elsewhere:1', ['elsewhere:1']],
+  ])('include joined nodes only if the data agrees with the listed address %s', (client, seeds) => {
+    const config = file(`dataDirectory: .\nnodes: [{ id: n1, client: "${client}" }]`);
+    const nodes = ['n1', 'n2'].map((nodeId) => ({
+      nodeId,
+      clientAddress: `${nodeId}:1`,
+      peerAddress: '',
+      labels: {},
+      placement: true,
+    }));
+    writeKnownCluster(join(config, '../n1'), { clusterId: 'c', revision: 1, removed: '', nodes });
+    expect(findSeeds({ ...nothing, config })).toEqual(seeds);
   });
 
   it.each(['', 'localhost', 'a:1,b', 'a b:1', 'a:port'])('refuse the address %j', (cluster) => {

@@ -1,12 +1,13 @@
 /**
- * Finds the seed addresses, which the client contacts first, in --cluster, RAILKV_CLUSTER or the cluster file. Only the file's
- * client addresses are read here. `serve` and `start` validate the whole file.
+ * Finds the seed addresses, which the client contacts first, in --cluster, RAILKV_CLUSTER or the cluster file. The file's nodes are
+ * followed by the members that joined later. Only `serve` and `start` validate the whole file.
  */
 import { existsSync } from 'node:fs';
 import { parse, YAMLParseError } from 'yaml';
 import { readTextFile, TextFileError } from '../../text/text-file.js';
 import { UsageError } from '../../text/usage-error.js';
-import { DEFAULT_CONFIG } from '../local-cluster/data-directory.js';
+import { clusterPathsOf, DEFAULT_CONFIG } from '../local-cluster/data-directory.js';
+import { unlistedNodes } from '../local-cluster/unlisted-nodes.js';
 
 export interface SeedSource {
   readonly cluster: string | undefined;
@@ -66,11 +67,14 @@ function seedsOfFile(path: string): string[] {
     throw error;
   }
   const nodes = field(document, 'nodes');
-  const seeds = (Array.isArray(nodes) ? nodes : [])
-    .map((node) => field(node, 'client'))
-    .filter((client): client is string => typeof client === 'string');
-  if (seeds.length === 0) throw new UsageError(`${path} lists no node with a client address`, next);
-  return seeds;
+  const listed = (Array.isArray(nodes) ? nodes : []).flatMap((node) => {
+    const [id, client] = [field(node, 'id'), field(node, 'client')];
+    return typeof client === 'string' ? [{ id: typeof id === 'string' ? id : '', client }] : [];
+  });
+  if (listed.length === 0) throw new UsageError(`${path} lists no node with a client address`, next);
+  const data = field(document, 'dataDirectory');
+  const joined = typeof data === 'string' ? unlistedNodes(clusterPathsOf(path, data), listed) : [];
+  return [...new Set([...listed, ...joined].map(({ client }) => client))];
 }
 
 function field(value: unknown, name: string): unknown {

@@ -32,7 +32,8 @@ describe('what start finds', () => {
     expect(details.next).toContain('rename n2 to n4 in the cluster file');
     expect(details.next).toContain('railkv node decommission n2 --lost');
     expect(details.next).toContain('railkv serve --node n1');
-    expect(details.next).toContain('every sale is then gone');
+    expect(details.next).toContain('railkv serve --data DIR');
+    expect(details.next).not.toMatch(/remove|delete/);
   });
 
   it('treats an empty directory, such as an unused mount, as missing', () => {

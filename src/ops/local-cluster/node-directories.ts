@@ -51,11 +51,12 @@ function remedy(missing: readonly NodePlace[], present: readonly NodePlace[]): s
   const [first] = present;
   return [
     'choose one of these',
+    '  - it joined with --data: take it out of the cluster file, and start it with railkv serve --data DIR',
     `  - it was moved: move it back to ${missing.map((node) => node.directory).join(', ')}, or set dataDirectory in the cluster file`,
     ...(present.length > missing.length ? [replacement(missing, present)] : []),
     `  - it is lost: start each remaining node by hand: railkv serve --node ${shellWord(first?.id ?? 'ID')}`,
     '    (lines with a majority of their replicas on these nodes keep selling), and keep the directories of all nodes',
-    `  - nothing here is worth keeping: remove ${present.map((node) => node.directory).join(', ')} and start again; every sale is then gone`,
+    '  - you want a new, empty cluster: set another dataDirectory in the cluster file',
   ].join('\n');
 }
 

@@ -1,6 +1,8 @@
 /**
  * Rebalances replicas from nodes that have many to nodes that have few, provided that the move does not worsen a group's
  * isolation by zone and host. Each move lowers the sum of the squared replica counts of all nodes, so rebalancing terminates.
+ *
+ * The only voter of a group is never rebalanced, because the emptiest node is usually a new and untried machine.
  */
 
 import { compareText } from '../../env/sorted.js';
@@ -9,7 +11,7 @@ import { takesFromLeaderZone } from './check-leader-zone.js';
 import { tolerated, whyCannotStart } from './could-move.js';
 import { crowding } from './isolation.js';
 import type { NodeEntry, SchedulerView, ViewGroup } from './scheduler-view.js';
-import { leads, relocation } from './steps.js';
+import { leads, relocation, votersOf } from './steps.js';
 import { places, whyNotNow } from './target.js';
 import { type PlacementVerdict, type Proposal, wants } from './verdict.js';
 
@@ -54,7 +56,7 @@ function pick(
     for (const id of groups) {
       const group = picture.group(id);
       if (group === undefined || to.carried.has(id) || to.copies.has(id) || !movable(group)) continue;
-      if (!keepsApart(picture, group, from, to)) continue;
+      if (votersOf(group).length === 1 || !keepsApart(picture, group, from, to)) continue;
       if (takesFromLeaderZone(picture, group, from.node.node, to.node.node)) continue;
       if (!leads(group, from.node.node)) return move(picture, group, from, to);
       led ??= move(picture, group, from, to);

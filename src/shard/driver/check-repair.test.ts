@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { clusterOf, counts, crowd, voters } from '../testing/cluster-views.js';
 import { simGroup, simNode } from '../testing/sim-cluster.js';
+import { checkRepair } from './check-repair.js';
 
 describe('repair', () => {
   const five = ['n1', 'n2', 'n3', 'n4', 'n5'].map((name) => simNode(name));
@@ -226,6 +227,14 @@ describe('repair', () => {
       [simGroup(0, ['n2', 'n1'], { wanted: 1 }), simGroup(1, ['n2', 'n1'], { wanted: 1 })],
     );
     expect(sim.decide()).toMatchObject([{ group: 0, steps: [{ kind: 'joint', add: '', remove: 'n1' }] }]);
-    expect(sim.agenda.waiting.get(1)).toContain('set-ack-quorum 1 first');
+    expect(sim.agenda.waiting.get(1)).toContain('set-ack-quorum 1 1 first');
+  });
+
+  it('asks for no command if a lower ack quorum is already wanted', () => {
+    const group = simGroup(1, ['n1', 'n2'], { wanted: 1, ackQuorum: 2, wantedAckQuorum: 1 });
+    const { picture, settings } = clusterOf(five, [group]);
+    const { verdict, text } = checkRepair(picture, group, settings);
+    expect(verdict).toBe('waits');
+    expect(text).not.toContain('railkv');
   });
 });

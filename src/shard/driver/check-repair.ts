@@ -183,10 +183,14 @@ function tooMany(picture: SchedulerView, group: ViewGroup, voters: readonly View
   );
   if (worst === undefined) return fine('the group has no replicas');
   // Group 0 is exempt, because its ack quorum is always a majority of its voters and shrinks with them.
-  if (group.group !== PLACEMENT_GROUP && group.ackQuorum > voters.length - 1)
-    return blocked(
-      `${voters.length} replicas vote and ${group.wanted} are wanted, but the ack quorum is ${group.ackQuorum}: run railkv group set-ack-quorum ${group.group} first`,
-    );
+  if (group.group !== PLACEMENT_GROUP && group.ackQuorum > voters.length - 1) {
+    const why = `${voters.length} replicas vote and ${group.wanted} are wanted, but the ack quorum is ${group.ackQuorum}`;
+    return group.wantedAckQuorum > 0 && group.wantedAckQuorum < voters.length
+      ? waits(`${why}: it is lowered to ${group.wantedAckQuorum} first, once enough voters are caught up`)
+      : blocked(
+          `${why}: run railkv group set-ack-quorum ${group.group} ${Math.floor(group.wanted / 2) + 1} first`,
+        );
+  }
   const steps = leavingSteps(picture, group, worst.node);
   if (steps === undefined)
     return waits(

@@ -18,6 +18,7 @@ import type { PlacementFacts } from './live-view.js';
 import type { LatestReports, Readiness } from './reports.js';
 import type { Agenda } from './round.js';
 import type { NodeEntry, SchedulerView, ViewGroup } from './scheduler-view.js';
+import { votersOf } from './steps.js';
 import { places, whyNotNow } from './target.js';
 import { blocked, describePin, fine, type PlacementVerdict, waits } from './verdict.js';
 
@@ -106,6 +107,8 @@ function balanceVerdict(
   const counted = (count: number): string => `${count} ${count === 1 ? one : several}`;
   if (group.group === PLACEMENT_GROUP) return fine('the placement driver is not moved for balance');
   if (group.pin !== undefined) return fine(describePin(group.pin));
+  if (sum === 'copies' && votersOf(group).length === 1)
+    return fine('its only replica is not moved for balance');
   const able = picture.nodes().filter(({ node }) => node.state === 'active' && node.health === 'up');
   const own = able.filter((entry) => entry[sum].has(group.group));
   const [few] = [...able].sort((a, b) => a[sum].size - b[sum].size);

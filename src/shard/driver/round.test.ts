@@ -20,6 +20,18 @@ describe('balance', () => {
     expect(sim.moves).toBe(12);
   });
 
+  it.each(['', 'b'])(
+    'moves an only replica for a decommission, but not to a node that joins (leader zone %j)',
+    (leaderZone) => {
+      const groups = [1, 2, 3, 4].map((id) => simGroup(id, ['n1'], { wanted: 1, leaderZone }));
+      const sim = clusterOf([simNode('n1', { zone: 'a' }), simNode('n2', { zone: 'b' })], groups);
+      expect(sim.decide()).toEqual([]);
+      sim.putNode(simNode('n1', { zone: 'a', state: 'decommissioning' }));
+      sim.settle(50);
+      expect(counts(sim, 'copies')).toEqual([0, 4]);
+    },
+  );
+
   it('leaves a difference of one, and of a few percent, alone', () => {
     const sim = clusterOf(
       ['n1', 'n2', 'n3', 'n4'].map((name) => simNode(name)),
@@ -61,9 +73,12 @@ describe('balance', () => {
       simNode('n2'),
       ...['d1', 'd2'].map((name) => simNode(name, { state: 'draining' })),
     ];
-    const sim = clusterOf(nodes, [simGroup(1, ['n1', 'd1', 'd2']), simGroup(2, ['n1'])]);
+    const sim = clusterOf(
+      [...nodes, simNode('n3')],
+      [simGroup(1, ['n1', 'd1', 'd2']), simGroup(2, ['n1', 'n3'])],
+    );
     sim.settle(50);
-    expect(voters(sim.picture.group(2))).toEqual(['n2']);
+    expect(voters(sim.picture.group(2)).toSorted()).toEqual(['n2', 'n3']);
   });
 
   it('proceeds no faster than nodes may receive replicas', () => {
@@ -257,8 +272,13 @@ describe('from any initial state', () => {
     const groups = [...picture.groups()];
     const calm = groups.every(({ group }) => !sim.agenda.waiting.has(group));
     if (!unlabelled || !calm || someSilent || able.length === 0) return;
-    const copies = able.map((entry) => entry.copies.size);
     // In figures of its own: the limit that is checked must not be the code's. No count here comes near 40.
-    expect(Math.max(...copies) - Math.min(...copies)).toBeLessThanOrEqual(1);
+    for (const from of able)
+      for (const to of able.filter(({ copies }) => from.copies.size - copies.size > 1)) {
+        const candidates = groups.filter(({ group }) => from.copies.has(group) && !to.copies.has(group));
+        // A replica may stay only if no other voter of its group could lead during the move.
+        for (const { group } of candidates)
+          expect(able.filter(({ copies }) => copies.has(group))).toHaveLength(1);
+      }
   }
 });

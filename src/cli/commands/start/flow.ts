@@ -24,6 +24,7 @@ import { type Address, addressesOf } from '../../../ops/local-cluster/ports.js';
 import { type Readiness, waitUntilReady } from '../../../ops/local-cluster/readiness.js';
 import type { SidecarRunner } from '../../../ops/local-cluster/sidecars.js';
 import { type Death, Supervisor } from '../../../ops/local-cluster/supervisor.js';
+import { unlistedNodes } from '../../../ops/local-cluster/unlisted-nodes.js';
 import type { WebSidecar } from '../../../ops/local-cluster/web-sidecar.js';
 import { addDays } from '../../../proto/dates.js';
 import { EXIT, type ExitCode } from '../../../proto/exit-codes.js';
@@ -148,7 +149,11 @@ class Start {
         `${id} is new in ${config.file}: it joins the cluster, as railkv serve --config ${shellWord(config.file)} --node ${id} --join ${othersOf(config, id)} does\n`,
       );
     this.#isFirst = found === 'new';
-    if (!this.#isFirst) return;
+    if (!this.#isFirst) {
+      const advice = this.#unlistedAdvice();
+      if (advice !== '') this.#say(`${advice}\n`);
+      return;
+    }
     this.#say(
       `initialising cluster ${config.cluster.name}: ${config.nodes.map(({ id }) => id).join(', ')}\n`,
     );
@@ -157,8 +162,18 @@ class Start {
     });
   }
 
+  /** Names the members that this command does not start. Returns '' if there are none. */
+  #unlistedAdvice(): string {
+    const { config, places } = this.#options.file;
+    const ids = unlistedNodes(places, config.nodes).map(({ id }) => id);
+    if (ids.length === 0) return '';
+    return `the cluster also has ${ids.join(', ')}, which ${config.file} does not list: unless it is running, start each joined node in its own terminal with railkv serve --data DIR`;
+  }
+
   #connect(): Promise<RailkvClient> {
-    return this.#machine.connect(this.#options.file.config.nodes.map(({ client }) => client));
+    const { config, places } = this.#options.file;
+    const members = [...config.nodes, ...unlistedNodes(places, config.nodes)];
+    return this.#machine.connect(members.map(({ client }) => client));
   }
 
   #waitUntilReady(): Promise<Readiness> {
@@ -201,9 +216,13 @@ class Start {
   #notReady(missing: string): CommandFailed {
     const [death] = this.#deaths;
     const log = death === undefined ? this.#options.file.places.logs : death.node.log;
+    const advice = this.#unlistedAdvice();
     return new CommandFailed('NOT_READY', `the cluster did not come up: ${missing}`, {
       exitCode: EXIT.unavailable,
-      next: `read ${log}; all nodes are stopped again, and their data is kept`,
+      next:
+        advice === ''
+          ? `read ${log}; all nodes are stopped again, and their data is kept`
+          : `${advice}; then repeat this command, which has stopped its nodes and kept their data; if it fails again, read ${log}`,
     });
   }
 
@@ -332,6 +351,8 @@ class Start {
 
   #afterDeath({ node, exit }: Death): string {
     const { config } = this.#options.file;
+    if (exit.code === EXIT.removed && config.nodes.length === 1)
+      return `it was permanently removed from the cluster, so ${config.file} has no node left to start; other commands still find the cluster through that file`;
     return exit.code === EXIT.removed
       ? `it was permanently removed from the cluster: remove ${node.id} from ${config.file} too, and delete its directory`
       : `start it again by hand: ${this.#machine.command} serve --config ${shellWord(config.file)} --node ${node.id}${node.join === undefined ? '' : ` --join ${node.join}`}`;

@@ -1,6 +1,6 @@
 /** `railkv start`: runs a whole cluster on this machine, with one process for each node. */
 
-import { constants, copyFileSync, existsSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { delimiter, dirname, join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
@@ -11,7 +11,7 @@ import {
   secureCluster,
 } from '../../../ops/launch/node/secure-cluster.js';
 import { packageRoot } from '../../../ops/launch/package-root.js';
-import { type ClusterFile, readClusterFile } from '../../../ops/local-cluster/cluster-file.js';
+import type { ClusterFile } from '../../../ops/local-cluster/cluster-file.js';
 import { createNodes } from '../../../ops/local-cluster/create-nodes.js';
 import { DEFAULT_CONFIG } from '../../../ops/local-cluster/data-directory.js';
 import { spawnServe } from '../../../ops/local-cluster/node-process.js';
@@ -23,14 +23,14 @@ import { parseDurationFlag } from '../../dates.js';
 import type { CliHost } from '../../host.js';
 import { securityOptions, timezoneOption } from '../../options.js';
 import type { Terminal } from '../../terminal.js';
+import { clusterFileToStart, type FileValues } from './first-file.js';
 import { startCluster } from './flow.js';
 import { RollingWindow } from './rolling-window.js';
 import { publishSample, sampleFeedPath } from './sample.js';
 import { addTimetableOptions, startTimetable, type TimetableValues } from './start-timetable.js';
 import { clusterExport } from './suggestions.js';
 
-interface StartValues extends TimetableValues {
-  readonly config?: string;
+interface StartValues extends TimetableValues, FileValues {
   readonly restart?: true;
   readonly sample: boolean;
   readonly web: boolean;
@@ -66,6 +66,7 @@ export function addStart(parent: Command, cli: Cli): void {
       '--config <file>',
       'the cluster file (default: ./cluster.yaml, which is created if it is missing)',
     )
+    .option('--single', 'create the cluster file with one node instead of three')
     .option('--restart', 'restart a node when it dies')
     .option('--no-sample', 'publish no sample timetable, and no further dates of it')
     .option('--no-services', 'run only the nodes, without the services and the web gateway')
@@ -80,6 +81,7 @@ export function addStart(parent: Command, cli: Cli): void {
       examples(
         [
           'railkv start',
+          'railkv start --single',
           'railkv start --feed gtfs.zip',
           'railkv start --feed gtfs.zip --trial-fares',
           'railkv start --secure',
@@ -90,9 +92,8 @@ export function addStart(parent: Command, cli: Cli): void {
     )
     .action((values: StartValues) =>
       cli.run(command, 'changes', async ({ terminal, colours, today, caller, host }) => {
-        if (values.config === undefined && makeFirstClusterFile(host.main))
-          terminal.out('created cluster.yaml: three nodes on this machine\n');
-        const given = readClusterFile(values.config);
+        const template = join(packageRoot(host.main), DEFAULT_CONFIG);
+        const given = clusterFileToStart(values, template, (text) => terminal.out(text));
         const file = values.secure === true ? secureCluster(given, terminal.now()) : given;
         const security = operatorSecurity(file, values, terminal.env);
         const samples = join(packageRoot(host.main), 'examples');
@@ -189,15 +190,4 @@ function commandName({ terminal, main }: CliHost): string {
     );
   if (onPath) return 'railkv';
   return env['npm_lifecycle_event'] === undefined ? `node ${main}` : 'npx railkv';
-}
-
-/**
- * Copies the package's default cluster file (three nodes on this machine) into a folder that has none.
- * @param main The path of the CLI's entry script.
- * @returns true if the file was created, false if one already existed
- */
-function makeFirstClusterFile(main: string): boolean {
-  if (existsSync(DEFAULT_CONFIG)) return false;
-  copyFileSync(join(packageRoot(main), DEFAULT_CONFIG), DEFAULT_CONFIG, constants.COPYFILE_EXCL);
-  return true;
 }

@@ -19,3 +19,12 @@ nodes: [{ id: n1, peer: 127.0.0.1:1, client: 127.0.0.1:2, http: 127.0.0.1:3 }]`;
   expect(inFile(', sales: notify', 'paid')).toContain('cluster.sales');
   expect(inFile(', sales: paid', 'told')).toContain('cluster.sales');
 });
+
+it('does not advise numbers that would make the file of a grown cluster invalid', () => {
+  const text = `cluster: { name: mine, replicas: 1 }
+insecure: true
+dataDirectory: data
+nodes: [{ id: n1, peer: 127.0.0.1:1, client: 127.0.0.1:2, http: 127.0.0.1:3 }]`;
+  const [replicas, ackQuorum] = differencesOf(parseClusterConfig(text, 'cluster.yaml'), sampleCluster, []);
+  for (const difference of [replicas, ackQuorum]) expect(difference?.next).toMatch(/^leave it/);
+});

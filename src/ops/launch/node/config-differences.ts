@@ -31,7 +31,10 @@ export function differencesOf(
         where,
         file: String(file),
         cluster: String(real),
-        next: `write ${real} into the file, which only bootstraps a cluster; or change the default for new groups: railkv replication set ${config.cluster.replicas} --ack-quorum ${config.cluster.ackQuorum}; add --all for the existing groups`,
+        next:
+          cluster.defaultReplicas > config.nodes.length
+            ? 'leave it, because the file only bootstraps a cluster, and lists too few nodes for the current numbers'
+            : `write ${real} into the file, which only bootstraps a cluster; or change the default for new groups: railkv replication set ${config.cluster.replicas} --ack-quorum ${config.cluster.ackQuorum}; add --all for the existing groups`,
       });
   };
   compareNumber('cluster.replicas', config.cluster.replicas, cluster.defaultReplicas);
@@ -53,7 +56,7 @@ export function differencesOf(
         where: `node ${id}`,
         file: '-',
         cluster: `${node.clientAddress ?? ''}, ${stateOf(node)}`,
-        next: 'this node joined later: add it to the file if commands should use it as a seed',
+        next: 'this node joined later: if it runs with railkv serve --data DIR, it needs no entry in the file',
       });
   return found;
 }

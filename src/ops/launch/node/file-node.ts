@@ -79,6 +79,7 @@ export function missingDirectoryError(
       ...(others === ''
         ? []
         : [
+            `  - ${id} joined with --data: railkv serve --data DIR`,
             `  - ${id} is new in a running cluster: ${serve} ${id} --join ${others}`,
             `  - its disk is lost: railkv node decommission ${id} --lost; then rename the node to ${next} in ${config.file}, keeping its addresses, and run: ${serve} ${next} --join ${others}`,
           ]),
