@@ -28,7 +28,7 @@ function deployedOf(nodes: readonly NodeView[]): NodeStatus['deployed'] {
 /** Returns the advice for starting a node. On a deployed machine, `railkv serve` would run it as the wrong user. */
 export function startNode(nodeId: string, nodes: readonly NodeView[]): string {
   if (deployedOf(nodes) !== undefined) return `run systemctl start railkv@${nodeId} on its machine`;
-  return nodes.some(({ node }) => node.nodeId === nodeId && 'joined' in node)
+  return nodes.some(({ node }) => node.nodeId === nodeId && node.joined)
     ? `repeat the command with which ${nodeId} joined, or run railkv serve --data DIR`
     : `railkv serve --node ${shellWord(nodeId)}`;
 }

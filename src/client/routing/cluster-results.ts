@@ -56,6 +56,7 @@ function nodeFrom(node: pb.NodeDescriptor): ClusterNode {
     peerAddress: node.peerAddress,
     labels: { ...node.labels },
     placement: node.placement,
+    ...(node.joinId !== '' && { joined: true }),
   };
 }
 

@@ -20,6 +20,8 @@ export interface ClusterNode {
   readonly labels: Readonly<Record<string, string>>;
   /** True if the node hosts a replica of the placement driver (group 0). */
   readonly placement: boolean;
+  /** Present if the node joined after the cluster was created. */
+  readonly joined?: true;
 }
 
 /** The cluster as recorded by the placement driver. */
