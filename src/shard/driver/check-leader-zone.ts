@@ -84,10 +84,6 @@ function moveReplicaIn(
     target.crowding > crowding(source.node, places(picture, staying))
   )
     return blocked(`${why}, but no node there can take a replica: add one, or run railkv leaders clear`);
-  if (staying.length === 0)
-    return blocked(
-      `${why}, but its only replica is not moved automatically: railkv group move-replica ${group.group} --from ${from} --to ${target.node}`,
-    );
   if (group.pin !== undefined) return queued(`${why}, but ${describePin(group.pin)}`);
   const steps = relocation(picture, group, from, target.node);
   if (steps === undefined || source.leaving >= settings.leavingMax)

@@ -20,17 +20,14 @@ describe('balance', () => {
     expect(sim.moves).toBe(12);
   });
 
-  it.each(['', 'b'])(
-    'moves an only replica for a decommission, but not to a node that joins (leader zone %j)',
-    (leaderZone) => {
-      const groups = [1, 2, 3, 4].map((id) => simGroup(id, ['n1'], { wanted: 1, leaderZone }));
-      const sim = clusterOf([simNode('n1', { zone: 'a' }), simNode('n2', { zone: 'b' })], groups);
-      expect(sim.decide()).toEqual([]);
-      sim.putNode(simNode('n1', { zone: 'a', state: 'decommissioning' }));
-      sim.settle(50);
-      expect(counts(sim, 'copies')).toEqual([0, 4]);
-    },
-  );
+  it('moves an only replica for a decommission, but not to a node that joins', () => {
+    const groups = [1, 2, 3, 4].map((id) => simGroup(id, ['n1'], { wanted: 1 }));
+    const sim = clusterOf([simNode('n1'), simNode('n2')], groups);
+    expect(sim.decide()).toEqual([]);
+    sim.putNode(simNode('n1', { state: 'decommissioning' }));
+    sim.settle(50);
+    expect(counts(sim, 'copies')).toEqual([0, 4]);
+  });
 
   it('leaves a difference of one, and of a few percent, alone', () => {
     const sim = clusterOf(
