@@ -1,11 +1,12 @@
 /** Tests the typed calls at nodes that have to route and forward them. */
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { AuditLine } from '../../src/edge/identity/audit.js';
+import { WATCH_READS_MAX } from '../../src/proto/changes.js';
 import type { RailkvError } from '../../src/proto/errors.js';
 import { pb } from '../../src/proto/index.js';
 import { plainKey } from '../../src/proto/keys.js';
 import type { Caller } from '../../src/proto/principal.js';
-import { KEYS, type Method, SALES_CALLS } from '../../src/proto/services.js';
+import { KEYS, type Method, type Rpc, SALES_CALLS } from '../../src/proto/services.js';
 import { VERSIONS } from '../../src/proto/versions.js';
 import { WATCHES_MAX } from '../../src/server/typed/typed-service.js';
 import { PLAIN_GROUP } from '../../src/shard/descriptor.js';
@@ -70,6 +71,23 @@ function watch(node: SimNode, request: pb.WatchKeysRequest.$Properties, caller =
 }
 
 const splitKeys = (key: string) => changeGroup(cluster, PLAIN_GROUP, { splitGroup: { key: plainKey(key) } });
+function isolate(node: SimNode): void {
+  for (const each of cluster.nodes) if (each !== node) cluster.network.cut(node.id, each.id);
+}
+
+/** Begins a call without advancing the time. `ended` resolves to OK or the reason of the failure. */
+function begin(node: SimNode, method: Rpc, request: object, timeoutMs = 60_000) {
+  const stop = new AbortController();
+  const decoded = method.requestDeserialize(method.requestSerialize(request));
+  const ended = node.services.typed
+    .call(method.path, OPERATOR, FROM, decoded, node.clock.wallMs() + timeoutMs, stop.signal)
+    .then(
+      () => 'OK',
+      ({ reason }: RailkvError) => reason,
+    );
+  return { stop, ended };
+}
+
 const denied = { reason: 'PERMISSION_DENIED' };
 
 describe('keys', () => {
@@ -108,7 +126,7 @@ describe('keys', () => {
     await start();
     const node = await other();
     await call(node, KEYS.put, { key: 'k', text: '1' });
-    for (const each of cluster.nodes) if (each !== node) cluster.network.cut(node.id, each.id);
+    isolate(node);
     await expect(call(node, KEYS.get, { key: 'k' })).rejects.toMatchObject({ name: 'RailkvError' });
     await expect(call(node, KEYS.scan, {})).rejects.toMatchObject({ name: 'RailkvError' });
   });
@@ -283,7 +301,167 @@ it('a malformed or oversized call names its field, and changes nothing', async (
   expect(await soldOf(cluster, await connect(cluster, 'app'), runOf('G5'))).toBe(0);
 });
 
+describe('a cancelled call', () => {
+  it('of any method ends without effect at a node that is cut off', async () => {
+    await start();
+    const node = await other();
+    await call(node, KEYS.put, { key: 'kept' });
+    const { reference } = await call(node, SALES_CALLS.buy, PURCHASE);
+    isolate(node);
+    await cluster.run(5_000);
+    const calls = [
+      begin(node, KEYS.put, { key: 'put', requestId: 'put' }),
+      begin(node, KEYS.delete, { key: 'kept' }),
+      begin(node, KEYS.txn, { success: [{ key: 'txn', put: {} }] }),
+      begin(node, KEYS.get, { key: 'kept' }),
+      begin(node, KEYS.scan, {}),
+      begin(node, SALES_CALLS.buy, { ...PURCHASE, passengers: [{ passengerId: 'q' }, { passengerId: 'r' }] }),
+      begin(node, SALES_CALLS.refund, { reference }),
+      begin(node, SALES_CALLS.getOrder, { reference }),
+    ];
+    await cluster.run(1_000);
+    for (const { stop } of calls) stop.abort();
+    cluster.network.heal();
+    await cluster.run(10_000);
+    for (const { ended } of calls) expect(await ended).toBe('NO_LEADER');
+    expect((await call(node, KEYS.scan, {})).pairs).toMatchObject([{ key: 'kept' }]);
+    expect(await soldOf(cluster, await connect(cluster, 'app'), runOf('G5'))).toBe(1);
+  });
+
+  it("leaves the leader's queue, also if it was forwarded", async () => {
+    await start();
+    const [leader, node] = [await cluster.waitForLeader(PLAIN_GROUP), await other()];
+    const queue = leader.running.core.registry.tickets(PLAIN_GROUP)!;
+    const held = vi.spyOn(queue, 'offer').mockReturnValue();
+    const calls = [leader, node].map((each) => begin(each, KEYS.put, { key: each.id }));
+    await cluster.until(() => queue.size === 2, 'both commands are queued');
+    for (const { stop } of calls) stop.abort();
+    await cluster.run(50);
+    held.mockRestore();
+    await call(node, KEYS.put, { key: 'later' });
+    expect((await call(node, KEYS.scan, {})).pairs).toMatchObject([{ key: 'later' }]);
+  });
+
+  it('does not run if its frame arrives after a partition, without the cancellation', async () => {
+    await start();
+    const [leader, node] = [await cluster.waitForLeader(PLAIN_GROUP), await other()];
+    await call(node, KEYS.put, { key: 'first' });
+    const { versions } = node.running.core;
+    const sent = vi.spyOn(versions, 'send');
+    isolate(node);
+    const { stop } = begin(node, KEYS.put, { key: 'late' });
+    await cluster.run(100);
+    stop.abort();
+    await cluster.run(5_000);
+    cluster.network.heal();
+    versions.send(...sent.mock.calls.find(([to, frame]) => to === leader.id && frame.forwardedCalls)!);
+    await cluster.run(1_000);
+    expect((await call(leader, KEYS.get, { key: 'late' })).found).toBe(false);
+  });
+});
+
+it('a write that a failover keeps from running is unavailable, and not rejected', async () => {
+  await start();
+  const [leader, node] = [await cluster.waitForLeader(PLAIN_GROUP), await other()];
+  await call(node, KEYS.put, { key: 'first' });
+  isolate(leader);
+  const calls = Array.from(
+    { length: 50 },
+    (_, n) => begin(node, KEYS.put, { key: `k${n}` }, 1_000 + 50 * n).ended,
+  );
+  const reasons = await cluster.finish(Promise.all(calls));
+  expect(new Set(reasons.filter((reason) => reason !== 'UNKNOWN'))).toEqual(new Set(['NO_LEADER', 'OK']));
+  for (const { key } of (await call(node, KEYS.scan, { prefix: 'k' })).pairs)
+    expect(reasons[Number(key.slice(1))]).not.toBe('NO_LEADER');
+});
+
+describe('a node counts as cut off', () => {
+  /** Returns the nodes that count as cut off at some time in the next seconds. */
+  async function cutOff(): Promise<string[]> {
+    const found = new Set<string>();
+    for (let second = 0; second < 8; second += 1) {
+      await cluster.run(1_000);
+      for (const { id, running } of cluster.nodes) if (running.isCutOff()) found.add(id);
+    }
+    return [...found];
+  }
+
+  it.each(['cut', 'cutOneWay'] as const)('while its links are down (%s)', async (cut) => {
+    await start();
+    const node = await cluster.waitForLeader(PLAIN_GROUP);
+    for (const each of cluster.nodes) if (each !== node) cluster.network[cut](node.id, each.id);
+    expect(await cutOff()).toEqual([node.id]);
+    expect(node.running.notReady()).toBeUndefined();
+    cluster.network.heal();
+    expect(await cutOff()).toEqual([]);
+  });
+
+  it('neither if it can commit alone, nor if it has lost only some groups', async () => {
+    await start({ replicas: 1, ackQuorum: 1 });
+    isolate(await cluster.waitForLeader(PLAIN_GROUP));
+    expect(await cutOff()).toEqual([]);
+  });
+});
+
 describe('a watch', () => {
+  const waiting = (): number =>
+    cluster.nodes.reduce((sum, { running }) => sum + running.figures().waitingReads, 0);
+
+  it('does not begin with a value that was already replaced', async () => {
+    await start();
+    const [leader, node] = [await cluster.waitForLeader(PLAIN_GROUP), await other()];
+    await call(node, KEYS.put, { key: 'k', text: 'old' });
+    await cluster.run(500);
+    isolate(node);
+    await call(leader, KEYS.put, { key: 'k', text: 'new' });
+    await expect(watch(node, { key: 'k' }).until(1)).rejects.toMatchObject({ reason: 'UNREACHABLE' });
+  });
+
+  it('sends small responses to a slow reader of several groups, and releases its reads', async () => {
+    await start();
+    const node = await other();
+    for (const key of 'dcb') await splitKeys(key);
+    for (const prefix of 'abcd')
+      for (const n of '1234') await call(node, KEYS.put, { key: prefix + n, value: Buffer.alloc(60_000) });
+    const { responses, stop } = watch(node, {});
+    const counts: number[] = [];
+    for (let caughtUp = false; !caughtUp; await cluster.run(1_000)) {
+      const { value } = await cluster.finish(responses.next());
+      counts.push(value.changes.length);
+      caughtUp = value.caughtUp;
+    }
+    expect(counts).toEqual([4, 4, 4, 4]);
+    const ended = responses.next();
+    await cluster.run(200);
+    expect(waiting()).toBe(4);
+    stop.abort();
+    await cluster.run(200);
+    expect([(await ended).done, waiting()]).toEqual([true, 0]);
+  });
+
+  it('is counted by its groups, and waits in more forwarded reads than commands may use', async () => {
+    await start({ replicas: 1, ackQuorum: 1 });
+    const node = await other();
+    const bounds = 'onmlkjihgfedcb';
+    for (const key of bounds) await splitKeys(key);
+    await cluster.run(2_000);
+    const watches = Array.from({ length: WATCH_READS_MAX / (bounds.length + 1) }, () => watch(node, {}));
+    const seen = watches.map(async ({ responses }) => {
+      for (;;) {
+        const { done, value } = await responses.next();
+        if (done || value.changes?.length) return value?.changes[0].key;
+      }
+    });
+    const refused = watch(node, { key: 'a' }).responses.next();
+    const kept = 70;
+    for (const { stop } of watches.slice(kept)) stop.abort();
+    await expect(refused).rejects.toThrow('watches times groups');
+    await cluster.run(3_000);
+    expect(waiting()).toBe(kept * (bounds.length + 1));
+    await call(node, KEYS.put, { key: 'z' });
+    expect(new Set(await cluster.finish(Promise.all(seen.slice(0, kept))))).toEqual(new Set(['z']));
+  });
+
   it('follows a split, and resumes from its cursor at another node', async () => {
     await start({ replicas: 1, ackQuorum: 1 });
     const node = await other();
@@ -307,7 +485,7 @@ describe('a watch', () => {
     const node = await other();
     const watched = watch(node, {});
     await watched.until(0);
-    for (const each of cluster.nodes) if (each !== node) cluster.network.cut(node.id, each.id);
+    isolate(node);
     await expect(watched.until(1)).rejects.toMatchObject({ reason: 'UNREACHABLE' });
   });
 

@@ -6,8 +6,9 @@
 import type { ClientTransport } from '../../../src/client/client-transport.js';
 import { KEYS, type Method, SALES_CALLS } from '../../../src/proto/services.js';
 import { CLUSTER_NAME } from '../client-transport.js';
-import type { SeededRandom } from '../seeded-random.js';
+import { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';
+import { CancellingCaller } from './cancelling-caller.js';
 import { hotKey } from './plain-keys.js';
 import { CLASS, DATES, LINES, planOf, stationOf } from './timetable.js';
 import { pause, untilCertain, untilDone } from './until-done.js';
@@ -34,12 +35,20 @@ export class TypedCallers {
   }
 
   start(): void {
-    const repeat = async (step: () => Promise<void>): Promise<void> => {
-      for (; !this.#winding; await pause(this.world, this.random.between(1, 500))) await step();
+    const repeat = async (step: () => Promise<void>, random = this.random): Promise<void> => {
+      for (; !this.#winding; await pause(this.world, random.between(1, 500))) await step();
     };
     // The notification service would have no contact for this buyer.
     const buying = this.world.services ? undefined : this.#publish().then(() => repeat(() => this.#buy()));
-    void Promise.all([repeat(() => this.#count()), buying]).then(() => {
+    const random = new SeededRandom(this.world.seed ^ 0xca9ce1);
+    const exists = async (key: string): Promise<boolean> =>
+      (await this.#call(KEYS.get, { key }, random))?.found === true;
+    const cancelling = new CancellingCaller(this.world, random, exists);
+    void Promise.all([
+      repeat(() => this.#count()),
+      buying,
+      repeat(() => cancelling.putAndCancel(), random),
+    ]).then(() => {
       this.done = true;
     });
   }
@@ -54,11 +63,15 @@ export class TypedCallers {
   }
 
   /** @returns undefined if the call was rejected */
-  #call<Q, DQ extends Q, R, DR extends R>(method: Method<Q, DQ, R, DR>, request: Q): Promise<DR | undefined> {
+  #call<Q, DQ extends Q, R, DR extends R>(
+    method: Method<Q, DQ, R, DR>,
+    request: Q,
+    random = this.random,
+  ): Promise<DR | undefined> {
     return untilCertain(this.world, () =>
       this.#transport.unary(CLUSTER_NAME, method, request, {
         metadata: { caller: CALLER },
-        timeoutMs: this.random.pick([300, 3_000]),
+        timeoutMs: random.pick([300, 3_000]),
       }),
     );
   }

@@ -1,7 +1,8 @@
 import type { Hono } from 'hono';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { checkedBody } from '../../../../test/web/openapi-check.js';
 import { headerIdentity, type SimGateway, simGateway } from '../../../../test/web/sim-gateway.js';
+import { RailkvError } from '../../../client/index.js';
 import { TokenClients } from '../identity/token-clients.js';
 import { apiApp } from './app.js';
 import { KeyAccess } from './key-access.js';
@@ -10,7 +11,7 @@ import type { Json } from './resources.js';
 let sim: SimGateway;
 let app: Hono;
 beforeAll(async () => {
-  sim = await simGateway();
+  sim = await simGateway({ nodes: 3, replicas: 3, ackQuorum: 2 });
   const { clock } = sim.gateway;
   const keys = new KeyAccess(new TokenClients(async () => sim.railway, clock), undefined, clock, 1);
   app = apiApp(sim.gateway, sim.sales, headerIdentity, keys);
@@ -111,4 +112,33 @@ it('waits for a change, with a limit on the time and on the waiting requests', a
   const both = (await Promise.all([wait(1), wait(1)])).sort((a, b) => a.status - b.status);
   expect(both).toMatchObject([{ changes: [], caughtUp: true }, { reason: 'SERVER_BUSY' }]);
   expect(await wait(10)).toMatchObject({ changes: [{ key: 'w', deleted: true }] });
+});
+
+it('makes no further attempt after the caller has disconnected', async () => {
+  const { network, nodes } = sim.cluster;
+  for (const a of nodes) for (const b of nodes) if (a !== b) network.cut(a.id, b.id);
+  await sim.sleep(4_000);
+  const left = new AbortController();
+  const headers = { 'content-type': 'application/json' };
+  const sent = app.request('/v1/key?name=left', {
+    method: 'PUT',
+    headers,
+    body: '{"value": "v"}',
+    signal: left.signal,
+  });
+  await sim.sleep(500);
+  left.abort();
+  network.heal();
+  await sent;
+  await sim.sleep(8_000);
+  expect(await send('GET', '/key?name=left')).toMatchObject({ status: 404 });
+});
+
+it('says how to repeat a write that was abandoned in a failover', async () => {
+  const txn = vi.spyOn(sim.railway.kv, 'txn').mockRejectedValue(new RailkvError('ABANDONED', ''));
+  expect(await send('DELETE', '/key?name=a')).toMatchObject({ status: 503 });
+  expect(await send('DELETE', '/key?name=a', undefined, { 'idempotency-key': 'key-0002' })).toMatchObject({
+    detail: expect.stringContaining('new Idempotency-Key'),
+  });
+  txn.mockRestore();
 });
