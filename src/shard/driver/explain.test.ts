@@ -81,6 +81,10 @@ describe('the quorum impact of removing a node', () => {
     const sums = quorumImpact(sim.picture, DEFAULT_SETTINGS, 'n1', 'decommissioned');
     expect(sums).toMatchObject({ copies: 1, blocked: 1 });
     expect(sums.text?.[0]).toContain('nowhere to go: add a node');
+    sim.putNode(simNode('n4', { health: 'disconnected' }));
+    expect(quorumImpact(sim.picture, DEFAULT_SETTINGS, 'n1', 'decommissioned').text?.[0]).toBe(
+      'n1 has 1 replica: 1 of them must wait (n4 would be the best place: it has not reported recently)',
+    );
     sim.putNode(simNode('n4'));
     const better = quorumImpact(sim.picture, DEFAULT_SETTINGS, 'n1', 'decommissioned');
     expect(better).toMatchObject({ blocked: 0, groups: [{ targetNodeId: 'n4' }] });

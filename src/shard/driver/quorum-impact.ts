@@ -11,7 +11,7 @@ import type { PlacementSettings } from '../placement-settings.js';
 import { electionQuorum, isLive } from '../replica-ranking.js';
 import type { NodeEntry, SchedulerView, ViewGroup, ViewMember } from './scheduler-view.js';
 import { couldElect, leads, ledElsewhere, memberRank, successor, votersOf } from './steps.js';
-import { chooseVoter } from './target.js';
+import { chooseVoter, type Target } from './target.js';
 import { listed } from './verdict.js';
 
 const GROUPS_MAX = 32;
@@ -39,7 +39,7 @@ export function quorumImpact(
     text:
       going === 'drained'
         ? describeDrain(entry, led.length, blocked, stopping)
-        : describeDecommission(entry, blocked),
+        : describeDecommission(entry, describeTargets(picture, settings, node, blocked)),
   };
 }
 
@@ -101,7 +101,7 @@ function sum(
       ? nextLeader(picture, group, node)
       : wantedAfter > 0
         ? ''
-        : replicaTarget(picture, settings, group, node);
+        : nodeOf(replicaTarget(picture, settings, group, node));
   const fewer = wantedAfter > 0 ? `; it continues with ${wantedAfter} replicas on the remaining nodes` : '';
   const text = `group ${group.group}: ${alive} of ${voters.length} voters are reachable without ${node}, and a sale needs ${needed}: selling ${goesOn ? 'continues' : 'stops'} while it is unavailable${alive >= needed && alive < election ? `, ${goesOn ? 'but' : 'because'} no leader can be elected (that needs ${election} voters)` : ''}${fewer}`;
   return {
@@ -133,20 +133,21 @@ function nextLeader(picture: SchedulerView, group: ViewGroup, node: string): str
   return leads(group, node) ? (successor(picture, group, node) ?? '') : group.leader || group.preferred;
 }
 
+const nodeOf = (target: Target): string => (target.kind === 'node' ? target.node : '');
+
 function replicaTarget(
   picture: SchedulerView,
   settings: PlacementSettings,
   group: ViewGroup,
   node: string,
-): string {
+): Target {
   const staying = group.members
     .filter((member) => !member.learner && member.node !== node)
     .map((member) => member.node);
   const target = chooseVoter(picture, group, staying, { arrivingMax: settings.arrivingMax });
-  if (target.kind === 'node') return target.node;
+  if (target.kind === 'node') return target;
   // A node that is only busy at the moment can take the replica later.
-  const later = chooseVoter(picture, group, staying, { arrivingMax: Number.MAX_SAFE_INTEGER });
-  return later.kind === 'node' ? later.node : '';
+  return chooseVoter(picture, group, staying, { arrivingMax: Number.MAX_SAFE_INTEGER });
 }
 
 /** A voter on a drained node does not count, because that node may be stopped at any time. */
@@ -198,10 +199,28 @@ function describeDrain(
   return text;
 }
 
-function describeDecommission({ node, carried }: NodeEntry, blocked: readonly GroupImpact[]): string[] {
+/** Asks for another node only if none is eligible, because a node that has just joined may not have reported yet. */
+function describeTargets(
+  picture: SchedulerView,
+  settings: PlacementSettings,
+  node: string,
+  blocked: readonly GroupImpact[],
+): string {
+  const obstacles = blocked
+    .flatMap(({ group }) => picture.group(group) ?? [])
+    .map((group) => replicaTarget(picture, settings, group, node))
+    .filter((target) => target.kind === 'none');
+  const [first] = obstacles;
+  if (first === undefined) return 'each has somewhere to go';
+  return obstacles.some(({ cause }) => cause === 'missing')
+    ? `${blocked.length} of them have nowhere to go: add a node`
+    : `${blocked.length} of them must wait (${first.why})`;
+}
+
+function describeDecommission({ node, carried }: NodeEntry, targets: string): string[] {
   if (carried.size === 0) return [`${node.node} has no replicas: it is removed immediately`];
   return [
-    `${node.node} has ${carried.size} ${carried.size === 1 ? 'replica' : 'replicas'}: ${blocked.length === 0 ? 'each has somewhere to go' : `${blocked.length} of them have nowhere to go: add a node`}`,
+    `${node.node} has ${carried.size} ${carried.size === 1 ? 'replica' : 'replicas'}: ${targets}`,
     'once they have moved, the node is removed permanently and its id cannot be reused',
   ];
 }

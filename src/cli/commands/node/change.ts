@@ -218,7 +218,7 @@ async function say(invocation: Invocation, verb: Verb, id: string, plan: Answer)
   const weak = sums.filter((sum) => sum.goesOn !== true || !goesSomewhere(sum));
   for (const sum of weak.slice(0, SUMS_SHOWN))
     invocation.note(
-      `  ${sum.text ?? ''}${goesSomewhere(sum) ? '' : `; ${verb === 'drain' ? 'no other replica can lead it now' : 'no other node can host its replica'}`}\n`,
+      `  ${sum.text ?? ''}${goesSomewhere(sum) ? '' : `; ${verb === 'drain' ? 'no other replica can lead it now' : 'no other node can host its replica now'}`}\n`,
     );
   if (verb === 'decommission') await sayZones(invocation, id, sums);
 }

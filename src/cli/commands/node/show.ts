@@ -193,7 +193,7 @@ export async function showNode(invocation: Invocation, id: string): Promise<Resu
     .slice(0, GROUPS_SHOWN)
     .map(
       ({ text, targetNodeId, wantedAfter }) =>
-        `  ${hanging(`${text ?? ''}${wantedAfter ? '' : `; ${targetNodeId ? `its replica could move to ${targetNodeId}` : colours.yellow('no other node can host its replica')}`}`, 2, invocation.terminal.columns)}\n`,
+        `  ${hanging(`${text ?? ''}${wantedAfter ? '' : `; ${targetNodeId ? `its replica could move to ${targetNodeId}` : colours.yellow('no other node can host its replica now')}`}`, 2, invocation.terminal.columns)}\n`,
     );
   const rest = leaving.length - sums.length;
   return {
