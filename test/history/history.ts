@@ -77,5 +77,26 @@ function search(entries: readonly Entry[]): Verdict {
     calledMs: op.callNs / 1e6,
     returnedMs: (op.returnNs ?? Number.POSITIVE_INFINITY) / 1e6,
   }));
-  return linearizable(intervals, REGISTER);
+  return linearizable(intervals, pruned(entries));
+}
+
+/**
+ * The register, restricted so that the search abandons a wrong order early. A value is replaced only after all its reads, because it is
+ * unique and never returns. Its reads are ordered by their calls, because they commute. A cas that replaces it is its last read.
+ */
+function pruned(entries: readonly Entry[]): Model<{ value: string | null; reads: number }, Entry> {
+  const readers = new Map<string | null, Entry[]>();
+  for (const entry of entries.toSorted((a, b) => a.callNs - b.callNs))
+    if (typeof entry.read === 'string' && !entry.swapped)
+      readers.set(entry.read, [...(readers.get(entry.read) ?? []), entry]);
+  return {
+    initial: { value: REGISTER.initial, reads: 0 },
+    key: ({ value }) => REGISTER.key(value),
+    step({ value, reads }, entry) {
+      const reader = readers.get(value)?.[reads];
+      if (reader !== undefined && reader !== entry) return undefined;
+      const next = REGISTER.step(value, entry);
+      return next === undefined ? undefined : { value: next, reads: reader === undefined ? 0 : reads + 1 };
+    },
+  };
 }

@@ -12,11 +12,11 @@ import { plantedBuild } from './planted-build.js';
 import { PREFIXES, Workload } from './workload.js';
 
 const FAULT_MS = 6_000;
-const CALM_MS = 4_000;
+const CALM_MS = 8_000;
 /** The concurrent operations of each of the three SDK clients and the three gRPC clients. */
-const CONCURRENCY = { sdk: 20, grpc: 8 };
+const CONCURRENCY = { sdk: 48, grpc: 8 };
 /** Group 1 is split at these keys. They descend, because the group keeps the lower part. */
-const SPLITS = PREFIXES.filter((_, at) => at > 0 && at % 5 === 0).reverse();
+const SPLITS = PREFIXES.filter((_, at) => at > 0 && at % 10 === 0).reverse();
 
 const options = developmentCommand('npm run history --')
   .description(

@@ -5,7 +5,7 @@ import type { Caller } from './callers.js';
 import type { Entry, Input } from './history.js';
 
 /** Each prefix has one key in use at a time. */
-export const PREFIXES = [...'abcdefghijklmnopqrstuvwx'];
+export const PREFIXES = [...'ABCDEFGHIJKLMNOPQRSTUVWXabcdefghijklmnopqrstuvwx'];
 /** A key is replaced after this many operations, because the cost of a check grows steeply with the history of one key. */
 const OPERATIONS_PER_KEY = 200;
 const CANCELLED_PERCENT = 3;
