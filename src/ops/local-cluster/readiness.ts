@@ -53,9 +53,12 @@ export async function waitUntilReady(options: ReadinessOptions): Promise<Readine
 }
 
 /** Describes what the cluster still lacks, or returns undefined if it is ready. Nodes that are not running are ignored. */
-function whatIsMissing(view: ClusterView, running: ReadonlySet<string>): string | undefined {
-  const silent = view.nodes.filter((each) => each.status === undefined && running.has(each.node.nodeId));
-  if (silent.length > 0) return `waiting for ${silent.map((each) => each.node.nodeId).join(', ')} to answer`;
+export function whatIsMissing(view: ClusterView, running: ReadonlySet<string>): string | undefined {
+  // The view omits a node that was removed or has not joined yet.
+  const silent = [...running].filter(
+    (id) => !view.nodes.some(({ node, status }) => node.nodeId === id && status !== undefined),
+  );
+  if (silent.length > 0) return `waiting for ${silent.join(', ')} to answer`;
   for (const group of FIRST_GROUPS) {
     if (!view.groups.some((each) => each.group === group))
       return 'waiting for the first groups to be created';

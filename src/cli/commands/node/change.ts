@@ -239,7 +239,7 @@ const goesSomewhere = ({ targetNodeId, wantedAfter }: GroupImpact): boolean =>
 function shapesOf(sums: readonly GroupImpact[]): [string, GroupImpact[]][] {
   const shapes = new Map<string, [string, GroupImpact[]]>();
   for (const sum of sums) {
-    const votes = `${sum.voters ?? 0} voters, ack quorum ${sum.ackQuorum ?? 0}`;
+    const votes = `${plural(sum.voters ?? 0, 'voter')}, ack quorum ${sum.ackQuorum ?? 0}`;
     const key = `${votes}, ${sum.wantedAfter ?? 0}`;
     shapes.set(key, [votes, [...(shapes.get(key)?.[1] ?? []), sum]]);
   }
