@@ -12,7 +12,6 @@ import type { SidecarRunner } from '../../../ops/local-cluster/sidecars.js';
 import { FakeNodes, settle } from '../../../ops/local-cluster/testing/fake-nodes.js';
 import type { WebReport } from '../../../ops/local-cluster/web-sidecar.js';
 import { EXIT } from '../../../proto/exit-codes.js';
-import { writeKnownCluster } from '../../../server/main/known-cluster.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { coloursFor } from '../../output/colour.js';
 import { each, FakeTerminal, fakeClient } from '../../testing/fakes.js';
@@ -330,7 +329,7 @@ describe('start', () => {
   it('names the joined nodes that it does not start, before it waits and when it gives up', async () => {
     const machine = new Machine('n1', 'n2', 'n3');
     const nodes = [{ ...sampleCluster.nodes[0]!, nodeId: 'n4' }];
-    writeKnownCluster(join(machine.data, 'n1'), { clusterId: 'c', revision: 1, removed: '', nodes });
+    writeFileSync(join(machine.data, 'n1.cluster.json'), JSON.stringify({ revision: 1, nodes }));
     machine.silent.add('n1');
     const advice = /also has n4, .* railkv serve --data DIR/;
     await expect(machine.start()).rejects.toMatchObject({
