@@ -13,6 +13,13 @@ export const WAITERS_MAX = 1_000;
 /** An order can wait for seats until this long before its departure. */
 export const WAIT_CLOSES_BEFORE_MS = 20 * 60_000;
 
+/** The `waiver` of a refund record that returns the fee for an earlier change. */
+export const CHANGE_FEE = 'change-fee';
+
+/** Whether a refund with this waiver also returns the fees for the earlier changes of its tickets. */
+export const returnsChangeFee = (waiver: string | null | undefined): boolean =>
+  ['withdrawn', 'suspended', 'delayed', 'retimed', 'connection', 'staff'].includes(waiver ?? '');
+
 interface LinkAmounts {
   readonly role: string;
   readonly share: number;

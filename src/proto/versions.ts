@@ -47,6 +47,7 @@ export const CANCELLATION_PROTOCOL = 5;
  * - 17: a group that several lines share stores the removal mark of orders by line.
  * - 18: recorded facts: every order with a price has a history, refund records have their tickets, and tickets have waivers.
  *   Runs with orders gain stops, checks can be undone, a change on one run is an exchange, and paid waiters go first.
+ * - 19: change fees can be refunded, a forced change is recorded, a wait follows new times, and a waitlist request outlives its dearest choice.
  */
 export const ENTRY_FORMAT = 1;
 export const SPLIT_ENTRY_FORMAT = 2;
@@ -65,8 +66,9 @@ export const REVISIONS_ENTRY_FORMAT = 14;
 export const LINKS_ENTRY_FORMAT = 15;
 export const SHARED_GROUPS_ENTRY_FORMAT = 17;
 export const FACTS_ENTRY_FORMAT = 18;
+export const DISRUPTIONS_ENTRY_FORMAT = 19;
 /** The newest entry format that this program can apply. */
-export const ENTRY_FORMAT_MAX = 18;
+export const ENTRY_FORMAT_MAX = 19;
 
 /**
  * The newest entry format of group 0 (PlacementEntry.format).
@@ -109,6 +111,7 @@ export const STATE_FORMAT = 1;
  * - 11: the holders and queues of locks.
  * - 12: groups that several lines share.
  * - 13: runs and orders with the fields of entry format 18.
+ * - 14: orders with the fields of entry format 19.
  */
 export const FIRST_DIRECTORY_FORMAT = 1;
 export const RECOVERIES_DIRECTORY_FORMAT = 2;
@@ -123,7 +126,8 @@ export const LINKS_DIRECTORY_FORMAT = 10;
 export const LOCKS_DIRECTORY_FORMAT = 11;
 export const SHARED_GROUPS_DIRECTORY_FORMAT = 12;
 export const FACTS_DIRECTORY_FORMAT = 13;
-export const DIRECTORY_FORMAT = 13;
+export const DISRUPTIONS_DIRECTORY_FORMAT = 14;
+export const DIRECTORY_FORMAT = 14;
 /**
  * The format of a node's local index of each run (one train on one date). Changing it needs no new cluster level, because a node
  * rebuilds an index that has any other format.
@@ -145,8 +149,9 @@ export const RUN_INDEX_FORMAT = 1;
  * - 12: several lines may share a group, in which older versions would sell unregistered lines and lose the removal marks.
  * - 13: the manifest may list pending erasures, which older versions would not repeat.
  * - 14: runs and orders may have the fields of entry format 18, such as waivers, which older versions would lose.
+ * - 15: a waiting order may have left its run's waitlist, which older versions would take for damage.
  */
-export const MANIFEST_FORMAT = 14;
+export const MANIFEST_FORMAT = 15;
 /** The format of a recovery plan file. There has been only one. */
 export const RECOVERY_PLAN_FORMAT = 1;
 /** The format of a file that `railkv archive` writes. There has been only one. */
@@ -196,6 +201,7 @@ const LEVELS: readonly { readonly entry: number; readonly placement: number }[] 
   { entry: 17, placement: 12 },
   { entry: 18, placement: 13 },
   { entry: 18, placement: 13 },
+  { entry: 19, placement: 13 },
 ];
 
 /** The cluster level that introduced each feature. A feature may be used once the cluster has reached that level. */
@@ -231,6 +237,7 @@ export const LEVEL_OF = {
   salesStop: 25,
   facts: 26,
   orderedRequests: 27,
+  disruptions: 28,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

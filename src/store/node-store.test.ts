@@ -26,6 +26,7 @@ import {
   groupBucket,
   ordersRow,
   ROW_CORRECTIONS,
+  ROW_DISRUPTIONS,
   ROW_FACTS,
   ROW_LEDGER,
   ROW_LIFE_CYCLE,
@@ -120,6 +121,7 @@ describe('the identity of a directory', () => {
     ['a revision', ROW_REVISIONS, 9],
     ['a link', ROW_LINKS, 10],
     ['a waiver', ROW_FACTS, 13],
+    ['a forced change', ROW_DISRUPTIONS, 14],
     ['the queue of a lock', ROW_LOCKS, 11],
     ['a shared group', ROW_SHARED, 12],
   ])(

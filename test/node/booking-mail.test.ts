@@ -90,7 +90,10 @@ it('confirms a leg that was sold late, or whose message is resent', async () => 
   expect(await mailsOf([leg], undefined, changes.length)).toHaveLength(1);
 });
 
-it('says that a waitlist request continues if one of its trains is cancelled', async () => {
+it.each([
+  ['G1', 'G3'],
+  ['G3', 'G1'],
+] as const)('says that a waitlist request continues if %s is cancelled', async (lost, left) => {
   const choices = [ride('G1', 0, 3), ride('G3', 0, 3)];
   for (const choice of choices)
     for (let at = 0; at < 5; at++)
@@ -98,12 +101,12 @@ it('says that a waitlist request continues if one of its trains is cancelled', a
   const [first] = await pay(
     await sim.gateway.railkv.orders.placeWaiting({ choices, passengers: ['P1'], ...ALICE }),
   );
-  await sim.railway.tickets.cancelRun({ run: runOf('G3'), reason: 'Storm' });
+  await sim.railway.tickets.cancelRun({ run: runOf(lost), reason: 'Storm' });
   await sim.cluster.run(2_000);
-  expect(await mailsOf((await ordersOf(first!)).slice(1))).toMatchObject([
+  expect(await mailsOf((await ordersOf(first!)).filter(({ run }) => run.train === lost))).toMatchObject([
     {
-      subject: expect.stringContaining('continues without G3'),
-      text: expect.stringContaining('remains valid for G1'),
+      subject: expect.stringContaining(`continues without ${lost}`),
+      text: expect.stringContaining(`remains valid for ${left}`),
     },
   ]);
 });

@@ -56,6 +56,20 @@ function buyerOf(services: OrderServices): Promise<RailkvClient> {
   return connectOver(new ServicesTransport(cluster, ALICE, () => services), env, options);
 }
 
+async function withTrains(): Promise<Cluster> {
+  const cluster = await Cluster.start({ seed: 1 });
+  const groups = await cluster.registerLines([lineEntry(), lineEntry('coast')]);
+  for (const [train, minutes] of Object.entries(FOLLOWS)) {
+    const command = publish(cluster.time.nowMs, runOf(train as Train), 1);
+    for (const stop of command.publish!.stops!) {
+      stop.arrivalS! += 60 * minutes;
+      stop.departureS! += 60 * minutes;
+    }
+    await cluster.execute(groups[train.startsWith('G') ? 0 : 1]!, command);
+  }
+  return cluster;
+}
+
 export class BookingOffice {
   private constructor(
     readonly services: OrderServices,
@@ -66,18 +80,13 @@ export class BookingOffice {
   ) {}
 
   /** Runs a test in virtual time. Each train has five seats. */
-  static async run(test: (office: BookingOffice) => Promise<void>, rules = '{}'): Promise<void> {
-    const cluster = await Cluster.start({ seed: 1 });
+  static async run(
+    test: (office: BookingOffice) => Promise<void>,
+    rules = '{}',
+    start = withTrains,
+  ): Promise<void> {
+    const cluster = await start();
     try {
-      const groups = await cluster.registerLines([lineEntry(), lineEntry('coast')]);
-      for (const [train, minutes] of Object.entries(FOLLOWS)) {
-        const command = publish(cluster.time.nowMs, runOf(train as Train), 1);
-        for (const stop of command.publish!.stops!) {
-          stop.arrivalS! += 60 * minutes;
-          stop.departureS! += 60 * minutes;
-        }
-        await cluster.execute(groups[train.startsWith('G') ? 0 : 1]!, command);
-      }
       const operator = await connect(cluster, 'operator');
       await cluster.finish(operator.operations.setSettings({ sales: salesToWire('paid') }));
       const services = await OrderServices.start(cluster);
@@ -152,6 +161,23 @@ export class BookingOffice {
       total += payment!.refunds.reduce((left, { amount }) => left - amount, payment!.paid!.amount);
     }
     return total;
+  }
+
+  async cancel(train: Train): Promise<void> {
+    await this.operator.tickets.cancelRun({ run: runOf(train), reason: 'storm' });
+    await this.pass(2_000);
+  }
+
+  async shift(train: Train, minutes: number): Promise<void> {
+    const { tickets } = this.operator;
+    const { run, stops, planVersion } = await tickets.run(runOf(train), { read: 'linearizable' });
+    const moved = stops.map((stop) => ({
+      ...stop,
+      arrivalS: stop.arrivalS + 60 * minutes,
+      departureS: stop.departureS + 60 * minutes,
+    }));
+    await tickets.amend({ run, baseVersion: planVersion, reason: 'works', stops: moved });
+    await this.pass(2_000);
   }
 
   async delay(train: Train, minutes: number): Promise<void> {

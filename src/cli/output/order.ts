@@ -52,7 +52,11 @@ export function orderJson(view: OrderView): Json {
     ...(order.delay && { delay: delayJson(order, order.delay, fromZone) }),
     ...(order.suspension && { suspension: suspensionJson(order.suspension, fromZone) }),
     ...(order.waiting && {
-      waiting: { until: isoIn(fromZone, order.waiting.untilMs), place: order.waiting.place ?? null },
+      waiting: {
+        until: isoIn(fromZone, order.waiting.untilMs),
+        place: order.waiting.place ?? null,
+        ...(order.waiting.closed && { closed: true }),
+      },
     }),
     ...(order.waivers && {
       waivers: order.waivers.map(({ passengerId, brokenAt }) => ({ passenger: passengerId, brokenAt })),
@@ -144,7 +148,7 @@ function linkLines({
   if (waiting)
     lines.push([
       'waitlist',
-      `${waiting.place ? `place ${waiting.place}, ` : ''}until ${dateAndTime(fromZone, waiting.untilMs)}`,
+      `${waiting.closed ? 'only for the other choices, ' : ''}${waiting.place ? `place ${waiting.place}, ` : ''}until ${dateAndTime(fromZone, waiting.untilMs)}`,
     ]);
   if (booking?.broken?.free.includes(reference))
     lines.push(['broken connection', 'this leg can be refunded or changed without a fee']);

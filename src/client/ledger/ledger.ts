@@ -139,7 +139,14 @@ export class Ledger implements LedgerApi {
 
   linked(
     reference: string,
-    { reference: other, amount, missing = false, prepaid = false, lastDepartureMs = 0 }: LinkResult,
+    {
+      reference: other,
+      amount,
+      missing = false,
+      prepaid = false,
+      lastDepartureMs = 0,
+      keepsChange = false,
+    }: LinkResult,
     options: OrderOptions = {},
   ): Promise<Order> {
     return this.orders.change(
@@ -152,6 +159,7 @@ export class Ledger implements LedgerApi {
           missing,
           prepaid,
           lastDepartureMs,
+          keepsChange,
         },
       }),
       options,
@@ -159,12 +167,20 @@ export class Ledger implements LedgerApi {
   }
 
   async review(reference: string, result: ReviewResult, options: OrderOptions = {}): Promise<Order> {
+    const changeFees = (result.changeFees ?? []).map((fee) => ({
+      ...fee,
+      amount: amountOf(fee.amount, 'amount'),
+    }));
     await this.placement.requireLevel(
-      LEVEL_OF.facts,
-      'a waiver is stored',
+      changeFees.length > 0 ? LEVEL_OF.disruptions : LEVEL_OF.facts,
+      changeFees.length > 0 ? 'a change fee is refunded' : 'a waiver is stored',
       this.context.readDeadline(options),
     );
-    return await this.orders.change(reference, (order) => ({ review: { order, ...result } }), options);
+    return await this.orders.change(
+      reference,
+      (order) => ({ review: { order, ...result, changeFees } }),
+      options,
+    );
   }
 
   async recordRefund(

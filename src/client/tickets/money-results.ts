@@ -33,6 +33,7 @@ export function ledgerFieldsFrom({
         untilMs: waiting.untilMs,
         ...(waiting.place && { place: waiting.place }),
         ...(waiting.unpaid && { unpaid: true }),
+        ...(waiting.closed && { closed: true }),
       },
     }),
     ...(waitUntilMs && { waitUntilMs }),
@@ -91,6 +92,7 @@ function linkFrom(link: pb.OrderLink): OrderLink {
     }),
     ...(returning && { returning }),
     ...(link.booking && { booking: link.booking }),
+    ...(link.keepsChange && { keepsChange: true }),
     ...(lost && { lost }),
   };
 }

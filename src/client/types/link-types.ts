@@ -35,6 +35,8 @@ export interface OrderLink {
    * first. Absent below cluster level 26.
    */
   readonly booking?: string;
+  /** On the new order of a change, present if its tickets still have their one change, because the railway forced every change so far. */
+  readonly keepsChange?: true;
   /** Present if the secondary is a leg of the return trip. */
   readonly returning?: true;
   /** The forwarded amount that the primary took back and refunded, because a restore lost the other order. */
@@ -44,7 +46,15 @@ export interface OrderLink {
 /** A link of a new order. `share` defaults to 0. */
 export type LinkRequest = Pick<
   OrderLink,
-  'reference' | 'kind' | 'role' | 'refund' | 'untilMs' | 'departureMs' | 'transferTimes' | 'booking'
+  | 'reference'
+  | 'kind'
+  | 'role'
+  | 'refund'
+  | 'untilMs'
+  | 'departureMs'
+  | 'transferTimes'
+  | 'booking'
+  | 'keepsChange'
 > & {
   /** On the order's first link, the latest arrival that reaches the next leg. The buyer is notified when a delay first exceeds it. */
   readonly arriveByMs?: number;
@@ -73,6 +83,8 @@ export interface Waiting {
   readonly place?: number;
   /** Present until the request is paid, from cluster level 26. Paid waiters go first. */
   readonly unpaid?: true;
+  /** Present if this train was withdrawn or now leaves too soon. The order gets no seats, but holds the payment for the other choices. */
+  readonly closed?: true;
 }
 
 /** Ends tickets of an order in favour of another order. */
@@ -103,6 +115,8 @@ export interface LinkResult {
   readonly prepaid?: boolean;
   /** Like `prepaid`, reports that the forwarded money now pays for a train with this departure. This order is kept for 30 days after it. */
   readonly lastDepartureMs?: number;
+  /** True if the railway had withdrawn the tickets that this paid change was to replace. It is ignored below cluster level 28. */
+  readonly keepsChange?: boolean;
 }
 
 /** The right to refund or change a ticket without a fee until its train departs, because its itinerary was broken. */
@@ -113,7 +127,7 @@ export interface Waiver {
   readonly brokenAt: string;
 }
 
-/** A result of the review of an itinerary. */
+/** A result of the review of a booking. */
 export interface ReviewResult {
   /** A waiver to add. Nothing changes if the ticket has it already, or is not sold. */
   readonly waiver?: Waiver;
@@ -121,4 +135,14 @@ export interface ReviewResult {
   readonly notifies?: boolean;
   /** Completes the order's task, if this is still its `reviewMs`. */
   readonly reviewMs?: number;
+  /** The shares of a change fee to refund from the old order, once for each passenger. It needs cluster level 28. */
+  readonly changeFees?: readonly ChangeFee[];
+}
+
+/** One passenger's share of the fee for a ticket change. */
+export interface ChangeFee {
+  /** The passenger whose ticket was changed. */
+  readonly passengerId: string;
+  /** The share of the fee. */
+  readonly amount: number;
 }

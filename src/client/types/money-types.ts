@@ -62,7 +62,7 @@ export interface RefundRecord {
   readonly passengers?: readonly string[];
   /** The part of those passengers' fares that was kept. */
   readonly fee?: number;
-  /** Why no fee applied: the `waiver` of the quote, `staff` or `withdrawn`. It is `none` if the usual terms applied, and absent if it is not known. */
+  /** Why no fee applied: the `waiver` of the quote, `staff` or `withdrawn`. It is `none` if the usual terms applied, and absent if it is not known. A record with `change-fee` refunds the fee for an earlier change. */
   readonly waiver?: string;
 }
 

@@ -20770,6 +20770,9 @@ export namespace railkv {
             /** Linked lastDepartureMs. */
             lastDepartureMs: number;
 
+            /** Linked keepsChange. */
+            keepsChange: boolean;
+
             /**
              * Creates a new Linked instance using the specified properties.
              * @param [properties] Properties to set
@@ -20819,6 +20822,9 @@ export namespace railkv {
 
                 /** Linked lastDepartureMs */
                 lastDepartureMs?: (number|null);
+
+                /** Linked keepsChange */
+                keepsChange?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -25514,6 +25520,9 @@ export namespace railkv {
             /** Review reviewMs. */
             reviewMs: number;
 
+            /** Review changeFees. */
+            changeFees: railkv.v1.ChangeFee[];
+
             /**
              * Creates a new Review instance using the specified properties.
              * @param [properties] Properties to set
@@ -25557,6 +25566,9 @@ export namespace railkv {
 
                 /** Review reviewMs */
                 reviewMs?: (number|null);
+
+                /** Review changeFees */
+                changeFees?: (railkv.v1.ChangeFee.$Properties[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -25620,6 +25632,9 @@ export namespace railkv {
 
             /** OrderLink lastDepartureMs. */
             lastDepartureMs: number;
+
+            /** OrderLink keepsChange. */
+            keepsChange: boolean;
 
             /** OrderLink amount. */
             amount: number;
@@ -25701,6 +25716,9 @@ export namespace railkv {
                 /** OrderLink lastDepartureMs */
                 lastDepartureMs?: (number|null);
 
+                /** OrderLink keepsChange */
+                keepsChange?: (boolean|null);
+
                 /** OrderLink amount */
                 amount?: (number|null);
 
@@ -25749,6 +25767,9 @@ export namespace railkv {
             /** Waiting unpaid. */
             unpaid: boolean;
 
+            /** Waiting closed. */
+            closed: boolean;
+
             /**
              * Creates a new Waiting instance using the specified properties.
              * @param [properties] Properties to set
@@ -25789,6 +25810,9 @@ export namespace railkv {
 
                 /** Waiting unpaid */
                 unpaid?: (boolean|null);
+
+                /** Waiting closed */
+                closed?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -25938,6 +25962,77 @@ export namespace railkv {
 
             /** Shape of a Waiver. */
             type $Shape = railkv.v1.Waiver.$Properties;
+        }
+
+        /**
+         * Properties of a ChangeFee.
+         * @deprecated Use railkv.v1.ChangeFee.$Properties instead.
+         */
+        interface IChangeFee extends railkv.v1.ChangeFee.$Properties {
+        }
+
+        /** Represents a ChangeFee. */
+        class ChangeFee {
+
+            /**
+             * Constructs a new ChangeFee.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ChangeFee.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ChangeFee passengerId. */
+            passengerId: string;
+
+            /** ChangeFee amount. */
+            amount: number;
+
+            /**
+             * Creates a new ChangeFee instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ChangeFee instance
+             */
+            static create(properties: railkv.v1.ChangeFee.$Shape): railkv.v1.ChangeFee & railkv.v1.ChangeFee.$Shape;
+            static create(properties?: railkv.v1.ChangeFee.$Properties): railkv.v1.ChangeFee;
+
+            /**
+             * Encodes the specified ChangeFee message. Does not implicitly {@link railkv.v1.ChangeFee.verify|verify} messages.
+             * @param message ChangeFee message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ChangeFee.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ChangeFee message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ChangeFee & railkv.v1.ChangeFee.$Shape} ChangeFee
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ChangeFee & railkv.v1.ChangeFee.$Shape;
+        }
+
+        namespace ChangeFee {
+
+            /** Properties of a ChangeFee. */
+            interface $Properties {
+
+                /** ChangeFee passengerId */
+                passengerId?: (string|null);
+
+                /** ChangeFee amount */
+                amount?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ChangeFee. */
+            type $Shape = railkv.v1.ChangeFee.$Properties;
         }
 
         /**
@@ -37216,6 +37311,12 @@ export namespace railkv {
             /** OrderRow reviewMs. */
             reviewMs: number;
 
+            /** OrderRow waitClosesMs. */
+            waitClosesMs: number;
+
+            /** OrderRow leftQueue. */
+            leftQueue: boolean;
+
             /**
              * Creates a new OrderRow instance using the specified properties.
              * @param [properties] Properties to set
@@ -37319,6 +37420,12 @@ export namespace railkv {
 
                 /** OrderRow reviewMs */
                 reviewMs?: (number|null);
+
+                /** OrderRow waitClosesMs */
+                waitClosesMs?: (number|null);
+
+                /** OrderRow leftQueue */
+                leftQueue?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -105,12 +105,13 @@ const ORDER: Complete<Order> = {
       transferTimes: { beforeMs: 1, afterMs: 1 },
       returning: true,
       lost: 1,
+      keepsChange: true,
       booking: 'jinghu/G5/2026-12-01/o1',
     },
   ],
   waivers: [{ passengerId: 'P1', brokenAt: 'jinghu/G5/2026-12-01/o1' }],
   reviewMs: NOW,
-  waiting: { untilMs: DEPARTURE - HOUR, place: 3, unpaid: true },
+  waiting: { untilMs: DEPARTURE - HOUR, place: 3, unpaid: true, closed: true },
   waitUntilMs: DEPARTURE - HOUR,
 };
 
@@ -173,7 +174,7 @@ async function droppedBy(project: (view: OrderView) => unknown, omitted: string)
 
 /** The provider's ids, the notifier's progress and the inputs of later decisions are of no use to a buyer. */
 const INTERNAL = `links.booking waiting.unpaid tickets.chosenSeat money.payment money.debts.number money.debts.payment money.debts.refund money.refundTerms
-  reviewMs links.transferTimes
+  reviewMs links.transferTimes links.keepsChange
   told untold planVersion suspension.sinceMs waitUntilMs links.share links.refund links.untilMs links.departureMs links.returning links.lost`;
 /** Only the CLI's JSON has these details. */
 const DETAILS = `${INTERNAL} orderId from.stop to.stop tickets.checked.by suspension.atMs

@@ -9,8 +9,10 @@ import { currencyOfChange } from '../../client/currency.js';
 import type { Order, OrderChange, OrderLink, PlacedOrder, RefundRecord, Ticket } from '../../client/index.js';
 import { hasDeparted } from '../../proto/expected-times.js';
 import { legShares, payerLink } from '../../proto/order-links.js';
+import { movableUntilMs } from './booking/breakage.js';
+import { hasChangeLeft } from './booking/links.js';
 import { type OrderStatus, statusOf } from './booking/status.js';
-import { type PromisedRefund, promisedRefund } from './rules/free-refund.js';
+import { type PromisedRefund, promisedRefund, waivedUntilMs } from './rules/free-refund.js';
 import { sum } from './rules/refund-quote.js';
 
 export interface TicketView extends Ticket {
@@ -79,7 +81,7 @@ export function viewOrder(
     order.suspension !== undefined || booking?.broken?.free.includes(order.reference) === true;
   const mayReturn = hasUnusedTicket && (isStranded || freeRefund !== undefined || !hasDeparted(order, nowMs));
   const mayChange =
-    isStranded || freeRefund !== undefined || !links.some(({ relation }) => relation === 'replaces');
+    isStranded || freeRefund !== undefined || hasChangeLeft(order) || isMovable(order, booking, nowMs);
   const isUnsettled = confirming ?? isConfirming(order);
   return {
     order,
@@ -113,6 +115,18 @@ export function viewOrder(
       change: mayReturn && mayChange && money !== undefined,
     },
   };
+}
+
+/** Whether the itinerary forces a change for any passenger of the order. */
+function isMovable(order: Order, booking: ReadOrder['booking'], nowMs: number): boolean {
+  const legs =
+    booking?.orders.map((leg, at) => ({ order: leg, returning: at >= (booking.returnFrom ?? Infinity) })) ??
+    [];
+  return order.tickets.some(
+    ({ passengerId, state }) =>
+      state === 'sold' &&
+      nowMs < Math.max(waivedUntilMs(order, [passengerId]), movableUntilMs(legs, order, passengerId, nowMs)),
+  );
 }
 
 function relationOf({ kind, role }: OrderLink): LinkView['relation'] {

@@ -5,6 +5,7 @@
  */
 import {
   CORRECTIONS_DIRECTORY_FORMAT,
+  DISRUPTIONS_DIRECTORY_FORMAT,
   FACTS_DIRECTORY_FORMAT,
   KEY_TREE_DIRECTORY_FORMAT,
   LEDGER_DIRECTORY_FORMAT,
@@ -19,6 +20,7 @@ import {
 import type { Engine } from '../engine.js';
 import {
   isCorrectionsRow,
+  isDisruptionsRow,
   isFactsRow,
   isKeysRow,
   isLedgerRow,
@@ -34,6 +36,7 @@ import type { OpenIdentity } from './identity.js';
 
 /** Newest format first. Each format includes all older ones. */
 const NEEDS = [
+  { format: DISRUPTIONS_DIRECTORY_FORMAT, isRow: isDisruptionsRow },
   { format: FACTS_DIRECTORY_FORMAT, isRow: isFactsRow },
   { format: SHARED_GROUPS_DIRECTORY_FORMAT, isRow: isSharedGroupRow },
   { format: LOCKS_DIRECTORY_FORMAT, isRow: isLocksRow },

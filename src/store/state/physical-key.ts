@@ -228,6 +228,9 @@ export const isSharedGroupRow = (key: Uint8Array): boolean => isGroupRow(key, 0x
 /** Whether the key is that of the row that marks a group as recording the facts of bookings. */
 export const isFactsRow = (key: Uint8Array): boolean => isGroupRow(key, 0x66);
 
+/** Whether the key is that of the row that marks a group as applying disruptions to ticket changes and waiters. */
+export const isDisruptionsRow = (key: Uint8Array): boolean => isGroupRow(key, 0x75);
+
 /** Whether the key is that of the row in which a group counts revisions. */
 export const isRevisionsRow = (key: Uint8Array): boolean => isGroupRow(key, 0x76);
 

@@ -122,6 +122,8 @@ export const ROW_LOCKS: RowKey = 'q';
 export const ROW_SHARED: RowKey = 's';
 /** The key of an empty marker row. It exists once the group records the facts of bookings (`TicketState.recordsFacts`). */
 export const ROW_FACTS: RowKey = 'f';
+/** The key of an empty marker row. It exists once disruptions reach ticket changes and waiters (`TicketState.followsDisruptions`). */
+export const ROW_DISRUPTIONS: RowKey = 'u';
 export const ROW_REVISIONS: RowKey = 'v';
 export const ROW_KEYS: RowKey = 'k';
 export const groupLineRow = (line: string): RowKey => `l${component(line)}`;

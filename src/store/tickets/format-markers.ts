@@ -7,6 +7,7 @@
 import type { RowKey } from '../state/bucket.js';
 import {
   ROW_CORRECTIONS,
+  ROW_DISRUPTIONS,
   ROW_FACTS,
   ROW_LIFE_CYCLE,
   ROW_LINKS,
@@ -23,6 +24,7 @@ const MARKERS: readonly RowKey[] = [
   ROW_LOCKS,
   ROW_SHARED,
   ROW_FACTS,
+  ROW_DISRUPTIONS,
 ];
 
 export class FormatMarkers {

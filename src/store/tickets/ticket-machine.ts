@@ -12,6 +12,7 @@ import { compareKeys, inRange, SPACE_PLAIN } from '../../proto/keys.js';
 import { dividesTag } from '../../proto/kv-txn.js';
 import {
   CORRECTIONS_ENTRY_FORMAT,
+  DISRUPTIONS_ENTRY_FORMAT,
   ENTRY_FORMAT,
   ENTRY_FORMAT_MAX,
   FACTS_ENTRY_FORMAT,
@@ -32,6 +33,7 @@ import {
   lineBucket,
   plainRouteKey,
   ROW_CORRECTIONS,
+  ROW_DISRUPTIONS,
   ROW_FACTS,
   ROW_LIFE_CYCLE,
   ROW_SHARED,
@@ -139,6 +141,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     if (entry.format >= LIFE_CYCLE_ENTRY_FORMAT) state.markers.add(ROW_LIFE_CYCLE);
     if (entry.format >= CORRECTIONS_ENTRY_FORMAT) state.markers.add(ROW_CORRECTIONS);
     if (entry.format >= FACTS_ENTRY_FORMAT) state.markers.add(ROW_FACTS);
+    if (entry.format >= DISRUPTIONS_ENTRY_FORMAT) state.markers.add(ROW_DISRUPTIONS);
     if (entry.format >= REVISIONS_ENTRY_FORMAT && (state.keys.isMigrated || !state.ownsHashBuckets))
       state.revisions.begin();
     if (entry.format >= SHARED_GROUPS_ENTRY_FORMAT && state.isShared && !state.wasShared) {

@@ -25,6 +25,7 @@ import {
   overlaps,
   ROW_CLOCK,
   ROW_CORRECTIONS,
+  ROW_DISRUPTIONS,
   ROW_FACTS,
   ROW_KEYS,
   ROW_LEDGER,
@@ -407,6 +408,11 @@ export class TicketState {
   /** Whether the group has applied an entry of `FACTS_ENTRY_FORMAT`. */
   get recordsFacts(): boolean {
     return this.markers.has(ROW_FACTS);
+  }
+
+  /** Whether the group has applied an entry of `DISRUPTIONS_ENTRY_FORMAT`. */
+  get followsDisruptions(): boolean {
+    return this.markers.has(ROW_DISRUPTIONS);
   }
 
   /** Whether an order records its changes. One with a price always does, because its refund fee depends on them. */

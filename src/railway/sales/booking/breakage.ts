@@ -1,7 +1,9 @@
 /** Decides whether the railway has broken a passenger's itinerary, from the present times and the facts that its orders record. */
+
 import type { Order } from '../../../client/index.js';
 import { DAY_MS } from '../../../proto/dates.js';
 import { expectedArrivalMs, expectedDepartureMs, type TimedJourney } from '../../../proto/expected-times.js';
+import { freeRefundOf } from '../rules/free-refund.js';
 import type { Leg } from './legs.js';
 import { guessTransferMs, guessWaiver, type TransferTime } from './older-orders.js';
 
@@ -50,11 +52,7 @@ export async function breakageOf(
     if (cause !== undefined) strandedWays.add(returning);
     else if (waiver === 'delayed' || waiver === 'retimed') cause = 'given up';
     if (cause !== undefined) breaks.push({ at: order, cause });
-    if (
-      order.tickets.some(
-        ({ passengerId, state, checked }) => passengerId === passenger && state === 'sold' && !checked,
-      )
-    )
+    if (hasUnusedTicket(order, passenger))
       unused.push({
         order,
         untilMs: expectedDepartureMs(order) + (strandedWays.has(returning) ? MISSED_MS : 0),
@@ -62,6 +60,25 @@ export async function breakageOf(
     previous = leg;
   }
   return { breaks, free: breaks.length === 0 ? [] : unused.filter(({ untilMs }) => nowMs < untilMs) };
+}
+
+const hasUnusedTicket = ({ tickets }: Order, passenger: string): boolean =>
+  tickets.some(
+    ({ passengerId, state, checked }) => passengerId === passenger && state === 'sold' && !checked,
+  );
+
+/**
+ * Returns until when a leg can be changed without a fee because a leg of the same direction is late or retimed, or 0. The connection may
+ * still hold, but the passenger cannot move that leg without moving its neighbours first.
+ */
+export function movableUntilMs(legs: readonly Leg[], moved: Order, passenger: string, nowMs: number): number {
+  const own = legs.find(({ order }) => order?.reference === moved.reference);
+  const times = legs.map(({ order, returning }) =>
+    order && returning === own?.returning && hasUnusedTicket(order, passenger)
+      ? (freeRefundOf(order, nowMs, order.money?.refundTerms?.freeFromDelayMs)?.untilMs ?? 0)
+      : 0,
+  );
+  return Math.min(expectedDepartureMs(moved), Math.max(0, ...times));
 }
 
 const waiverOfRefund = (order: Order, passenger: string, legs: readonly Leg[]): string | undefined =>

@@ -23,3 +23,15 @@ export const successorsOf = ({ links = [] }: Order): OrderLink[] =>
 /** The part of an order's payment that has paid for its successors. */
 export const movedAmount = (order: Order): number =>
   successorsOf(order).reduce((total, { amount }) => total + amount, 0);
+
+/** Whether the order's tickets still have the one change that needs no disruption. */
+export function hasChangeLeft(order: Order): boolean {
+  const link = changedFrom(order);
+  return link === undefined || link.keepsChange === true;
+}
+
+/** Whether a paid change is an order of its own, because the railway withdrew the old tickets before it could replace them. */
+export const standsAlone = (change: Order, old: Order): boolean =>
+  change.money?.state === 'paid' &&
+  old.withdrawn !== undefined &&
+  successorsOf(old).every(({ reference }) => reference !== change.reference);

@@ -2,13 +2,15 @@
  * Reads the legs or choices of a booking by following its links. A reader serves one request, and reads each order once. A page may show a
  * booking that was read only in part, but a decision about money must call `checkAllRead`.
  */
+
 import type { Order, OrderLink } from '../../../client/index.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { CHANGES_MAX } from '../rules/booking-limits.js';
+import { waivedUntilMs } from '../rules/free-refund.js';
 import { soldTickets } from '../rules/refund-quote.js';
-import { type Breakage, breakageOf } from './breakage.js';
+import { type Breakage, breakageOf, movableUntilMs } from './breakage.js';
 import type { Legs } from './legs.js';
-import { changedFrom, changedTo, placedLinks } from './links.js';
+import { changedFrom, changedTo, placedLinks, standsAlone } from './links.js';
 import type { TransferTime } from './older-orders.js';
 import { type BuyerCall, findOrder, ifPresent, type OrderSource } from './read.js';
 
@@ -75,6 +77,26 @@ export class BookingReader {
     return standing;
   }
 
+  /**
+   * Returns the time until which the other legs of each passenger force a change of this one, or 0.
+   * @throws RailkvError SERVER_BUSY if a leg cannot be read.
+   */
+  async forcedUntilMs(order: Order, passengers: readonly string[]): Promise<number> {
+    const times: number[] = [];
+    for (const passenger of passengers) {
+      const legs = (await this.itinerary(order, passenger))?.legs ?? [];
+      const brokenUntilMs = (await this.standing(order, [passenger]))?.brokenUntilMs ?? 0;
+      times.push(
+        Math.max(
+          brokenUntilMs,
+          waivedUntilMs(order, [passenger]),
+          movableUntilMs(legs, order, passenger, this.nowMs),
+        ),
+      );
+    }
+    return Math.min(...times);
+  }
+
   /** Returns the order that was bought first, if it still exists, and the number of changes since then. */
   async origin(order: Order): Promise<{ readonly first: Order | undefined; readonly changes: number }> {
     this.#orders.set(order.reference, Promise.resolve(order));
@@ -82,7 +104,9 @@ export class BookingReader {
     for (let changes = 0; ; changes += 1) {
       const link: OrderLink | undefined = first && changedFrom(first);
       if (link === undefined || changes === CHANGES_MAX) return { first, changes };
-      first = await this.#read(link.reference);
+      const old: Order | undefined = await this.#read(link.reference);
+      if (first && old && standsAlone(first, old)) return { first, changes };
+      first = old;
     }
   }
 

@@ -30,14 +30,3 @@ export async function storeWaivers(
     }
   }
 }
-
-/** Performs the outbox task that a leg gets whenever its train changes. */
-export async function reviewBooking(
-  ledger: Pick<LedgerApi, 'review'>,
-  reader: BookingReader,
-  order: Order,
-): Promise<void> {
-  if (order.reviewMs === undefined) return;
-  await storeWaivers(ledger, reader, order);
-  await ledger.review(order.reference, { reviewMs: order.reviewMs }, reader.call);
-}

@@ -21,6 +21,10 @@ export const TICKET_TEXTS = {
       `The railway cancelled this journey, and refunds any payment in full. Reason: ${reason}`,
     (reason) => `因列车停运或调整，本行程已取消，已付票款将全额退还。原因：${reason}`,
   ),
+  changeFeeBack: both(
+    'Any fee for an earlier change of these tickets is refunded separately.',
+    '此前如已收取改签费，将另行退还。',
+  ),
   suspended: both(
     'Your train is reported as cancelled, but it may still run. If the cancellation is confirmed, you get the whole fare back automatically. Until then, you can return unused tickets without a fee.',
     '您所乘的列车被报告停运，但仍有可能开行。如确认停运，票款将自动全额退还。在此之前，未使用的车票可免费退票。',

@@ -1,5 +1,7 @@
 /** Decides what a passenger must read first about an order: that its train is cancelled, may be cancelled, is late or has other times. */
+
 import { hasArrived } from '../../../proto/expected-times.js';
+import { owedChangeFees } from '../booking/change-fees.js';
 import type { OrderView } from '../order-view.js';
 import { FORMAT_IN } from '../texts/format.js';
 import type { Language } from '../texts/language.js';
@@ -30,7 +32,12 @@ export function disruptionOf(view: OrderView, language: Language, nowMs: number)
     detail: sentences.filter(Boolean).join(language === 'zh' ? '' : ' '),
   });
   if (withdrawn !== undefined)
-    return disruption('withdrawn', texts.journeyWithdrawn, texts.withdrawn(withdrawn));
+    return disruption(
+      'withdrawn',
+      texts.journeyWithdrawn,
+      owedChangeFees(order).length > 0 ? texts.changeFeeBack : undefined,
+      texts.withdrawn(withdrawn),
+    );
   if (order.state !== 'sold') return undefined;
   if (suspension !== undefined)
     return disruption('suspended', texts.titleSuspended, texts.suspended, texts.reason(suspension.reason));

@@ -28,8 +28,8 @@ export class BookingMail {
   async adapt(message: Message): Promise<Message | undefined> {
     const { kind, order } = message;
     const link = order.links?.[0];
-    if (kind === 'withdrawn' && link?.kind === 'choice' && link.role === 'secondary')
-      return await this.#withChoices(message, link.reference);
+    if (kind === 'withdrawn' && link?.kind === 'choice')
+      return await this.#withChoices(message, (link.role === 'secondary' ? link : order).reference);
     // A leg without transfer times was placed before every process was upgraded, and an older process confirms each leg by itself.
     if (kind !== 'sold' || link?.kind !== 'leg' || link.transferTimes === undefined) return message;
     if (link.role === 'primary') return await this.#withLegs(message);
@@ -60,10 +60,10 @@ export class BookingMail {
   async #withChoices(message: Message, payer: string): Promise<Message> {
     if (saleOf(message.order, message) !== undefined) return message;
     const first = await this.#read(payer, message);
-    if (first === undefined) return message;
+    if (first === undefined || first.withdrawn !== undefined) return message;
     const others = await Promise.all(linked(first, 'choice').map((each) => this.#read(each, message)));
     const remaining = [first, ...others].flatMap((each) =>
-      each?.state === 'held' || each?.state === 'sold' ? each.reference : [],
+      (each?.state === 'held' && !each.waiting?.closed) || each?.state === 'sold' ? each.reference : [],
     );
     return remaining.length > 0 ? { ...message, remainingChoices: remaining } : message;
   }

@@ -1,8 +1,12 @@
 /** The fields that message templates can use, formatted in the buyer's language and with times local to the station. */
+
 import { formatAmount } from '../../../client/currency.js';
 import { type OfferStop, parseOrderReference, type Ticket } from '../../../client/index.js';
 import { expectedArrivalMs, expectedDepartureMs } from '../../../proto/expected-times.js';
+import { WAIT_CLOSES_BEFORE_MS } from '../../../proto/order-links.js';
 import { dateIn, timeIn } from '../../../text/time-zones.js';
+import { owedChangeFees } from '../../sales/booking/change-fees.js';
+import { changedFrom } from '../../sales/booking/links.js';
 import { bookingCode } from '../../sales/booking-code.js';
 import { promisedRefund } from '../../sales/rules/free-refund.js';
 import { FORMAT_IN } from '../../sales/texts/format.js';
@@ -51,6 +55,10 @@ export const FIELDS = {
       : `${timeAt(from, boughtTimes.departureMs)} - ${timeAt(to, boughtTimes.arrivalMs)}`,
   booking_code: ({ order }) => bookingCode(order.orderId),
   buyer: ({ buyer }) => buyer,
+  change_fee_train: (message) =>
+    ticketsOf(message).some(({ passengerId }) => owedChangeFees(message.order).includes(passengerId))
+      ? runOf(changedFrom(message.order)?.reference)
+      : '',
   class: ({ order }, language) =>
     Object.hasOwn(CLASSES[language], order.class) ? (CLASSES[language][order.class] ?? '') : order.class,
   departure: ({ order: { from, departureMs } }) => timeAt(from, departureMs),
@@ -98,6 +106,8 @@ export const FIELDS = {
       .join(BETWEEN[language]),
   to: ({ order }) => order.to.name,
   train: ({ order }) => order.run.train,
+  wait_closes: ({ order: { from, waiting, departureMs } }) =>
+    waiting === undefined ? '' : timeAt(from, Math.min(waiting.untilMs, departureMs - WAIT_CLOSES_BEFORE_MS)),
   wait_until: ({ order: { from, waiting } }) => (waiting === undefined ? '' : timeAt(from, waiting.untilMs)),
 } as const satisfies Readonly<Record<string, Field>>;
 

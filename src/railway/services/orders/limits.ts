@@ -29,9 +29,9 @@ export async function checkLimits(
     end === undefined && nowMs <= Math.max(placedMs + UNPAID_MS_MAX, waitUntilMs);
   const waiters: ListedOrder[] = [];
   const unpaid: ListedOrder[] = [];
-  const lacksLeg = async (links: readonly OrderLink[]): Promise<boolean> => {
+  const hasLostTrain = async (links: readonly OrderLink[]): Promise<boolean> => {
     const legs = await Promise.all(
-      links.filter(({ kind }) => kind === 'leg').map(({ reference }) => read(reference)),
+      links.filter(({ kind }) => kind !== 'choice').map(({ reference }) => read(reference)),
     );
     return legs.some((leg) => leg?.withdrawn !== undefined);
   };
@@ -45,14 +45,16 @@ export async function checkLimits(
         waiting,
         waitUntilMs,
         links = [],
+        changes = [],
       } = (await read(listed.reference)) ?? {};
       const isPrepaid = money?.state === 'paid' && waitUntilMs !== undefined;
       // A hold that ended because the railway amended or cancelled one of its runs (`withdrawn`) does not count against its buyer.
       const isDropped =
         (state === 'expired' || state === 'cancelled') &&
         withdrawn === undefined &&
+        !changes.some(({ kind }) => kind === 'withdrawn') &&
         !isPrepaid &&
-        !(await lacksLeg(links));
+        !(await hasLostTrain(links));
       if (state !== 'held') return { ...listed, end: isDropped ? 'dropped' : 'bought' };
       if (waiting !== undefined) waiters.push(listed);
       if (!isPrepaid) unpaid.push(listed);

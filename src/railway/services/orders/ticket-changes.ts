@@ -13,7 +13,7 @@ import { payerLink } from '../../../proto/order-links.js';
 import { formatOrderReference, parseOrderReference } from '../../../proto/order-reference.js';
 import type { Caller } from '../../../proto/principal.js';
 import { bookingIdOf } from '../../sales/booking/booking-id.js';
-import { changedFrom, changedTo } from '../../sales/booking/links.js';
+import { changedFrom, changedTo, hasChangeLeft } from '../../sales/booking/links.js';
 import { isOrderGone, isRetired } from '../../sales/booking/read.js';
 import type { BookingReader } from '../../sales/booking/reader.js';
 import { CHANGES_MAX } from '../../sales/rules/booking-limits.js';
@@ -188,13 +188,14 @@ export class TicketChanges {
     checkDiffers(old, intent);
     const nowMs = clock.wallMs();
     const reader = bookingReader(railkv.tickets, rules, nowMs, { ...call, buyer });
-    const brokenUntilMs = (await reader.standing(old, passengers))?.brokenUntilMs;
+    const forcedUntilMs = await reader.forcedUntilMs(old, passengers);
     const oldTerms = termsOf({ order: old, rules });
-    const refund = quoteRefund(old, passengers, oldTerms, nowMs, false, brokenUntilMs);
-    if ((await reader.origin(old)).changes >= (refund.waiver ? CHANGES_MAX : 1))
+    const refund = quoteRefund(old, passengers, oldTerms, nowMs, false, forcedUntilMs);
+    const isForced = refund.waiver !== undefined;
+    if (!(isForced || hasChangeLeft(old)) || (await reader.origin(old)).changes >= CHANGES_MAX)
       throw alreadyChanged(old.reference);
     // The time to pay ends with the right to change, so that a passenger cannot travel on the old ticket first.
-    const rightEndsMs = refund.waiver ? refund.goodUntilMs || Infinity : expectedDepartureMs(old);
+    const rightEndsMs = isForced ? refund.goodUntilMs || Infinity : expectedDepartureMs(old);
     const heldMs = Math.min(holdMs(intent, tariff, nowMs), rightEndsMs - nowMs);
     const times = await new Connections(railkv.tickets, rules, reader.call).checkChange(
       reader,
@@ -216,6 +217,7 @@ export class TicketChanges {
       kind: 'change',
       role: 'secondary',
       refund: quote.back,
+      ...(isForced && hasChangeLeft(old) && { keepsChange: true as const }),
       ...times,
       ...covered,
     } as const;

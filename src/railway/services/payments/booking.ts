@@ -2,6 +2,7 @@
 
 import type { Order, OrderLink } from '../../../client/index.js';
 import { tagOf } from '../../../proto/order-tag.js';
+import { keptChangeFees } from '../../sales/booking/change-fees.js';
 import type { Booking, Member } from '../../sales/booking/money.js';
 import { keyOfLinked, keyOfLoss, keyOfRecord, keyOfTry, type RecordKey } from './refund-keys.js';
 
@@ -42,13 +43,13 @@ export const refundKeys = ({ members, absent }: Booking, payment: string): strin
 ];
 
 /**
- * The keys of the refunds that a former cluster may have issued: one for each ticket beyond the known refund records, those of every
+ * The keys of the refunds that a former cluster may have issued: one for each ticket and change fee beyond the known refund records, those of every
  * secondary, and that of a lost order. A known record may also have a second refund, for the remainder of its amount.
  */
 export function possibleRefundKeys({ members }: Booking, payment: string): string[] {
   const keys = members.flatMap(({ order }) => {
     const known = order.money?.debts.length ?? 0;
-    const own = numbers(known + order.tickets.length).flatMap((debt) =>
+    const own = numbers(known + order.tickets.length + keptChangeFees(order).length).flatMap((debt) =>
       (debt <= known ? [0, 1] : [0]).map((tries) => keyOfTry(keyOfRecord(payment, order, debt), tries)),
     );
     const links = (order.links ?? []).filter(({ role }) => role === 'primary');

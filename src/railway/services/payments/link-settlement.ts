@@ -9,7 +9,7 @@
 import { type Order, type OrderLink, RailkvError } from '../../../client/index.js';
 import { payerLink } from '../../../proto/order-links.js';
 import { formatOrderReference } from '../../../proto/order-reference.js';
-import { changedFrom } from '../../sales/booking/links.js';
+import { changedFrom, standsAlone } from '../../sales/booking/links.js';
 import { findSecondary, linkTo } from '../../sales/booking/money.js';
 import { type Absence, findOrder, ifPresent, isOrderGone, isRetired } from '../../sales/booking/read.js';
 import { faresOf, sum } from '../../sales/rules/refund-quote.js';
@@ -69,12 +69,14 @@ export class LinkSettlement {
 
   /**
    * Checks that the payment of a change would end and refund all its old tickets. On the same run, the store moves a check to the new ticket.
+   * If the railway has withdrawn the old tickets, the change is paid as an order of its own.
    * @throws RailkvError TRANSFER_REFUSED or ALREADY_CHECKED
    */
   async checkReplaceable(order: Order, buyer: string): Promise<void> {
     const link = changedFrom(order);
     if (link === undefined) return;
     const old = ifPresent(await findOrder(this.store, link.reference, buyer));
+    if (old?.withdrawn !== undefined) return;
     const tickets = passengersOf(order).map((id) =>
       old?.tickets.find(({ passengerId }) => passengerId === id),
     );
@@ -101,6 +103,17 @@ export class LinkSettlement {
       if (!(error instanceof RailkvError && STATE_CHANGED.has(error.reason))) throw error;
     });
     return await tickets.order(reference, { buyer, read: 'linearizable' });
+  }
+
+  /** Ends the waitlist request of a choice if none of its trains can serve it any more. A choice never reopens, so the reads need no lock. */
+  async endIfNoChoiceLeft(choice: Order, buyer: string): Promise<void> {
+    const primary = ifPresent(await findOrder(this.store, (payerLink(choice) ?? choice).reference, buyer));
+    if (!primary?.waiting?.closed) return;
+    for (const link of primary.links ?? []) {
+      const other = ifPresent(await findSecondary(this.store, primary, link, buyer));
+      if (other?.state === 'held' && !other.waiting?.closed) return;
+    }
+    await this.endHold(primary.reference, buyer);
   }
 
   /** Settles an order's links from either end, as far as they are decided, and returns the updated order. */
@@ -137,6 +150,9 @@ export class LinkSettlement {
     const primary = await this.#decide(secondary, payer, buyer);
     const link = typeof primary === 'string' ? undefined : linkTo(primary, secondary);
     if (typeof primary === 'string' || link === undefined) return await this.#release(secondary, buyer);
+    // A request continues without a choice that has ended. If a transfer to it is already under way, that money is refunded.
+    if (primary.state === 'held' && payer.kind === 'choice' && secondary.state !== 'held')
+      return await this.#release(secondary, buyer);
     if (primary.state === 'held') return secondary;
     const settled = await this.#apply(primary, link, secondary, buyer);
     if (link.pending) await this.store.ledger.linked(primary.reference, link, { buyer });
@@ -228,8 +244,11 @@ export class LinkSettlement {
 
   /** Completes a pending link. On a secondary, that is a change that the buyer has paid for, whose old tickets must now be refunded. */
   async #deliver(order: Order, link: OrderLink, buyer: string): Promise<Order> {
-    if (link.role === 'secondary') await this.#endReplaced(order, link, buyer);
-    else {
+    if (link.role === 'secondary') {
+      const old = await this.#endReplaced(order, link, buyer);
+      if (typeof old === 'object' && standsAlone(order, old))
+        return await this.store.ledger.linked(order.reference, { ...link, keepsChange: true }, { buyer });
+    } else {
       const secondary = await findSecondary(this.store, order, link, buyer);
       if (secondary === 'missing' && link.amount > 0) return await this.takeBack(order, link, buyer);
       if (typeof secondary === 'object') await this.#apply(order, link, secondary, buyer);
@@ -240,25 +259,26 @@ export class LinkSettlement {
   /**
    * Ends the old tickets of a change that the buyer has paid for. If some were refunded, changed or checked meanwhile, the others still
    * end, with their share of the change fee, because their passengers would otherwise have paid for two tickets.
+   * @returns the old order
    */
   async #endReplaced(
     order: Order,
     link: OrderLink,
     buyer: string,
     passengers = passengersOf(order),
-  ): Promise<void> {
+  ): Promise<Order | Absence> {
     const old = await this.#transfer(order, link, buyer, passengers);
-    if (typeof old === 'string' || old.money === undefined || linkTo(old, order) !== undefined) return;
+    if (typeof old === 'string' || old.money === undefined || linkTo(old, order) !== undefined) return old;
     const unused = passengers.filter((id) =>
       old.tickets.some(
         ({ passengerId, state, checked }) => passengerId === id && state === 'sold' && !checked,
       ),
     );
-    if (unused.length === 0 || unused.length === passengers.length) return;
+    if (unused.length === 0 || unused.length === passengers.length) return old;
     const [quoted, fares] = [sum(faresOf(old, passengers)), sum(faresOf(old, unused))];
     const feePercent = quoted === 0 ? 0 : (100 * (quoted - (link.refund ?? 0))) / quoted;
     const refund = fares - percentageOf(fares, feePercent, old.money.currency);
-    await this.#endReplaced(order, { ...link, refund }, buyer, unused);
+    return await this.#endReplaced(order, { ...link, refund }, buyer, unused);
   }
 
   /** Sends the outcome of a primary that is no longer held. A secondary that has ended meanwhile refunds the money. */

@@ -11,8 +11,9 @@ import type { Env } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import type { Caller } from '../../../proto/principal.js';
+import { refundChangeFees } from '../../sales/booking/change-fees.js';
 import { BookingReader } from '../../sales/booking/reader.js';
-import { reviewBooking } from '../../sales/booking/waivers.js';
+import { storeWaivers } from '../../sales/booking/waivers.js';
 import { lossNotices } from '../loss-notices.js';
 import { NewOrders, orderName } from '../new-orders.js';
 import { placedOrder } from '../order-message.js';
@@ -343,9 +344,15 @@ export class ProviderPayments
     return [...counters, ...this.watch.figures()];
   }
 
-  #review({ order, buyer }: OutboxTask): Promise<void> {
+  /** Carries a disruption of one order to the rest of its booking. The task is completed last, so a crash repeats every step. */
+  async #review({ order, buyer }: OutboxTask): Promise<void> {
     const { store, env } = this.parts;
-    return reviewBooking(store.ledger, new BookingReader(store, env.clock.wallMs(), { buyer }), order);
+    const { reference, reviewMs, waitUntilMs } = order;
+    if (reviewMs === undefined) return;
+    if (waitUntilMs !== undefined) await this.payments.links.endIfNoChoiceLeft(order, buyer);
+    await storeWaivers(store.ledger, new BookingReader(store, env.clock.wallMs(), { buyer }), order);
+    await refundChangeFees(store, order, buyer);
+    await store.ledger.review(reference, { reviewMs }, { buyer });
   }
 
   /** Processes one order from the outbox. It throws if the task is unfinished, and the nodes then redeliver the order. */

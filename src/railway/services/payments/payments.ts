@@ -249,7 +249,7 @@ export class Payments {
    */
   async endTickets(
     { booking, payment }: BookingAndPayment,
-    { order, passengers, owed }: ReturnedTickets,
+    { order, passengers, owed, changeFees }: ReturnedTickets,
   ): Promise<Booking | undefined> {
     const { buyer } = booking;
     const refund = {
@@ -259,7 +259,8 @@ export class Payments {
       reason: `reconciliation found a refund of ${payment.id}`,
     };
     try {
-      if (isPaidWaiter(order)) await this.store.tickets.cancel(order.reference, { buyer });
+      if (changeFees) await this.store.ledger.review(order.reference, { changeFees }, { buyer });
+      else if (isPaidWaiter(order)) await this.store.tickets.cancel(order.reference, { buyer });
       else await this.store.ledger.refund(order.reference, refund, { buyer });
     } catch (error) {
       if (error instanceof RailkvError && STATE_CHANGED.has(error.reason)) return undefined;

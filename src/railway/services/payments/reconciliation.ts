@@ -228,9 +228,10 @@ export class Reconciliation {
     const what = whatOf(returned);
     const { reference } = returned.order;
     const tickets = `the tickets of ${returned.passengers.join(', ')}${reference === booking.root ? '' : ` in ${reference}`}`;
+    const asFee = `recorded as the refund of a change fee in ${reference}`;
     const more = isGuess(returned) ? ', and the rest of their fares is refunded' : '';
     if (pass.repairScope !== 'all') {
-      const remedy = `${tickets} are ended${more}`;
+      const remedy = returned.changeFees ? `it is ${asFee}` : `${tickets} are ended${more}`;
       return {
         ...compared,
         findings: compared.findings.map((each) => (each.what === what ? { ...each, remedy } : each)),
@@ -239,7 +240,8 @@ export class Reconciliation {
     const ended = await payments.endTickets({ booking, payment }, returned);
     if (ended === undefined) return await this.#compareAgain(booking, payment, pass);
     const next = await this.#compareAmounts(ended, payment, pass);
-    const mended = { what: `${what}: ${tickets} were ended${more}`, mended: true };
+    const repair = returned.changeFees ? `it was ${asFee}` : `${tickets} were ended${more}`;
+    const mended = { what: `${what}: ${repair}`, mended: true };
     return { ...next, findings: [mended, ...next.findings] };
   }
 

@@ -2,12 +2,14 @@
  * Finds the tickets for which a refund was made that the store has lost. The provider knows only the amount, so the tickets are
  * inferred from their fares and the order's refund fees.
  */
-import type { Order } from '../../../client/index.js';
+
+import type { ChangeFee, Order } from '../../../client/index.js';
+import { keptChangeFees } from '../../sales/booking/change-fees.js';
 import type { Booking } from '../../sales/booking/money.js';
 import { percentageOf } from '../../sales/rules/rounding.js';
 import { isPaidWaiter } from './link-settlement.js';
 import type { ProviderPayment } from './provider.js';
-import { coverageOf, type Rest } from './refund-coverage.js';
+import { coverageOf, type Rest, totalOf } from './refund-coverage.js';
 import { keyOfRecord, recordKeyOf } from './refund-keys.js';
 
 export interface ReturnedTickets {
@@ -17,6 +19,8 @@ export interface ReturnedTickets {
   readonly passengers: readonly string[];
   /** The amount of the new refund record. The lost refund counts towards it, so only the remainder is paid out. */
   readonly owed: number;
+  /** Present if the refund returned change fees, so that no ticket ends. */
+  readonly changeFees?: readonly ChangeFee[];
 }
 
 interface Sold {
@@ -34,8 +38,14 @@ export function returnedTickets(booking: Booking, payment: ProviderPayment): Ret
     const { owner } = rest;
     if (owner === undefined) return [];
     const candidates = [owner, ...booking.members.filter(({ leg }) => leg === owner.leg)];
-    return candidates.flatMap(({ order }) => ticketsFor(order, rest) ?? []).slice(0, 1);
+    const [tickets] = candidates.flatMap(({ order }) => ticketsFor(order, rest) ?? []);
+    return (tickets?.owed === rest.amount ? tickets : (changeFeesFor(owner.order, rest) ?? tickets)) ?? [];
   });
+}
+
+function changeFeesFor(order: Order, rest: Rest): ReturnedTickets | undefined {
+  const changeFees = subsetsOf(keptChangeFees(order)).find((set) => totalOf(set) === rest.amount);
+  return changeFees && { order, rest, passengers: [], owed: rest.amount, changeFees };
 }
 
 /**
@@ -85,5 +95,5 @@ function ticketsFor(order: Order, rest: Rest): ReturnedTickets | undefined {
 }
 
 /** An order has at most five tickets, so there are at most 32 subsets. */
-const subsetsOf = (items: readonly Sold[]): Sold[][] =>
+const subsetsOf = <Item>(items: readonly Item[]): Item[][] =>
   Array.from({ length: 2 ** items.length }, (_, bits) => items.filter((_item, at) => bits & (1 << at)));

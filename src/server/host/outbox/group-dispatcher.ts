@@ -223,6 +223,9 @@ export class GroupDispatcher {
   }
 
   #levelFor({ order }: OwedOrder): number {
+    // An older payment service would complete the review of a change or a choice without doing its work.
+    const isNewReview = this.kind === 'money' && order.reviewMs && order.links?.[0]?.kind !== 'leg';
+    if (isNewReview && this.#machine?.state.followsDisruptions) return LEVEL_OF.disruptions;
     return Math.max(
       usesLinks(order) ? LEVEL_OF.links : 0,
       this.kind === 'messages' ? levelToNotify(order) : 0,

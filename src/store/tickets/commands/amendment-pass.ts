@@ -30,7 +30,8 @@ import type { OrderRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
 import type { Applying } from './applying.js';
 import { expireHold } from './holds.js';
-import { requestReview } from './links/review.js';
+import { leaveQueue, retimeWait } from './links/queue-exit.js';
+import { addReviewTask, requestFeeRefund, requestReview } from './links/review.js';
 import { applyStep, changed, hasPrice, refundTickets } from './order-steps.js';
 
 /**
@@ -52,7 +53,7 @@ export function catchUp(at: Applying, run: Run, record: OrderRecord): void {
 
 function adjust(at: Applying, run: Run, record: OrderRecord): void {
   const { order } = record.outcome;
-  const adjustment = adjustmentOf(order, run.presentPlan, run.classOf(order));
+  const adjustment = adjustmentOf(order, run.presentPlan, run.classOf(order), at.state.followsDisruptions);
   if (adjustment === undefined) return;
   run.changeEffects().add(order, adjustment);
   if (adjustment.kind === 'withdraw') withdraw(at, run, record, adjustment);
@@ -187,7 +188,17 @@ function suspensionsOf({ history }: Order): { count: number; isOpen: boolean } {
  * Ends an order that the amended run cannot serve. A hold ends as if it were cancelled, so money that still arrives is refunded.
  * Sold tickets are refunded without a fee.
  */
-function withdraw(at: Applying, run: Run, record: OrderRecord, { tickets, refund }: Withdrawal): void {
+function withdraw(
+  at: Applying,
+  run: Run,
+  record: OrderRecord,
+  { tickets, refund, continues }: Withdrawal,
+): void {
+  if (continues) {
+    leaveQueue(at, run, record);
+    changed(at, run, record, CHANGES.withdrawn, { tickets, planVersion: run.presentPlan.version });
+    return;
+  }
   const { order } = record.outcome;
   const state = orderState(order);
   const step = transitionFor(order, state, state === HELD ? 'Cancel' : 'Refund');
@@ -196,6 +207,8 @@ function withdraw(at: Applying, run: Run, record: OrderRecord, { tickets, refund
   amendedOf(order).withdrawnVersion = planVersion;
   refundTickets(at, order, tickets, { amount: refund, fee: 0, waiver: 'withdrawn' });
   requestReview(order, at.nowMs);
+  if (state === SOLD) requestFeeRefund(at, order, 'withdrawn');
+  else if (at.state.followsDisruptions && order.links?.[0]?.kind === 'choice') addReviewTask(order, at.nowMs);
   // Event rows exist only so that replicas on older versions have identical rows. Those versions cannot amend a run, so no event
   // row is needed here.
   const withoutEvents = { ...at, events: undefined };
@@ -210,6 +223,7 @@ function revise(at: Applying, run: Run, record: OrderRecord, revision: Revision)
     amendedOf(order).timedVersion = planVersion;
     requestReview(order, at.nowMs);
     changed(at, run, record, CHANGES.retimed, { planVersion });
+    retimeWait(at, run, record);
   }
   if (revision.tickets.length === 0) return;
   run.reseat(order, revision);

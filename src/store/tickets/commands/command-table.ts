@@ -105,6 +105,13 @@ export const HANDLERS: { readonly [Kind in CommandKind]: Row<Bodies[Kind]> } = {
     apply: onRun(purchase),
     later: [
       {
+        level: LEVEL_OF.disruptions,
+        isIn: ({ links }) => links?.some((link) => link.keepsChange) === true,
+        drop({ links }) {
+          for (const link of links ?? []) link.keepsChange = false;
+        },
+      },
+      {
         level: LEVEL_OF.facts,
         isIn: ({ links }) =>
           links?.some((link) => link.transferTimes || link.booking || link.lastDepartureMs) === true,
@@ -201,13 +208,29 @@ export const HANDLERS: { readonly [Kind in CommandKind]: Row<Bodies[Kind]> } = {
     report: onOrder(noteLinked),
     later: [
       {
+        level: LEVEL_OF.disruptions,
+        isIn: ({ keepsChange }) => !!keepsChange,
+        drop: (body) => void delete body.keepsChange,
+      },
+      {
         level: LEVEL_OF.facts,
         isIn: ({ prepaid, lastDepartureMs }) => !!(prepaid || lastDepartureMs),
         drop: (body) => void Object.assign(body, { prepaid: false, lastDepartureMs: 0 }),
       },
     ],
   },
-  review: { problem: reviewProblem, report: onOrder(noteReview) },
+  review: {
+    problem: reviewProblem,
+    report: onOrder(noteReview),
+    later: [
+      {
+        level: LEVEL_OF.disruptions,
+        what: 'the command refunds a change fee',
+        isIn: ({ changeFees }) => !!changeFees?.length,
+        drop: (body) => void Object.assign(body, { changeFees: [] }),
+      },
+    ],
+  },
 
   publish: {
     problem: (plan) =>

@@ -7,6 +7,7 @@ import { stepFor } from '../orders/order-states.js';
 import type { OrderRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
 import type { Applying } from './applying.js';
+import { leaveQueueIfClosed } from './links/queue-exit.js';
 import { applyStep, refundPrepayment } from './order-steps.js';
 
 /**
@@ -14,6 +15,7 @@ import { applyStep, refundPrepayment } from './order-steps.js';
  * @returns whether the hold has ended
  */
 export function expireHold(at: Applying, run: Run, record: OrderRecord): boolean {
+  leaveQueueIfClosed(at, run, record);
   const { order } = record.outcome;
   if (order.states[0] !== HELD || heldUntilMs(order) > at.nowMs) return false;
   // A choice without seats has not asked its primary for money, so it has no result to wait for.

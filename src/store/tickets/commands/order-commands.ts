@@ -14,6 +14,7 @@ import { isOrder, type OrderRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
 import { catchUp } from './amendment-pass.js';
 import type { Applying, ApplyingCommand } from './applying.js';
+import { requestFeeRefund } from './links/review.js';
 import { applyStep, refundPrepayment, refundTickets } from './order-steps.js';
 import { runNotFound } from './purchase.js';
 
@@ -146,5 +147,6 @@ function oweFor(
   if (money?.state !== PAID) return undefined;
   if (typeof owed !== 'number') return refuse('QUOTE_REQUIRED');
   refundTickets(at, order, tickets, { amount: owed, fee: paid - owed, waiver: waiver ?? '' });
+  requestFeeRefund(at, order, waiver);
   return undefined;
 }

@@ -9,7 +9,7 @@ import type { Inventory } from '../seats/inventory.js';
 import { hadEnded } from '../train-progress.js';
 import { takenSpans } from './borrowed-seats.js';
 import { PAID, sumOf } from './money.js';
-import { holdingOf, isWaiting, liveTickets, type Order } from './order.js';
+import { holdingOf, isWaiting, liveTickets, type Order, paysForChoices } from './order.js';
 import { timesDiffer, timesOfSale } from './order-times.js';
 
 /** The order ends, because its journey is not served or its class has too few seats left. */
@@ -19,6 +19,8 @@ export interface Withdrawal {
   readonly tickets: readonly number[];
   /** The whole fare of those tickets if it was paid, and otherwise 0. */
   readonly refund: number;
+  /** Present if the order only leaves the waitlist, and keeps its payment for the other choices of its request. */
+  readonly continues?: true;
 }
 
 /** The order remains valid, with other times, other seats or both. */
@@ -108,12 +110,20 @@ export function stageOf(order: Order, plan: RunPlan): number {
  * Decides how an order must change under an amended plan. A party is never split into passengers who travel and passengers who
  * are refunded: if one of them gets no seat, the whole order ends.
  * @param inventory the inventory of the order's class
+ * @param keepsRequests whether a waitlist request outlives its dearest choice
  * @returns undefined if the order needs no change
  */
-export function adjustmentOf(order: Order, plan: RunPlan, inventory: Inventory): Adjustment | undefined {
+export function adjustmentOf(
+  order: Order,
+  plan: RunPlan,
+  inventory: Inventory,
+  keepsRequests: boolean,
+): Adjustment | undefined {
   const live = liveTickets(order);
-  if (live.length === 0) return undefined;
+  if (live.length === 0 || order.leftQueue) return undefined;
   const { isServed, isRetimed, displaced: tickets } = needsOf(order, live, plan);
+  if (!isServed && keepsRequests && paysForChoices(order))
+    return { kind: 'withdraw', tickets: live, refund: 0, continues: true };
   if (!isServed) return withdrawal(order, live);
   const preferences = tickets.map((ticket) => inventory.layout.kindOf(order.seats[ticket]!));
   const { fromStop, toStop } = plan.stretchOf(order);

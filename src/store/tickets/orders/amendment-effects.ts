@@ -29,7 +29,7 @@ export class Effects {
 
   /** Counts an order that was examined and remains valid. An order that the amendment ends is counted by `add` instead. */
   addKept(order: Order): void {
-    this.#count('checked', liveTickets(order).length);
+    if (!order.leftQueue) this.#count('checked', liveTickets(order).length);
   }
 
   /** Call it before the adjustment is carried out. */

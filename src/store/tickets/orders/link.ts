@@ -17,6 +17,7 @@ export interface Link {
   readonly returning: boolean;
   readonly booking?: string;
   lastDepartureMs?: number;
+  keepsChange?: boolean;
   refund: number;
   amount: number;
   pendingMs: number;
@@ -39,6 +40,7 @@ export const linkOf = (link: pb.OrderLink.$Properties): Link => ({
   returning: link.returning ?? false,
   ...(link.booking && { booking: link.booking }),
   ...(link.lastDepartureMs && { lastDepartureMs: link.lastDepartureMs }),
+  ...(link.keepsChange && { keepsChange: true }),
   refund: link.refund ?? 0,
   amount: link.amount ?? 0,
   pendingMs: link.pendingMs ?? 0,

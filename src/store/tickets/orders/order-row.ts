@@ -58,6 +58,8 @@ export function decodeOrder(row: pb.OrderRow.$Properties): Order {
   if (row.checks?.length) order.checks = row.checks.map((check) => decodeCheck(check, states.length));
   if (row.links?.length) order.links = row.links.map(linkOf);
   if (row.waitUntilMs) order.waitUntilMs = row.waitUntilMs;
+  if (row.waitClosesMs) order.waitClosesMs = row.waitClosesMs;
+  if (row.leftQueue) order.leftQueue = true;
   if (row.wasQueued) order.wasQueued = true;
   if (row.awaitsPrepayment) order.awaitsPrepayment = true;
   if (row.borrowed) {
@@ -218,6 +220,8 @@ export function encodeOrder(order: Order): pb.OrderRow.$Properties {
   if (order.waitUntilMs !== undefined) {
     row.waitUntilMs = order.waitUntilMs;
     row.awaitsPrepayment = order.awaitsPrepayment ?? false;
+    if (order.waitClosesMs) row.waitClosesMs = order.waitClosesMs;
+    if (order.leftQueue) row.leftQueue = true;
     row.wasQueued = order.wasQueued ?? false;
   }
   if (order.waivers !== undefined) row.waivers = order.waivers;

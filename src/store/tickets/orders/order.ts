@@ -63,6 +63,10 @@ export interface Order extends BoughtJourney {
   links?: Link[];
   /** Until when the purchase was willing to wait for seats. Absent if it was not. */
   waitUntilMs?: number;
+  /** When the wait ends, if new times have moved that before `waitUntilMs`. */
+  waitClosesMs?: number;
+  /** Present if the order has left the run's waitlist without seats, while it was still held. See queue-exit.ts. */
+  leftQueue?: true;
   /** Present if the purchase found too few seats, and joined the waitlist. */
   wasQueued?: true;
   /** Present if the order joined the waitlist, and its request is not known to be paid. */
@@ -73,7 +77,7 @@ export interface Order extends BoughtJourney {
   settleByMs?: number;
   /** Absent if no ticket has a waiver. The list is replaced and never modified. */
   waivers?: { readonly passengerId: string; readonly brokenAt: string }[];
-  /** When the train of this leg last changed, until its itinerary has been reviewed. */
+  /** When a disruption last reached this order, until its booking has been reviewed. */
   reviewMs?: number;
 }
 
@@ -134,12 +138,19 @@ export function amendedOf(order: Order): AmendedOrder {
 
 export const isLive = (state: TicketStatus): boolean => state === HELD || state === SOLD;
 
-/** Whether the order is on the waitlist. */
+/** Whether the order is a hold without seats. */
 export const isWaiting = ({ seats, states }: Order): boolean => seats.length === 0 && states[0] === HELD;
 
-/** The review of a hold waits for its end, because only sold tickets get waivers. */
-export const awaitsReview = ({ reviewMs, states }: Order): boolean =>
-  reviewMs !== undefined && states[0] !== HELD;
+/** Whether the order is on its run's waitlist. */
+export const isQueued = (order: Order): boolean => isWaiting(order) && !order.leftQueue;
+
+/** Whether the order waits, and takes the payment for further choices. */
+export const paysForChoices = (order: Order): boolean =>
+  isWaiting(order) && order.links?.[0]?.role === 'primary';
+
+/** The review of a held leg waits for the end of the hold, because only sold tickets get waivers. */
+export const awaitsReview = ({ reviewMs, states, leftQueue }: Order): boolean =>
+  reviewMs !== undefined && (states[0] !== HELD || leftQueue === true);
 
 /** The positions of the held and sold tickets. */
 export const liveTickets = ({ states }: Order): number[] =>
@@ -178,7 +189,9 @@ export function heldUntilMs(order: Order): number {
 /** A waiter that needs no payment of its own is held until its wait ends. `deadlineMs` stays as it is, because retries return it. */
 function presentDeadlineMs(order: Order): number {
   const isExtended = isWaiting(order) && (order.money?.state === PAID || payerLink(order) !== undefined);
-  return isExtended ? (order.waitUntilMs ?? fail('a waiter without a deadline')) : order.deadlineMs;
+  return isExtended
+    ? (order.waitClosesMs ?? order.waitUntilMs ?? fail('a waiter without a deadline'))
+    : order.deadlineMs;
 }
 
 /** The seats that the purchase returned. */
@@ -287,6 +300,8 @@ export function describeOrder(
   if (when === 'bought') return described;
   described.deadlineMs = presentDeadlineMs(order);
   if (described.waiting && order.awaitsPrepayment) described.waiting.unpaid = true;
+  if (described.waiting && order.waitClosesMs) described.waiting.untilMs = order.waitClosesMs;
+  if (described.waiting && order.leftQueue) described.waiting.closed = true;
   if (order.links !== undefined) described.links = order.links.map(linkOf);
   if (order.waivers !== undefined) described.waivers = order.waivers;
   if (awaitsReview(order)) described.reviewMs = order.reviewMs ?? 0;

@@ -52,11 +52,18 @@ export function previewAmend(
     state.recordsFacts || level >= LEVEL_OF.facts,
   );
   if (!isPlan(next)) throw errorOf(next);
-  const effects = effectsOf(run, next, next !== plan, amend.releaseBlocks ?? []).describe();
+  const keepsRequests = state.followsDisruptions || level >= LEVEL_OF.disruptions;
+  const effects = effectsOf(run, next, next !== plan, amend.releaseBlocks ?? [], keepsRequests).describe();
   return { planVersion: plan.version, changesPlan: next !== plan, effects };
 }
 
-function effectsOf(run: Run, plan: RunPlan, changesPlan: boolean, released: readonly string[]): Effects {
+function effectsOf(
+  run: Run,
+  plan: RunPlan,
+  changesPlan: boolean,
+  released: readonly string[],
+  keepsRequests: boolean,
+): Effects {
   const inventories = run.inventoriesFor(plan, released);
   const effects = new Effects();
   const staged = [...run.requests.orderRowsAfter('')]
@@ -64,7 +71,7 @@ function effectsOf(run: Run, plan: RunPlan, changesPlan: boolean, released: read
     .map(({ outcome: { order } }) => ({ order, stage: stageOf(order, plan) }));
   for (const { order } of staged.sort((a, b) => a.stage - b.stage)) {
     const inventory = inventories.get(order.className)!;
-    const adjustment = adjustmentOf(order, plan, inventory);
+    const adjustment = adjustmentOf(order, plan, inventory, keepsRequests);
     // The pass does not count the orders that were bought under its own plan, which exist if an amendment is backdated.
     const isCounted = !changesPlan || order.amended?.boughtVersion !== plan.version;
     if (adjustment?.kind !== 'withdraw' && isCounted) effects.addKept(order);

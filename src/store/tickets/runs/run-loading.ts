@@ -23,7 +23,7 @@ import {
 } from '../buckets.js';
 import { damage } from '../damage.js';
 import { replacedOrder } from '../orders/link.js';
-import { isWaiting, type Order } from '../orders/order.js';
+import { isQueued, type Order } from '../orders/order.js';
 import type { GroupOutbox } from '../orders/outbox.js';
 import { RecordRow, textsOf } from '../requests/record-row.js';
 import { isOrder } from '../requests/request-record.js';
@@ -156,7 +156,7 @@ export function* rebuildRun(parts: RunParts, bucket: BucketId, rows: Rows): Gene
     for (const record of row.records) {
       const order = isOrder(record) ? record.outcome.order : undefined;
       if (order && !run.isDeleting) run.takeSeats(order);
-      if (order && isWaiting(order)) waiting.set(record.key, order);
+      if (order && isQueued(order)) waiting.set(record.key, order);
       for (const [at, text] of textsOf(record).entries()) {
         index.addText(row.indexed, text);
         if (at > 0 && order && replacedOrder(order)) continue; // the old ticket may be on the same run

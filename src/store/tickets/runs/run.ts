@@ -30,6 +30,7 @@ import {
   describeOrder,
   HELD,
   isLive,
+  isQueued,
   isWaiting,
   moveTicket,
   type Order,
@@ -79,7 +80,7 @@ export class Run {
   isSuspensionLifted = false;
   /** When the last refund was recorded as paid out, or 0. */
   refundedMs = 0;
-  /** The latest departure of an order to which an order of this run has forwarded money, or 0. */
+  /** The latest departure of an order to which an order of this run has forwarded money or was changed for a fee, or 0. */
   linkedMs = 0;
   /** Whether passengers of this run have a next leg to reach, so that any longer delay can concern them. */
   hasConnections = false;
@@ -321,6 +322,13 @@ export class Run {
     this.#dirtyPlan = true;
   }
 
+  /** Keeps the run from being archived while a refund for a train with this departure may need one of its orders. */
+  noteLinkedDeparture(departureMs: number): void {
+    if (departureMs <= this.linkedMs) return;
+    this.linkedMs = departureMs;
+    this.#dirtyPlan = true;
+  }
+
   seal(): void {
     this.isSealed = true;
     this.#dirtyPlan = true;
@@ -385,13 +393,13 @@ export class Run {
   notePrepaid({ key, outcome: { order } }: OrderRecord): void {
     if (!order.awaitsPrepayment) return;
     delete order.awaitsPrepayment;
-    if (isWaiting(order)) this.waitlist.markPaid(key);
+    if (isQueued(order)) this.waitlist.markPaid(key);
   }
 
   /** The order as it is now, with its place if it is on the waitlist. */
   describe({ key, requestId, outcome }: OrderRecord): pb.Order.$Properties {
     const described = describeOrder(this, requestId, outcome.order, this.presentPlan, 'now');
-    if (described.waiting) described.waiting.place = this.waitlist.placeOf(key);
+    if (described.waiting && isQueued(outcome.order)) described.waiting.place = this.waitlist.placeOf(key);
     return described;
   }
 
@@ -484,7 +492,7 @@ export class Run {
   end(record: OrderRecord, tickets: Iterable<number>, as: TicketStatus): void {
     const { order } = record.outcome;
     if (isWaiting(order)) {
-      this.waitlist.remove(record.key);
+      if (isQueued(order)) this.waitlist.remove(record.key);
       for (const at of tickets) moveTicket(order, at, as);
       return;
     }
@@ -520,10 +528,7 @@ export class Run {
     const settledMs = order.money?.debts.length || sharesPayment ? refundedKeptMs : ENDED_ORDER_KEPT_MS;
     const keptMs = owes === 0 ? settledMs : GIVEN_UP_KEPT_MS;
     const linkedMs = order.links === undefined ? 0 : lastPaidDepartureMs(order.links);
-    if (linkedMs > this.linkedMs) {
-      this.linkedMs = linkedMs;
-      this.#dirtyPlan = true;
-    }
+    this.noteLinkedDeparture(linkedMs);
     if (!this.hasConnections && (order.links?.[0]?.arriveByMs || order.links?.[0]?.transferTimes)) {
       this.hasConnections = true;
       this.#dirtyPlan = true;

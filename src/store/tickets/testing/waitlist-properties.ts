@@ -43,6 +43,7 @@ export function waitlistViolation(run: Run, nowMs: number): Violation | undefine
   // The rows have the orders in the order in which they were placed.
   const all = [...run.requests.orderRowsAfter('')]
     .flatMap(({ orders }) => orders)
+    .filter(({ outcome: { order } }) => !order.leftQueue || order.seats.length > 0)
     .map((record, arrival): Placed => {
       const { order } = record.outcome;
       return {

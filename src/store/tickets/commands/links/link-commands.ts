@@ -73,6 +73,7 @@ export function transferTickets(
   const link = known ?? linkOf({ reference: to, kind: 'change', role: 'primary', departureMs });
   Object.assign(link, { amount, refund, passengerIds, pendingMs: amount > 0 ? at.nowMs : 0 });
   if (known === undefined) order.links = [...(order.links ?? []), link];
+  if (at.state.followsDisruptions && rest > refund) run.noteLinkedDeparture(departureMs);
   at.state.markers.add(ROW_LINKS);
   applyStep(at, run, record, stepFor(order, orderState(order), 'Transfer'), { tickets, amount: refund });
 }
@@ -122,6 +123,7 @@ export function noteLinked(
     changed(at, run, record, CHANGES.owedBack, { amount });
   } else if (isPending(link)) {
     link.pendingMs = 0;
+    if (command.keepsChange) link.keepsChange = true;
     changed(at, run, record);
   }
 }

@@ -124,5 +124,10 @@ export const linkedProblem = ({
   amountProblem('amount', amount) ??
   momentProblem('last_departure_ms', lastDepartureMs);
 
-export const reviewProblem = ({ order, waiver }: pb.Review.$Properties): Problem | undefined =>
-  orderProblem(order) ?? (waiver ? referenceProblem('waiver.broken_at', waiver.brokenAt) : undefined);
+export const reviewProblem = ({ order, waiver, changeFees }: pb.Review.$Properties): Problem | undefined =>
+  orderProblem(order) ??
+  countProblem('change_fees', changeFees?.length ?? 0, 0, PASSENGERS_MAX) ??
+  changeFees
+    ?.map(({ amount }) => amountProblem('change_fees.amount', amount))
+    .find((each) => each !== undefined) ??
+  (waiver ? referenceProblem('waiver.broken_at', waiver.brokenAt) : undefined);

@@ -24,6 +24,7 @@ import {
 } from '../../testing/commands.js';
 import { cut } from '../../testing/cut.js';
 import {
+  DEPARTURE_MS,
   here,
   hold,
   linked,
@@ -46,7 +47,9 @@ const recordsOf = (run: Run): OrderRecord[] =>
 function newOrder(random: TestRandom, id: string, nowMs: number): Command {
   const passengers = random.chance(0.7) ? [`p${random.below(40)}`] : [id, `${id}b`];
   const share = FARE * passengers.length;
-  const waitUntilMs = nowMs + (1 + random.below(90)) * MINUTE;
+  const waitUntilMs = random.chance(0.3)
+    ? DEPARTURE_MS - 20 * MINUTE
+    : nowMs + (1 + random.below(90)) * MINUTE;
   const use = random.pick([
     {},
     { waitUntilMs },
@@ -78,6 +81,7 @@ function onOrder(
     transfer(id, { to: THIRD, passengerIds: passengers.slice(0, 1) }),
     linked(id, order.links?.[0]?.amount ?? 0, random.chance(0.3)),
     report(id, { linked: { reference: OTHER, prepaid: true } }),
+    report(id, { review: { changeFees: passengers.map((passengerId) => ({ passengerId, amount: 20 })) } }),
     hold(newId, { passengers, from: random.below(2), links: [secondary('change', here(id), 0)] }),
     hold(newId, { passengers, links: [secondary('change', here(id), random.pick([0, price]))] }),
   ])!;
@@ -96,7 +100,7 @@ function byRailway(random: TestRandom, run: Run, nowMs: number): Command {
     setBlock({ name: `b${nowMs}`, quota: random.chance(0.5), untilMs: nowMs + 20 * MINUTE }, { count: 1 }),
     amend({ baseVersion, addCoaches }),
     amend({ baseVersion, addCoaches, removeCoaches: [2] }),
-    amend({ baseVersion, stops: delayed(random.below(30)) }),
+    amend({ baseVersion, stops: delayed(random.below(60) - 30) }),
     amend({ baseVersion, ...(random.chance(0.2) ? { cancel: true } : { stops: STOPS.slice(0, 3) }) }),
   ])!;
 }

@@ -1,14 +1,20 @@
 /**
- * The review of an itinerary. A group knows only its own legs, so a leg whose train changes gets an outbox task. The payment service then
- * reads all legs, and stores their waivers with the Review command.
+ * The review of a booking. A group knows only its own legs, so a leg whose train changes gets an outbox task. The payment service then
+ * reads all legs, and stores their waivers with the Review command. The same task refunds the fees for earlier changes of a ticket that
+ * was refunded in full, and ends a waitlist request that has lost its last choice.
  */
+
 import type { pb } from '../../../../proto/index.js';
+import { CHANGE_FEE, returnsChangeFee } from '../../../../proto/order-links.js';
+import { replacedOrder } from '../../orders/link.js';
+import { sumOf } from '../../orders/money.js';
 import { type Order, SOLD } from '../../orders/order.js';
 import { CHANGES } from '../../orders/order-history.js';
+import { type Result, refuse } from '../../refusals.js';
 import type { OrderRecord } from '../../requests/request-record.js';
 import type { Run } from '../../runs/run.js';
 import type { Applying } from '../applying.js';
-import { changed } from '../order-steps.js';
+import { changed, refundTickets } from '../order-steps.js';
 
 /** A ticket needs only one waiver. The others keep each further break from being announced twice. */
 const TICKET_WAIVERS_MAX = 8;
@@ -19,28 +25,75 @@ const TICKET_WAIVERS_MAX = 8;
  */
 export function requestReview(order: Order, nowMs: number): boolean {
   if (order.links?.[0]?.transferTimes === undefined) return false;
+  addReviewTask(order, nowMs);
+  return true;
+}
+
+export function addReviewTask(order: Order, nowMs: number): void {
   // The time always differs from the last one, so that a review of the earlier state cannot complete this task.
   order.reviewMs = Math.max(nowMs, (order.reviewMs ?? 0) + 1);
-  return true;
+}
+
+/** Call it when tickets are refunded. The fee for their change is in the old order, which may be in another group. */
+export function requestFeeRefund(
+  { state, nowMs }: Applying,
+  order: Order,
+  waiver: string | null | undefined,
+): void {
+  if (state.followsDisruptions && replacedOrder(order) !== undefined && returnsChangeFee(waiver))
+    addReviewTask(order, nowMs);
+}
+
+/** A ticket leaves an order only once, so the refund record that names its passenger makes a repeat harmless. */
+function refundChangeFees(
+  at: Applying,
+  run: Run,
+  record: OrderRecord,
+  fees: readonly pb.ChangeFee.$Properties[],
+): Result | undefined {
+  const { order } = record.outcome;
+  const { money, links = [], passengers } = order;
+  const shareOf = (id: string): number => fees.find(({ passengerId }) => passengerId === id)?.amount ?? 0;
+  const isRefunded = (id: string): boolean =>
+    money?.debts.some(({ waiver, passengerIds }) => waiver === CHANGE_FEE && passengerIds?.includes(id)) ===
+    true;
+  const due = links
+    .flatMap(({ passengerIds }) => passengerIds)
+    .filter((id) => shareOf(id) > 0 && !isRefunded(id));
+  if (money === undefined || due.length === 0) return undefined;
+  const amount = sumOf(due.map(shareOf));
+  if (amount > money.kept) return refuse('REFUND_TOO_HIGH', { paid: String(money.kept) });
+  money.kept -= amount;
+  refundTickets(
+    at,
+    order,
+    due.map((id) => passengers.indexOf(id)),
+    { amount, fee: 0, waiver: CHANGE_FEE },
+  );
+  changed(at, run, record);
+  return undefined;
 }
 
 export function noteReview(
   at: Applying,
   run: Run,
   record: OrderRecord,
-  { waiver, notifies, reviewMs }: pb.Review.$Properties,
-): undefined {
+  { waiver, notifies, reviewMs, changeFees }: pb.Review.$Properties,
+): Result | undefined {
+  const refused = refundChangeFees(at, run, record, changeFees ?? []);
+  if (refused !== undefined) return refused;
   const { order } = record.outcome;
   if (reviewMs && reviewMs === order.reviewMs) {
     delete order.reviewMs;
     changed(at, run, record);
   }
-  if (!waiver) return;
+  if (!waiver) return undefined;
   const { passengerId, brokenAt } = waiver as pb.Waiver;
   const { waivers = [], states, passengers } = order;
   const own = waivers.filter((each) => each.passengerId === passengerId);
   const isNew = own.length < TICKET_WAIVERS_MAX && own.every((each) => each.brokenAt !== brokenAt);
-  if (!isNew || states[passengers.indexOf(passengerId)] !== SOLD) return;
+  if (!isNew || states[passengers.indexOf(passengerId)] !== SOLD) return undefined;
   order.waivers = [...waivers, { passengerId, brokenAt }];
   changed(at, run, record, notifies ? CHANGES.connectionBroken : undefined);
+  return undefined;
 }

@@ -1,7 +1,18 @@
 import { describe, expect, it } from 'vitest';
 import type { pb } from '../../../../proto/index.js';
 import { WAIT_CLOSES_BEFORE_MS } from '../../../../proto/order-links.js';
-import { COACHES, follow, MINUTE, purchase, setBlock, setSale, suspend, T0 } from '../../testing/commands.js';
+import { FACTS_ENTRY_FORMAT } from '../../../../proto/versions.js';
+import {
+  COACHES,
+  delayed,
+  follow,
+  MINUTE,
+  purchase,
+  setBlock,
+  setSale,
+  suspend,
+  T0,
+} from '../../testing/commands.js';
 import {
   DEPARTURE_MS,
   pay,
@@ -26,8 +37,8 @@ const coach = (number: number, rows: number, letters = 'A'): pb.Coach.$Propertie
 });
 
 /** A train whose second class is sold to the orders s0, s1 and so on. */
-function soldOut(seats = 5, coaches = COACHES): Train {
-  const train = new Train({ coaches });
+function soldOut(seats = 5, coaches = COACHES, format?: number): Train {
+  const train = new Train({ coaches }, format);
   expect(train.send(...names('s', seats).map((requestId) => purchase({}, { requestId })))).toBe('done');
   return train;
 }
@@ -131,6 +142,46 @@ describe('a request with several choices', () => {
       'held, closing 0, link 0',
       'expired, unpaid 0, link 0',
     ]);
+  });
+});
+
+describe('a wait whose train is moved earlier', () => {
+  const waitUntilMs = DEPARTURE_MS - WAIT_CLOSES_BEFORE_MS;
+
+  it('ends earlier, and never later than the buyer agreed to', () => {
+    const train = soldOut();
+    train.send(wait('a', { waitUntilMs }), pay('a'));
+    for (const minutes of [-10, 15, -30]) {
+      train.amend({ stops: delayed(minutes) });
+      expect(train.order('a').waiting?.untilMs).toBe(waitUntilMs + Math.min(0, minutes) * MINUTE);
+    }
+    train.replica.installSnapshot();
+    train.tick();
+    expect([train.nowMs, stateOf(train, 'a')]).toEqual([
+      waitUntilMs - 30 * MINUTE,
+      'expired, paid 100, refund 100',
+    ]);
+  });
+
+  it('keeps the payment for its other choices, and gets no seat', () => {
+    const train = soldOut();
+    train.send(wait('a', { waitUntilMs, links: [primary('choice')] }), pay('a'));
+    train.amend({ stops: delayed(-30) });
+    train.tick();
+    train.replica.installSnapshot();
+    expect(train.send(follow('refund', 's0'))).toBe('done');
+    expect(train.order('a').waiting).toMatchObject({ closed: true, untilMs: waitUntilMs });
+    train.send(transfer('a'));
+    expect(stateOf(train, 'a')).toBe('cancelled, paid 40, refund 40, link 60 pending');
+  });
+
+  it('stays as it was in the previous entry format, where a cancellation ends the request', () => {
+    const train = soldOut(5, COACHES, FACTS_ENTRY_FORMAT);
+    train.send(wait('a', { waitUntilMs, links: [primary('choice')] }), pay('a'));
+    train.amend({ stops: delayed(-30) });
+    expect(train.order('a').waiting?.untilMs).toBe(waitUntilMs);
+    train.amend({ cancel: true });
+    expect(stateOf(train, 'a')).toBe('cancelled, paid 100, refund 100, link 0 pending');
   });
 });
 

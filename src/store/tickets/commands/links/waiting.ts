@@ -2,11 +2,12 @@
  * Admits orders to a run's waitlist, and gives them seats. A waiting order is a hold without seats. The waitlist is served after every
  * command and every step of due work, so no waiter fits between two commands, and other buyers never see the seats that a waiter gets.
  */
+
 import { fail } from '../../../../env/invariant.js';
 import type { pb } from '../../../../proto/index.js';
 import { payerLink, WAIT_CLOSES_BEFORE_MS, WAITERS_MAX } from '../../../../proto/order-links.js';
 import { PAID, sumOf } from '../../orders/money.js';
-import { HELD, isWaiting } from '../../orders/order.js';
+import { HELD, isQueued } from '../../orders/order.js';
 import { stepFor } from '../../orders/order-states.js';
 import { type Result, refuseWith } from '../../refusals.js';
 import { isOrder, type OrderRecord } from '../../requests/request-record.js';
@@ -17,6 +18,7 @@ import { catchUp } from '../amendment-pass.js';
 import type { Applying } from '../applying.js';
 import { applyStep, changed } from '../order-steps.js';
 import { seatsFor } from '../purchase-choices.js';
+import { retimeWait } from './queue-exit.js';
 
 /** Returns why a purchase that found too few seats may not join the waitlist, if there is a reason. */
 export function refuseWaiter(nowMs: number, run: Run, wanted: pb.Purchase.$Properties): Result | undefined {
@@ -56,11 +58,12 @@ function serveFitting(at: Applying, run: Run): void {
 /** Takes a waiter off the list: it gets seats, unless it is overdue or an amendment ends it. */
 function serve(at: Applying, run: Run, { key, className, fromStop, toStop, preferences }: Waiter): void {
   const record = run.requests.get(key);
-  if (!isOrder(record) || !isWaiting(record.outcome.order))
+  if (!isOrder(record) || !isQueued(record.outcome.order))
     fail('the waitlist names an order that does not wait');
   const { order } = record.outcome;
   catchUp(at, run, record);
-  if (!isWaiting(order)) return;
+  retimeWait(at, run, record); // The train may have got its times before entry format 19.
+  if (!isQueued(order)) return;
   const wanted = { fromStop, toStop, passengers: preferences.map((preference) => ({ preference })) };
   const seats = seatsFor(run.classOf(order), run.blocks.quotaSeats(className, fromStop, toStop), wanted);
   run.seat(record, Array.isArray(seats) ? seats : fail('a waiter that fits got no seats'));
