@@ -69,7 +69,7 @@ export async function audit(
       const due = purchase.endedWith ?? (isEnded ? 0 : keptTickets(purchase).length * fare) + fees;
       const hasLeft = journey.plannedDepartureMs(from) < site.nowMs;
       ensure(
-        hasLeft && kept === due,
+        hasLeft && returnableFees(purchase).includes(due - kept),
         'PaidOnce',
         `the bank keeps ${kept} of ${due} for ${reference}, which is left to an operator`,
       );
@@ -163,8 +163,26 @@ function checkTickets(purchase: Purchase, order: Order | undefined, kept: number
   // If it is unclear which ticket was returned, the whole order ends, and the fee of that refund goes back too.
   if (purchase.isRefundUnclear && valid.length === 0 && kept <= fees) return 0;
   const due = valid.length * fare + fees;
-  ensure(kept === due, 'PaidOnce', `tickets and fees are worth ${due} in ${state}`);
+  ensure(
+    returnableFees(purchase).includes(due - kept),
+    'PaidOnce',
+    `tickets and fees are worth ${due} in ${state}`,
+  );
   return valid.length;
+}
+
+/** The amounts of change fees that may have gone back, because a new ticket met a disruption. disruptions.ts checks when they must. */
+function returnableFees({ changes, booking }: Purchase): number[] {
+  const isDisturbed = (each: Purchase): boolean =>
+    !each.journey.runsAsPlanned || mayHaveEnded(each) || each.changes.some(({ to }) => isDisturbed(to));
+  const isBroken = booking.some((each) => each.kind === 'leg' && isDisturbed(each));
+  return changes
+    .filter(({ to }) => isBroken || isDisturbed(to))
+    .flatMap(({ to, fee }) => to.passengers.map(() => fee / to.passengers.length))
+    .reduce(
+      (sums, share) => sums.flatMap((each) => [each, each + Math.floor(share), each + Math.ceil(share)]),
+      [0],
+    );
 }
 
 /** The money that an order records as received and not returned. */

@@ -128,6 +128,7 @@ export class Bookings {
     );
     for (const passenger of party.passengers) old.returned.set(passenger, site.nowMs);
     old.fees += quote.fee;
+    old.changes.push({ to: replacement, fee: quote.fee });
     if (quote.toPay === 0) old.transferredMs = site.nowMs;
     diary.count(
       quote.toPay > 0 ? 'dearer change' : 'covered change',

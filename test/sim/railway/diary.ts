@@ -32,7 +32,11 @@ export const EVENTS = [
   'interrupted itinerary',
   'covered change',
   'dearer change',
+  'forced change',
+  'unpaid change disrupted',
+  'change fee returned',
   'waiter served',
+  'waiter served after a disruption',
   'further choice served',
   'prepayment refunded',
   'refund by a buyer',
@@ -71,6 +75,8 @@ export type Property =
   | 'OneChoiceIsSold'
   | 'LinksSettle'
   | 'WaivedFeesAreFree'
+  | 'FeesAreRight'
+  | 'StatusIsRight'
   | 'MessagesAreSent'
   | 'PaidOnce'
   | 'BankEqualsStore'
@@ -81,7 +87,7 @@ export class Diary {
   readonly lines: string[] = [];
   readonly counts: Partial<Record<RailwayEvent, number>> = {};
 
-  constructor(private readonly nowMs: () => number) {}
+  constructor(public nowMs: () => number) {}
 
   get hash(): string {
     return createHash('sha256').update(this.lines.join('\n')).digest('hex').slice(0, 16);

@@ -34,7 +34,7 @@ import { TimeDriver } from '../time-driver.js';
 import { NodeClock } from '../virtual-clock.js';
 import { type Diary, ensure } from './diary.js';
 
-const RULES = readRules('{ timezone: UTC, unpaidOrders: 20, droppedADay: 100 }', 'rules.yaml');
+const RULES = 'timezone: UTC, unpaidOrders: 20, droppedADay: 100';
 const TEMPLATES = readTemplates(join(projectRoot(), 'examples/messages'));
 /** An Ed25519 key with a seed of zeros. */
 const BARCODE_KEY = createPrivateKey({
@@ -94,6 +94,8 @@ export class Installation {
   constructor(
     seed: number,
     private readonly diary: Diary,
+    /** The entries of the rules file, in YAML's flow style. */
+    private readonly rules = RULES,
   ) {
     this.sales = SALES_MODES[seed % SALES_MODES.length]!;
     this.processes = 1 + (seed % 2);
@@ -212,7 +214,7 @@ export class Installation {
 
   /** Reads the fares of a feed, as the services do when its files change. */
   async loadFares(feed: string): Promise<void> {
-    this.#tariff = { fares: await loadFares(feed), rules: RULES };
+    this.#tariff = { fares: await loadFares(feed), rules: readRules(`{ ${this.rules} }`, 'rules.yaml') };
   }
 
   /** Starts the services, after killing those that run. */

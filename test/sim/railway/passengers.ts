@@ -48,6 +48,8 @@ export interface Purchase extends Ride {
   readonly retimedMinutes: number;
   /** The fees that the buyer was quoted for returning them. */
   fees: number;
+  /** The orders to which tickets were changed, each with its part of `fees`. */
+  readonly changes: { readonly to: Purchase; readonly fee: number }[];
   /** Whether a coach was removed, and the other one had too few seats. */
   mayBeDisplaced?: true;
   /** Whether the order was placed after a snapshot to which the cluster was restored. */
@@ -187,6 +189,7 @@ export class Passengers {
       givenUp: new Set<string>(),
       retimedMinutes: journey.retimedMinutes,
       fees: 0,
+      changes: [],
     };
     this.purchases.push(purchase);
     facts.booking.push(purchase);

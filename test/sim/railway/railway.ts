@@ -12,6 +12,7 @@ import { PropertyViolation } from '../world.js';
 import { audit } from './audit.js';
 import { Bookings } from './bookings.js';
 import { Diary, ensure } from './diary.js';
+import { DISRUPTION_RULES, Disruptions } from './disruptions.js';
 import { Follower, WINDOW_DAYS, writeLayout } from './follower.js';
 import { Installation } from './installation.js';
 import { Operator, type Paths } from './operator.js';
@@ -44,6 +45,7 @@ export async function simulateRailway(seed: number): Promise<RailwayOutcome> {
   let failure: Failure | undefined;
   try {
     await railway.live();
+    await disrupt(seed, diary, railway.paths);
   } catch (error) {
     const dialogue = diary.lines.slice(-DIALOGUE_LINES);
     failure =
@@ -66,6 +68,12 @@ export async function simulateRailway(seed: number): Promise<RailwayOutcome> {
   return { hash: diary.hash, figures, failure, shape, diary: diary.lines };
 }
 
+async function disrupt(seed: number, diary: Diary, paths: Paths): Promise<void> {
+  const site = new Installation(seed, diary, DISRUPTION_RULES);
+  diary.nowMs = () => site.nowMs;
+  await new Disruptions(site, diary, paths).live().finally(() => site.stop());
+}
+
 class Railway implements Scene {
   readonly random: SeededRandom;
   readonly diary = new Diary(() => this.site.nowMs);
@@ -75,7 +83,7 @@ class Railway implements Scene {
   readonly operator: Operator;
   follower: Follower;
   readonly #bookings = new Bookings(this);
-  readonly #paths: Paths;
+  readonly paths: Paths;
   readonly #network = makeNetwork();
   readonly #journeys: Journey[] = [];
   readonly #popular: Journey[] = [];
@@ -91,13 +99,13 @@ class Railway implements Scene {
       'archive',
       'snapshots',
     ].map((name) => join(directory, name));
-    this.#paths = { feed, layout, archive, snapshots };
+    this.paths = { feed, layout, archive, snapshots };
     writeLayout(layout);
     this.site = new Installation(seed, this.diary);
     this.random = this.site.cluster.random.fork();
     this.feed = new StaticFeed(feed, stations, trains, this.random);
     this.passengers = new Passengers(this.site, this.diary, this.random);
-    this.operator = new Operator(this.site, this.#paths, this.passengers, this.diary);
+    this.operator = new Operator(this.site, this.paths, this.passengers, this.diary);
     this.follower = new Follower(this.site, feed, layout);
   }
 
@@ -107,7 +115,7 @@ class Railway implements Scene {
   }
 
   restartFollower(): void {
-    this.follower = new Follower(this.site, this.#paths.feed, this.#paths.layout);
+    this.follower = new Follower(this.site, this.paths.feed, this.paths.layout);
     this.diary.count('follower restart');
   }
 
@@ -222,7 +230,7 @@ class Railway implements Scene {
 
   async #publishFeed(): Promise<void> {
     this.feed.write(this.#journeys);
-    await this.site.loadFares(this.#paths.feed);
+    await this.site.loadFares(this.paths.feed);
   }
 
   /** The follower imports until no change is waiting. The operator imports instead now and then, and when the follower asks for it. */
@@ -298,6 +306,6 @@ class Railway implements Scene {
 
   async #audit(): Promise<void> {
     await this.site.settle();
-    await audit(this.site, this.passengers.purchases, this.#paths.archive, this.diary);
+    await audit(this.site, this.passengers.purchases, this.paths.archive, this.diary);
   }
 }
