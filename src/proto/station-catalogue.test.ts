@@ -121,6 +121,22 @@ describe('the catalogue', () => {
     expect(catalogue.near('Paris')).toEqual([]);
   });
 
+  it.each([
+    ['Paris Nord', 'Paris Gare du Nord'],
+    ['nord par', 'Paris Gare du Nord'],
+    ['St Malo', 'Saint-Malo'],
+    ['Mount Vernon', 'Mt Vernon East'],
+  ])('suggests a station for the words of %s', (text, name) => {
+    const catalogue = new Catalogue();
+    const names = ['Paris Gare de Lyon', 'Paris Gare du Nord', 'Saint-Malo', 'Mt Kisco', 'Mt Vernon East'];
+    catalogue.enter(
+      'x',
+      '',
+      names.map((each, at) => ({ code: `X${at}`, name: each })),
+    );
+    expect(catalogue.suggest(text, 5).map((station) => station.name)).toEqual([name]);
+  });
+
   it('follows a station that is renamed, and says which rows changed', () => {
     const catalogue = chinese();
     expect(catalogue.enter('jinghu', '京沪高速', [{ code: 'NKH', name: '南京南' }])).toEqual({

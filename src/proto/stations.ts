@@ -101,7 +101,7 @@ export function distanceKm({ coordinates: a }: Station, { coordinates: b }: Stat
   return KM_PER_DEGREE * Math.hypot(a.latitude - b.latitude, east);
 }
 
-const ONE_STATION_KM = 0.4;
+export const ONE_STATION_KM = 0.4;
 
 /** Whether two stops are one station, because they have the same name and lie within a short walk. */
 export const isOneStation = (a: Station, b: Station): boolean =>

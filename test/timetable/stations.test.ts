@@ -1,9 +1,13 @@
 /** Tests what an import makes of a feed's stations, cities, transfers and branches. */
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { renderCounts } from '../../src/cli/commands/timetable/import-report.js';
 import { outlineJson, renderOutline } from '../../src/cli/commands/timetable/outline.js';
+import { addDays } from '../../src/proto/dates.js';
 import { TRANSFER_BYTES_MAX, transferBytes } from '../../src/proto/station-transfers.js';
 import { readRules } from '../../src/railway/sales/rules/rules.js';
 import { transferMs } from '../../src/railway/sales/rules/transfer-rules.js';
+import { Network } from '../../src/railway/sales/timetable/network.js';
 import { withinLimit } from '../../src/railway/timetable/match/match-transfers.js';
 import { type Feed, planOf, RailwayInMemory, type Trip } from './railway-in-memory.js';
 
@@ -97,6 +101,61 @@ describe('transfers', () => {
     expect(renderOutline(await planOf({ trips, files }))).toContain('ignored files: pathways.txt');
   });
 
+  const text = feed.files['transfers.txt'];
+
+  it.each([
+    ['semicolons', text.replaceAll(',', ';')],
+    ['tabs', text.replaceAll(',', '\t')],
+    ['a title', `Transfers,,,\n${text}`],
+    ['grouped digits', text.replace('2700', '"2,700"')],
+    ['a duration', text.replace('2700', '00:45:00')],
+  ])('are read from a file with %s', async (_, saved) => {
+    const railway = await imported({ trips, files: { 'transfers.txt': saved } });
+    expect([...'2345'].map((train) => minutes(railway, '1', train))).toEqual([0, undefined, 45, 10]);
+  });
+
+  it.each([
+    ['no column transfer_type', { 'transfers.txt': 'J,J,3,' }],
+    ['no column min_transfer_time', { 'transfers.txt': text.replace('min_transfer_time', 'time') }],
+    ['no column to_stop_id', { 'transfers.txt': text.replace('to_stop_id', 'to') }],
+    ['"45:00" is not a number', transfers('J,J,2,45:00')],
+    ['"no" is not a number', transfers('J,J,no')],
+    [
+      'has 5 fields',
+      { 'transfers.txt': 'from_stop_id,to_stop_id,transfer_type,min_transfer_time\nJ,J,2,2,700' },
+    ],
+    ['has no transfers.txt', { 'transfers (1).txt': text }],
+  ])('refuse the feed: %s', async (message, files) => {
+    await expect(planOf({ trips, files })).rejects.toThrow(message);
+  });
+
+  it('are listed when they are removed, and stay after a dry run or a file without a valid row', async () => {
+    const railway = await imported(feed);
+    await railway.import({ trips, files: transfers('X,X,3') });
+    const { removed } = await railway.import({ trips, files: transfers() }, { isDryRun: true });
+    expect(removed).toHaveLength(4);
+    const tally = await railway.import({ trips, files: transfers() });
+    expect(tally.removed).toEqual(removed);
+    expect(renderCounts(tally)).toContain(
+      'transfer of 0 s from J (main 1) to J (hill 2) on 1 date from 2026-12-01',
+    );
+  });
+
+  it('to a train of the next date stay if the feed ends before it', async () => {
+    const night = {
+      trips: [trip('1', 'A 1300, J 1430'), trip('2', 'J 30, B 90')],
+      files: transfers('J,J,3,,t1,t2'),
+    };
+    const railway = await imported(night, { days: 2 });
+    const files = {
+      ...night.files,
+      'calendar.txt': undefined,
+      'calendar_dates.txt': 'service_id,date,exception_type\ndaily,20261201,1',
+    };
+    await railway.import({ ...night, files });
+    expect(minutes(railway, '1', '2')).toBeUndefined();
+  });
+
   it('keep their prohibitions if a station has too many', () => {
     const forbidden = { to: 'J', arriving: [], departing: [], days: [], rank: 0 };
     const kept = withinLimit([
@@ -167,6 +226,48 @@ describe('cities', () => {
     expect(minutes(await imported({ trips, files }), '1', '2', { rules })).toBe(60);
   });
 
+  it.each([
+    ['Mt Alder', 'Mt Birch', []],
+    ['GLEN', 'GLEN ROCK', []],
+    ['Sports Arena', 'Sports Complex', []],
+    ['Mt Vernon East', 'Mt Vernon West', ['Mt Vernon']],
+    ['Köln Hbf', 'Köln Süd', ['Köln']],
+    ['Paris Est', 'Paris Gare du Nord', ['Paris']],
+    ['London Euston', 'London Bridge', ['London']],
+  ])('of %s and %s are %j', async (one, other, names) => {
+    const plan = await planOf({
+      trips: trips.slice(0, 1),
+      files: stops(`A,${one},50,8`, `B,${other},50.05,8`),
+    });
+    expect(outlineJson(plan).cities.map(({ name }) => name)).toEqual(names);
+  });
+
+  it('bear the whole name of a station with two levels', async () => {
+    const levels = stops('A,Frank Marsh Upper Level,50,8', 'B,Frank Marsh Lower Level,50,8');
+    expect(outlineJson(await planOf({ trips: trips.slice(0, 1), files: levels })).cities).toMatchObject([
+      { name: 'Frank Marsh' },
+    ]);
+  });
+
+  it('are not needed for a change within 400 m', () => {
+    const stations = [49.999, 50.002, 50.006].map((latitude, at) => ({
+      code: `${at}`,
+      name: `${at}`,
+      coordinates: { latitude, longitude: 8 },
+    }));
+    const network = new Network({ schedules: [], stations }, readRules('{}', 'rules.yaml'));
+    expect(network.transfers[1]).toEqual([
+      { to: 1, neededS: 1_200 },
+      { to: 0, neededS: 1_200 },
+    ]);
+  });
+
+  it('stay after a supplement, and are listed when they are removed', async () => {
+    const railway = await imported({ trips, files: { ...files, 'cities.txt': 'city_name,stop_id\nElm,B' } });
+    await railway.import({ trips, files }, { isWhole: false });
+    expect((await railway.import({ trips, files })).removed).toEqual(['Oak in the listed city Elm']);
+  });
+
   it('are trusted if they are listed, whatever the case and the spaces', async () => {
     const feed = {
       trips,
@@ -220,6 +321,70 @@ it.each([
     );
   },
 );
+
+it('stores the same as one whole import after further imports of random dates', async () => {
+  const days = [0, 1, 2, 3, 4];
+  const dateOf = (day: number): string => addDays('2026-12-01', day);
+  const train = fc.record({
+    start: fc.nat(2_000),
+    end: fc.constantFrom(...'ABC'),
+    on: fc.subarray(days, { minLength: 1 }),
+  });
+  const row = fc.tuple(
+    fc.constantFrom('1,', '2,900', '3,'),
+    fc.constantFrom('t0', 't2', 't4', ''),
+    fc.constantFrom('t1', 't3', 't5', ''),
+    fc.constantFrom('', 'main'),
+  );
+  const six = { minLength: 6, maxLength: 6 };
+  await fc.assert(
+    fc.asyncProperty(
+      fc.array(train, six),
+      fc.array(row, six),
+      fc.array(fc.tuple(fc.nat(4), fc.nat(4)), { minLength: 2, maxLength: 3 }),
+      async (trains, rows, ranges) => {
+        const feed = {
+          trips: trains.map(({ start, end }, at) =>
+            trip(
+              `${at}`,
+              at % 2 === 0 ? `${end} ${start}, J ${start + 60}` : `J ${start}, ${end} ${start + 60}`,
+            ),
+          ),
+          files: {
+            ...stops('A,武汉,30,114', 'B,汉口,30.1,114', 'C,花山,30.05,114', 'J,广宁,23,112'),
+            ...transfers(...rows.map(([kind, from, to, route]) => `J,J,${kind},${from},${to},,${route}`)),
+            'trips.txt': [
+              'route_id,service_id,trip_id,trip_short_name',
+              ...trains.map((_, at) => `main,${at === 0 ? 'daily' : at},t${at},${at}`),
+            ].join('\n'),
+            'calendar_dates.txt': [
+              'service_id,date,exception_type',
+              ...trains.flatMap(({ on }, at) => on.map((day) => `${at},${dateOf(day)},1`)),
+            ].join('\n'),
+          },
+        };
+        const railway = await imported(feed, { days: days.length });
+        const state = () =>
+          structuredClone([
+            railway.runs,
+            railway.keys,
+            railway.catalogue.lines(),
+            [...'ABCJ'].map((code) => railway.catalogue.station(code)),
+          ]);
+        const whole = state();
+        for (const [one, other] of ranges) {
+          const tally = await railway.import(feed, {
+            from: dateOf(Math.min(one, other)),
+            days: Math.abs(one - other) + 1,
+          });
+          expect(state()).toEqual(whole);
+          expect(tally.removed).toEqual([]);
+        }
+      },
+    ),
+    { seed: 1, numRuns: 20, endOnFailure: true },
+  );
+}, 60_000);
 
 it('stops at a feed in which every name and id has changed, but not at another railway', async () => {
   const railway = await imported({ trips: [trip('1', 'A 480, B 540')] });

@@ -6,8 +6,8 @@
 import { compareText } from '../../env/sorted.js';
 import { NAME_LENGTH_MAX } from '../../proto/run-limits.js';
 import { ALTERNATIVE_NAMES_MAX, beginsWith, foldName } from '../../proto/station-names.js';
-import { distanceKm, NEARBY_KM, type SearchFields } from '../../proto/stations.js';
-import { readTable } from './csv-table.js';
+import { distanceKm, NEARBY_KM, ONE_STATION_KM, type SearchFields } from '../../proto/stations.js';
+import { isGiven, readTable } from './csv-table.js';
 import type { FeedSource } from './feed-source.js';
 import type { Findings } from './finding.js';
 import { groupBy } from './group-by.js';
@@ -17,11 +17,19 @@ const FILE = 'cities.txt';
 /** In China, a station that bears a city's name may lie far outside it, as new high-speed stations and airports do. */
 const NAMESAKE_KM = 60;
 const HAN = /^\p{Script=Han}+$/u;
-/** The first word of a name, with any words before it that many towns share, as in `Bad Ems` and `San Jose`. */
-const FIRST_WORD =
-  /^(?:(?:bad|sankt|sainte?|sant[ao]?|san|são|ste?|new|fort|port|mount|great|little|upper|lower|north|south|east|west|gare|l[aeo]s?|el|den?|du)[\s.-]+)*[^\s,(/-]+/iu;
+/** Words that begin the names of many unrelated places. */
+const GENERIC =
+  `bad sankt sint sainte? sant[ao]? san são ste? gare estaci[oó]n stazione bahnhof l[aeo]s? el den? du the
+  new old great little upper lower north south east west [nsew] central grand high long neu alt groß gross klein ober nieder
+  fort ft port pt point mount mt mountain monte? glen lake river valley forest spring cape bay park pont villa castle market
+  sports? stadium airport terminal university college convention civic medical city town downtown union main avenue`
+    .split(/\s+/)
+    .join('|');
+const IS_GENERIC = new RegExp(`^(?:${GENERIC})$`, 'iu');
+/** The first word of a name, with any generic words before it, as in `Bad Ems` and `Mt Vernon`. */
+const FIRST_WORD = new RegExp(String.raw`^(?:(?:${GENERIC})[\s.-]+)*[^\s,(/-]+`, 'iu');
 
-const isChinese = ({ name }: FeedStation): boolean => /^\p{Script=Han}/u.test(name);
+export const isChinese = ({ name }: Pick<FeedStation, 'name'>): boolean => /^\p{Script=Han}/u.test(name);
 
 interface City {
   readonly main: FeedStation;
@@ -45,7 +53,7 @@ export async function readCities(
   termini: readonly FeedStation[],
 ): Promise<ReadonlyMap<string, SearchFields>> {
   const stations = [...new Map([...stops.values()].map((each) => [each.code, each])).values()];
-  const listed = feed.has(FILE) ? await listedCities(feed, findings, stops) : [];
+  const listed = isGiven(feed, FILE) ? await listedCities(feed, findings, stops) : [];
   const taken = new Set(listed.flatMap((city) => city.stations.map(({ code }) => code)));
   const located = stations.filter(({ code, coordinates }) => coordinates && !taken.has(code));
   const cities = [...listed, ...joinTermini(namesakes(located), termini)];
@@ -142,14 +150,27 @@ function namesakes(stations: readonly FeedStation[]): City[] {
       const city = cities.find(
         (each) =>
           beginsWith(town, each.town) &&
+          (town === each.town || !IS_GENERIC.test(each.town)) &&
           distanceKm(each.main, station) <= (isChinese(station) ? NAMESAKE_KM : NEARBY_KM),
       );
       if (city === undefined)
         cities.push({ town, main: station, names: townNames(station), stations: [station] });
       else city.stations.push(station);
     }
-    return cities;
+    return cities.map(namedAsOnePlace);
   });
+}
+
+/** Names the parts of one station by all their common words, because the first word alone may be no town, but a person's first name. */
+function namedAsOnePlace(city: City): City {
+  const { main, stations, names } = city;
+  if (stations.length === 1 || stations.some((each) => distanceKm(main, each) > ONE_STATION_KM)) return city;
+  const words = main.name.split(' ');
+  const end = words.findIndex((word, at) => stations.some(({ name }) => name.split(' ')[at] !== word));
+  const common = words.slice(0, end < 0 ? undefined : end).join(' ');
+  return !isChinese(main) && common.length > names[0]!.length
+    ? { ...city, names: [common, ...names.slice(1)] }
+    : city;
 }
 
 /**

@@ -5,9 +5,14 @@ import type { Findings } from './finding.js';
 
 export interface CsvColumns {
   readonly required: readonly string[];
+  /** True if a row with too many fields is an error, and not a warning. */
+  readonly isStrict?: boolean;
   /** Called once, with all columns of the file, before the first row. */
   readonly onHeader?: (columns: readonly string[]) => void;
 }
+
+/** Whether an optional file has to be read. A misnamed one counts, so that `readTable` refuses it. */
+export const isGiven = (feed: FeedSource, file: string): boolean => feed.has(file) || feed.isMisnamed(file);
 
 /** @throws TimetableError with MISSING_FILE, MISSING_COLUMN, BAD_CSV or NOT_UTF8. */
 export async function* readTable(
@@ -18,7 +23,8 @@ export async function* readTable(
 ): AsyncGenerator<CsvRow> {
   if (!feed.has(file)) findings.fail('MISSING_FILE', file, 0, feed.missing(file));
   const source = { encoding: feed.encoding, read: () => feed.read(file) };
-  const onOverlong = (line: number, message: string): void => findings.warn('BAD_CSV', file, line, message);
+  const onOverlong = (line: number, message: string): void =>
+    findings[columns.isStrict ? 'fail' : 'warn']('BAD_CSV', file, line, message);
   try {
     yield* rowsOf(source, { ...columns, onOverlong });
   } catch (error) {

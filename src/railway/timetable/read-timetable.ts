@@ -5,7 +5,7 @@
 
 import type { RunKey } from '../../client/index.js';
 import { compareText } from '../../env/sorted.js';
-import { addDays } from '../../proto/dates.js';
+import { addDays, DAY_MS } from '../../proto/dates.js';
 import type { SearchFields } from '../../proto/stations.js';
 import { numbersOf } from '../../proto/train-names.js';
 import { parseDate } from '../../text/dates.js';
@@ -24,7 +24,7 @@ import { displayName, lengthProblem, limitProblem } from './run-limits.js';
 import { nameRuns } from './run-names.js';
 import { dayStartMs } from './service-day.js';
 import { type FeedStation, publishedId, readStations } from './stations.js';
-import { readInSeatTransfers, ThroughTrains } from './through-trains.js';
+import { type InSeatTransfers, readInSeatTransfers, ThroughTrains } from './through-trains.js';
 import type {
   PlannedDate,
   PlannedLine,
@@ -34,11 +34,13 @@ import type {
   TimetablePlan,
 } from './timetable-plan.js';
 import { TrainLines } from './train-lines.js';
-import { readTransfers } from './transfers.js';
+import { rankOf, readTransfers, WAIT_MS_MAX } from './transfers.js';
 import type { Mode } from './transport-mode.js';
-import { type FeedTrip, readTrips } from './trips.js';
+import { type FeedParts, type FeedTrip, readTrips } from './trips.js';
 
 export const DAYS_MAX = 400;
+/** A run lasts at most 14 days, so its passengers change only to trains within this many dates. */
+const NEIGHBOURS_MAX = 14;
 
 /**
  * @param path A folder or a zip archive.
@@ -65,16 +67,9 @@ export async function readTimetable(path: string, options: TimetableOptions): Pr
     const calendar = await readCalendar(feed, from, options.days, findings);
     await checkPeriod(feed, from, addDays(from, options.days - 1), findings);
     const modes = new Set<Mode>(options.modes ?? ['rail']);
-    const trips = await readTrips({
-      feed,
-      findings,
-      stations,
-      routes,
-      calendar,
-      modes,
-      numberBy,
-      trainLines,
-    });
+    const parts = { feed, findings, stations, routes, calendar, modes, numberBy, trainLines };
+    const trips = await readTrips(parts);
+    const inSeat = await readInSeatTransfers(feed, findings);
     const { timezone } = agencies;
     const lines = new Set(
       trainLines?.all() ?? [...routes.values()].filter(({ mode }) => modes.has(mode)).map(({ line }) => line),
@@ -89,7 +84,7 @@ export async function readTimetable(path: string, options: TimetableOptions): Pr
       stations,
       searchFields: await readCities(feed, findings, stations, termini),
       trips,
-      throughTrains: new ThroughTrains(trips, await readInSeatTransfers(feed, findings)),
+      throughTrains: new ThroughTrains(trips, inSeat),
       transfers: await readTransfers({ feed, findings, stations, routes }),
       ignoredFiles: feed.ignored,
       lines,
@@ -101,10 +96,46 @@ export async function readTimetable(path: string, options: TimetableOptions): Pr
     const lineIds = await lineIdsOf(input);
     const all = trainLines?.all() ?? [...routes.values()].map((route) => route.line);
     const selected = options.lines && selectLines(options.lines, new Set(all), lineIds);
-    return new Planner({ ...input, lineIds, options: { ...options, lines: selected } }).plan();
+    const withNeighbours = input.transfers?.some(rankOf)
+      ? await readNeighbours({ ...input, lineIds }, parts, inSeat)
+      : undefined;
+    return new Planner({
+      ...input,
+      lineIds,
+      withNeighbours,
+      options: { ...options, lines: selected },
+    }).plan();
   } finally {
     feed.close();
   }
+}
+
+/** Reads the trips around the requested dates. Their warnings are dropped, because they are not published. */
+async function readNeighbours(
+  input: PlannerInput,
+  parts: FeedParts,
+  inSeat: InSeatTransfers,
+): Promise<() => TimetablePlan> {
+  const findings = new Findings();
+  const { options, from, as } = input;
+  const around = (days: number): Promise<Calendar> =>
+    readCalendar(parts.feed, addDays(from, -days), options.days + 2 * days, findings);
+  const trips = await readTrips({ ...parts, findings, calendar: await around(NEIGHBOURS_MAX) });
+  const latestS = trips.reduce((latest, { times }) => Math.max(latest, times.at(-1) ?? 0), 0);
+  // The extra hour covers a date on which the clocks change.
+  const reach = Math.floor((1_000 * (latestS + 3_600) + WAIT_MS_MAX) / DAY_MS);
+  const calendar = await around(reach);
+  return () =>
+    new Planner({
+      ...input,
+      findings,
+      calendar,
+      trips,
+      throughTrains: new ThroughTrains(trips, inSeat),
+      options: { ...options, lines: undefined, days: options.days + 2 * reach },
+      from: addDays(from, -reach),
+      as: addDays(as, -reach),
+    }).plan();
 }
 
 /** Finds the published ids of the feed's lines, if an option or a layout rule names lines. */
@@ -131,7 +162,7 @@ function selectLines(
   );
 }
 
-interface PlannerInput extends Pick<TimetablePlan, 'transfers' | 'ignoredFiles'> {
+interface PlannerInput extends Pick<TimetablePlan, 'transfers' | 'withNeighbours' | 'ignoredFiles'> {
   readonly options: TimetableOptions;
   /** The ids by which the user names a line, if they may differ from its id in the feed. */
   readonly lineIds: ReadonlyMap<string, readonly string[]>;
@@ -261,6 +292,7 @@ class Planner {
       findingCounts: findings.counts(),
       stations: [...new Set(this.#input.stations.values())],
       transfers: this.#input.transfers,
+      withNeighbours: this.#input.withNeighbours,
       ignoredFiles: this.#input.ignoredFiles,
       leavesOut: ({ run, departureMs, arrivalMs }) => {
         const seconds = (ms: number): number => (ms - dayStartMs(run.date, timezone)) / 1_000;

@@ -196,7 +196,8 @@ function stopOf(row: CsvRow): Stop {
 
 /** Feeds write an unknown position as empty fields or as 0, 0. A spreadsheet may write a decimal comma. */
 function coordinatesOf(row: CsvRow): Coordinates | undefined {
-  const degrees = (column: string): number => Number.parseFloat(row.get(column).replace(',', '.'));
+  const degrees = (column: string): number =>
+    Number.parseFloat(row.get(column).normalize('NFKC').replace(',', '.'));
   const point = { latitude: degrees('stop_lat'), longitude: degrees('stop_lon') };
   return isOnEarth(point) && (point.latitude !== 0 || point.longitude !== 0) ? point : undefined;
 }

@@ -7,12 +7,11 @@
  */
 
 import { numbersOf } from '../../proto/train-names.js';
-import { wholeNumber } from '../../text/whole-number.js';
-import { readTable } from './csv-table.js';
 import type { FeedSource } from './feed-source.js';
 import type { Findings } from './finding.js';
 import { groupBy } from './group-by.js';
 import { overlappingTrains } from './shared-sections.js';
+import { transferRows } from './transfers.js';
 import type { FeedTrip } from './trips.js';
 
 /** Without an in-seat transfer, a train that waits longer than this at the end of a trip does not continue. */
@@ -45,9 +44,7 @@ export type InSeatTransfers = ReadonlyMap<string, boolean>;
 
 export async function readInSeatTransfers(feed: FeedSource, findings: Findings): Promise<InSeatTransfers> {
   const transfers = new Map<string, boolean>();
-  if (!feed.has('transfers.txt')) return transfers;
-  for await (const row of readTable(feed, 'transfers.txt', { required: [] }, findings)) {
-    const type = wholeNumber(row.get('transfer_type'));
+  for await (const { row, type } of transferRows(feed, findings)) {
     const key = `${row.get('from_trip_id')}\n${row.get('to_trip_id')}`;
     if (type === 4 || type === 5) transfers.set(key, type === 4 && transfers.get(key) !== false);
   }

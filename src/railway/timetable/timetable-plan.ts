@@ -157,8 +157,13 @@ export interface TimetablePlan {
   readonly findingCounts: ReadonlyMap<FindingCode, number>;
   /** Every station of the feed, including those at which no planned run calls. */
   readonly stations: readonly FeedStation[];
-  /** The transfers in the feed's own ids. Undefined if it has no transfers.txt. */
+  /** The transfers in the feed's own ids. Undefined if it has no transfers.txt, or only invalid rows. */
   readonly transfers: readonly FeedTransfer[] | undefined;
+  /**
+   * Returns the plan of all lines on these dates and on the neighbouring ones, to whose trains passengers can change. Undefined if no
+   * transfer depends on the trains.
+   */
+  readonly withNeighbours?: (() => TimetablePlan) | undefined;
   /** The tables of the feed that railkv never reads. */
   readonly ignoredFiles: readonly string[];
   /**

@@ -2,11 +2,13 @@
 
 import { TRANSFER_S_MAX } from '../../proto/station-transfers.js';
 import type { CsvRow } from '../../text/table.js';
+import { columnName } from '../../text/table-form.js';
 import { wholeNumber } from '../../text/whole-number.js';
-import { readTable } from './csv-table.js';
+import { isGiven, readTable } from './csv-table.js';
 import type { FeedSource } from './feed-source.js';
 import { Findings } from './finding.js';
 import type { FeedRoute } from './routes.js';
+import { gtfsTime } from './service-day.js';
 import type { FeedStation } from './stations.js';
 
 const FILE = 'transfers.txt';
@@ -27,6 +29,15 @@ export interface FeedTransfer {
   readonly neededS: number | undefined;
 }
 
+/** A row applies to the trains that depart up to this long after the arrival. */
+export const WAIT_MS_MAX = 12 * 3_600_000;
+
+/** One trip outweighs two routes (GTFS reference, transfers.txt), and one route outweighs two platforms. */
+export const weightOf = ({ trip, route, stopId }: TransferEnd): number =>
+  (trip ? 9 : 0) + (route ? 3 : 0) + (stopId ? 1 : 0);
+/** How specific a row is. It is 0 if the row applies to all trains. */
+export const rankOf = ({ from, to }: FeedTransfer): number => weightOf(from) + weightOf(to);
+
 interface Parts {
   readonly feed: FeedSource;
   readonly findings: Findings;
@@ -34,19 +45,56 @@ interface Parts {
   readonly routes: ReadonlyMap<string, FeedRoute>;
 }
 
-/** @returns undefined if the feed has no transfers.txt */
+/** The columns without which a row of this type has no meaning. */
+function columnsOf(type: number): string[] {
+  if (isInSeat(type)) return ['from_trip_id', 'to_trip_id'];
+  return type === 0 ? [] : ['from_stop_id', 'to_stop_id', ...(type === 2 ? ['min_transfer_time'] : [])];
+}
+
+/** Yields the rows of transfers.txt, if the feed has it. @throws TimetableError if the file cannot be read */
+export async function* transferRows(
+  feed: FeedSource,
+  findings: Findings,
+): AsyncGenerator<{ row: CsvRow; type: number }> {
+  if (!isGiven(feed, FILE)) return;
+  let header: readonly string[] = [];
+  const onHeader = (columns: readonly string[]): void => {
+    header = columns.map(columnName);
+  };
+  // The reading is strict, because 2,400 without quotes would otherwise be 2 seconds.
+  for await (const row of readTable(
+    feed,
+    FILE,
+    { required: ['transfer_type'], onHeader, isStrict: true },
+    findings,
+  )) {
+    const text = row.get('transfer_type');
+    const type =
+      wholeNumber(text || '0') ??
+      findings.fail('BAD_VALUE', FILE, row.line, `transfer_type "${text}" is not a number: write 0 to 5`);
+    const missing = columnsOf(type).filter((name) => !header.includes(columnName(name)));
+    if (missing.length > 0)
+      findings.fail(
+        'MISSING_COLUMN',
+        FILE,
+        row.line,
+        `no column ${missing.join(', ')}, which transfer_type ${type} needs`,
+      );
+    yield { row, type };
+  }
+}
+
+/** @returns undefined if the feed has no transfers.txt, or only invalid rows. The stored transfers then stay. */
 export async function readTransfers(parts: Parts): Promise<FeedTransfer[] | undefined> {
   const { feed, findings } = parts;
   if (!feed.has(FILE)) return undefined;
   const trips = new Set<string>();
-  // The faults in the syntax of both files are reported by their other readers.
-  const unreported = new Findings();
-  for await (const row of readTable(feed, 'trips.txt', { required: [] }, unreported))
+  // The faults in the syntax of trips.txt are reported by `readTrips`.
+  for await (const row of readTable(feed, 'trips.txt', { required: ['trip_id'] }, new Findings()))
     trips.add(row.get('trip_id'));
   const transfers: FeedTransfer[] = [];
   let recommended = 0;
-  for await (const row of readTable(feed, FILE, { required: [] }, unreported)) {
-    const type = wholeNumber(row.get('transfer_type') || '0');
+  for await (const { row, type } of transferRows(feed, findings)) {
     if (type === 0) recommended += 1;
     else {
       const found = tripProblem(row, type, trips) ?? transferOf(row, type, parts);
@@ -55,6 +103,7 @@ export async function readTransfers(parts: Parts): Promise<FeedTransfer[] | unde
       else if (found !== undefined) transfers.push(found);
     }
   }
+  const isUnusable = transfers.length === 0 && findings.counts().has('IGNORED_TRANSFER');
   if (recommended > 0)
     findings.warn(
       'IGNORED_TRANSFER',
@@ -62,12 +111,12 @@ export async function readTransfers(parts: Parts): Promise<FeedTransfer[] | unde
       0,
       `the rows of transfer_type 0 (${recommended}) only recommend a change: they are left out`,
     );
-  return transfers;
+  return isUnusable ? undefined : transfers;
 }
 
-const isInSeat = (type: number | undefined): boolean => type === 4 || type === 5;
+const isInSeat = (type: number): boolean => type === 4 || type === 5;
 
-function tripProblem(row: CsvRow, type: number | undefined, trips: ReadonlySet<string>): string | undefined {
+function tripProblem(row: CsvRow, type: number, trips: ReadonlySet<string>): string | undefined {
   const unknown = [row.get('from_trip_id'), row.get('to_trip_id')].find((id) =>
     id === '' ? isInSeat(type) : !trips.has(id),
   );
@@ -75,19 +124,30 @@ function tripProblem(row: CsvRow, type: number | undefined, trips: ReadonlySet<s
 }
 
 /** @returns the transfer, the reason why the row is invalid, or undefined for an in-seat transfer */
-function transferOf(row: CsvRow, type: number | undefined, parts: Parts): FeedTransfer | string | undefined {
+function transferOf(row: CsvRow, type: number, parts: Parts): FeedTransfer | string | undefined {
   if (isInSeat(type)) return undefined;
-  if (type === undefined || type > 3)
-    return `transfer_type "${row.get('transfer_type')}" is not one of 0 to 5`;
+  if (type > 3) return `transfer_type "${row.get('transfer_type')}" is not one of 0 to 5`;
   const [from, to] = [endOf(row, 'from', type, parts), endOf(row, 'to', type, parts)];
   if (typeof from === 'string') return from;
   if (typeof to === 'string') return to;
   if (type === 3) return { from, to, neededS: undefined };
   const time = row.get('min_transfer_time');
-  const neededS = time === '' && type === 1 ? 0 : wholeNumber(time);
-  return neededS === undefined || neededS > TRANSFER_S_MAX
-    ? `min_transfer_time "${time}" is not a number of seconds from 0 to ${TRANSFER_S_MAX}`
-    : { from, to, neededS };
+  if (time === '') return type === 1 ? { from, to, neededS: 0 } : 'transfer_type 2 needs a min_transfer_time';
+  const neededS = secondsOf(time);
+  if (neededS !== undefined && neededS <= TRANSFER_S_MAX) return { from, to, neededS };
+  // Leaving the row out would sell the change with the usual time, which may be shorter.
+  return parts.findings.fail(
+    'BAD_VALUE',
+    FILE,
+    row.line,
+    `min_transfer_time "${time}" is not a number of seconds from 0 to ${TRANSFER_S_MAX}: write 40 minutes as 2400`,
+  );
+}
+
+/** Also reads 00:40:00, and 2,400, which is no fraction because the seconds are whole. 40:00 and 60.000 are ambiguous. */
+function secondsOf(text: string): number | undefined {
+  if (/^\d+:\d\d:\d\d$/.test(text)) return gtfsTime(text);
+  return wholeNumber(text.replace(/^([1-9]\d?)[.,](?!000)(\d{3})$/, '$1$2'));
 }
 
 function endOf(

@@ -74,7 +74,8 @@ export async function readTrips(parts: FeedParts): Promise<readonly FeedTrip[]> 
   for await (const row of readTable(feed, 'trips.txt', { required }, findings)) reader.trip(row);
   reader.nameTrains();
   if (feed.has('frequencies.txt')) {
-    for await (const row of readTable(feed, 'frequencies.txt', { required: ['trip_id'] }, findings))
+    const repeating = ['trip_id', 'start_time', 'end_time', 'headway_secs'];
+    for await (const row of readTable(feed, 'frequencies.txt', { required: repeating }, findings))
       reader.frequency(row);
   }
   const columns = ['trip_id', 'arrival_time', 'departure_time', 'stop_id', 'stop_sequence'];

@@ -10,6 +10,9 @@ import { formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import type { Json } from '../../output/json.js';
 
+export const removedJson = (removed: readonly string[]): { removed?: string[] } =>
+  removed.length > 0 ? { removed: [...removed] } : {};
+
 export function tallyJson(tally: Tally) {
   return {
     lines: tally.lines,
@@ -21,6 +24,7 @@ export function tallyJson(tally: Tally) {
     renumbered: [...tally.renumbered],
     retired: tally.retired,
     ...(tally.transfersLeftOut > 0 && { transfersLeftOut: tally.transfersLeftOut }),
+    ...removedJson(tally.removed),
     cancelled: tally.cancelled.map((run) => ({ ...run })),
     ambiguous: tally.ambiguous.map(({ run, candidates }) => ({
       run: { ...run },
@@ -37,12 +41,18 @@ export function tallyJson(tally: Tally) {
 /** The terminal output lists this many runs and counts the rest. `-o json` lists all. */
 const RUNS_SHOWN = 10;
 
-export function renderRuns(what: string, runs: readonly string[]): string {
-  if (runs.length === 0) return '';
-  const more = runs.length - RUNS_SHOWN;
+export const renderRuns = (what: string, runs: readonly string[]): string =>
+  renderList(`${plural(runs.length, 'run')} ${what}`, runs);
+
+export const renderRemoved = (removed: readonly string[], what: 'removed' | 'to remove'): string =>
+  renderList(`stored transfers and cities ${what}`, removed);
+
+function renderList(heading: string, items: readonly string[]): string {
+  if (items.length === 0) return '';
+  const more = items.length - RUNS_SHOWN;
   return [
-    `${plural(runs.length, 'run')} ${what}:\n`,
-    ...runs.slice(0, RUNS_SHOWN).map((run) => `  ${run}\n`),
+    `${heading}:\n`,
+    ...items.slice(0, RUNS_SHOWN).map((item) => `  ${item}\n`),
     more > 0 ? `  and ${more} more: -o json lists all\n` : '',
   ].join('');
 }
@@ -64,6 +74,7 @@ export function renderCounts(tally: Tally): string {
     tally.transfersLeftOut > 0
       ? `${plural(tally.transfersLeftOut, 'transfer')} left out, because a station stores at most 60 KiB of them: keep fewer dates on sale\n`
       : '',
+    renderRemoved(tally.removed, 'removed'),
     tally.retired > 0 ? `${plural(tally.retired, 'run')} retired, and not published again\n` : '',
     renderRuns('cancelled or amended by staff, and left unchanged', tally.overridden),
     renderRuns('renumbered in the timetable, and still on sale under the published number', tally.renumbered),

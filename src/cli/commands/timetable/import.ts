@@ -33,7 +33,15 @@ import { amendRuns, type Consent } from './amend-runs.js';
 import { changesJson, describeExceeded, renderChanges, renderSkipped } from './changes-report.js';
 import { describeFares, faresJson } from './fares-report.js';
 import { type FeedValues, feedOptions, sourceOptions } from './feed-options.js';
-import { renderAmbiguous, renderCounts, renderTally, tallyJson, unpublishedAdvice } from './import-report.js';
+import {
+  removedJson,
+  renderAmbiguous,
+  renderCounts,
+  renderRemoved,
+  renderTally,
+  tallyJson,
+  unpublishedAdvice,
+} from './import-report.js';
 import { nothingToPublish, outlineJson, renderOutline } from './outline.js';
 import { type PublishFlags, publishOptions, publishValues, saleRules } from './publish-options.js';
 import { publishWithProgress } from './publish-with-progress.js';
@@ -245,6 +253,7 @@ async function dryRunAmend(feed: Feed, how: PublishValues, invocation: Invocatio
     human: [
       renderFeed(feed),
       `${plural(tally.published, 'run')} to publish, ${tally.alreadyThere} already there\n`,
+      renderRemoved(tally.removed, 'to remove'),
       renderChanges(found.changes, 'to change'),
       renderSkipped(found.skipped),
       renderAmbiguous(tally),
@@ -256,6 +265,7 @@ async function dryRunAmend(feed: Feed, how: PublishValues, invocation: Invocatio
       allInThePast: isPast(feed.plan, invocation),
       clusterChecked: true,
       limits: [],
+      ...removedJson(tally.removed),
       amend: changesJson(found),
       ambiguous: tallyJson(tally).ambiguous,
       feed: feedJson(feed),
@@ -272,7 +282,8 @@ async function dryRun(
 ): Promise<Result> {
   const { plan } = feed;
   const inCluster = withCluster ? await checkAgainstCluster(plan, how, invocation) : undefined;
-  const limits = inCluster ?? exceededLimits(plan, how);
+  const removed = inCluster?.removed ?? [];
+  const limits = inCluster?.limits ?? exceededLimits(plan, how);
   if (inCluster === undefined) suggestSharing(plan.lines.length, how, invocation);
   // Without the cluster's lines, it is unknown how many of the plan's lines are new.
   const isCertain = (limit: string): boolean => limit !== 'NEW_LINES' || inCluster !== undefined;
@@ -285,7 +296,7 @@ async function dryRun(
     ...(plan.runCount === 0 ? [nothingToPublish(plan)] : past ? [pastDatesWarning(plan)] : []),
   ];
   return {
-    human: renderFeed(feed),
+    human: renderFeed(feed) + renderRemoved(removed, 'to remove'),
     ...(remarks.length > 0 && {
       aside: remarks.map(({ aside }) => aside).join(''),
       next: [...new Set(remarks.map(({ next }) => next))].join('\n'),
@@ -294,6 +305,7 @@ async function dryRun(
       dryRun: true,
       allInThePast: past,
       clusterChecked: inCluster !== undefined,
+      ...removedJson(removed),
       limits: limits.map((each) => ({ ...each })),
       feed: feedJson(feed),
     },
@@ -302,20 +314,21 @@ async function dryRun(
 }
 
 /**
- * @returns the exceeded limits, or undefined if the cluster cannot be asked
+ * @returns the exceeded limits and the stored data that the import would remove, or undefined if the cluster cannot be asked
  * @throws CommandFailed OTHER_RAILWAY
  */
 async function checkAgainstCluster(
   plan: TimetablePlan,
   how: PublishValues,
   invocation: Invocation,
-): Promise<readonly ExceededLimit[] | undefined> {
+): Promise<{ limits: readonly ExceededLimit[]; removed: readonly string[] } | undefined> {
   try {
     const client = await invocation.client();
-    const { timetable } = await matchFeed(client.tickets, plan, how);
+    const { timetable, stationChanges } = await matchFeed(client.tickets, plan, how);
     const known = new Set((await client.tickets.lines()).map(({ line }) => line));
     suggestSharing(timetable.lines.filter(({ line }) => !known.has(line)).length, how, invocation);
-    return await exceededInCluster(client, timetable, how);
+    const { removed } = stationChanges(invocation.terminal.now());
+    return { limits: await exceededInCluster(client, timetable, how), removed };
   } catch (error) {
     if (!(error instanceof RailkvError)) throw error;
     invocation.note(`warning: the feed was not checked against the cluster: ${error.message}\n`);

@@ -6,7 +6,13 @@ import type { Round } from '../../../railway/timetable/follow/follower.js';
 import { plural } from '../../../text/format.js';
 import type { Json } from '../../output/json.js';
 import { changesJson, describeExceeded, renderChanges, renderSkipped } from './changes-report.js';
-import { renderAmbiguous, renderDifferences, renderRefusals, tallyJson } from './import-report.js';
+import {
+  renderAmbiguous,
+  renderDifferences,
+  renderRefusals,
+  renderRemoved,
+  tallyJson,
+} from './import-report.js';
 import { outlineJson, renderOutline } from './outline.js';
 
 export function describeRound({ plan, tally }: Round): string {
@@ -21,6 +27,7 @@ export function renderFindings({ plan, tally, warnings, amending }: Round): stri
     plan.refusedCount + plan.findings.length > 0 ? renderOutline(plan) : '',
     ...warnings.map((warning) => `warning: ${warning}\n`),
     renderRefusals(tally),
+    renderRemoved(tally.removed, 'removed'),
     tally.ambiguous.length > 0 ? `${renderAmbiguous(tally)}${RESOLVE_AMBIGUITY}\n` : '',
   ];
   if (amending === undefined) {

@@ -10,7 +10,7 @@ import { expectedArrivalMs, expectedDepartureMs, type TimedJourney } from '../..
 import type { pb } from '../../../proto/index.js';
 import { foldName } from '../../../proto/station-names.js';
 import { dayNumber, type StationTransfer, type TransferTrains } from '../../../proto/station-transfers.js';
-import { distanceKm, isOneStation, type Station } from '../../../proto/stations.js';
+import { distanceKm, ONE_STATION_KM, type Station } from '../../../proto/stations.js';
 import { formatDuration } from '../../../text/quantities.js';
 import { duration, isOff } from './rule-values.js';
 
@@ -66,7 +66,7 @@ export const transferRules = {
 
 /** All times are in milliseconds, and null forbids the change. */
 export interface TransferRules {
-  /** The time for a change within a station. */
+  /** The time for a change within a station, or between stations within 400 m. */
   readonly minTransfer: number;
   /** The time for a change between two stations of one city. */
   readonly cityTransfer: number | null;
@@ -129,9 +129,27 @@ export function rowsOf({ transfers }: TransferRules): TransferRules['transfers']
   return rows;
 }
 
-/** Older versions published the platforms of some stations under separate codes. */
+/** A band of latitude that is wider than `ONE_STATION_KM`. */
+const BAND_DEGREES = 0.004;
+
+/** Stops within a short walk count as one station for a change, whatever their names. */
 const isWithinStation = (from: TransferStation, to: TransferStation): boolean =>
-  from.code === to.code || isOneStation(from, to);
+  from.code === to.code || distanceKm(from, to) <= ONE_STATION_KM;
+
+/** Returns for each station the indexes of the stations within a short walk. */
+export function withinWalk(stations: readonly TransferStation[]): number[][] {
+  const bands = new Map<number, number[]>();
+  const bandOf = stations.map(
+    ({ coordinates }) => coordinates && Math.floor(coordinates.latitude / BAND_DEGREES),
+  );
+  for (const [at, band] of bandOf.entries())
+    if (band !== undefined) bands.set(band, [...(bands.get(band) ?? []), at]);
+  return bandOf.map((band, at) =>
+    (band === undefined ? [] : [band - 1, band, band + 1])
+      .flatMap((each) => bands.get(each) ?? [])
+      .filter((other) => isWithinStation(stations[at]!, stations[other]!)),
+  );
+}
 
 /** Finds the row of the rules file. A row also applies to the opposite direction, unless that has its own row. */
 function ruleMs(rules: TransferRules, from: TransferStation, to: TransferStation): number | null | undefined {

@@ -9,6 +9,7 @@ import {
   type TransferStation,
   type TransferTimes,
   transferTimes,
+  withinWalk,
 } from '../rules/transfer-rules.js';
 
 export interface Timetable {
@@ -56,12 +57,13 @@ export class Network {
     this.numbers = new Map(stations.map(({ code }, number) => [code, number]));
     const named = new Set([...rules.transfers].flatMap(([from, onward]) => [from, ...onward.keys()]));
     this.unmatched = [...named].filter((name) => !byName.has(name) && !byName.has(nameKey(name)));
+    const walks = withinWalk(stations);
     this.transfers = stations.map((station, number) => {
       const listed = namesOf(station)
         .flatMap((name) => partners.get(name) ?? [])
         .flatMap((name) => byName.get(name) ?? []);
       const stated = station.transfers?.flatMap(({ to }) => this.numbers.get(to) ?? []) ?? [];
-      const near = [...(byCity.get(station.city) ?? []), ...(byName.get(nameKey(station.name)) ?? [])];
+      const near = [...(byCity.get(station.city) ?? []), ...walks[number]!];
       return [...new Set([number, ...near, ...listed, ...stated])].flatMap((to) => {
         const times = transferTimes(rules, station, stations[to]!);
         const { usualMs = Infinity, exceptions } = times;

@@ -11,6 +11,7 @@ import { compareText } from '../../../env/sorted.js';
 import { addDays } from '../../../proto/dates.js';
 import { dayNumber, type StationTransfer } from '../../../proto/station-transfers.js';
 import { searchFieldsOf } from '../../../proto/stations.js';
+import { dateIn } from '../../../text/time-zones.js';
 import { publishedId } from '../stations.js';
 import type {
   FindPublishedIds,
@@ -19,13 +20,24 @@ import type {
   PlannedTrip,
   TimetablePlan,
 } from '../timetable-plan.js';
+import { keepCities, removedCity } from './match-cities.js';
 import { type Ambiguity, DateMatcher, type DateOptions, type Placement } from './match-date.js';
 import { isUnchangedLine, type MatchedLines, matchLines } from './match-lines.js';
 import { StationMatcher } from './match-stations.js';
-import { mergeTransfers, publishedTransfers, withinLimit } from './match-transfers.js';
+import {
+  mergeTransfers,
+  namesUnmatched,
+  type PlacedTrip,
+  publishedTransfers,
+  removedTransfers,
+  withinLimit,
+} from './match-transfers.js';
 import { refuseOtherRailway, refuseRenamed } from './other-railway.js';
 import { Published, type Retry, type Tickets } from './published.js';
 import { comparableRuns, findWitnesses } from './witnesses.js';
+
+/** The transfers of a date are kept for this many days, because its trains may still be travelling. */
+const TRANSFER_DAYS_KEPT = 7;
 
 export interface MatchOptions extends Partial<DateOptions> {
   /** The prefix of the railway's ids (--railway), if it has one. */
@@ -59,13 +71,12 @@ export interface MatchedFeed {
   readonly ambiguous: readonly Ambiguity[];
   /** The ids of the feed's lines, both in the feed and in the cluster. */
   readonly lineIds: ReadonlySet<string>;
-  /**
-   * Returns the transfers to register, by station code, and the number that exceed a station's limit. Transfers of dates before
-   * `expiredBefore` are removed.
-   */
-  transfers(expiredBefore: string): {
+  /** Returns the transfers to register, by station code, and the number that exceed a station's limit. */
+  stationChanges(nowMs: number): {
     lists: ReadonlyMap<string, readonly StationTransfer[]>;
     leftOut: number;
+    /** Describes the stored transfers and cities that the import removes. */
+    removed: readonly string[];
   };
 }
 
@@ -79,12 +90,49 @@ export async function matchFeed(
   options: MatchOptions,
   retry?: Retry,
 ): Promise<MatchedFeed> {
-  const { isWhole = true, decisions = new Map() } = options;
-  // Lines that are not selected are matched too, because a train may have moved to or from one of them.
-  const plan = selected.withAllLines();
   const cluster = new Published(tickets, retry);
+  // Lines that are not selected are matched too, because a train may have moved to or from one of them.
+  const own = await matchPlan(cluster, selected.withAllLines(), options);
+  const neighbours = selected.withNeighbours?.();
+  const wide = neighbours ? await matchPlan(cluster, neighbours, { ...options, isLookUp: true }) : own;
+  return new Rewriting(
+    selected,
+    own.plan,
+    own.registered,
+    own.stations,
+    own.lines,
+    own.placements,
+    wide,
+  ).result(own.present, own.matcher, options.isWhole ?? true);
+}
+
+interface PlanOptions extends MatchOptions {
+  /** True if the plan will not be published, so that a conflict with another railway is no error. */
+  readonly isLookUp?: boolean;
+}
+
+interface MatchedPlan {
+  readonly plan: TimetablePlan;
+  readonly registered: ReadonlyMap<string, Station>;
+  readonly stations: StationMatcher;
+  readonly lines: MatchedLines;
+  readonly placements: (trip: PlannedTrip) => Placement | undefined;
+  readonly present: readonly RunSummary[];
+  readonly matcher: DateMatcher;
+}
+
+async function matchPlan(
+  cluster: Published,
+  plan: TimetablePlan,
+  options: PlanOptions,
+): Promise<MatchedPlan> {
+  const { isWhole = true, decisions = new Map() } = options;
   const { stations, lines, present, known } = await matchCatalogue(cluster, plan, options);
-  const registered = await stations.registrations();
+  const registered = keepCities(
+    await stations.registrations(),
+    (code) => stations.publishedOf(code),
+    isWhole,
+  );
   // A train may have moved here from a neighbouring service date, as from 00:10 to 24:10 of the day before.
   const neighbours = await cluster.runs(
     [...lines.owners.keys()].filter((line) => known.has(line)),
@@ -95,11 +143,7 @@ export async function matchFeed(
     decisions,
   });
   const placements = await matcher.match(plan);
-  return new Rewriting(selected, plan, registered, stations, lines, placements).result(
-    present,
-    matcher,
-    isWhole,
-  );
+  return { plan, registered, stations, lines, placements, present, matcher };
 }
 
 /**
@@ -129,7 +173,7 @@ export const publishedIds =
 async function matchCatalogue(
   cluster: Published,
   plan: TimetablePlan,
-  { railway, isRenamed = false }: MatchOptions,
+  { railway, isRenamed = false, isLookUp = false }: PlanOptions,
 ): Promise<{
   known: ReadonlyMap<string, Line>;
   stations: StationMatcher;
@@ -152,6 +196,7 @@ async function matchCatalogue(
   const witnesses = findWitnesses(plan, [...comparableRuns(elsewhen, dates), ...present]);
   await stations.match(witnesses.all, known);
   const lines = await matchLines(plan, known, stations, witnesses);
+  if (isLookUp) return { known, stations, lines, present };
   const conflicts = { stations: known.size === 0 ? [] : await stations.conflicts(), lines: lines.conflicts };
   if (!isRenamed) refuseOtherRailway(stations, known, conflicts);
   if (
@@ -162,6 +207,10 @@ async function matchCatalogue(
     refuseRenamed((await matchCatalogue(cluster, plan, { railway, isRenamed: true })).stations);
   return { known, stations, lines, present };
 }
+
+/** Lists the published codes of each station, with its code in the feed. */
+const codesOf = (stations: ReadonlyMap<string, Station>, catalogue: StationMatcher): [string, string[]][] =>
+  [...stations].map(([own, station]) => [own, [station, ...catalogue.twinsOf(own)].map(({ code }) => code)]);
 
 class Rewriting {
   /** The ids that the selected lines have in the feed. */
@@ -174,6 +223,8 @@ class Rewriting {
     private readonly catalogue: StationMatcher,
     private readonly lines: MatchedLines,
     private readonly placements: (trip: PlannedTrip) => Placement | undefined,
+    /** The match that includes the neighbouring dates. */
+    private readonly wide: MatchedPlan,
   ) {
     this.#selected = new Set([...selection.lines.map(({ line }) => line), ...selection.idleLines]);
   }
@@ -209,38 +260,65 @@ class Rewriting {
         : [],
       ambiguous: matcher.ambiguous.filter(({ feedLine }) => this.#selected.has(feedLine)),
       lineIds: new Set([...ownIds, ...this.#selected]),
-      transfers: (expiredBefore) => this.#transfers(expiredBefore, isWhole),
+      stationChanges: (nowMs) =>
+        this.#stationChanges(lines, dayNumber(dateIn('UTC', nowMs)) - TRANSFER_DAYS_KEPT, isWhole),
     };
   }
 
-  #transfers(expiredBefore: string, isWhole: boolean): ReturnType<MatchedFeed['transfers']> {
+  #stationChanges(
+    lines: readonly PlannedLine[],
+    firstDay: number,
+    isWhole: boolean,
+  ): ReturnType<MatchedFeed['stationChanges']> {
+    const served = new Set(lines.flatMap(({ stations }) => stations.map(({ code }) => code)));
+    const stations = [...this.stations].filter(([, { code }]) => served.has(code));
+    const removed = stations.flatMap(([own, station]) =>
+      removedCity(this.catalogue.publishedOf(own), station),
+    );
     const lists = new Map<string, readonly StationTransfer[]>();
     let leftOut = 0;
-    if (this.plan.transfers === undefined) return { lists, leftOut };
-    const codes = new Map(
-      [...this.stations].map(([own, station]) => [
-        own,
-        [station, ...this.catalogue.twinsOf(own)].map(({ code }) => code),
-      ]),
-    );
-    const imported = publishedTransfers(
-      this.plan,
-      (trip) => this.placements(trip)?.run,
-      (own) => codes.get(own) ?? [],
-    );
+    if (this.plan.transfers === undefined) return { lists, leftOut, removed };
+    const codes = new Map([
+      ...codesOf(this.wide.registered, this.wide.stations),
+      ...codesOf(this.stations, this.catalogue),
+    ]);
+    const imported = publishedTransfers(this.plan, this.#placedTrips(), (own) => codes.get(own) ?? []);
     const covered = new Set(isWhole ? [...codes.values()].flat() : []);
     const days = new Set(isWhole ? this.plan.dates.map(({ date }) => dayNumber(date)) : []);
-    const firstDay = dayNumber(expiredBefore);
-    for (const [own, { code }] of this.stations) {
-      const all = mergeTransfers(this.catalogue.publishedOf(own)?.transfers ?? [], imported.get(code) ?? [], {
-        hasDay: (day) => day < firstDay || days.has(day),
+    const isUnjudged = namesUnmatched(this.wide.present, this.#unmatched());
+    for (const [own, { code }] of stations) {
+      const stored = this.catalogue.publishedOf(own)?.transfers ?? [];
+      const all = mergeTransfers(stored, imported.get(code) ?? [], {
+        hasDay: (day, transfer) => day < firstDay || (days.has(day) && !isUnjudged(day, transfer)),
         hasStation: (to) => covered.has(to),
       });
       const kept = withinLimit(all);
       leftOut += all.length - kept.length;
+      removed.push(...removedTransfers(code, stored, kept, firstDay));
       for (const each of codes.get(own) ?? []) lists.set(each, kept);
     }
-    return { lists, leftOut };
+    return { lists, leftOut, removed };
+  }
+
+  /** Generates the trips in the order of their dates, so that a date's transfers do not depend on the imported range. */
+  *#placedTrips(): IterableIterator<PlacedTrip> {
+    const [first, last] = [this.plan.dates[0]!.feedDate, this.plan.dates.at(-1)!.feedDate];
+    for (const [plan, placements, hasDate] of [
+      [this.wide.plan, this.wide.placements, (date: string) => date < first],
+      [this.plan, this.placements, () => true],
+      [this.wide.plan, this.wide.placements, (date: string) => date > last],
+    ] as const)
+      for (const trip of plan.trips()) {
+        const run = hasDate(trip.feedDate) ? placements(trip)?.run : undefined;
+        if (run !== undefined) yield { trip, run, isImported: plan === this.plan };
+      }
+  }
+
+  /** Returns the runs on sale that no train of the feed has matched. */
+  #unmatched(): RunSummary[] {
+    const { plan, placements, present } = this.wide;
+    const matched = new Set(Array.from(plan.trips(), (trip) => placements(trip)?.there));
+    return present.filter((run) => !run.cancelled && !matched.has(run));
   }
 
   *#runs(): IterableIterator<MatchedRun> {

@@ -2,7 +2,8 @@
  * Rewrites a feed's transfers into published stations, lines and trains, and merges them with the catalogue's. A transfer between
  * particular trains is stored with its dates, because a trip can have another published name on each date.
  */
-import type { RunKey } from '../../../client/types/ticket-types.js';
+import type { RunKey, RunSummary } from '../../../client/index.js';
+import { addDays } from '../../../proto/dates.js';
 import {
   dayNumber,
   type StationTransfer,
@@ -10,12 +11,18 @@ import {
   type TransferTrains,
   transferBytes,
 } from '../../../proto/station-transfers.js';
+import { plural } from '../../../text/format.js';
 import { groupBy } from '../group-by.js';
 import type { PlannedTrip, TimetablePlan } from '../timetable-plan.js';
-import type { FeedTransfer, TransferEnd } from '../transfers.js';
+import { type FeedTransfer, rankOf, type TransferEnd, WAIT_MS_MAX, weightOf } from '../transfers.js';
 
-/** A row applies to the trains that depart up to this long after the arrival. */
-const WAIT_MS_MAX = 12 * 3_600_000;
+/** A trip with its published key. */
+export interface PlacedTrip {
+  readonly trip: PlannedTrip;
+  readonly run: RunKey;
+  /** False for a trip of a neighbouring date, whose arrivals are left to the import of that date. */
+  readonly isImported: boolean;
+}
 
 /** An arrival or a departure. */
 interface Call extends TransferEnd {
@@ -24,16 +31,16 @@ interface Call extends TransferEnd {
 }
 
 /**
- * @param runOf Returns the published key of a trip, if it has one.
+ * @param trips The trips of the plan's dates and of the neighbouring ones.
  * @param codesOf Returns the published codes of a station of the feed.
  * @returns the transfers by the published code of the arrival station
  */
 export function publishedTransfers(
   plan: TimetablePlan,
-  runOf: (trip: PlannedTrip) => RunKey | undefined,
+  trips: Iterable<PlacedTrip>,
   codesOf: (station: string) => readonly string[],
 ): ReadonlyMap<string, readonly StationTransfer[]> {
-  const calls = new Calls(plan, runOf);
+  const calls = new Calls(plan, trips);
   const rewrite = (row: FeedTransfer): StationTransfer[] =>
     calls.trainsOf(row).flatMap((trains) =>
       codesOf(row.to.station).map((to) => ({
@@ -47,11 +54,6 @@ export function publishedTransfers(
   return new Map([...byStation].map(([code, rows]) => [code, rows.flatMap(rewrite)]));
 }
 
-/** One trip outweighs two routes (GTFS reference, transfers.txt), and one route outweighs two platforms. */
-const weightOf = ({ trip, route, stopId }: TransferEnd): number =>
-  (trip ? 9 : 0) + (route ? 3 : 0) + (stopId ? 1 : 0);
-const rankOf = ({ from, to }: FeedTransfer): number => weightOf(from) + weightOf(to);
-
 const fits = ({ route, stopId }: TransferEnd, call: Call): boolean =>
   (route === '' || route === call.route) && (stopId === '' || stopId === call.stopId);
 
@@ -62,18 +64,17 @@ class Calls {
   readonly #arrivals: ReadonlyMap<string, readonly Call[]>;
   readonly #departures: ReadonlyMap<string, readonly Call[]>;
 
-  constructor(plan: TimetablePlan, runOf: (trip: PlannedTrip) => RunKey | undefined) {
+  constructor(plan: TimetablePlan, trips: Iterable<PlacedTrip>) {
     const stations = new Set(
       plan.transfers?.filter(rankOf).flatMap(({ from, to }) => [from.station, to.station]),
     );
     const [arrivals, departures]: [Call[], Call[]] = [[], []];
-    for (const trip of stations.size === 0 ? [] : plan.trips()) {
-      const run = runOf(trip);
+    for (const { trip, run, isImported } of stations.size === 0 ? [] : trips) {
       const { stops, dayStartMs } = trip.part?.alone ?? trip.planned;
       for (const [at, { station, arrivalS, departureS }] of stops.entries()) {
-        if (run === undefined || !stations.has(station)) continue;
+        if (!stations.has(station)) continue;
         const call = { run, station, trip: trip.id, route: trip.route, stopId: trip.stopIds[at] ?? '' };
-        if (at > 0) arrivals.push({ ...call, timeMs: dayStartMs + 1_000 * arrivalS });
+        if (at > 0 && isImported) arrivals.push({ ...call, timeMs: dayStartMs + 1_000 * arrivalS });
         if (at < stops.length - 1) departures.push({ ...call, timeMs: dayStartMs + 1_000 * departureS });
       }
     }
@@ -111,9 +112,37 @@ function selected(end: TransferEnd, calls: readonly Call[]): TransferTrains[] | 
   return trains.length > 0 ? trains : undefined;
 }
 
+/**
+ * Returns a test of whether a stored transfer names a run that is on sale, but that no train of the feed has matched. The feed cannot
+ * judge such a transfer, as when it ends before the date of the departing train.
+ */
+export function namesUnmatched(
+  runs: readonly RunSummary[],
+  unmatched: readonly RunSummary[],
+): Replaced['hasDay'] {
+  const nameOf = ({ line, train }: TransferTrains): string => `${line}\n${train}`;
+  const byName = groupBy(unmatched, ({ run }) => [nameOf(run)]);
+  const byDay = groupBy(runs, ({ run }) => [dayNumber(run.date)]);
+  const named = (trains: readonly TransferTrains[]): RunSummary[] =>
+    trains.flatMap((each) => byName.get(nameOf(each)) ?? []);
+  return (day, { arriving, departing }) => {
+    const arrives = ({ run }: RunSummary): boolean =>
+      arriving.length === 0 ||
+      arriving.some(({ line, train }) => line === run.line && (train === '' || train === run.train));
+    const isReached = (next: RunSummary): boolean =>
+      (byDay.get(day) ?? []).some(
+        (first) =>
+          arrives(first) &&
+          first.departureMs <= next.arrivalMs &&
+          next.departureMs <= first.arrivalMs + WAIT_MS_MAX,
+      );
+    return named(arriving).some(({ run }) => dayNumber(run.date) === day) || named(departing).some(isReached);
+  };
+}
+
 /** The part of the catalogue's transfers that an import replaces. */
 export interface Replaced {
-  readonly hasDay: (day: number) => boolean;
+  readonly hasDay: (day: number, transfer: StationTransfer) => boolean;
   readonly hasStation: (code: string) => boolean;
 }
 
@@ -125,12 +154,10 @@ export function mergeTransfers(
 ): StationTransfer[] {
   const kept = stored.flatMap((each) => {
     if (each.days.length === 0) return replaced.hasStation(each.to) ? [] : [each];
-    const days = each.days.filter((day) => !replaced.hasDay(day));
+    const days = each.days.filter((day) => !replaced.hasDay(day, each));
     return days.length === 0 ? [] : [{ ...each, days }];
   });
-  const alike = groupBy([...kept, ...imported], ({ to, neededS, arriving, departing, rank }) => [
-    JSON.stringify([to, neededS, arriving, departing, rank]),
-  ]);
+  const alike = groupBy([...kept, ...imported], (each) => [contentOf(each)]);
   return [...alike.keys()]
     .sort()
     .map((key) => alike.get(key)!)
@@ -139,6 +166,32 @@ export function mergeTransfers(
       days: [...new Set(same.flatMap(({ days }) => days))].sort((a, b) => a - b),
     }))
     .sort((a, b) => b.rank - a.rank || strictness(b) - strictness(a));
+}
+
+const contentOf = ({ to, neededS, arriving, departing, rank }: StationTransfer): string =>
+  JSON.stringify([to, neededS, arriving, departing, rank]);
+
+/** Describes the stored transfers of a station that its new list lacks. Dates before `firstDay` have expired, and do not count. */
+export function removedTransfers(
+  from: string,
+  stored: readonly StationTransfer[],
+  list: readonly StationTransfer[],
+  firstDay: number,
+): string[] {
+  const daysOf = new Map(list.map((each) => [contentOf(each), each.days]));
+  const place = (code: string, trains: readonly TransferTrains[]): string =>
+    trains.length === 0
+      ? code
+      : `${code} (${trains.map(({ line, train }) => `${line} ${train}`.trim()).join(', ')})`;
+  return stored.flatMap((each) => {
+    const kept = daysOf.get(contentOf(each));
+    const lost = each.days.filter((day) => day >= firstDay && !kept?.includes(day));
+    if (each.days.length === 0 ? kept !== undefined : lost.length === 0) return [];
+    const kind = each.neededS === undefined ? 'forbidden transfer' : `transfer of ${each.neededS} s`;
+    const dates =
+      lost.length === 0 ? '' : ` on ${plural(lost.length, 'date')} from ${addDays('1970-01-01', lost[0]!)}`;
+    return `${kind} from ${place(from, each.arriving)} to ${place(each.to, each.departing)}${dates}`;
+  });
 }
 
 const strictness = ({ neededS = Number.MAX_SAFE_INTEGER }: StationTransfer): number => neededS;

@@ -42,7 +42,7 @@ function matched(
     published: there,
     missing: there.filter((run) => !plans.some((plan) => runOf(plan) === run)),
     ambiguous: [],
-    transfers: () => ({ lists: new Map(), leftOut: 0 }),
+    stationChanges: () => ({ lists: new Map(), leftOut: 0, removed: [] }),
     lineIds: new Set(lines),
   };
 }

@@ -18,6 +18,7 @@ import { inParallel } from '../../../env/in-parallel.js';
 import { compareText } from '../../../env/sorted.js';
 import { addDays } from '../../../proto/dates.js';
 import { compareLines } from '../../../proto/line-ranges.js';
+import type { StationTransfer } from '../../../proto/station-transfers.js';
 import { matchesTrain } from '../../../proto/train-names.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { groupBy } from '../group-by.js';
@@ -33,8 +34,6 @@ import { countRefused, newTally, type Tally } from './tally.js';
 /** The maximum number of lines that the placement driver accepts in one request. */
 export const LINES_PER_BATCH = 256;
 const LISTS_IN_FLIGHT = 32;
-/** The transfers of a date are kept for this many days, because its trains may still be travelling. */
-const TRANSFER_DAYS_KEPT = 7;
 const RETRY_AFTER_MS = 500;
 /** The maximum number of request ids that the import tries for one run. After that, it counts the run as rejected. */
 const ATTEMPTS_MAX = 5;
@@ -92,7 +91,10 @@ class Publication {
       const { client, match, isDryRun = false, onProgress } = this.#options;
       onProgress(0, 'matching the published runs');
       const feed = await match((request) => this.#withRetries(request));
-      if (!isDryRun) await this.#registerLines(feed);
+      const { lists, leftOut, removed } = feed.stationChanges(started);
+      this.#tally.transfersLeftOut = leftOut;
+      this.#tally.removed = removed;
+      if (!isDryRun) await this.#registerLines(feed, lists);
       for (const [date, runs] of groupBy(feed.published, ({ run }) => [run.date]))
         this.#tally.days.set(date, runs);
       for (const each of feed.ambiguous) this.#tally.ambiguous.push(each);
@@ -122,12 +124,11 @@ class Publication {
     return this.#options.nowMs() - this.#answeredMs > this.#giveUpAfterMs;
   }
 
-  async #registerLines(feed: MatchedFeed): Promise<void> {
+  async #registerLines(
+    feed: MatchedFeed,
+    lists: ReadonlyMap<string, readonly StationTransfer[]>,
+  ): Promise<void> {
     const { client, linesPerGroup = 1 } = this.#options;
-    const { lists, leftOut } = feed.transfers(
-      addDays(dateIn('UTC', this.#options.nowMs()), -TRANSFER_DAYS_KEPT),
-    );
-    this.#tally.transfersLeftOut = leftOut;
     const lines = feed.timetable.lines.map(({ line, name, stations }) => ({
       line,
       name,

@@ -37,6 +37,8 @@ export interface Tally {
   readonly renumbered: string[];
   /** The transfers that exceed the limit of their station. */
   transfersLeftOut: number;
+  /** Describes the stored transfers and cities that the import removes. */
+  removed: readonly string[];
   /** Trains that were not published, because each may be a published run. Those runs are left unchanged. */
   readonly ambiguous: Ambiguity[];
   readonly refused: Map<string, Refused>;
@@ -61,6 +63,7 @@ export function newTally(): Tally {
     cancelled: [],
     renumbered: [],
     transfersLeftOut: 0,
+    removed: [],
     ambiguous: [],
     refused: new Map(),
     left: 0,
