@@ -1,7 +1,7 @@
 /** Reads one CSV file of a GTFS feed, and reports its parse errors as findings. */
 import { type CsvRow, readTable as rowsOf, TableError } from '../../text/table.js';
 import type { FeedSource } from './feed-source.js';
-import type { Findings } from './finding.js';
+import { Findings, TimetableError } from './finding.js';
 
 export interface CsvColumns {
   readonly required: readonly string[];
@@ -35,4 +35,23 @@ export async function* readTable(
         : '';
     findings.fail(error.code, file, error.line, `${error.message}${advice}`);
   }
+}
+
+/** Reads an optional file on which no train depends. Its errors become warnings that end with `consequence`. */
+export async function* readAdvisoryTable(
+  feed: FeedSource,
+  file: string,
+  columns: CsvColumns,
+  findings: Findings,
+  consequence: string,
+): AsyncGenerator<CsvRow> {
+  if (!isGiven(feed, file)) return;
+  const own = new Findings();
+  try {
+    yield* readTable(feed, file, columns, own);
+  } catch (error) {
+    if (!(error instanceof TimetableError)) throw error;
+  }
+  for (const { code, line, message } of own.list())
+    findings.warn(code, file, line, `${message}; ${consequence}`);
 }

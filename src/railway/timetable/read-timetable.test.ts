@@ -131,7 +131,6 @@ describe('dates', () => {
     ['2026-11-01,2026-12-06', 'until 2026-12-06, but the import ends on 2026-12-07'],
     ['20261202,', 'from 2026-12-02, but the import starts on 2026-12-01'],
     [',', undefined],
-    ['soon,later', undefined],
   ])('outside the period %s of feed_info.txt are a warning', async (period, complaint) => {
     const plan = await planOf({ 'feed_info.txt': `feed_lang,feed_start_date,feed_end_date\nde,${period}\n` });
     expect(plan.runCount).toBe(13);
@@ -148,6 +147,28 @@ describe('dates', () => {
 
   it('are at least one and at most 400', async () => {
     for (const days of [0, 401, 1.5]) await expect(planOf({}, { days })).rejects.toThrow(TimetableError);
+  });
+});
+
+describe('data on which no train depends', () => {
+  const stops = (position: string): string =>
+    `stop_id,stop_name,stop_lat,stop_lon\nK,Köln,${position}\nD,Deutz,${position}\nB,Berlin,0,0\nH,Hannover,,\n`;
+
+  it.each([
+    ['feed_info.txt', 'feed_start_date,feed_end_date\nsoon,later\n', ['BAD_VALUE', 'BAD_VALUE']],
+    ['feed_info.txt', 'feed_lang,feed_end_date\n"de,20261231\n', ['BAD_CSV']],
+    ['feed_info.txt', 'feed_publisher_name,feed_lang\nBahn,de\n', []],
+    ['feed_info (1).txt', 'feed_end_date\n20261231\n', ['MISSING_FILE']],
+    ['translations (1).txt', 'trans_id,translation\nKöln Hbf,Colonia\n', ['MISSING_FILE']],
+    ['translations.txt', 'name,translation\nKöln Hbf,Colonia\n', ['MISSING_COLUMN']],
+    ['stops.txt', stops('5.094.303,6.95'), ['BAD_VALUE']],
+    ['stops.txt', stops('116.3,39.8'), ['BAD_VALUE']],
+    ['stops.txt', stops('50.94,'), ['BAD_VALUE']],
+    ['stops.txt', stops('"50,94","6,95"'), []],
+  ])('causes a warning only if it is unreadable: %s with %j', async (file, text, codes) => {
+    const plan = await planOf({ [file]: text });
+    expect(plan.runCount).toBe(13);
+    expect(plan.findings.map(({ code }) => code)).toEqual(codes);
   });
 });
 

@@ -64,8 +64,10 @@ export async function readStations(
 ): Promise<ReadonlyMap<string, FeedStation>> {
   const stops = new Map<string, Stop>();
   const unclear = new Map<string, string>();
+  const misplaced: Stop[] = [];
   for await (const row of readTable(feed, 'stops.txt', { required: ['stop_id', 'stop_name'] }, findings)) {
     const stop = stopOf(row);
+    if (hasBadCoordinates(row)) misplaced.push(stop);
     if (stop.id === '') findings.warn('BAD_VALUE', 'stops.txt', row.line, 'no stop_id: the row is left out');
     else if (stops.has(stop.id)) {
       const { name = '', line } = stops.get(stop.id) ?? stop;
@@ -82,6 +84,7 @@ export async function readStations(
         );
     } else stops.set(stop.id, stop);
   }
+  warnOfCoordinates(misplaced, findings);
   const translations = await readTranslations(feed, findings);
   const platformsOf = new Map<Stop, Stop[]>();
   for (const stop of stops.values()) {
@@ -194,10 +197,27 @@ function stopOf(row: CsvRow): Stop {
   };
 }
 
-/** Feeds write an unknown position as empty fields or as 0, 0. A spreadsheet may write a decimal comma. */
+/** A spreadsheet may write a decimal comma. */
+const degreesText = (row: CsvRow, column: string): string =>
+  row.get(column).normalize('NFKC').replace(',', '.');
+
+function hasBadCoordinates(row: CsvRow): boolean {
+  const [latitude, longitude] = [degreesText(row, 'stop_lat'), degreesText(row, 'stop_lon')];
+  if (latitude === '' || longitude === '') return latitude !== longitude;
+  return !isOnEarth({ latitude: Number(latitude), longitude: Number(longitude) });
+}
+
+/** Warns only once, because a spreadsheet mangles every row, and that would hide the other warnings. */
+function warnOfCoordinates([first, ...others]: readonly Stop[], findings: Findings): void {
+  if (first === undefined) return;
+  const stops = others.length === 0 ? first.id : `${first.id} and ${others.length} more`;
+  const message = `stop_lat or stop_lon of ${stops} is invalid, so cities and transfer times may be wrong: write degrees as 50.943`;
+  findings.warn('BAD_VALUE', 'stops.txt', first.line, message);
+}
+
+/** Feeds write an unknown position as empty fields or as 0, 0. */
 function coordinatesOf(row: CsvRow): Coordinates | undefined {
-  const degrees = (column: string): number =>
-    Number.parseFloat(row.get(column).normalize('NFKC').replace(',', '.'));
+  const degrees = (column: string): number => Number.parseFloat(degreesText(row, column));
   const point = { latitude: degrees('stop_lat'), longitude: degrees('stop_lon') };
   return isOnEarth(point) && (point.latitude !== 0 || point.longitude !== 0) ? point : undefined;
 }
