@@ -197,12 +197,17 @@ export interface TicketsApi {
    * Iterates over the runs of a line, sorted by train and date. Pages are fetched on demand, and `timeoutMs` applies to each
    * page.
    * @param options.date Lists only the runs with this date of origin.
+   * @param options.cancelled Lists only the cancelled runs.
    * @param options.suspended Lists only the runs with `suspended` or `suspensionLifted`.
    * @throws RailkvError LINE_NOT_FOUND.
    */
   runs(
     line: string,
-    options?: ReadCallOptions & { readonly date?: string; readonly suspended?: boolean },
+    options?: ReadCallOptions & {
+      readonly date?: string;
+      readonly suspended?: boolean;
+      readonly cancelled?: boolean;
+    },
   ): AsyncIterable<RunSummary>;
 
   /**

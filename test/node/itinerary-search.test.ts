@@ -56,6 +56,14 @@ beforeEach(async () => {
 });
 afterEach(() => sim.cluster.shutDown());
 
+function addFares(...journeys: [from: string, to: string][]): void {
+  const { fares } = sim.services;
+  sim.services.fares = {
+    ...fares,
+    pairs: [...fares.pairs, ...journeys.map(([from, to]) => ({ ...fares.pairs[0]!, from, to }))],
+  };
+}
+
 const search = (request: Partial<ItinerarySearchRequest> = {}) =>
   sim.gateway.railkv.itineraries.search({ ...JOURNEY, ...request });
 const trains = async (request?: Partial<ItinerarySearchRequest>): Promise<string[]> =>
@@ -84,6 +92,7 @@ it('finds a connection across lines, with the seats and fares of each leg', asyn
 });
 
 it('offers a connection once the faster direct trains lack the seats', async () => {
+  addFares(['vnp', 'hgh']);
   const direct = ['Z1', 'Z2', 'Z3', 'Z4', 'Z5', 'Z6'];
   for (const [at, train] of direct.entries()) await publish(coast(train), ['VNP', -100], ['HGH', at]);
   for (const train of direct)
@@ -106,6 +115,7 @@ it('avoids a cancelled or closed train immediately, and finds a new one after a 
 });
 
 it('changes at a later station if a train is full only before it', async () => {
+  addFares(['vnp', 'shh'], ['shh', 'hgh']);
   await publish(coast('K1'), ['VNP', 0], ['AOH', 90], ['SHH', 100]);
   await publish(coast('K3'), ['AOH', 120], ['SHH', 130], ['HGH', 140]);
   await sim.railway.tickets.buy({
@@ -117,6 +127,17 @@ it('changes at a later station if a train is full only before it', async () => {
     passengers: ['p', 'q'],
   });
   expect((await search()).itineraries.at(-1)?.legs.map(({ to }) => to.station)).toEqual(['SHH', 'HGH']);
+});
+
+it('changes at a later station if the ride to the first has no fare', async () => {
+  await publish(coast('K1'), ['VNP', 0], ['SHH', 10], ['AOH', 100]);
+  await publish(coast('K3'), ['SHH', 90], ['AOH', 130], ['HGH', 140]);
+  await sim.cluster.run(5_000);
+  for (const { itineraries } of [await search(), await sim.sales.itineraries(JOURNEY)])
+    expect(itineraries.at(-1)).toMatchObject({
+      price: { amount: FARE + COAST_FARE },
+      legs: [{ run: coast('K1') }, { run: coast('K3') }],
+    });
 });
 
 it("searches and sells by the timetable's transfers, which a later registration keeps", async () => {
@@ -207,6 +228,7 @@ it('connects a late train with a later one', async () => {
 });
 
 it('follows a change of the rules, and reports a station that they misspell', async () => {
+  addFares(['shh', 'hgh']);
   await publish(coast('D9'), ['SHH', 10], ['HGH', 40]);
   for (const [rules, expected] of [
     ['minTransfer: 15m', ['G1 D1']],

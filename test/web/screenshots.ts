@@ -59,6 +59,7 @@ async function buy(page: Page, url: string, stop: (name: string) => Promise<unkn
   await stop('trains');
   await page.locator('a.fare').first().click();
   await page.locator('#document-0').fill(url.endsWith('/zh/') ? 'G23456789' : 'E12345678');
+  await page.locator('#seats > summary').click();
   await page.locator('[name=seat]').nth(12).check();
   await stop('seats');
   await page.locator('.summary .primary').click();
@@ -73,7 +74,7 @@ async function desktop(browser: Browser, shop: string): Promise<void> {
   await buy(page, `${shop}/en/`, async (name) => {
     if (name === 'search') await save('shop', page);
     if (name !== 'seats') return;
-    await page.evaluate(`document.querySelector('.columns').scrollIntoView(); scrollBy(0, -16)`);
+    await page.evaluate(`document.querySelector('#seats').scrollIntoView(); scrollBy(0, -16)`);
     await save('shop-seats', page);
   });
   await close();

@@ -106,8 +106,11 @@ describe.skipIf(lacksBrowser)('the shop in Chromium', () => {
     await arrive('Hangzhou East to');
     await page.locator('.connection a.fare').first().click();
     await page.locator('#document-0').fill(document);
+    expect((await button(page, en.reserve).boundingBox())?.y).toBeLessThan(2_000);
+    await page.locator('#classes > summary').click();
     await page.locator('#leg-0').getByRole('button', { name: 'First class' }).click();
     await page.locator('#leg-0 [aria-current]', { hasText: 'First class' }).waitFor();
+    await page.locator('#seats > summary').click();
     await page.locator('[name=seat]').last().check();
     const seat = (await page.locator('[name=seat]:checked').inputValue()).split('-')[1]!;
     await Promise.all([page.waitForEvent('load'), page.locator('[value="seats:2"]').click()]);
@@ -185,6 +188,7 @@ describe.skipIf(lacksBrowser)('the shop in Chromium', () => {
       await page.locator('#fare-1').selectOption({ index: 1 });
       if (!options.script) await button(page, texts.updateSummary).click();
       await page.locator('output', { hasText: '¥829.50' }).waitFor();
+      await page.locator('#seats > summary').click();
       await page.locator('[value="coach:5"]').click();
       const seats = page.locator('[name=seat][value^="5-"]');
       for (const at of [0, 1]) await seats.nth(at).check();
@@ -251,6 +255,8 @@ describe.skipIf(lacksBrowser)('the shop in Chromium', () => {
     await keyboard.press('Enter');
     await tabTo('#document-0');
     await keyboard.type(document);
+    await tabTo('#seats > summary');
+    await keyboard.press('Enter');
     await tabTo('[name=seat]');
     // The second choice replaces the first, because there is one passenger.
     for (const key of ['Space', 'ArrowRight', 'ArrowUp', 'Space']) await keyboard.press(key);
@@ -280,9 +286,11 @@ describe.skipIf(lacksBrowser)('the shop in Chromium', () => {
     await openForm(page, addDays(date, 2));
     const entries = await page.evaluate('history.length');
     await page.locator('#document-0').fill(document);
+    await page.getByText(en.preferenceAndSaving).click();
     await page.locator('#label-0').fill('Mei');
     await press(button(page, en.addPassenger));
     expect(await page.evaluate('document.activeElement.id')).toBe('document-1');
+    await page.locator('#seats > summary').click();
     await press(page.locator('[value="coach:6"]'));
     for (const seat of ['6-5F', '6-4D']) await page.locator(`[name=seat][value="${seat}"]`).check();
     const seated = /Mei\s+Coach\s6, seat\s5F\s+2\s+Passenger 2\s+Coach\s6, seat\s4D/;

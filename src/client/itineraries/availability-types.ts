@@ -70,6 +70,8 @@ export interface RunAvailability {
   readonly open: boolean;
   /** The reason of the cancellation, if the run is cancelled. */
   readonly cancelled: string | undefined;
+  /** For a cancelled run, the indexes of the stops that had no boarding or no alighting before. A node of 0.5 does not report them. */
+  readonly closedBefore?: Readonly<Record<'boarding' | 'alighting', readonly number[]>> | undefined;
   /** The reason of the latest amendment, if there is one. A node of 0.5 does not report it. */
   readonly amended?: string | undefined;
   /** The sale times: no opening, one for the run or one for each stop, and the seconds by which the closing precedes a departure. */

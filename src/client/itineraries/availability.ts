@@ -28,6 +28,7 @@ const runAvailabilityFrom = (run: pb.RunAvailability): RunAvailability => ({
   planVersion: run.planVersion,
   open: run.open,
   cancelled: run.cancelled ? run.cancelReason : undefined,
+  closedBefore: run.closedBefore ?? undefined,
   amended: run.amendReason || undefined,
   sale: run.sale ? { opensMs: run.sale.opensMs, closesBeforeS: run.sale.closesBeforeS } : undefined,
   delays: run.delays ? runDelaysFrom(run.delays) : undefined,

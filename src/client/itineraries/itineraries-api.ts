@@ -10,7 +10,7 @@ export interface ItinerariesApi {
   /**
    * Finds the best itineraries of a date, with the seats and fares of every leg. An itinerary is left out if another one departs no
    * earlier, arrives no later and has no more changes. The search avoids trains that are sold out, closed or cancelled, and changes
-   * that a delay has made too short. It needs the order service.
+   * that a delay has made too short. It uses rides without a fare only if it finds no other itinerary. It needs the order service.
    * @throws RailkvError STATION_NOT_FOUND, INVALID_REQUEST or SERVICES_AWAY.
    */
   search(request: ItinerarySearchRequest): Promise<ItinerarySearchResult>;

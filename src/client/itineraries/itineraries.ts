@@ -19,18 +19,16 @@ import type { ServiceCalls } from '../orders/service-calls.js';
 import type { Deadline } from '../retry/deadline.js';
 import { matchStations, type Search } from '../tickets/search.js';
 import { runKeyFrom, stopFrom } from '../tickets/ticket-results.js';
-import type { Offer } from '../types/ticket-types.js';
 import { fareTablesFrom, groupAvailabilityFrom } from './availability.js';
 import type { Availability, AvailabilityQuery, FareTables } from './availability-types.js';
 import type {
   ItinerariesApi,
-  Itinerary,
   ItinerarySearchRequest,
   ItinerarySearchResult,
   TimetablePage,
   TrainSchedule,
 } from './itineraries-api.js';
-import { type CheckedItinerary, LegCheck, type PlannedLeg, planEnds, priceOf } from './leg-check.js';
+import { LegCheck, type PlannedLeg, planEnds, priceOf } from './leg-check.js';
 import { LegReads } from './leg-reads.js';
 
 export class Itineraries implements ItinerariesApi {
@@ -79,7 +77,9 @@ export class Itineraries implements ItinerariesApi {
     );
     const asked = { ...ends, date: request.date, changes, afterMs };
 
-    const legs = new LegReads(this.reads, deadline, request.read ?? 'stale');
+    const legs = new LegReads(this.reads, deadline, request.read ?? 'stale', (offers) =>
+      this.orders.fares(offers, callOf(deadline)),
+    );
     const wanted = { ends, passengers, direct: request.direct !== false, nowMs: deadline.clock.wallMs() };
     const found = await new LegCheck(legs, wanted).search(async (obstacles) => {
       const plan = await this.services.ask(ITINERARIES.plan, { ...asked, obstacles }, callOf(deadline));
@@ -93,23 +93,9 @@ export class Itineraries implements ItinerariesApi {
     });
     return {
       ...found,
-      itineraries: await this.#priced(found.itineraries, passengers, deadline),
+      itineraries: found.itineraries.map((each) => ({ ...each, ...priceOf(each.legs, passengers) })),
       unanswered: [...legs.unanswered.values()],
     };
-  }
-
-  async #priced(
-    itineraries: readonly CheckedItinerary<Offer>[],
-    passengers: number,
-    deadline: Deadline,
-  ): Promise<Itinerary[]> {
-    const offers = [...new Set(itineraries.flatMap(({ legs }) => legs))];
-    const fares = await this.orders.fares(offers, callOf(deadline));
-    const priced = new Map(offers.map((offer, at) => [offer, { ...offer, fares: fares[at]! }]));
-    return itineraries.map((itinerary) => {
-      const legs = itinerary.legs.map((offer) => priced.get(offer)!);
-      return { ...itinerary, legs, ...priceOf(legs, passengers) };
-    });
   }
 
   async availability(query: AvailabilityQuery, options: CallOptions = {}): Promise<Availability> {

@@ -29,14 +29,19 @@ export interface Plan {
   readonly nextMs: number;
   /** 0 if the service is too old to report it. */
   readonly longestJourneyMs: number;
+  /** True if the planner itself has avoided rides without a fare. */
+  readonly avoidsUnpriced?: boolean;
 }
+
+/** An offer with its fares, if they are known. */
+type FaredOffer = Offer & { readonly fares?: TripFares };
 
 /** Supplies the present state of planned legs. The SDK reads it from the nodes, and the gateway from its memory. */
 export interface LegSource<Leg extends Offer> {
   /** Returns the offer of each leg, or undefined for a leg that its train does not serve. */
   offers(legs: readonly PlannedLeg[]): Promise<readonly (Leg | undefined)[]>;
   /** Returns the trains of the leg's line between the same stations. */
-  neighbours(leg: PlannedLeg): Promise<readonly Offer[]>;
+  neighbours(leg: PlannedLeg): Promise<readonly FaredOffer[]>;
 }
 
 export type CheckedItinerary<Leg> = Omit<Itinerary, 'legs' | 'price'> & { readonly legs: readonly Leg[] };
@@ -46,6 +51,7 @@ interface Obstacle {
   readonly lateS: number;
   readonly fromStop?: number;
   readonly toStop?: number;
+  readonly exact?: boolean;
 }
 
 /** See `PlanItinerariesRequest` in itineraries.proto for the fields. */
@@ -69,9 +75,15 @@ const PLANS_MAX = 4;
 
 const nameOf = ({ line, train, date }: RunKey): string => JSON.stringify([line, train, date]);
 
-export class LegCheck<Leg extends Offer> {
+/** Unknown fares count as present, so that a search still works while they cannot be read. */
+export const hasFare = (fares: TripFares | undefined, name: string): boolean =>
+  fares === undefined || fares.classes.some((each) => each.class === name);
+
+export class LegCheck<Leg extends FaredOffer> {
+  /** False in the repeated search, which accepts rides without a fare. */
+  #needsFares = true;
   readonly #obstacles = new Map<string, Obstacle>();
-  /** The stretches that have too few seats. */
+  /** The stretches that have too few seats or no fare. */
   readonly #full = new Map<string, Obstacle>();
 
   constructor(
@@ -87,8 +99,10 @@ export class LegCheck<Leg extends Offer> {
   /**
    * Plans until all itineraries are usable or PLANS_MAX is reached, and returns the best usable ones. The first pass avoids every run that
    * has a full stretch, because that finds other trains in few plans. The second pass tries the other stretches of those runs.
+   *
+   * If missing fares leave no itinerary, the search is repeated without regard to fares, because a railway may sell without prices.
    */
-  async search(planAround: (obstacles: Obstacle[]) => Promise<Plan>): Promise<{
+  async search(planAround: (obstacles: Obstacle[], needsFares: boolean) => Promise<Plan>): Promise<{
     itineraries: CheckedItinerary<Leg>[];
     nextMs?: number;
     longestJourneyMs?: number;
@@ -97,19 +111,33 @@ export class LegCheck<Leg extends Offer> {
     const found: CheckedItinerary<Leg>[] = [];
     let nextMs = Infinity;
     let longestJourneyMs = 0;
+    let avoidsUnpriced = false;
     for (const byStretch of [false, true]) {
       if (byStretch && this.#full.size === 0) break;
       for (let plans = 0; plans < PLANS_MAX; plans += 1) {
         const full = [...this.#full.values()].map((each) =>
           byStretch ? each : { run: each.run, lateS: EXCLUDED },
         );
-        const plan = await planAround([...this.#obstacles.values(), ...full].slice(0, OBSTACLES_MAX));
+        const plan = await planAround(
+          [...this.#obstacles.values(), ...full].slice(0, OBSTACLES_MAX),
+          this.#needsFares,
+        );
+        avoidsUnpriced ||= plan.avoidsUnpriced === true;
         const usable = await this.#usable(plan);
         found.push(...usable);
         nextMs = Math.min(nextMs, plan.nextMs || Infinity);
         longestJourneyMs = plan.longestJourneyMs;
         if (usable.length === plan.itineraries.length) break;
       }
+    }
+    if (
+      found.length === 0 &&
+      this.#needsFares &&
+      (avoidsUnpriced || [...this.#full.values()].some(({ exact }) => exact))
+    ) {
+      this.#needsFares = false;
+      this.#full.clear();
+      return await this.search(planAround);
     }
     const itineraries = paretoSet(found, this.wanted.ends).filter(
       (each) => each.departureMs < nextMs && (this.wanted.direct || each.changes > 0),
@@ -145,13 +173,17 @@ export class LegCheck<Leg extends Offer> {
     for (const other of await this.source.neighbours(leg)) if (!this.#isAvailable(other)) this.#avoid(other);
   }
 
-  #avoid({ run, open, from, to }: Offer): void {
-    if (open)
+  #avoid(offer: Offer): void {
+    const { run, open, from, to } = offer;
+    // A longer ride may have the fare that this one lacks.
+    const exact = this.#isAvailable(offer, false);
+    if (open || exact)
       this.#full.set(`${nameOf(run)} ${from.stop} ${to.stop}`, {
         run,
         lateS: EXCLUDED,
         fromStop: from.stop,
         toStop: to.stop,
+        exact,
       });
     else this.#note(run, EXCLUDED);
   }
@@ -188,9 +220,17 @@ export class LegCheck<Leg extends Offer> {
   }
 
   /** A train whose sale has not opened yet counts as available, because a passenger can plan with it. */
-  #isAvailable({ open, opensMs = 0, suspension, classes }: Offer): boolean {
+  #isAvailable(
+    { open, opensMs = 0, suspension, classes, fares }: FaredOffer,
+    needsFare = this.#needsFares,
+  ): boolean {
     const opensLater = suspension === undefined && opensMs > this.wanted.nowMs;
-    return (open || opensLater) && classes.some(({ seatsLeft }) => seatsLeft >= this.wanted.passengers);
+    return (
+      (open || opensLater) &&
+      classes.some(
+        (each) => each.seatsLeft >= this.wanted.passengers && (!needsFare || hasFare(fares, each.class)),
+      )
+    );
   }
 
   #note(run: RunKey, lateS: number): void {
@@ -229,10 +269,7 @@ function paretoSet<Leg extends Offer>(
 }
 
 /** Returns the full fare in the cheapest class of each leg that has enough seats, unless a leg has no such fare. */
-export function priceOf(
-  legs: readonly (Offer & { readonly fares?: TripFares })[],
-  passengers: number,
-): Pick<Itinerary, 'price'> {
+export function priceOf(legs: readonly FaredOffer[], passengers: number): Pick<Itinerary, 'price'> {
   let amount = 0;
   for (const { classes, fares } of legs) {
     let lowest = Infinity;

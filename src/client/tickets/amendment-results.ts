@@ -76,9 +76,16 @@ export function amendedRunFrom(
   response: pb.GetRunResponse,
 ): Pick<
   RunDetail,
-  'sale' | 'amendments' | 'cancelled' | 'adjusting' | 'effects' | 'suspension' | 'suspensionLifted'
+  | 'sale'
+  | 'amendments'
+  | 'cancelled'
+  | 'closedBefore'
+  | 'adjusting'
+  | 'effects'
+  | 'suspension'
+  | 'suspensionLifted'
 > {
-  const { sale, cancelled, adjusting, effects, suspensionLifted } = response;
+  const { sale, cancelled, closedBefore, adjusting, effects, suspensionLifted } = response;
   const amendments = response.amendments.map(
     ({ version, reason, atMs, sinceMs, droppedStops, addedStops }) => ({
       version,
@@ -93,6 +100,9 @@ export function amendedRunFrom(
     ...(sale && { sale: saleTimesFrom(sale) }),
     ...(amendments.length > 0 && { amendments }),
     ...(cancelled && { cancelled }),
+    ...(closedBefore && {
+      closedBefore: { boarding: closedBefore.boarding, alighting: closedBefore.alighting },
+    }),
     ...suspensionFrom(response),
     ...(suspensionLifted && { suspensionLifted }),
     ...(adjusting && { adjusting }),

@@ -20,6 +20,7 @@ import type {
   SearchResult,
   Station,
   StationLines,
+  Trip,
   UnansweredLine,
 } from '../types/ticket-types.js';
 import { type Lookup, StationCache } from './station-cache.js';
@@ -218,7 +219,7 @@ export const ranksOf = (known: readonly KnownStation[]): number[] =>
  * Lists each train once: between the stations that rank best, and among equals for the longest ride.
  * @param isOneTrain Keeps all of a city's stations unless one matches exactly, because a buyer must choose between them.
  */
-export function closestMatches<Found extends Offer>(
+export function closestMatches<Found extends Trip>(
   offers: readonly Found[],
   from: readonly KnownStation[],
   to: readonly KnownStation[],

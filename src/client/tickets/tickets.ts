@@ -182,7 +182,11 @@ export class Tickets implements TicketsApi {
 
   async *runs(
     line: string,
-    options: ReadCallOptions & { readonly date?: string; readonly suspended?: boolean } = {},
+    options: ReadCallOptions & {
+      readonly date?: string;
+      readonly suspended?: boolean;
+      readonly cancelled?: boolean;
+    } = {},
   ): AsyncGenerator<RunSummary, void, undefined> {
     const end = prefixEnd(lineKey(line));
     let at = lineKey(line);
@@ -198,13 +202,18 @@ export class Tickets implements TicketsApi {
           line,
           date: options.date ?? '',
           onlySuspended: options.suspended ?? false,
+          onlyCancelled: options.cancelled ?? false,
           afterTrain: after.train,
           afterDate: after.date,
         }),
       );
       const page = response.runs.map(runSummaryFrom);
-      // An older node ignores the filter.
-      yield* options.suspended ? page.filter((each) => each.suspended ?? each.suspensionLifted) : page;
+      // An older node ignores the filters.
+      yield* page.filter(
+        (each) =>
+          (!options.suspended || (each.suspended ?? each.suspensionLifted)) &&
+          (!options.cancelled || each.cancelled),
+      );
       const last = page.at(-1)?.run;
       if (response.more && last !== undefined) {
         after = { train: last.train, date: last.date };

@@ -388,6 +388,8 @@ export interface RunDetail extends RunPlan {
   readonly amendments?: readonly AmendmentSummary[];
   /** Present if the run is cancelled. */
   readonly cancelled?: true;
+  /** For a cancelled run, the indexes of the stops that had no boarding or no alighting before. A node of 0.5 does not report them. */
+  readonly closedBefore?: Readonly<Record<'boarding' | 'alighting', readonly number[]>>;
   /** Present while the latest amendment is being applied to the run's orders, which takes about a second for 2,500 orders. */
   readonly adjusting?: true;
   /** What the latest amendment has done to the orders so far. Absent if the run has never been amended. */

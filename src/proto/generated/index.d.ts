@@ -23369,6 +23369,9 @@ export namespace railkv {
             /** GetRunResponse suspensionLifted. */
             suspensionLifted: boolean;
 
+            /** GetRunResponse closedBefore. */
+            closedBefore?: (railkv.v1.ClosedStops|null);
+
             /**
              * Creates a new GetRunResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -23458,12 +23461,86 @@ export namespace railkv {
                 /** GetRunResponse suspensionLifted */
                 suspensionLifted?: (boolean|null);
 
+                /** GetRunResponse closedBefore */
+                closedBefore?: (railkv.v1.ClosedStops.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a GetRunResponse. */
             type $Shape = railkv.v1.GetRunResponse.$Properties;
+        }
+
+        /**
+         * Properties of a ClosedStops.
+         * @deprecated Use railkv.v1.ClosedStops.$Properties instead.
+         */
+        interface IClosedStops extends railkv.v1.ClosedStops.$Properties {
+        }
+
+        /** Represents a ClosedStops. */
+        class ClosedStops {
+
+            /**
+             * Constructs a new ClosedStops.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ClosedStops.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ClosedStops boarding. */
+            boarding: number[];
+
+            /** ClosedStops alighting. */
+            alighting: number[];
+
+            /**
+             * Creates a new ClosedStops instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ClosedStops instance
+             */
+            static create(properties: railkv.v1.ClosedStops.$Shape): railkv.v1.ClosedStops & railkv.v1.ClosedStops.$Shape;
+            static create(properties?: railkv.v1.ClosedStops.$Properties): railkv.v1.ClosedStops;
+
+            /**
+             * Encodes the specified ClosedStops message. Does not implicitly {@link railkv.v1.ClosedStops.verify|verify} messages.
+             * @param message ClosedStops message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ClosedStops.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ClosedStops message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ClosedStops & railkv.v1.ClosedStops.$Shape} ClosedStops
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ClosedStops & railkv.v1.ClosedStops.$Shape;
+        }
+
+        namespace ClosedStops {
+
+            /** Properties of a ClosedStops. */
+            interface $Properties {
+
+                /** ClosedStops boarding */
+                boarding?: (number[]|null);
+
+                /** ClosedStops alighting */
+                alighting?: (number[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ClosedStops. */
+            type $Shape = railkv.v1.ClosedStops.$Properties;
         }
 
         /**
@@ -24615,6 +24692,9 @@ export namespace railkv {
             /** RunAvailability amendReason. */
             amendReason: string;
 
+            /** RunAvailability closedBefore. */
+            closedBefore?: (railkv.v1.ClosedStops|null);
+
             /**
              * Creates a new RunAvailability instance using the specified properties.
              * @param [properties] Properties to set
@@ -24685,6 +24765,9 @@ export namespace railkv {
 
                 /** RunAvailability amendReason */
                 amendReason?: (string|null);
+
+                /** RunAvailability closedBefore */
+                closedBefore?: (railkv.v1.ClosedStops.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -24808,6 +24891,9 @@ export namespace railkv {
             /** ListRunsRequest afterDate. */
             afterDate: string;
 
+            /** ListRunsRequest onlyCancelled. */
+            onlyCancelled: boolean;
+
             /** ListRunsRequest onlySuspended. */
             onlySuspended: boolean;
 
@@ -24863,6 +24949,9 @@ export namespace railkv {
 
                 /** ListRunsRequest afterDate */
                 afterDate?: (string|null);
+
+                /** ListRunsRequest onlyCancelled */
+                onlyCancelled?: (boolean|null);
 
                 /** ListRunsRequest onlySuspended */
                 onlySuspended?: (boolean|null);
@@ -28081,6 +28170,9 @@ export namespace railkv {
                 /** Obstacle toStop. */
                 toStop: number;
 
+                /** Obstacle exact. */
+                exact: boolean;
+
                 /**
                  * Creates a new Obstacle instance using the specified properties.
                  * @param [properties] Properties to set
@@ -28124,6 +28216,9 @@ export namespace railkv {
 
                     /** Obstacle toStop */
                     toStop?: (number|null);
+
+                    /** Obstacle exact */
+                    exact?: (boolean|null);
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];

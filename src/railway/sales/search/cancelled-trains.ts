@@ -3,18 +3,14 @@
  * looks for such a train should learn that it was cancelled and why.
  */
 
-import {
-  type RailkvClient,
-  RailkvError,
-  type RunDetail,
-  type RunKey,
-  type StationLines,
-} from '../../../client/index.js';
+import { type RailkvClient, RailkvError, type RunDetail, type RunKey } from '../../../client/index.js';
+import { closestMatches, type KnownStation, matchStations } from '../../../client/tickets/search.js';
 import { inParallel } from '../../../env/in-parallel.js';
 import { compareText } from '../../../env/sorted.js';
-import { addDays } from '../../../proto/dates.js';
+import { DAY_MS } from '../../../proto/dates.js';
 import { matchesTrainLoosely } from '../../../proto/train-names.js';
 import { dateIn } from '../../../text/time-zones.js';
+import { stopPairs } from './ride-stops.js';
 
 export interface CancelledTrain {
   readonly run: RunKey;
@@ -38,11 +34,6 @@ interface Journey {
 }
 
 const CONCURRENCY = 16;
-/**
- * The start dates of the trains to check, as day offsets from the passenger's travel date. A night train starts on the day
- * before.
- */
-export const ORIGIN_DAYS = [-1, 0];
 
 /**
  * @returns The trains in order of departure. If the cluster does not respond, the result is an empty list and not an error,
@@ -57,22 +48,24 @@ export async function cancelledTrains(
   const found: CancelledTrain[] = [];
   try {
     const stations = await tickets.stations([from, to], { ...options, wider });
-    const origins = stations.filter(({ asked }) => asked === from);
-    const destinations = stations.filter(({ asked }) => asked === to);
+    const origins = matchStations(stations, from).known;
+    const destinations = matchStations(stations, to).known;
     const lines = [...new Set(origins.flatMap((each) => each.lines))].filter(
       (name) => name === (line ?? name) && destinations.some((each) => each.lines.includes(name)),
     );
+    // The local date lies within these times in every time zone.
+    const [earliestMs, latestMs] = [Date.parse(date) - DAY_MS, Date.parse(date) + 2 * DAY_MS];
     await inParallel(lines, CONCURRENCY, async (name) => {
-      for (const days of ORIGIN_DAYS)
-        for await (const { run, cancelled } of tickets.runs(name, {
-          ...options,
-          date: addDays(date, days),
-        })) {
-          if (!cancelled || (train !== undefined && !matchesTrainLoosely(run.train, train))) continue;
-          const detail = await tickets.run(run, options);
-          const reason = detail.amendments?.at(-1)?.reason ?? '';
-          found.push(...cancelledTrip({ ...detail, reason }, origins, destinations, date));
-        }
+      for await (const { run, departureMs, arrivalMs } of tickets.runs(name, {
+        ...options,
+        cancelled: true,
+      })) {
+        if (arrivalMs < earliestMs || departureMs > latestMs) continue;
+        if (train !== undefined && !matchesTrainLoosely(run.train, train)) continue;
+        const detail = await tickets.run(run, options);
+        const reason = detail.amendments?.at(-1)?.reason ?? '';
+        found.push(...cancelledTrip({ ...detail, reason }, origins, destinations, date));
+      }
     });
   } catch (error) {
     if (error instanceof RailkvError) return [];
@@ -87,30 +80,43 @@ export const byCancelledDeparture = (a: CancelledTrain, b: CancelledTrain): numb
   compareText(a.run.train, b.run.train) ||
   compareText(a.run.line, b.run.line);
 
-/** Returns the journey that a cancelled run would have served on a local date, if there is one. */
+interface CancelledRun extends Pick<RunDetail, 'run' | 'stops' | 'dayStartMs' | 'timezone'> {
+  readonly closedBefore?: RunDetail['closedBefore'];
+  readonly reason: string;
+}
+
+/** Returns the departures with which a search for a local date would have offered a cancelled run. */
 export function cancelledTrip(
-  {
-    run,
-    stops,
-    dayStartMs,
-    timezone,
-    reason,
-  }: Pick<RunDetail, 'run' | 'stops' | 'dayStartMs' | 'timezone'> & { readonly reason: string },
-  origins: readonly StationLines[],
-  destinations: readonly StationLines[],
+  { run, stops, dayStartMs, timezone, closedBefore, reason }: CancelledRun,
+  origins: readonly KnownStation[],
+  destinations: readonly KnownStation[],
   date: string,
 ): CancelledTrain[] {
-  const among = (named: readonly StationLines[]) => (stop: { readonly station: string }) =>
-    named.some(({ station }) => station?.code === stop.station);
-  const at = stops.findIndex(among(origins));
-  const origin = stops[at];
-  if (origin === undefined || stops.findLastIndex(among(destinations)) <= at) return [];
-  const trip = {
-    run,
-    from: origin.name,
-    departureMs: dayStartMs + 1_000 * origin.departureS,
-    timezone: origin.timezone ?? timezone,
-    reason,
+  const use = (kind: 'boarding' | 'alighting', at: number): 'none' | undefined =>
+    closedBefore?.[kind].includes(at) ? 'none' : undefined;
+  const calls = stops.map(({ station }, at) => ({
+    station,
+    boarding: use('boarding', at),
+    alighting: use('alighting', at),
+  }));
+  const departureAt = (at: number): CancelledTrain => {
+    const stop = stops[at]!;
+    return {
+      run,
+      from: stop.name,
+      departureMs: dayStartMs + 1_000 * stop.departureS,
+      timezone: stop.timezone ?? timezone,
+      reason,
+    };
   };
-  return dateIn(trip.timezone, trip.departureMs) === date ? [trip] : [];
+  const end = (stop: number) => ({ stop, station: stops[stop]!.station });
+  const rides = origins
+    .flatMap((from) => destinations.flatMap((to) => stopPairs(calls, from.station.code, to.station.code)))
+    .map(([from, to]) => ({ run, from: end(from), to: end(to), train: departureAt(from) }))
+    .filter(({ train }) => dateIn(train.timezone, train.departureMs) === date);
+  return [
+    ...new Map(
+      closestMatches(rides, origins, destinations).map(({ from, train }) => [from.stop, train]),
+    ).values(),
+  ];
 }

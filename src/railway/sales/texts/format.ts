@@ -71,9 +71,17 @@ export class Format {
     return TICKET_TEXTS_IN[this.language].duration(Math.floor(minutes / 60), minutes % 60);
   }
 
+  /** A name in words gets the word "line", because `New Haven` alone reads like a place. It is empty if the train has no line name. */
+  line({ run, lineName = '' }: Pick<Offer, 'run' | 'lineName'>): string {
+    if (lineName === run.train) return '';
+    const isBare = /\p{Ll}/u.test(lineName) && !/\d|line|ligne|linie|branch|express|rail/i.test(lineName);
+    return isBare ? TICKET_TEXTS_IN[this.language].lineNamed(lineName) : lineName;
+  }
+
   /** Returns the text on a train's signs, such as `RE1 towards Cedar`. It is empty if the timetable has neither part. */
-  sign({ run, lineName, headsign }: Pick<Offer, 'run' | 'lineName' | 'headsign'>): string {
-    return [lineName !== run.train && lineName, headsign && TICKET_TEXTS_IN[this.language].towards(headsign)]
+  sign(train: Pick<Offer, 'run' | 'lineName' | 'headsign'>): string {
+    const { headsign } = train;
+    return [this.line(train), headsign && TICKET_TEXTS_IN[this.language].towards(headsign)]
       .filter(Boolean)
       .join(' ');
   }

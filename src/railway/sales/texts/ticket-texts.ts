@@ -50,6 +50,10 @@ export const TICKET_TEXTS = {
     (trains: string) => `The tickets for ${trains} are not included yet. Open your order to get them.`,
     (trains) => `此处暂未包含 ${trains} 的车票，请打开订单查看。`,
   ),
+  lineNamed: both(
+    (name: string) => `${name} line`,
+    (name) => `${name} 线`,
+  ),
   towards: both(
     (destination: string) => `towards ${destination}`,
     (destination) => `开往${destination}`,

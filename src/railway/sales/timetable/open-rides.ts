@@ -25,8 +25,13 @@ export interface Party {
 export interface Obstacles {
   /** The seconds to add to every change from a run. Infinity excludes the run. */
   readonly obstacles: readonly { readonly run: RunKey; readonly lateS: number }[];
-  /** The stretches that no ride may include entirely. */
-  readonly full?: readonly { readonly run: RunKey; readonly fromStop: number; readonly toStop: number }[];
+  /** The stretches that no ride may include entirely. An `exact` one forbids only itself. */
+  readonly full?: readonly {
+    readonly run: RunKey;
+    readonly fromStop: number;
+    readonly toStop: number;
+    readonly exact?: boolean;
+  }[];
 }
 
 /** Forbids some rides of the run at a position of the index. */
@@ -69,8 +74,12 @@ export class OpenRides {
       const lateS = obstacles.findLast(isMeant)?.lateS ?? 0;
       if (lateS === Infinity) this.ofRun[at] = NONE;
       else this.lateS[at] = lateS;
-      for (const { fromStop, toStop } of full.filter(isMeant))
-        this.#restrict({ run: at, forbids: (from, to) => from <= fromStop && toStop <= to });
+      for (const { fromStop, toStop, exact } of full.filter(isMeant))
+        this.#restrict({
+          run: at,
+          forbids: (from, to) =>
+            exact ? from === fromStop && to === toStop : from <= fromStop && toStop <= to,
+        });
     }
   }
 

@@ -134,11 +134,12 @@ function queryOf(request: pb.PlanItinerariesRequest.$Properties): ScanQuery {
   // A station at both ends, as from a city to one of its stations, belongs to the smaller end. No itinerary then returns to its start.
   const origins = from.length > to.length ? from.filter((code) => !to.includes(code)) : from;
   const destinations = to.filter((code) => !origins.includes(code));
-  const given = obstacles.map(({ run, lateS, fromStop, toStop }) => ({
+  const given = obstacles.map(({ run, lateS, fromStop, toStop, exact }) => ({
     run: { line: run?.line ?? '', train: run?.train ?? '', date: run?.date ?? '' },
     lateS: lateS || Infinity,
     fromStop: fromStop ?? 0,
     toStop: toStop ?? 0,
+    exact: exact ?? false,
   }));
   return {
     from: origins,

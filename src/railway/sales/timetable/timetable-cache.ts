@@ -35,6 +35,8 @@ export interface TimetableSource {
 export interface CachedTimetable {
   /** It stays the same object until a train or a station changes. */
   readonly timetable: Timetable;
+  /** The schedules that only cancelled or suspended runs have. */
+  readonly idle: readonly TrainSchedule[];
   readonly lines: readonly string[];
   /** The catalogue's entry for each station at which a train calls, also if that train is cancelled. */
   readonly registered: readonly { readonly station: Station; readonly lines: readonly string[] }[];
@@ -128,10 +130,8 @@ export class TimetableCache {
     });
     const pages = lines.flatMap((line) => this.#pages.get(line) ?? []);
     const schedules = pages.flatMap((page) => page.schedules);
-    const registered = await this.#registered([
-      ...schedules,
-      ...pages.flatMap((page) => page.idleSchedules ?? []),
-    ]);
+    const idle = pages.flatMap((page) => page.idleSchedules ?? []);
+    const registered = await this.#registered([...schedules, ...idle]);
     const fingerprint = JSON.stringify([pages.map(({ hash }) => hash), registered]);
     // The catalogue adds the cities, the transfers and the alternative names.
     const stations = stationsOf(schedules);
@@ -140,7 +140,7 @@ export class TimetableCache {
       this.#cached?.fingerprint === fingerprint
         ? this.#cached.timetable
         : { schedules, stations: [...stations.values()] };
-    this.#cached = { timetable, lines, registered, unread, fingerprint, readMs };
+    this.#cached = { timetable, idle, lines, registered, unread, fingerprint, readMs };
     return this.#cached;
   }
 

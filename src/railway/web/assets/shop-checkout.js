@@ -165,9 +165,10 @@ function submitSafely(form) {
   // A page from the browser's back/forward cache has an outdated idempotency key.
   window.addEventListener('pageshow', ({ persisted }) => persisted && location.reload());
   history.scrollRestoration = 'auto';
-  document
-    .getElementById(location.hash.slice(1))
-    ?.focus({ preventScroll: !location.hash.startsWith('#document') });
+  const target = document.getElementById(location.hash.slice(1));
+  (target?.querySelector(':scope > summary') ?? target)?.focus({
+    preventScroll: !location.hash.startsWith('#document'),
+  });
 }
 
 /** Saves the form while the buyer types, so that a reload or a link loses nothing. */

@@ -5,9 +5,11 @@ import {
   type SeatMap,
   type Station,
   type StationLines,
+  type Trip,
 } from '../../../client/index.js';
 import { matchStations } from '../../../client/tickets/search.js';
 import { tripOfOfferId } from '../../sales/ids.js';
+import { transferMs } from '../../sales/rules/transfer-rules.js';
 import type { NoTrains } from '../../sales/search/no-trains.js';
 import { type Place, placeOf } from '../../sales/search/places.js';
 import { explainNoConnections, ignoreRefusal, type OtherDates } from '../../sales/search/search.js';
@@ -58,6 +60,14 @@ export class Catalogue {
       this.view.timetable?.index.station(code) ??
       (await this.locate(code)).stations.find((each) => each.code === code)
     );
+  }
+
+  /** A guaranteed change is stored as one that needs no time, which the rules file cannot state. */
+  isGuaranteed(arriving: Pick<Trip, 'run' | 'to'>, next: Pick<Trip, 'run' | 'from'>): boolean {
+    const [index, rules] = [this.view.timetable?.index, this.view.fares.transferRules];
+    const [to, from] = [index?.station(arriving.to.station), index?.station(next.from.station)];
+    if (!rules || !to?.transfers || !from) return false;
+    return transferMs(rules, { run: arriving.run, to }, { run: next.run, from }) === 0;
   }
 
   async locate(text: string): Promise<Place> {

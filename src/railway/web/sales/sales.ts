@@ -106,6 +106,11 @@ export class Sales {
     return this.#catalogue.station(code);
   }
 
+  /** Whether the timetable guarantees the change between two trains. It is false while the view lacks the rules or a station. */
+  isGuaranteed(...trains: Parameters<Catalogue['isGuaranteed']>): boolean {
+    return this.#catalogue.isGuaranteed(...trains);
+  }
+
   /** Returns the stations that a search for the text would use. */
   locate(text: string): Promise<Place> {
     return this.#catalogue.locate(text);

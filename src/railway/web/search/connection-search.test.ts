@@ -73,6 +73,23 @@ async function fill(
   return references;
 }
 
+function setFares({ services }: SimGateway, unpriced: readonly string[]): void {
+  const pairs = PAIRS.filter(({ from, to }) => !unpriced.includes(from + to)).flatMap(({ from, to }) =>
+    ['first', 'second'].map((name) => ({
+      at: 'fares.csv:2',
+      line: '',
+      from: from.toLowerCase(),
+      to: to.toLowerCase(),
+      class: name,
+      amount: 100,
+    })),
+  );
+  services.fares = {
+    ...services.fares,
+    pairs: [...services.fares.pairs.filter(({ from }) => from.length > 1), ...pairs],
+  };
+}
+
 const summaryOf = (legs: readonly Offer[]): string =>
   `${legs[0]!.departureMs} ${legs.at(-1)!.arrivalMs} ${legs.length}`;
 const routeOf = (legs: readonly Offer[]): string =>
@@ -101,7 +118,8 @@ function bruteForce(rides: readonly Offer[], from: string, to: string): Offer[][
   return all.filter((each) => !all.some((other) => isAsGood(other, each) && !isAsGood(each, other)));
 }
 
-async function compare(sim: SimGateway): Promise<void> {
+/** @param unpriced The pairs of stations that have no fare, such as `AB`. */
+async function compare(sim: SimGateway, unpriced: readonly string[]): Promise<void> {
   const offers: Offer[] = [];
   for (const pair of PAIRS)
     offers.push(...(await sim.railway.tickets.search({ ...pair, date: DATE, read: 'linearizable' })).offers);
@@ -116,12 +134,21 @@ async function compare(sim: SimGateway): Promise<void> {
     for (const { from, to } of PAIRS) {
       plan.mockClear();
       const { itineraries } = await sim.sales.itineraries({ from, to, date: DATE, passengers });
-      const [found, expected] = [itineraries.map(({ legs }) => legs), bruteForce(rides, from, to)];
+      const priced = bruteForce(
+        rides.filter((ride) => !unpriced.includes(ride.from.station + ride.to.station)),
+        from,
+        to,
+      );
+      const isRepeated = priced.length === 0 && unpriced.length > 0;
+      const [found, expected] = [
+        itineraries.map(({ legs }) => legs),
+        isRepeated ? bruteForce(rides, from, to) : priced,
+      ];
       expect(found.map(summaryOf).sort(), `${passengers} from ${from} to ${to}`).toEqual(
         [...new Set(expected.map(summaryOf))].sort(),
       );
       expect(expected.map(routeOf)).toEqual(expect.arrayContaining(found.map(routeOf)));
-      expect(plan).toHaveBeenCalledTimes(1);
+      expect(plan).toHaveBeenCalledTimes(isRepeated ? 2 : 1);
       connections += found.filter(({ length }) => length > 1).length;
     }
   }
@@ -141,12 +168,17 @@ it.each([0, 1, 2].map((at) => FIRST_SEED + at))(
     // This train is listed until its opening time, and not afterwards, because its sale is closed.
     await tickets.setSale(RUNS[1]!, false);
     await tickets.setSaleTimes(RUNS[1]!, { opensMs: Math.ceil(sim.gateway.clock.wallMs()) + OPENING_MS });
+    setFares(sim, []);
     await sim.sleep(5_000);
-    await compare(sim);
+    await compare(sim, []);
 
     for (const reference of references) if (random.chance(0.3)) await tickets.refund(reference);
     await tickets.cancelRun({ run: RUNS[2]!, reason: 'snow' });
+    const unpriced = PAIRS.filter(({ from, to }) => from < to && random.chance(0.3)).flatMap(
+      ({ from, to }) => [from + to, to + from],
+    );
+    setFares(sim, unpriced);
     await sim.sleep(OPENING_MS);
-    await compare(sim);
+    await compare(sim, unpriced);
   },
 );

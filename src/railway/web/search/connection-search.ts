@@ -10,6 +10,8 @@ import {
 import { fail } from '../../../env/invariant.js';
 import { CHANGES_MAX } from '../../../proto/itinerary-limits.js';
 import type { ItineraryList, ItineraryQuery, PricedOffer } from '../../sales/search/search.js';
+import type { DayIndex } from '../../sales/timetable/day-index.js';
+import type { DaySeats } from '../../sales/timetable/open-rides.js';
 import { Planner } from '../../sales/timetable/planner.js';
 import type { FollowedDate } from './followed-dates.js';
 import { FullHops } from './full-hops.js';
@@ -46,12 +48,19 @@ export class ConnectionSearch {
     const unanswered = new Map(timetable.unread.map((each) => [each.line, each]));
     try {
       const check = new LegCheck(this.#legs(present, unanswered), { ends, passengers, direct, nowMs });
-      const { itineraries, ...page } = await check.search((obstacles) =>
-        this.#planner.plan(
+      const { itineraries, ...page } = await check.search(async (obstacles, needsFares) => {
+        let avoidsUnpriced = false;
+        const of = (index: DayIndex): DaySeats => {
+          const seats = this.#seats.of(index, needsFares);
+          avoidsUnpriced = seats.avoidsUnpriced;
+          return seats;
+        };
+        const plan = await this.#planner.plan(
           { ...ends, date, changes, afterMs, obstacles },
-          { passengers, seats: this.#seats },
-        ),
-      );
+          { passengers, seats: { of } },
+        );
+        return Object.assign(plan, { avoidsUnpriced });
+      });
       const lacksFares = itineraries.some(({ legs }) => legs.some(({ fares }) => fares === undefined));
       return {
         result: {

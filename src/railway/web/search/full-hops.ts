@@ -2,7 +2,8 @@
  * Gives the connection scan the largest party that can book each ride, so that a search plans once however many trains are full.
  * The values may lag behind the view. That cannot cause a wrong journey, because `LegCheck` checks every planned leg against the view.
  */
-import type { RunAvailability, TrainSchedule } from '../../../client/index.js';
+import type { RunAvailability, TrainSchedule, TripFares } from '../../../client/index.js';
+import { hasFare } from '../../../client/itineraries/leg-check.js';
 import { PASSENGERS_MAX } from '../../../proto/passenger-choices.js';
 import { pairAt, TABLE_STOPS_MAX } from '../../../proto/stop-pairs.js';
 import type { DayIndex } from '../../sales/timetable/day-index.js';
@@ -16,17 +17,20 @@ const COMPARE_MS = 250;
 const LOOK_UP_MS = 2_000;
 
 export class FullHops {
-  readonly #days = new WeakMap<DayIndex, Day>();
+  /** The days for the searches that need fares, and for those that do not. */
+  readonly #priced = new WeakMap<DayIndex, Day>();
+  readonly #unpriced = new WeakMap<DayIndex, Day>();
   /** Versions are counted across all days, because a cached plan can outlive the index of its date. */
   #version = 0;
 
   constructor(private readonly view: Pick<SearchView, 'find' | 'present'>) {}
 
-  of(index: DayIndex): DaySeats {
-    const day = this.#days.get(index) ?? new Day(index.runs);
+  of(index: DayIndex, needsFares: boolean): DaySeats & { readonly avoidsUnpriced: boolean } {
+    const days = needsFares ? this.#priced : this.#unpriced;
+    const day = days.get(index) ?? new Day(index.runs, needsFares);
     const { monotonicMs: nowMs, wallMs } = this.view.present;
     if (nowMs - day.comparedMs < COMPARE_MS) return day;
-    this.#days.set(index, day);
+    days.set(index, day);
     day.comparedMs = nowMs;
     if (nowMs - day.lookedUpMs >= LOOK_UP_MS) {
       day.lookedUpMs = nowMs;
@@ -54,8 +58,15 @@ class Day implements DaySeats {
   /** The state from which a run's values were computed, and the time at which its sale next opens or closes. */
   readonly #states: (RunAvailability | undefined)[];
   readonly #untilMs: Float64Array;
+  readonly #fares: (FareTable | undefined)[];
+  /** The positions of the runs that lack a fare. */
+  readonly #withGaps = new Set<number>();
 
-  constructor(private readonly runs: DayIndex['runs']) {
+  constructor(
+    private readonly runs: DayIndex['runs'],
+    private readonly needsFares: boolean,
+  ) {
+    this.#fares = runs.map(() => undefined);
     this.least = new Uint8Array(runs.length).fill(PASSENGERS_MAX);
     this.most = this.least.slice();
     this.tables = runs.map(() => undefined);
@@ -63,13 +74,21 @@ class Day implements DaySeats {
     this.#untilMs = new Float64Array(runs.length).fill(Infinity);
   }
 
+  get avoidsUnpriced(): boolean {
+    return this.#withGaps.size > 0;
+  }
+
   /** @returns True if a value has changed. Most sales change none, because they leave more seats than the largest party needs. */
   update(wallMs: number): boolean {
     let hasChanged = false;
     for (let at = 0; at < this.runs.length; at += 1) {
       const state = this.live[at]?.state;
-      if (state === this.#states[at] && wallMs < this.#untilMs[at]!) continue;
-      const { parties, untilMs } = partiesOf(this.runs[at]!.schedule, state, wallMs);
+      const fares = this.needsFares ? this.live[at]?.fares?.table : undefined;
+      if (state === this.#states[at] && fares === this.#fares[at] && wallMs < this.#untilMs[at]!) continue;
+      const { parties, untilMs, lacksFare } = partiesOf(this.runs[at]!.schedule, state, fares, wallMs);
+      if (lacksFare) this.#withGaps.add(at);
+      else this.#withGaps.delete(at);
+      this.#fares[at] = fares;
       this.#states[at] = state;
       this.#untilMs[at] = untilMs;
       if (this.#store(at, parties)) hasChanged = true;
@@ -94,15 +113,32 @@ class Day implements DaySeats {
 
 const ALL_OPEN = Uint8Array.of(PASSENGERS_MAX);
 
+type FareTable = readonly TripFares[];
+
+/** The classes that have a fare for every ride of a table. Many runs share one table. */
+const fullyPriced = new WeakMap<FareTable, readonly string[]>();
+
+function isFullyPriced(table: FareTable, name: string): boolean {
+  if (!fullyPriced.has(table)) {
+    const names = table[0]?.classes.map((each) => each.class) ?? [];
+    fullyPriced.set(
+      table,
+      names.filter((each) => table.every((fares) => hasFare(fares, each))),
+    );
+  }
+  return fullyPriced.get(table)!.includes(name);
+}
+
 /**
- * Returns the largest party of each ride, by the rules of `LegCheck`: a party travels in one class, and a sale that opens later counts
- * as open. A run whose seats are unknown counts as open too, so that the search notices that it needs the run.
+ * Returns the largest party of each ride, by the rules of `LegCheck`: a party travels in one class that has a fare, and a sale that opens
+ * later counts as open. A run whose seats are unknown counts as open too, so that the search notices that it needs the run.
  */
 function partiesOf(
   { id, stops }: TrainSchedule,
   state: RunAvailability | undefined,
+  fares: FareTable | undefined,
   wallMs: number,
-): { parties: Uint8Array; untilMs: number } {
+): { parties: Uint8Array; untilMs: number; lacksFare?: boolean } {
   let untilMs = Infinity;
   if (state === undefined || state.schedule !== id || stops.length > TABLE_STOPS_MAX)
     return { parties: ALL_OPEN, untilMs };
@@ -115,15 +151,27 @@ function partiesOf(
     return opensMs > wallMs ? state.suspension === undefined : state.open && wallMs < closesMs;
   });
   const isRoomy = classes.some(
-    ({ seatsTotal, seatsLeft }) =>
-      seatsTotal >= PASSENGERS_MAX && seatsLeft.every((left) => left >= PASSENGERS_MAX),
+    ({ class: name, seatsTotal, seatsLeft }) =>
+      (fares === undefined || isFullyPriced(fares, name)) &&
+      seatsTotal >= PASSENGERS_MAX &&
+      seatsLeft.every((left) => left >= PASSENGERS_MAX),
   );
   if (isRoomy && !isOnSale.includes(false)) return { parties: ALL_OPEN, untilMs };
   const parties = new Uint8Array(pairAt(0, stops.length));
-  for (const { seatsTotal, seatsLeft } of classes)
+  let lacksFare = false;
+  for (const { class: name, seatsTotal, seatsLeft } of classes) {
+    const gaps = fares && !isFullyPriced(fares, name) ? fares : undefined;
     for (let to = 1, pair = 0; to < stops.length; to += 1)
       for (let from = 0; from < to; from += 1, pair += 1)
-        if (isOnSale[from])
+        // A ride that the train does not serve needs no fare, because the scan never uses it.
+        if (
+          !hasFare(gaps?.[pair], name) &&
+          stops[from]!.boarding !== 'none' &&
+          stops[to]!.alighting !== 'none'
+        )
+          lacksFare = true;
+        else if (isOnSale[from])
           parties[pair] = Math.max(parties[pair]!, Math.min(PASSENGERS_MAX, seatsLeft[pair] ?? seatsTotal));
-  return { parties, untilMs };
+  }
+  return { parties, untilMs, lacksFare };
 }

@@ -10,6 +10,7 @@ import type {
 import { addDays, daysAround } from '../../../proto/dates.js';
 import { TABLE_STOPS_MAX } from '../../../proto/stop-pairs.js';
 import { dateIn } from '../../../text/time-zones.js';
+import { stopPairs } from '../../sales/search/ride-stops.js';
 import type { PricedRun } from './fare-mirror.js';
 
 export interface Pattern {
@@ -184,25 +185,6 @@ function compacted(state: RunAvailability, run: RunKey, pattern: Pattern): RunAv
     }));
   }
   return Object.assign(state, { run, classes, schedule: pattern.schedule.id ?? state.schedule });
-}
-
-/** Returns the stops of each ride between two stations. A train that calls twice at the origin is boarded at the later call. */
-export function stopPairs(
-  stops: readonly StopTime[],
-  origin: string,
-  destination: string,
-): [from: number, to: number][] {
-  const pairs: [number, number][] = [];
-  for (let at = 0, from = -1; at < stops.length; at += 1) {
-    const stop = stops[at]!;
-    if (stop.station === origin) {
-      if (stop.boarding !== 'none') from = at;
-    } else if (from >= 0 && stop.station === destination && stop.alighting !== 'none') {
-      pairs.push([from, at]);
-      from = -1;
-    }
-  }
-  return pairs;
 }
 
 export function findRidesOf(

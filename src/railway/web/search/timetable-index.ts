@@ -5,7 +5,6 @@ import { type KnownStation, matchStations } from '../../../client/tickets/search
 import { stationLinesFrom } from '../../../client/tickets/ticket-results.js';
 import { daysAround } from '../../../proto/dates.js';
 import { Catalogue } from '../../../proto/station-catalogue.js';
-import { ORIGIN_DAYS } from '../../sales/search/cancelled-trains.js';
 import { datesOfRuns, type LineDates } from '../../sales/search/no-trains.js';
 import { type Place, placeOf } from '../../sales/search/places.js';
 import type { CachedTimetable } from '../../sales/timetable/timetable-cache.js';
@@ -42,11 +41,12 @@ export class TimetableIndex {
     memoMethod: (text) => this.#catalogue.suggest(text, SUGGESTIONS),
   });
 
-  constructor({ timetable, registered }: Pick<CachedTimetable, 'timetable' | 'registered'>) {
-    const [dates, offsets] = [new Set<string>(), new Set(ORIGIN_DAYS)];
+  constructor({ timetable, idle, registered }: Pick<CachedTimetable, 'timetable' | 'idle' | 'registered'>) {
+    const [dates, offsets] = [new Set<string>(), new Set([-1, 0])];
+    for (const { stops } of [...timetable.schedules, ...idle])
+      for (const stop of stops) for (const days of daysAround(stop)) offsets.add(-days);
     for (const schedule of timetable.schedules) {
       for (const date of schedule.dates) dates.add(date);
-      for (const stop of schedule.stops) for (const days of daysAround(stop)) offsets.add(-days);
       if (!this.#schedules.has(schedule.line)) this.#schedules.set(schedule.line, []);
       this.#schedules.get(schedule.line)?.push(schedule);
     }

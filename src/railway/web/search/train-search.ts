@@ -8,10 +8,10 @@ import {
   byCancelledDeparture,
   type CancelledTrain,
   cancelledTrip,
-  ORIGIN_DAYS,
 } from '../../sales/search/cancelled-trains.js';
+import { stopPairs } from '../../sales/search/ride-stops.js';
 import { explained, type OfferList, type OfferQuery, type OtherDates } from '../../sales/search/search.js';
-import { hasTables, type LiveRun, type Ride, stopPairs, type TravelDate } from './line-runs.js';
+import { hasTables, type LiveRun, type Ride, type TravelDate } from './line-runs.js';
 import { liveOffer } from './live-offer.js';
 import { journeyStops, notServed, type OfferDetail, runCancelled } from './offer-detail.js';
 import type { NamedPlace, TimetableIndex } from './timetable-index.js';
@@ -49,7 +49,9 @@ export async function findTrains(view: SearchView, query: OfferQuery): Promise<F
     }
     rides.push(...found);
     for (const runs of view.runsOf(line))
-      for (const live of runs.cancelled) cancelled.push(...cancelledRide(live, from, to, day));
+      for (const live of runs.cancelled)
+        if (dates.some(({ date }) => date === live.run.date))
+          cancelled.push(...cancelledRide(live, from, to, day));
     freshMs = Math.min(freshMs, view.freshMsOf(line));
   }
   if (unanswered.length > 0 && unanswered.length === lines.length) {
@@ -163,8 +165,14 @@ function cancelledRide(
   to: NamedPlace,
   day: TravelDate,
 ): CancelledTrain[] {
-  if (!ORIGIN_DAYS.some((days) => day.plus(days) === run.date)) return [];
   const { stops, timezone } = pattern.schedule;
-  const described = { run, stops, timezone, dayStartMs: state.dayStartMs, reason: state.cancelled ?? '' };
-  return cancelledTrip(described, from.matched, to.matched, day.date);
+  const described = {
+    run,
+    stops,
+    timezone,
+    dayStartMs: state.dayStartMs,
+    closedBefore: state.closedBefore,
+    reason: state.cancelled ?? '',
+  };
+  return cancelledTrip(described, from.known, to.known, day.date);
 }

@@ -78,7 +78,7 @@ describe('an itinerary', () => {
   it('takes one payment for the fares of all legs, and is one trip in the list', async () => {
     await (await alice.open(CONNECTION)).press('Add a passenger', ONE);
     expect((await alice.open(CONNECTION.replace('/en/', '/zh/'))).markup).toContain(ONE.document);
-    expect((await alice.open(CONNECTION)).text).toMatch(/G1.*to change trains.*G5.*Child · ¥553/);
+    expect((await alice.open(CONNECTION)).text).toMatch(/Child · ¥553.*G1.*to change trains.*G5/);
     const { url } = await alice.press(RESERVE, { ...TWO, fare: [`:${2 * FARE}`, `child:${FARE}`] });
     expect(alice.text).toMatch(/G1.*G5.*Pay ¥1,659/);
     const { order } = (await sim.sales.orders(ALICE)).orders.find((each) => each.order.run.train === 'G5')!;
@@ -151,9 +151,10 @@ describe('an itinerary', () => {
     const { url } = await alice.follow('View the order');
     expect(alice.markup).toMatch(/<h1[^>]*>Your connection is broken/);
     expect((await alice.follow('Refund without a fee G5')).text).toContain('You get back ¥553.00');
-    await (await (await alice.open(url)).follow('Change without a fee G5')).follow('G3 Second class');
-    expect(alice.text).toContain('would leave before the previous one arrives');
-    await (await alice.follow('Choose another train')).follow('G7 Second class');
+    await (await alice.open(url)).follow('Change without a fee G5');
+    expect(alice.text).toMatch(/G3 Does not connect.*change its last train first/);
+    expect(alice.text).not.toContain('G3 Second class');
+    await alice.follow('G7 Second class');
     expect(alice.text).toContain('There is no fee, because a connection');
     expect((await alice.press('Change now')).text).toContain('You are ready to travel');
     expect((await alice.open('/en/orders')).text).toMatch(
@@ -251,9 +252,30 @@ describe('a journey of several trains', () => {
     expect((await alice.open(url)).text).toContain('Refunded −¥2,101.40');
   });
 
+  it('links a cancelled leg to the search for its stretch', async () => {
+    const url = await buy();
+    await sim.railway.tickets.cancelRun({ run: runOf('G5'), reason: 'Storm' });
+    await sim.cluster.run(3_000);
+    await (await alice.open(url)).follow('Find another train from JNK to AOH');
+    expect(alice.text).toMatch(/JNK to AOH.*G5.*Storm.*G7 Second class/);
+  });
+
+  it('shows a guaranteed change on the form and the ticket', async () => {
+    expect((await alice.open(CONNECTION)).text).not.toContain(en.guaranteed);
+    const transfers = [{ to: 'JNK', neededS: 0, arriving: [], departing: [], days: [], rank: 0 }];
+    await sim.railway.tickets.registerLines([
+      { line: 'jinghu', name: '', stations: [{ code: 'JNK', name: '', transfers }] },
+    ]);
+    await sim.cluster.run(40_000);
+    expect((await alice.open(CONNECTION)).text).toContain(en.guaranteed);
+    await buy();
+    expect(alice.text).toContain(en.guaranteed);
+  });
+
   it('takes a seat from the map of each train', async () => {
-    await (await alice.open(RETURN)).press('Seats on G5', { ...ONE, preference: 'window', seat: '1-3B' });
-    await alice.press('Seats on G1', { seat: '1-1D' });
+    await (await alice.open(RETURN)).press('JNK to AOH', { ...ONE, preference: 'window', seat: '1-3B' });
+    expect(alice.markup).toContain('id="seats" open');
+    await alice.press('VNP to JNK', { seat: '1-1D' });
     expect((await alice.press(RESERVE)).text).toMatch(/G1.*3B.*G5.*1D.*Pay ¥/);
   });
 });
@@ -279,6 +301,13 @@ describe('a ticket change', () => {
     );
   });
 
+  it('lists the trains from a chosen time, and links to the earlier ones', async () => {
+    await buyTwo();
+    await (await alice.follow('Change tickets')).press('Find trains', { time: '23:00' });
+    expect(alice.text).toContain(en.noTrainFits);
+    expect((await alice.follow(en.earlierTrains)).text).toContain('G5 Second class');
+  });
+
   it('quotes again if the fare has risen, and keeps the old tickets until the new ones are paid', async () => {
     const old = await buyTwo();
     await quote('0', '1');
@@ -293,8 +322,14 @@ describe('a ticket change', () => {
   });
 
   it.each(['0', '1'])('does not part a free passenger from the paying one (ticket %s)', async (ticket) => {
-    await buyTwo([`:${FARE}`, 'infant:0']);
-    expect((await quote(ticket)).text).toContain('needs a paying passenger');
+    const url = await buyTwo([`:${FARE}`, 'infant:0']);
+    await (await alice.follow('Change tickets')).press('Find trains', { ticket });
+    expect(alice.text).toContain('needs a paying passenger');
+    expect(alice.text).not.toContain('G5 Second class');
+    await alice.open(url);
+    const both = await quote('0', '1');
+    await alice.open(both.url.replace('tickets=01', `tickets=${ticket}`));
+    expect(alice.text).toContain('needs a paying passenger');
     expect(alice.text).not.toContain('Change now');
   });
 

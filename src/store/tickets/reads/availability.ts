@@ -9,6 +9,7 @@ import { pairTable, TABLE_STOPS_MAX } from '../../../proto/stop-pairs.js';
 import { patternOf, type RunRevision } from '../runs/line-index.js';
 import type { Run } from '../runs/run.js';
 import type { TicketState } from '../ticket-state.js';
+import { closedBefore } from './reads.js';
 import { scheduleIdOf } from './timetable-pages.js';
 
 /** Returns the runs of the dates that follow the cursor. The indexes of the group's lines must be loaded. */
@@ -42,6 +43,7 @@ export function availabilityOf(
     planVersion: listed.planVersion ?? 0,
     open: !run.closed && run.suspension === undefined,
     cancelled,
+    closedBefore: closedBefore(run.presentPlan),
     cancelReason: cancelled ? (amendments.at(-1)?.reason ?? '') : '',
     amendReason: amendments.at(-1)?.reason ?? '',
     sale: run.sale ?? null,

@@ -210,7 +210,8 @@ export function listRuns(
     if (train.name < afterTrain) continue;
     for (const date of datesOf(train, request.date ?? '')) {
       if (train.name === afterTrain && date <= afterDate) continue;
-      const { suspended, suspensionLifted } = train.dates.get(date)!;
+      const { suspended, suspensionLifted, cancelled } = train.dates.get(date)!;
+      if (request.onlyCancelled && !cancelled) continue;
       if (request.onlySuspended && !suspended && !suspensionLifted) continue;
       if (runs.length === limit) return { runs, more: true };
       runs.push(summaryOf(line, train, date));

@@ -87,7 +87,17 @@ function encodePlan({ plan, line, train, date }: Run): Uint8Array {
       addedStops: addedStops ?? [],
     })),
     cancelled: plan.cancelled,
+    closedBefore: closedBefore(plan),
   }).finish();
+}
+
+/** A cancellation closes every stop, so only the previous plan shows where the train would have been offered. */
+export function closedBefore(plan: RunPlan): pb.ClosedStops.$Properties | null {
+  if (!plan.cancelled) return null;
+  const { stops } = plan.at(plan.version - 1);
+  const boarding = stops.flatMap((stop, at) => (mayBoard(stop) ? [] : at));
+  const alighting = stops.flatMap((stop, at) => (mayAlight(stop) ? [] : at));
+  return boarding.length + alighting.length > 0 ? { boarding, alighting } : null;
 }
 
 /** The indexes of the stops at which an amendment ended both boarding and alighting. It is empty for a cancellation. */

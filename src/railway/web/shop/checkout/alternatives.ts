@@ -1,9 +1,11 @@
 /** What the shop offers when the chosen class cannot be ordered: its waitlist, the train's other classes, and the next trains. */
 import { html } from 'hono/html';
+import { timeIn } from '../../../../text/time-zones.js';
+import { departureTime } from '../../../sales/search/selection.js';
 import type { OfferDetail, PricedOffer, Ride } from '../../sales/sales.js';
 import { obstacleOf } from '../pages/trains.js';
 import { draftLink, hasWaitlist, waitlistLink } from '../parts/booking-link.js';
-import { departureDate, timeline } from '../parts/journey.js';
+import { departureDate, timeline, timezoneOf } from '../parts/journey.js';
 import { type Html, optional, type View } from '../view.js';
 import type { Draft } from './draft-types.js';
 
@@ -24,14 +26,18 @@ export const withSeats = (
     return classes.length > 0 ? { ...train, classes } : [];
   });
 
+/** @param refusals For each train that cannot be chosen, the reason that replaces its prices. */
 export function trainList(
   view: View,
   title: string,
   trains: readonly PricedOffer[],
   linkTo: (ride: Ride) => string,
+  refusals: readonly (string | undefined)[] = [],
 ): Html | false {
   const { format } = view;
-  const rows = trains.map((train) => {
+  const rows = trains.map((train, at) => {
+    if (refusals[at] !== undefined)
+      return html`<li class="card hint"><b>${departureTime(train)} – ${timeIn(timezoneOf(train, train.to), train.arrivalMs)}</b> · ${view.texts.trainNamed(train.run.train)}<br>${refusals[at]}</li>`;
     const links = train.classes.map(
       (each) =>
         html`<li><a class="fare" href="${linkTo({ offer: train.id, class: each.class })}"><span class="unseen">${train.run.train}</span> <span>${format.seatClass(each.class)}</span> <b>${format.money(each.price ?? 0, train.currency)}</b></a></li>`,

@@ -57,6 +57,8 @@ export interface Draft extends BookingForm {
   readonly room?: string | undefined;
 
   // Only the gateway sets the remaining fields. They are never read from a form.
+  /** The folded part of the form whose button was pressed last, which stays open. */
+  readonly unfolded?: 'seats' | 'classes';
   /** Why the last attempt was refused. */
   readonly refusal?: Failure | undefined;
   /** Set while the order must be sent again. */

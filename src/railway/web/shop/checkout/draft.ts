@@ -176,7 +176,7 @@ export function editDraft(draft: Draft, edit: string): Draft {
       };
     }
     case 'seats':
-      return showSeatsOf(draft, Number(argument));
+      return { ...showSeatsOf(draft, Number(argument)), unfolded: 'seats' };
     case 'retype':
       return withTravellers(
         travellers.map((each, at) => (at === Number(argument) ? { ...each, id: undefined } : each)),
@@ -202,14 +202,21 @@ export function editDraft(draft: Draft, edit: string): Draft {
         ),
         'unseat',
       );
-      return { ...unseated, rides: rides.map((each) => (each.offer === ride.offer ? ride : each)) };
+      return {
+        ...unseated,
+        unfolded: 'classes',
+        rides: rides.map((each) => (each.offer === ride.offer ? ride : each)),
+      };
     }
     case 'drop':
       return { ...draft, rides: rides.filter(({ offer }, at) => at === 0 || offer !== argument) };
     case 'coach':
-      return { ...draft, coach: Number(argument) };
+      return { ...draft, coach: Number(argument), unfolded: 'seats' };
     case 'unseat':
-      return withTravellers(travellers.map((each) => ({ ...each, seat: undefined })));
+      return {
+        ...withTravellers(travellers.map((each) => ({ ...each, seat: undefined }))),
+        unfolded: 'seats',
+      };
     case 'clear':
       return { ...withTravellers([]), legSeats: undefined, replaces: undefined };
     default:

@@ -23,7 +23,8 @@ import {
   timezoneOf,
   trainsLink,
 } from '../parts/journey.js';
-import { errorNotice, field, hidden, notice, render, select, steps } from '../parts/layout.js';
+import { errorNotice, field, fold, hidden, notice, render, select, steps } from '../parts/layout.js';
+import { changeNote } from '../parts/timeline.js';
 import { errorText } from '../texts/error-texts.js';
 import { type Html, optional, type View } from '../view.js';
 import { alternatives } from './alternatives.js';
@@ -152,13 +153,14 @@ ${offersOthers && (await alternatives(view, offer, draft))}
 <form class="columns" id="${FORM_ID}" method="post" action="${draftLink(view, draft)}" autocomplete="off" data-checkout data-autosave>
 ${stateFields(draft)}
 <div class="stack">
-${kind === 'itinerary' && legSection(view, draft, trains)}${kind === 'waitlist' && (await choiceSection(view, draft, trains))}
+${kind === 'waitlist' && (await choiceSection(view, draft, trains))}
 ${passengerSection(view, booking)}
-${(coaches.length > 0 || kind === 'itinerary') && seatSection(view, booking, coaches)}
 ${emailSection(view, buyer, draft, contact, isBadEmail)}
-${card}
+${kind === 'itinerary' && legSection(view, draft, trains)}
+${(coaches.length > 0 || kind === 'itinerary') && seatSection(view, booking, coaches, seatsByLeg(typed).flat().some(Boolean))}
+${card && fold('conditions', texts.readTerms, false, card)}
 </div>
-${summary(view, booking, card !== undefined)}
+${summary(view, booking)}
 </form>
 </div>`;
   const status = failure ? pageStatusOf(failure) : errors && 400;
@@ -175,7 +177,7 @@ const spanOf = (legs: readonly Journey[]): Journey => ({ ...legs[0]!, to: legs.a
 
 function heading(view: View, title: string, legs: readonly Journey[]): Html {
   const journey = spanOf(legs);
-  return html`<div><h1>${title}</h1><p class="lead">${legs.map(({ run }) => run.train).join(', ')} · ${routeOf(view, journey)} · <span class="together">${view.format.moment(timezoneOf(journey), journey.departureMs)}</span></p></div>`;
+  return html`<div><h1>${title}</h1><p class="lead">${legs.length === 1 && `${journey.run.train} · `}${routeOf(view, journey)} · <span class="together">${view.format.moment(timezoneOf(journey), journey.departureMs)}</span></p></div>`;
 }
 
 /** The address of the search that has led to this draft. */
@@ -245,7 +247,7 @@ ${!travellers.every(isBlank) && editButton(view, draft, 'link', 'clear', 'docume
 
 function travellerFields(view: View, booking: Booking, traveller: Traveller, at: number): Html {
   const { texts, format } = view;
-  const { draft, offer, priced } = booking;
+  const { draft, offer, priced, errors, saved } = booking;
   const fare = fareOf(priced, traveller);
   const value = fareValue(fare.kind, fare.amount);
   const fares = [{ kind: undefined, amount: priced.price ?? 0 }, ...priced.reduced].map(
@@ -255,11 +257,23 @@ function travellerFields(view: View, booking: Booking, traveller: Traveller, at:
         `${format.fareKind(kind)} · ${amount === 0 ? texts.free : format.money(amount, offer.currency)}`,
       ] as const,
   );
+  const canSave = traveller.id === undefined && (saved !== undefined || traveller.label !== '');
+  const name = field({
+    id: `label-${at}`,
+    name: 'label',
+    label: texts.label,
+    value: traveller.label,
+    attributes: html`maxlength="${LABEL_LENGTH_MAX}" autocomplete="off" placeholder="${texts.labelExample}"`,
+    error: errors?.labels[at],
+  });
   return html`<fieldset class="traveller"><legend>${texts.passengerNumber(at + 1)}</legend>
 ${hidden('passenger', traveller.id ?? '')}${hidden('assigned', traveller.seat ?? '')}
 <div class="traveller-fields">
 ${identityFields(view, booking, traveller, at)}
 ${fares.length > 1 ? select({ id: `fare-${at}`, name: 'fare', label: texts.fareKind, value, options: fares }) : hidden('fare', value)}
+</div>
+<details class="disclosure" ${Boolean(traveller.label || traveller.preference) && 'open'}><summary>${canSave ? texts.preferenceAndSaving : texts.preference}</summary>
+<div class="traveller-fields">
 ${select({
   id: `preference-${at}`,
   name: 'preference',
@@ -271,21 +285,22 @@ ${select({
     ['aisle', texts.aisle],
   ],
 })}
-</div>
+${canSave ? name : hidden('label', '')}
+</div></details>
 ${(draft.travellers.length > 1 || traveller.id) && editButton(view, draft, 'link', `remove:${at}`, 'passengers', html`${texts.remove} <span class="unseen">${texts.passengerNumber(at + 1)}</span>`)}
 </fieldset>`;
 }
 
-/** The fields for a document number and a label, or the name of a passenger who is known by an id. */
+/** The field for a document number, or the name of a passenger who is known by an id. */
 function identityFields(
   view: View,
-  { draft, errors, saved }: Booking,
-  { id, document, label }: Traveller,
+  { draft, errors }: Booking,
+  { id, document }: Traveller,
   at: number,
 ): Html {
   const { texts } = view;
   if (id !== undefined)
-    return html`<div class="known wide">${icon('person')}<p><b><bdi>${view.passenger(id)}</bdi></b></p>${hidden('document', '')}${hidden('label', '')}
+    return html`<div class="known wide">${icon('person')}<p><b><bdi>${view.passenger(id)}</bdi></b></p>${hidden('document', '')}
 ${editButton(view, draft, 'link', `retype:${at}`, `document-${at}`, texts.otherNumber)}</div>`;
   const number = field({
     id: `document-${at}`,
@@ -295,40 +310,35 @@ ${editButton(view, draft, 'link', `retype:${at}`, `document-${at}`, texts.otherN
     attributes: html`required maxlength="${TYPED_LENGTH_MAX}" autocomplete="off" placeholder="${texts.documentExample}" autocapitalize="characters" spellcheck="false"`,
     error: errors?.documents[at],
   });
-  const name = field({
-    id: `label-${at}`,
-    name: 'label',
-    label: texts.label,
-    value: label,
-    attributes: html`maxlength="${LABEL_LENGTH_MAX}" autocomplete="off" placeholder="${texts.labelExample}"`,
-    error: errors?.labels[at],
-  });
-  return html`<div class="wide identity">${number}${saved === undefined && label === '' ? hidden('label', '') : name}</div>`;
+  return html`<div class="wide">${number}</div>`;
 }
 
-function seatSection(view: View, { draft, errors, trains }: Booking, coaches: readonly CoachSeats[]): Html {
+function seatSection(
+  view: View,
+  { draft, errors, trains }: Booking,
+  coaches: readonly CoachSeats[],
+  hasChosen: boolean,
+): Html {
   const { texts } = view;
   const seats = draft.travellers.map(({ seat }) => seat);
-  const legs = trains.map(({ run }, at) =>
+  const legs = trains.map((train, at) =>
     at === (draft.seatLeg ?? 0)
-      ? html`<span class="chip" aria-current="true">${texts.seatsOnTrain(run.train)}</span>`
+      ? html`<span class="chip" aria-current="true">${routeOf(view, train)}</span>`
       : editButton(
           view,
           draft,
           'chip',
           `seats:${at}`,
           'seats',
-          html`${seatsByLeg(draft)[at]?.every(Boolean) && icon('check')}${texts.seatsOnTrain(run.train)}`,
+          html`${seatsByLeg(draft)[at]?.every(Boolean) && icon('check')}${routeOf(view, train)}`,
         ),
   );
-  return html`<section class="card stack" id="seats" tabindex="-1">
-<div><div class="row spread"><h2>${texts.chooseSeats}</h2>${seats.some(Boolean) ? editButton(view, draft, 'link', 'unseat', 'seats', texts.clearSeats) : html`<a class="link" href="#after-seats">${texts.skipSeats}</a>`}</div>
-<p class="hint">${texts.chooseSeatsHint}</p></div>
+  const content = html`<p class="hint">${texts.chooseSeatsHint}</p>
 ${legs.length > 1 && html`<div class="row">${legs}</div>`}
 ${errors?.seats && html`<p class="field-error">${errors.seats}</p>`}
 ${seatMap(view, coaches, { coach: draft.coach, seats }, `${draftLink(view, draft)}#seats`)}
-<span class="anchor" id="after-seats" tabindex="-1"></span>
-</section>`;
+${seats.some(Boolean) && editButton(view, draft, 'link', 'unseat', 'seats', texts.clearSeats)}`;
+  return fold('seats', texts.chooseSeats, hasChosen || draft.unfolded === 'seats', content);
 }
 
 /** After a sign-in, only the account's verified address is offered. It is ticked unless the buyer has chosen to get no e-mail. */
@@ -362,7 +372,7 @@ function emailSection(
 ${hidden('stored-email', stored)}${control}</section>`;
 }
 
-function summary(view: View, { draft, trains, offer, priced }: Booking, hasTerms: boolean): Html {
+function summary(view: View, { draft, trains, offer, priced }: Booking): Html {
   const { texts, format } = view;
   const { currency } = offer;
   const total = draft.travellers.reduce((sum, traveller) => sum + fareOf(priced, traveller).amount, 0);
@@ -378,16 +388,17 @@ function summary(view: View, { draft, trains, offer, priced }: Booking, hasTerms
   // The script puts a seat's coach and name into this text, in the place of the 0 and of the question mark.
   const placeText = texts.seatInCoach(0, '?');
   const kind = kindOf(draft);
-  const rides = trains.map(
-    (train) =>
-      html`<li><b>${train.run.train}</b> · ${format.moment(timezoneOf(train), train.departureMs)}<br><span class="hint">${routeOf(view, train)} · ${format.seatClass(train.priced.class)}</span></li>`,
-  );
+  const rides = trains.map((train, at) => {
+    const next = kind === 'itinerary' && at + 1 !== outwardOf(draft).length && trains[at + 1];
+    return html`<li><b>${routeOf(view, train)}</b><p class="hint">${format.moment(timezoneOf(train), train.departureMs)} · ${texts.trainNamed(train.run.train)} · ${format.seatClass(train.priced.class)}</p>
+${remarks(view, train)}${next && html`<p class="change">${changeNote(view, train, next)}</p>`}</li>`;
+  });
   const journey =
     kind === 'single'
       ? html`<div><h2>${texts.yourJourney}</h2><p class="hint">${format.date(departureDate(offer))} · ${format.seatClass(offer.priced.class)}</p></div>
 ${timeline(view, offer)}${remarks(view, offer)}
 ${stops.length > 2 && html`<details class="disclosure"><summary>${texts.stopsBetween(stops.length - 2)}</summary><ol class="history stops">${stops}</ol></details>`}`
-      : html`<h2>${texts.yourJourney}</h2><ol class="stack">${rides}</ol>`;
+      : html`<h2>${texts.yourJourney}</h2><ol class="rides">${rides}</ol>`;
   const action =
     kind === 'waitlist'
       ? texts.joinWaitlist
@@ -396,13 +407,13 @@ ${stops.length > 2 && html`<details class="disclosure"><summary>${texts.stopsBet
         : texts.reserve;
   const hint = kind === 'waitlist' ? texts.prepayHint : texts.reserveHint;
   return html`<section class="card stack summary" id="summary" tabindex="-1">
-${journey}${kind === 'itinerary' && html`<p class="label">${texts.seatsOnTrain((trains[draft.seatLeg ?? 0] ?? offer).run.train)}</p>`}
+${journey}${kind === 'itinerary' && html`<p class="label">${texts.seatsFor(routeOf(view, trains[draft.seatLeg ?? 0] ?? offer))}</p>`}
 <ol class="places" aria-live="polite" data-places="${placeText}" data-none="${texts.noSeatChosen}">${places}</ol>
 <dl class="sums"><div class="total"><dt>${kind === 'waitlist' ? texts.prepayment : texts.total}</dt><dd><output data-total data-currency="${currency}" data-digits="${currencyDigits(currency)}">${format.money(total, currency)}</output></dd></div></dl>
 ${editButton(view, draft, 'link without-script', 'total', 'summary', texts.updateSummary)}
 <div data-retrying role="status" hidden>${notice('warn', texts.stillTrying)}</div>
 <button class="button primary">${action}</button>
 <p class="hint">${trains.some(({ room }) => room) ? texts.reserveInRoomHint : hint}<br>
-${hasTerms && html`<a class="link" href="#terms">${texts.readTerms}</a><br>`}<a class="link" href="${searchLink(view, draft, trains)}">${texts.otherTrains}</a></p>
+<a class="link" href="${searchLink(view, draft, trains)}">${texts.otherTrains}</a></p>
 </section>`;
 }

@@ -11,7 +11,7 @@ import { obstacleOf } from '../pages/trains.js';
 import { hasWaitlist } from '../parts/booking-link.js';
 import { icon } from '../parts/icons.js';
 import { departureDate, routeOf, timezoneOf } from '../parts/journey.js';
-import { field, select } from '../parts/layout.js';
+import { field, fold, select } from '../parts/layout.js';
 import { directions } from '../parts/timeline.js';
 import { type Html, optional, type View } from '../view.js';
 import { editButton } from './draft.js';
@@ -78,8 +78,11 @@ export function legSection(view: View, draft: Draft, trains: readonly ChosenTrai
     });
     return html`<div class="row" id="${target}" tabindex="-1" role="group" aria-label="${train.run.train} ${texts.seatClass}">${chips}</div>`;
   };
-  return html`<section class="card stack"><div><h2>${texts.trainsAndClasses}</h2><p class="hint">${texts.allOrNone}</p></div>
-${directions(view, trains, outwardOf(draft).length, classes)}</section>`;
+  const needsOtherClass = trains.some(
+    (train) => obstacleOf(view, train, train.priced) || train.priced.seatsLeft < draft.travellers.length,
+  );
+  const content = html`<p class="hint">${texts.allOrNone}</p>${directions(view, trains, outwardOf(draft).length, classes)}`;
+  return fold('classes', texts.trainsAndClasses, needsOtherClass || draft.unfolded === 'classes', content);
 }
 
 /** Offers only classes without enough seats, because a choice that has seats would be sold immediately. */

@@ -3,20 +3,30 @@
 import { html } from 'hono/html';
 import { RailkvError } from '../../../../client/index.js';
 import { isCalendarDate } from '../../../../text/dates.js';
-import { dateIn } from '../../../../text/time-zones.js';
+import { dateIn, timeIn } from '../../../../text/time-zones.js';
 import { offerIdOf } from '../../../sales/ids.js';
-import type { BuyerOrder, OfferList } from '../../sales/sales.js';
+import { departureTime } from '../../../sales/search/selection.js';
+import type { Buyer } from '../../gateway.js';
+import type { BuyerOrder, OfferList, PricedOffer } from '../../sales/sales.js';
 import { trainList, withSeats } from '../checkout/alternatives.js';
+import { checkChangingParty } from '../checkout/draft.js';
 import { draftLink } from '../parts/booking-link.js';
 import { departureDate, timeline } from '../parts/journey.js';
 import { field, hidden, notice, render } from '../parts/layout.js';
 import { STATION_LENGTH_MAX } from '../parts/search-form.js';
+import { selectionOf, timeField } from '../parts/train-filters.js';
+import { errorText, isRefusal } from '../texts/error-texts.js';
 import type { Html, View } from '../view.js';
-import { legTabs } from './linked.js';
+import { legsOf, legTabs } from './linked.js';
 import { orderIdOf, redirectToOrder } from './order.js';
 import { describeTicket } from './refund.js';
 
-type Query = Record<'from' | 'to' | 'date', string>;
+type Query = Record<'from' | 'to' | 'date' | 'time', string>;
+
+/** The trains of one page, which is also the most quotes that it asks for. */
+const PAGE_SIZE = 6;
+/** Unless the buyer chooses a time, the list begins this many trains before the ticket's time of day. */
+const TRAINS_BEFORE = 3;
 
 export async function showChange(view: View): Promise<Response> {
   const { texts, format } = view;
@@ -25,7 +35,10 @@ export async function showChange(view: View): Promise<Response> {
   const placed = await view.shop.sales.order(buyer, orderIdOf(view));
   if (!placed.can.change) return redirectToOrder(view, placed);
   const { id, order, fromZone } = placed;
-  await Promise.all([view.translate([order.from, order.to]), view.loadPassengers(buyer)]);
+  await Promise.all([
+    view.translate([order, ...legsOf(placed)].flatMap(({ from, to }) => [from, to])),
+    view.loadPassengers(buyer),
+  ]);
   const unused = order.tickets.flatMap(({ state, checked }, at) => (state === 'sold' && !checked ? at : []));
   const chosen = unused.filter(
     (at) => req.query('date') === undefined || req.queries('ticket')?.includes(String(at)),
@@ -36,9 +49,10 @@ export async function showChange(view: View): Promise<Response> {
     from: given('from') || view.nameOf(order.from),
     to: given('to') || view.nameOf(order.to),
     date: given('date') ?? dateIn(fromZone, Math.max(order.departureMs, view.nowMs)),
+    time: selectionOf(view).time ?? '',
   };
   const found = chosen.length === 0 ? texts.chooseOneTicket : await search(view, placed, query);
-  const input = (name: keyof Query, attributes: Html): Html =>
+  const input = (name: 'from' | 'to' | 'date', attributes: Html): Html =>
     field({ id: name, name, label: texts[name], value: query[name], attributes });
   const station = html`required maxlength="${STATION_LENGTH_MAX}" autocomplete="off" data-suggest="${view.link('/stations')}"`;
   const boxes = unused.map(
@@ -58,9 +72,10 @@ ${unused.length > 1 && html`<a class="link" href="${view.link(`/orders/${id}/cha
 ${isFault && notice('bad', found)}
 <section class="card stack"><div><h2>${texts.oldTrain}</h2><p class="hint">${format.date(departureDate(order))} · ${format.seatClass(order.class)}</p></div>${timeline(view, order)}</section>
 <form class="card stack" action="${view.link(`/orders/${id}/change`)}">${who}
-<div class="row beside">${input('from', station)}${input('to', station)}${input('date', html`type="date" required`)}</div>
+<div class="row beside">${input('date', html`type="date" required`)}${timeField(view, texts.nearTicketTime)}</div>
+<details class="disclosure" ${(query.from !== view.nameOf(order.from) || query.to !== view.nameOf(order.to)) && 'open'}><summary>${texts.otherStations}</summary><div class="row beside">${input('from', station)}${input('to', station)}</div></details>
 <div class="row actions"><button class="button primary">${texts.findTrains}</button><a class="button" href="${view.link(`/orders/${id}`)}">${texts.backToOrder}</a></div></form>
-${!isFault && !asksWho && (await results(view, placed, found, chosen))}
+${!isFault && !asksWho && (await results(view, buyer, placed, query, found, chosen))}
 </div>`;
   return await render(view, {
     title: texts.changeTickets,
@@ -88,11 +103,22 @@ async function search(view: View, { order }: BuyerOrder, query: Query): Promise<
 
 async function results(
   view: View,
-  { id, order }: BuyerOrder,
+  buyer: Buyer,
+  placed: BuyerOrder,
+  query: Query,
   found: OfferList,
   chosen: readonly number[],
 ): Promise<Html> {
   const { texts } = view;
+  const { id, order, fromZone } = placed;
+  const passengers = chosen.map((at) => order.tickets[at]!.passengerId);
+  try {
+    checkChangingParty(placed, passengers);
+  } catch (error) {
+    if (!(error instanceof RailkvError)) throw error;
+    return notice('bad', errorText(error, view.language));
+  }
+  if (found.pricesMissing) return notice('warn', texts.pricesMissing);
   // On their own train, the passengers may be able to keep their seats. The store decides that when the change is placed.
   const offers = found.offers.map((offer) => {
     const isOwnRun = offerIdOf({ ...order, run: offer.run }) === offerIdOf(order);
@@ -106,10 +132,62 @@ async function results(
     offer: offerIdOf(order),
     class: order.class,
   });
-  await view.translate(trains.flatMap(({ from, to }) => [from, to]));
-  if (found.pricesMissing) return notice('warn', texts.pricesMissing);
-  const list = trainList(view, texts.chooseNewTrain, trains, (ride) =>
-    draftLink(view, { ...ride, order: id, tickets: chosen.join('') }),
+  const start = startOf(
+    view,
+    trains,
+    query.time || timeIn(fromZone, order.departureMs),
+    query.time ? 0 : TRAINS_BEFORE,
   );
-  return html`${found.unanswered.length > 0 && notice('warn', texts.someUnanswered)}${list || notice('plain', texts.noTrainToChangeTo)}`;
+  const page = trains.slice(start, start + PAGE_SIZE);
+  const [refusals] = await Promise.all([
+    Promise.all(page.map((train) => refusalOf(view, buyer, placed, train, passengers))),
+    view.translate(page.flatMap(({ from, to }) => [from, to])),
+  ]);
+  const list = trainList(
+    view,
+    texts.chooseNewTrain,
+    page,
+    (ride) => draftLink(view, { ...ride, order: id, tickets: chosen.join('') }),
+    refusals,
+  );
+  const turn = (to: number, text: string): Html => {
+    const link = view.link(`/orders/${id}/change`, [
+      ...Object.entries({ ...query, start: String(Math.max(0, to)) }),
+      ...chosen.map((at): [string, string] => ['ticket', String(at)]),
+    ]);
+    return html`<a class="button" href="${link}#trains">${text}</a>`;
+  };
+  return html`<div class="stack" id="trains">${found.unanswered.length > 0 && notice('warn', texts.someUnanswered)}
+${list || notice('plain', trains.length > 0 ? texts.noTrainFits : texts.noTrainToChangeTo)}
+${refusals.includes(texts.doesNotConnect) && notice('plain', texts.changeLastLegFirst)}
+<div class="row actions">${start > 0 && turn(start - PAGE_SIZE, texts.earlierTrains)}${start + PAGE_SIZE < trains.length && turn(start + PAGE_SIZE, texts.laterTrains)}</div></div>`;
+}
+
+/** Returns the position of the page's first train: the one in the address, or else `before` trains before a time of day. */
+function startOf({ context }: View, trains: readonly PricedOffer[], time: string, before: number): number {
+  const asked = Number(context.req.query('start'));
+  if (Number.isInteger(asked) && asked >= 0 && asked < trains.length) return asked;
+  return Math.max(0, trains.filter((train) => departureTime(train) < time).length - before);
+}
+
+/**
+ * Asks the order service whether a train fits the linked orders, so that the list has no copy of its rules. A train whose quote cannot
+ * be read stays on offer, because the next page asks again.
+ */
+async function refusalOf(
+  { shop, texts, language }: View,
+  buyer: Buyer,
+  { id, order }: BuyerOrder,
+  train: PricedOffer,
+  passengers: readonly string[],
+): Promise<string | undefined> {
+  if (order.links === undefined) return undefined;
+  try {
+    await shop.sales.quoteChange(buyer, id, { offer: train.id, class: train.classes[0]!.class, passengers });
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof RailkvError)) throw error;
+    if (error.reason === 'BAD_CONNECTION') return texts.doesNotConnect;
+    return isRefusal(error) ? errorText(error, language) : undefined;
+  }
 }

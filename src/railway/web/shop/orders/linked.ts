@@ -6,10 +6,10 @@ import { timeIn } from '../../../../text/time-zones.js';
 import { readJourney } from '../../../sales/booking/journey.js';
 import { successorsOf } from '../../../sales/booking/links.js';
 import { orderIdOf } from '../../../sales/ids.js';
-import { viewOrder } from '../../../sales/order-view.js';
+import { isChanged, viewOrder } from '../../../sales/order-view.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder } from '../../sales/sales.js';
-import { departureDate, timezoneOf } from '../parts/journey.js';
+import { routeOf, timezoneOf, trainsLink } from '../parts/journey.js';
 import { CURRENT, notice } from '../parts/layout.js';
 import { orderBadge, orderLink } from '../parts/order-status.js';
 import { directions } from '../parts/timeline.js';
@@ -50,12 +50,21 @@ ${old && notice('plain', html`${outcome} <a href="${orderLink(view, old.referenc
 export function legTabs(view: View, placed: BuyerOrder, page: '' | '/change' = ''): Html | false {
   const tabs = legsOf(placed).map(
     (leg) =>
-      html`<a href="${orderLink(view, leg.reference)}${page}" ${leg.reference === placed.order.reference && CURRENT}><b>${leg.run.train}</b> <small>${view.format.date(departureDate(leg), 'short')}</small> <small>${timeIn(timezoneOf(leg), leg.departureMs)}</small></a>`,
+      html`<a href="${orderLink(view, leg.reference)}${page}" ${leg.reference === placed.order.reference && CURRENT}><b>${routeOf(view, leg)}</b> <small>${view.format.moment(timezoneOf(leg), leg.departureMs)}</small> <span class="unseen">${leg.run.train}</span></a>`,
   );
   return (
     tabs.length > 1 &&
     html`<nav class="card leg-tabs screen-only" aria-label="${view.texts.ticketsByTrain}">${tabs}</nav>`
   );
+}
+
+/** Links a journey that the railway has cancelled to the search for its stretch, from its time or from now. */
+export function replacementLink(view: View, order: Order, kind: string): Html | false {
+  if (order.withdrawn === undefined) return false;
+  const departureMs = Math.max(order.departureMs, view.nowMs);
+  const passengers = order.tickets.filter((ticket) => !isChanged(order, ticket)).length;
+  const filters = { time: timeIn(timezoneOf(order), departureMs), passengers: String(passengers) };
+  return html`<a class="${kind}" href="${trainsLink(view, { ...order, departureMs }, filters)}">${view.texts.findReplacement(routeOf(view, order))}</a>`;
 }
 
 export function itineraryCard(view: View, placed: BuyerOrder): Html | false {
@@ -66,7 +75,7 @@ export function itineraryCard(view: View, placed: BuyerOrder): Html | false {
     const link = (page: string, text: string): Html =>
       html`<a class="link" href="${orderLink(view, leg.reference)}${page}">${text} <span class="unseen">${leg.run.train}</span></a>`;
     if (leg.state !== 'sold')
-      return html`<p class="row">${orderBadge(view, leg)} ${leg.reference !== placed.order.reference && link('', texts.viewOrder)}</p>`;
+      return html`<p class="row">${orderBadge(view, leg)} ${leg.reference !== placed.order.reference && link('', texts.viewOrder)} ${replacementLink(view, leg, 'link')}</p>`;
     const isFree = booking?.broken?.free.includes(leg.reference);
     return html`<p class="row">${format.seatClass(leg.class)} ${isFree ? [link('/change', texts.changeFree), link(`/refund?train=${orderIdOf(leg.reference)}`, texts.refundFree)] : placed.order.state !== 'sold' && link('', texts.viewOrder)}</p>`;
   };

@@ -22,7 +22,7 @@ import { alertOf, brokenAlert, STATES, stateBadge } from '../parts/order-status.
 import { ticketCard } from '../parts/ticket.js';
 import { CHANGE_NAMES } from '../texts/texts.js';
 import { type Html, optional, type View } from '../view.js';
-import { itineraryCard, journeyOf, legsOf, legTabs, linkNotices } from './linked.js';
+import { itineraryCard, journeyOf, legsOf, legTabs, linkNotices, replacementLink } from './linked.js';
 
 const NEXT_TRAINS_MAX = 3;
 
@@ -58,7 +58,7 @@ ${isSold && view.context.req.query('from') === 'bank' && steps(view, 'stepTicket
 <div class="row spread screen-only"><h1 class="${alert && `says-${alert.tone}`}">${title}</h1>${!alert && stateBadge(view, state)}</div>
 ${failure && errorNotice(view, failure)}
 ${broken && [notice(broken.tone, broken.detail), itineraryCard(view, placed)]}
-${own && notice(own.tone, own.detail)}${linkNotices(view, placed)}
+${own && notice(own.tone, own.detail)}${replacementLink(view, order, 'button primary')}${linkNotices(view, placed)}
 ${isReseated && notice('warn', texts.reseated)}
 ${refundNotices(view, ...(journey ?? [placed]))}
 ${isSold && [legTabs(view, placed), tickets(view, placed, own !== undefined)]}${!broken && itineraryCard(view, placed)}

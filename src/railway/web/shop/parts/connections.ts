@@ -1,14 +1,13 @@
 /** The row of a journey with changes in the list of journeys. */
 
 import { html } from 'hono/html';
-import { LONG_WAIT_MS } from '../../../../proto/itinerary-limits.js';
 import { lowestPrice, type OfferedJourney } from '../../../sales/search/selection.js';
 import type { PricedOffer } from '../../sales/sales.js';
 import type { Html, View } from '../view.js';
 import { bookingLink } from './booking-link.js';
 import { remarks, timeline, timezoneOf } from './journey.js';
 import { badge } from './layout.js';
-import { legsTimeline } from './timeline.js';
+import { changeNote, legsTimeline } from './timeline.js';
 import { selectionOf } from './train-filters.js';
 
 /** Above this number of seats, a class is simply shown as available. */
@@ -27,25 +26,22 @@ export function connectionRow(view: View, legs: OfferedJourney, isFastest: boole
     arrivalMs: last.arrivalMs,
   };
   const signs = legs
-    .map(({ run, lineName }) => [...new Set([lineName ?? run.train, run.train])].join(' '))
-    .join(', ');
-  const hasWarning = legs.some((leg, at) => {
-    const before = legs[at - 1];
-    return (
-      remarks(view, leg).length > 0 ||
-      (before &&
-        (before.to.station !== leg.from.station || leg.departureMs - before.arrivalMs > LONG_WAIT_MS))
+    .map((leg) => {
+      const line = view.format.line(leg);
+      return `${texts.trainNamed(leg.run.train)}${line && ` (${line})`}`;
+    })
+    .join(' · ');
+  const changes = legs
+    .slice(1)
+    .map(
+      (next, at) =>
+        html`<li class="change"><b>${view.nameOf(legs[at]!.to)}</b> · ${changeNote(view, legs[at]!, next)}</li>`,
     );
-  });
+  const hasWarning = legs.some((leg) => remarks(view, leg).length > 0);
   return html`<li class="card train connection"><h2 class="unseen">${trains}</h2>
-<div class="stack"><p class="row hint">${signs} ${isFastest && badge('good', texts.fastestConnection)}</p>${timeline(view, whole)}</div>
+<div class="stack"><p class="row hint">${signs} ${isFastest && badge('good', texts.fastestConnection)}</p>${timeline(view, whole)}<ul>${changes}</ul></div>
 <ul class="fares"><li>${fare(view, legs, trains)}</li></ul>
-<details class="disclosure" ${hasWarning && 'open'}><summary>${texts.changeAt(
-    legs
-      .slice(0, -1)
-      .map(({ to }) => view.nameOf(to))
-      .join(', '),
-  )}</summary>${legsTimeline(view, legs, (leg) => fares(view, leg))}</details></li>`;
+<details class="disclosure" ${hasWarning && 'open'}><summary>${texts.trainsAndClasses}</summary>${legsTimeline(view, legs, (leg) => fares(view, leg))}</details></li>`;
 }
 
 /** Returns the link to the checkout, or the reason why there is none. A waiting room takes orders before the sale opens. */
@@ -53,7 +49,9 @@ function fare(view: View, legs: OfferedJourney, trains: string): Html {
   const { texts, format } = view;
   const price = lowestPrice(legs, selectionOf(view).passengers);
   if (price === undefined) return html`<div class="fare">${texts.noFare}</div>`;
-  const label = html`<span>${texts.wholeJourney}</span> <b>${texts.connectionPrice(format.money(price, legs[0]!.currency))}</b>`;
+  const { out, return: back } = view.context.req.query();
+  const scope = out ? texts.returnOnly : back ? texts.outwardOnly : texts.oneWay;
+  const label = html`<span>${scope}</span> <b>${texts.connectionPrice(format.money(price, legs[0]!.currency))}</b>`;
   const opensMs = Math.max(
     ...legs.map((leg) => (leg.sale === 'not-yet-open' && leg.room === undefined ? (leg.opensMs ?? 0) : 0)),
   );

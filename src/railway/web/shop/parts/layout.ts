@@ -91,6 +91,10 @@ ${isSignedIn && identity.signOutUrl && html`<form method="post" action="${identi
 </div></header>`;
 }
 
+/** A card whose optional content is folded away. Its fields are submitted even while it is closed. */
+export const fold = (id: string, title: string, isOpen: boolean, content: Html): Html =>
+  html`<details class="card fold" id="${id}" ${isOpen && 'open'}><summary><h2>${title}</h2></summary><div class="stack">${content}</div></details>`;
+
 export const CURRENT = html`aria-current="true"`;
 
 /** A railway's own logo stands on white, because it may have the colour of the header. */

@@ -27,8 +27,8 @@ export function legsTimeline<Leg extends Journey>(
     const sign = format.sign(leg);
     const next = legs[at + 1];
     return html`<li>${call(texts.departs, leg.from, leg.departureMs, leg.delay?.departureS)}
-<div class="ride"><p><b>${leg.run.train}</b> · ${format.duration(leg.arrivalMs - leg.departureMs)}${sign && ` · ${sign}`}</p>${remarks(view, leg)}${extra?.(leg, at)}</div>
-${call(texts.arrives, leg.to, leg.arrivalMs, leg.delay?.arrivalS)}</li>${next && transfer(view, leg, next)}`;
+<div class="ride"><p><b>${texts.trainNamed(leg.run.train)}</b> · ${format.duration(leg.arrivalMs - leg.departureMs)}${sign && ` · ${sign}`}</p>${remarks(view, leg)}${extra?.(leg, at)}</div>
+${call(texts.arrives, leg.to, leg.arrivalMs, leg.delay?.arrivalS)}</li>${next && html`<li class="transfer">${changeNote(view, leg, next)}</li>`}`;
   });
   return html`<ol class="leg-line">${items}</ol>`;
 }
@@ -54,14 +54,15 @@ function daysLater({ texts }: View, first: Journey, timezone: string, ms: number
   return days > 0 && html` <small>${texts.daysLater(days)}</small>`;
 }
 
-function transfer(view: View, arriving: Journey, next: Journey): Html {
+/** The time for a change, with its guarantee and its warnings. */
+export function changeNote(view: View, arriving: Journey, next: Journey): Html {
   const { texts, format } = view;
   const waitMs = expectedDepartureMs(next) - expectedArrivalMs(arriving);
-  if (waitMs < 0) return html`<li class="transfer">${badge('bad', texts.connectionMissed)}</li>`;
+  if (waitMs < 0) return badge('bad', texts.connectionMissed);
   const wait = format.duration(waitMs - (waitMs % 60_000));
   const change =
     arriving.to.station === next.from.station
       ? texts.changeTrains(wait)
       : html`${texts.changeStations(wait, view.nameOf(next.from))} ${badge('warn', texts.otherStation)}`;
-  return html`<li class="transfer">${change} ${waitMs > LONG_WAIT_MS && badge('warn', texts.longWait)}</li>`;
+  return html`${change} ${view.shop.sales.isGuaranteed(arriving, next) && badge('good', texts.guaranteed)} ${waitMs > LONG_WAIT_MS && badge('warn', texts.longWait)}`;
 }

@@ -49,16 +49,21 @@ export const trainsLink = (view: View, query: OfferQuery, changed: Selection = {
 export const hiddenFields = (values: Record<string, string>): Html[] =>
   Object.entries(values).map(([name, value]) => html`<input type="hidden" name="${name}" value="${value}">`);
 
+/** @param unset The name of the option that sets no time. */
+export function timeField(view: View, unset = view.texts.anyTime): Html {
+  const { time = '' } = selectionOf(view);
+  const { texts } = view;
+  const options = [...new Set(['', time, ...HOURS])].sort().map((each) => [each, each || unset] as const);
+  return select({ id: 'time', name: 'time', label: texts.leavingFrom, value: time, options });
+}
+
 /** The fields for the earliest departure and the number of passengers. */
 export function timeAndParty(view: View): Html[] {
   const { texts } = view;
-  const { time = '', passengers = 1 } = selectionOf(view);
-  const times = [...new Set(['', time, ...HOURS])]
-    .sort()
-    .map((each) => [each, each || texts.anyTime] as const);
+  const { passengers = 1 } = selectionOf(view);
   const counts = COUNTS.map((each) => [String(each), String(each)] as const);
   return [
-    select({ id: 'time', name: 'time', label: texts.leavingFrom, value: time, options: times }),
+    timeField(view),
     select({
       id: 'passengers',
       name: 'passengers',

@@ -66,9 +66,13 @@ export const BOOKING_TEXTS = {
     (trains: string) => `Your tickets for ${trains} are refunded. Please confirm the rest again.`,
     (trains) => `${trains} 的车票已退，其余车票请重新确认。`,
   ),
-  seatsOnTrain: both(
-    (train: string) => `Seats on ${train}`,
-    (train) => `${train} 的座位`,
+  seatsFor: both(
+    (route: string) => `Seats from ${route}`,
+    (route) => `${route} 的座位`,
+  ),
+  findReplacement: both(
+    (route: string) => `Find another train from ${route}`,
+    (route) => `查找 ${route} 的其他车次`,
   ),
 
   // Ticket changes
@@ -80,6 +84,9 @@ export const BOOKING_TEXTS = {
     'No other direct train has enough seats on this day. Try another day.',
     '当日没有其他余票充足的直达车次，请选择其他日期。',
   ),
+  doesNotConnect: both('Does not connect with your other trains', '无法与您的其他车次衔接'),
+  nearTicketTime: both('Near my train', '原车次前后'),
+  otherStations: both('Other stations', '更改车站'),
   confirmChange: both('Confirm your change', '确认改签信息'),
   oldTrain: both('Your current train', '原车次'),
   newTrain: both('Your new train', '新车次'),
@@ -97,8 +104,8 @@ export const BOOKING_TEXTS = {
     '除列车晚点、调整或停运外，每张车票只能改签一次。改签不会降低此后退票的手续费。',
   ),
   changeLastLegFirst: both(
-    'To move a whole journey to a later time, change its last train first.',
-    '如需推迟整个行程，请从最后一程开始改签。',
+    'To move a whole journey to a later time, change its last train first. For an earlier time, begin with its first train.',
+    '如需推迟整个行程，请从最后一程开始改签；如需提前，请从第一程开始。',
   ),
   changeNow: both('Change now', '确认改签'),
   backToOrder: both('Back to the order', '返回订单'),

@@ -21,6 +21,7 @@ export const CHECKOUT_TEXTS = {
   noSavedPassengers: both('You have no saved passengers.', '暂无常用乘车人。'),
 
   // The form
+  preferenceAndSaving: both('Seat preference, save for next time', '座位偏好、保存乘车人'),
   clearForm: both('Clear the form', '清空表单'),
   clearSeats: both('Clear the seats', '清除选座'),
   noSeatChosen: both('Any seat', '不限座位'),

@@ -23,11 +23,14 @@ export const CONNECTION_TEXTS = {
     (count: number) => (count === 1 ? '1 change' : `${count} changes`),
     (count) => `换乘 ${count} 次`,
   ),
-  changeAt: both(
-    (stations: string) => `Change at ${stations}`,
-    (stations) => `在${stations}换乘`,
+  trainNamed: both(
+    (train: string) => `Train ${train}`,
+    (train) => `${train} 次`,
   ),
-  wholeJourney: both('Whole journey', '全程'),
+  oneWay: both('One way', '单程'),
+  outwardOnly: both('Outward journey only', '仅去程'),
+  returnOnly: both('Journey back only', '仅返程'),
+  guaranteed: both('Guaranteed connection', '保证接续'),
   fastestConnection: both('Fastest', '用时最短'),
   connectionPrice: both(
     (price: string) => `from ${price}`,

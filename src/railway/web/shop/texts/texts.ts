@@ -151,12 +151,11 @@ const TEXTS = {
   aisle: both('Aisle', '靠过道'),
   addPassenger: both('Add a passenger', '添加乘车人'),
   remove: both('Remove', '删除'),
-  chooseSeats: both('Choose seats', '选择座位'),
+  chooseSeats: both('Choose seats (optional)', '选择座位（可选）'),
   chooseSeatsHint: both(
     'Choose one seat for each passenger, in the order of the passengers. If you choose none, we seat you together if we can.',
     '请按乘车人的顺序，为每人各选一个座位。如不选座，我们将尽量安排相邻座位。',
   ),
-  skipSeats: both('Skip this step', '跳过选座'),
   coaches: both('Coaches', '车厢'),
   coachNumber: both(
     (number: number) => `Coach ${number}`,
@@ -242,6 +241,10 @@ const TEXTS = {
   payBy: both(
     (time: string) => `Pay by ${time}`,
     (time) => `请在 ${time} 前支付`,
+  ),
+  localTimeAt: both(
+    (station: string) => `Local time at ${station}`,
+    (station) => `${station}当地时间`,
   ),
   timeLeft: both('Time left', '剩余时间'),
   payAmount: both(
