@@ -124,6 +124,12 @@ const VARIANTS: readonly Order[] = [
   RUNNING,
   { ...RUNNING, state: 'held' },
   { ...RUNNING, state: 'held', waiting, money: { ...ORDER.money, state: 'paid' } },
+  {
+    ...RUNNING,
+    state: 'held',
+    waiting: { untilMs: waiting.untilMs, place: 3 },
+    money: { ...ORDER.money, state: 'paid' },
+  },
 ];
 
 /** Other valid values for the texts that cannot be changed freely. */

@@ -199,7 +199,11 @@ export function orderJson(view: BuyerOrder): Json<'order'> {
       departure: timeAt(from, boughtTimes.departureMs),
       arrival: timeAt(to, boughtTimes.arrivalMs),
     },
-    waiting: order.waiting && { until: timeAt(from, order.waiting.untilMs), place: order.waiting.place },
+    waiting: order.waiting && {
+      until: timeAt(from, order.waiting.untilMs),
+      place: order.waiting.place,
+      closed: order.waiting.closed,
+    },
     confirming: view.confirming,
     freeRefundUntil: timeIfAny(from, view.freeRefund?.untilMs || undefined),
     links:

@@ -308,6 +308,16 @@ describe('a ticket change', () => {
     expect((await alice.follow(en.earlierTrains)).text).toContain('G5 Second class');
   });
 
+  it('says that the old train of an unpaid change is cancelled', async () => {
+    await buyTwo();
+    sim.services.fares = flatFares(60_000);
+    const { url } = await (await quote('0', '1')).press(RESERVE);
+    await sim.railway.tickets.cancelRun({ run: runOf('G1'), reason: 'Storm' });
+    await sim.cluster.run(2_000);
+    expect((await alice.open(url)).text).toContain(en.oldTrainCancelled);
+    expect(alice.text).not.toContain('stay valid');
+  });
+
   it('quotes again if the fare has risen, and keeps the old tickets until the new ones are paid', async () => {
     const old = await buyTwo();
     await quote('0', '1');
@@ -359,6 +369,17 @@ describe('the waitlist', () => {
     expect((await alice.open(url)).text).toContain('You have seats on another train');
     expect((await alice.follow('Show the new tickets')).text).toMatch(/You are ready to travel.*G7/);
     expect((await alice.open(form)).text).not.toContain('reserve again');
+  });
+
+  it('marks a cancelled choice, and keeps the other', async () => {
+    for (const train of ['G5', 'G7']) await fill(train);
+    await (await (await (await alice.open(TRAINS)).follow('G5 Second class')).press('+ G7', ONE)).press(JOIN);
+    const url = await pay();
+    await sim.railway.tickets.cancelRun({ run: runOf('G5'), reason: 'Storm' });
+    await sim.cluster.run(2_000);
+    expect((await alice.open(url)).text).toMatch(
+      /You are on the waitlist.*No longer available.*G5.*Place 1.*G7/,
+    );
   });
 
   it('is offered when a class sells out, keeps the chosen deadline, and refunds a buyer who leaves', async () => {

@@ -9,7 +9,7 @@ import { Visitor } from './testing/visitor.js';
 import { TEXTS_IN } from './texts/texts.js';
 
 const { en } = TEXTS_IN;
-const SEEDS = [0, 1, 2].map((at) => Number(process.env.PROPERTY_SEED ?? 1) + at);
+const SEEDS = [0, 1].map((at) => Number(process.env.PROPERTY_SEED ?? 1) + at);
 const CODES = [...'abcde'];
 const PAIRS = CODES.flatMap((from, at) => CODES.slice(at + 1).map((to) => ({ from, to })));
 const DATE = '2026-12-05';

@@ -156,6 +156,11 @@ export const order = named(
       .object({
         until: time('When the order ends with a full refund, if it has no seats by then.'),
         place: count('The place in the queue for this class and journey, from 1.', 3).optional(),
+        closed: about(
+          z.boolean(),
+          'True if this train is no longer available, while the other choices still wait.',
+          true,
+        ).optional(),
       })
       .describe('Present while the order is on the waitlist.')
       .optional(),

@@ -75,7 +75,7 @@ function confirmation(
 ${cost < 0 ? row(texts.back, -cost, 'total') : row(texts.changeCost, cost, 'total')}</dl>
 ${toPay > 0 && notice('plain', texts.paysInFull(format.money(back, currency)))}
 ${waiver && notice('plain', texts[WAIVERS[waiver]])}
-<p class="hint">${texts.changeTerms}</p>
+<p class="hint">${waiver ? texts.forcedChangeTerms : texts.changeTerms}</p>
 <div data-retrying role="status" hidden>${notice('warn', texts.stillTrying)}</div>
 <button class="button primary">${toPay > 0 ? texts.reserve : texts.changeNow}</button>
 </form>`;

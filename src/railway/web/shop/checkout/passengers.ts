@@ -390,7 +390,8 @@ function summary(view: View, { draft, trains, offer, priced }: Booking): Html {
   const kind = kindOf(draft);
   const rides = trains.map((train, at) => {
     const next = kind === 'itinerary' && at + 1 !== outwardOf(draft).length && trains[at + 1];
-    return html`<li><b>${routeOf(view, train)}</b><p class="hint">${format.moment(timezoneOf(train), train.departureMs)} · ${texts.trainNamed(train.run.train)} · ${format.seatClass(train.priced.class)}</p>
+    const startsReturn = kind === 'itinerary' && at === outwardOf(draft).length;
+    return html`<li>${startsReturn && html`<p class="label">${texts.inbound}</p>`}<b>${routeOf(view, train)}</b><p class="hint">${format.moment(timezoneOf(train), train.departureMs)} · ${texts.trainNamed(train.run.train)} · ${format.seatClass(train.priced.class)}</p>
 ${remarks(view, train)}${next && html`<p class="change">${changeNote(view, train, next)}</p>`}</li>`;
   });
   const journey =

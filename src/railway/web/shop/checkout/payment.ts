@@ -2,7 +2,7 @@
 import { html } from 'hono/html';
 import type { Order, OrderContact, RailkvError } from '../../../../client/index.js';
 import { timeIn } from '../../../../text/time-zones.js';
-import { offerIdOf } from '../../../sales/ids.js';
+import { offerIdOf, orderIdOf } from '../../../sales/ids.js';
 import { sum } from '../../../sales/rules/refund-quote.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder } from '../../sales/sales.js';
@@ -11,7 +11,7 @@ import { draftLink } from '../parts/booking-link.js';
 import { icon } from '../parts/icons.js';
 import { departureDate, remarks, timeline, timezoneOf } from '../parts/journey.js';
 import { errorNotice, message, notice, render, steps } from '../parts/layout.js';
-import { choiceList } from '../parts/order-status.js';
+import { choiceList, waitEndMs } from '../parts/order-status.js';
 import { directions } from '../parts/timeline.js';
 import { type Html, optional, type View } from '../view.js';
 import { termsCard } from './terms.js';
@@ -43,7 +43,8 @@ export async function paymentPage(
   const old = placed.links.find(({ relation }) => relation === 'replaces');
   const missing = old ? 0 : (placed.booking?.unanswered.length ?? 0);
   const title = order.waiting ? texts.titlePrepay : texts.titleHeld;
-  const [terms, contact] = await Promise.all([
+  const [replaced, terms, contact] = await Promise.all([
+    old && optional(sales.order(buyer, orderIdOf(old.reference))),
     optional(sales.terms()),
     optional(sales.contact(buyer)),
     view.loadPassengers(buyer),
@@ -65,7 +66,7 @@ ${steps(view, 'stepPayment')}
 <h1>${title}</h1>
 ${failure && errorNotice(view, failure)}${news}${missing > 0 && notice('warn', texts.ordersUnanswered(missing))}
 ${order.waiting && notice('plain', texts.waitlistIntro)}
-${old && money && notice('plain', texts.paysInFull(view.format.money(old.refund ?? 0, money.currency)))}
+${old && money && (replaced?.order.withdrawn === undefined ? notice('plain', texts.paysInFull(view.format.money(old.refund ?? 0, money.currency))) : notice('warn', texts.oldTrainCancelled))}
 <div class="columns paying">${reservation(view, placed)}${payment(view, placed, contact, card !== undefined)}${card}</div>
 </div>`;
   return await render(view, {
@@ -89,7 +90,7 @@ function reservation(view: View, placed: BuyerOrder): Html {
   const seats = (leg: Order): Html =>
     html`<ul><li>${format.seatClass(leg.class)} · ${format.money(sum(leg.money?.fares ?? []), money?.currency ?? '')}</li>${leg.tickets.map(({ coach, seat }) => html`<li>${texts.seatInCoach(coach, seat)}</li>`)}</ul>`;
   const several = order.waiting
-    ? html`${choiceList(view, ordersOf(placed))}<p class="hint">${texts.waitUntil} <b>${format.moment(placed.fromZone, order.waiting.untilMs)}</b><br>${texts.prepayHint}</p>`
+    ? html`${choiceList(view, ordersOf(placed))}<p class="hint">${texts.waitUntil} <b>${format.moment(placed.fromZone, waitEndMs(ordersOf(placed)))}</b><br>${texts.prepayHint}</p>`
     : legs.length > 1 && directions(view, legs, placed.booking?.returnFrom, seats);
   const correct = correction(view, placed);
   return html`<section class="card stack">

@@ -221,6 +221,10 @@ function amountList(view: View, parts: readonly QuotedPart[], namesTrains: boole
   const untilMs = Math.min(...quotes.map(({ goodUntilMs }) => goodUntilMs || Infinity));
   const terms = [
     common('waiver') && waiverOf(quotes[0]!),
+    parts.some(
+      ({ leg, quote: { waiver } }) =>
+        waiver && waiver !== 'just-paid' && leg.links.some(({ relation }) => relation === 'replaces'),
+    ) && texts.changeFeeBack,
     untilMs < Infinity && texts.quoteValid(format.moment(parts[0]!.leg.fromZone, untilMs)),
     parts.length === 1 && nextFeePercent && texts.laterFee(nextFeePercent),
   ].filter(Boolean);

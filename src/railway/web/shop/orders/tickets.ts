@@ -96,16 +96,17 @@ async function download(
 export function refundNotices({ texts, format }: View, ...orders: readonly BuyerOrder[]): Html[] {
   const totals = new Map<string, BuyerOrder['refunds'][number]>();
   for (const refund of orders.flatMap(({ refunds }) => refunds)) {
-    const key = `${refund.state} ${refund.currency} ${refund.note === undefined}`;
+    const key = `${refund.state} ${refund.currency} ${refund.note === undefined} ${refund.waiver === 'change-fee'}`;
     totals.set(key, { ...refund, amount: refund.amount + (totals.get(key)?.amount ?? 0) });
   }
-  return [...totals.values()].map(({ state, note, amount, currency }) => {
+  return [...totals.values()].map(({ state, note, amount, currency, waiver }) => {
     const total = format.money(amount, currency);
-    if (state === 'failed' && note !== undefined) return notice('plain', texts.refundSettled(total));
-    if (state === 'failed') return notice('warn', texts.refundFailed(total));
+    const label = waiver === 'change-fee' ? texts.changeFeeRefund : '';
+    if (state === 'failed' && note !== undefined) return notice('plain', label + texts.refundSettled(total));
+    if (state === 'failed') return notice('warn', label + texts.refundFailed(total));
     return state === 'back'
-      ? notice('good', texts.refundPaid(total))
-      : notice('plain', texts.refundPending(total));
+      ? notice('good', label + texts.refundPaid(total))
+      : notice('plain', label + texts.refundPending(total));
   });
 }
 

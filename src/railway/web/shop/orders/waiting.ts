@@ -5,7 +5,7 @@ import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder } from '../../sales/sales.js';
 import { pageStatusOf } from '../pages/errors.js';
 import { errorNotice, notice, render, sumRow } from '../parts/layout.js';
-import { choiceList } from '../parts/order-status.js';
+import { choiceList, waitEndMs } from '../parts/order-status.js';
 import type { View } from '../view.js';
 import { itineraryCard, legsOf, pollingLink } from './linked.js';
 
@@ -26,7 +26,7 @@ export async function waiterPage(
   const content = html`<div class="wrap narrow page stack">
 <h1>${texts.titleWaiting}</h1>
 ${failure && errorNotice(view, failure)}
-<section class="card stack"><dl class="figures">${sumRow(texts.waitUntil, format.moment(fromZone, order.waiting?.untilMs ?? 0))}${sumRow(texts.prepayment, format.money(price, currency))}</dl>
+<section class="card stack"><dl class="figures">${sumRow(texts.waitUntil, format.moment(fromZone, waitEndMs(choices)))}${sumRow(texts.prepayment, format.money(price, currency))}</dl>
 <p>${texts.waitingDetail}</p>
 <div class="row actions"><a class="button primary" href="${link}">${texts.checkAgain}</a><a class="button" href="${link}/cancel">${texts.leaveWaitlist}</a></div></section>
 <section class="card stack"><h2>${texts.yourChoices}</h2>${choiceList(view, choices)}</section>

@@ -44,11 +44,19 @@ export const orderBadge = (view: View, order: Order): Html =>
     ? stateBadge(view, statusOf(order))
     : badge('bad', view.texts.journeyWithdrawn);
 
+/** A waitlist request ends with the last of its open choices. */
+export function waitEndMs(choices: readonly Order[]): number {
+  const all = choices.flatMap(({ waiting }) => waiting ?? []);
+  const open = all.filter(({ closed }) => !closed);
+  return Math.max(0, ...(open.length > 0 ? open : all).map(({ untilMs }) => untilMs));
+}
+
 /** The choices of a waitlist request, each with the buyer's place. */
 export function choiceList(view: View, choices: readonly Order[]): Html {
   const { texts, format } = view;
   const standing = (order: Order): Html => {
     const { state, waiting } = order;
+    if (waiting?.closed) return badge('bad', texts.choiceClosed);
     if (waiting) return badge('warn', waiting.place ? texts.placeNumber(waiting.place) : texts.stateWaiting);
     return state === 'held' ? badge('good', texts.seatsHeld) : orderBadge(view, order);
   };

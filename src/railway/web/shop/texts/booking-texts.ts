@@ -99,6 +99,15 @@ export const BOOKING_TEXTS = {
       `You pay for the new tickets in full, and then get ${back} back for the current ones. Those stay valid until you have paid.`,
     (back) => `请全额支付新票票款，支付后将退还原票款 ${back}。支付前原票仍然有效。`,
   ),
+  oldTrainCancelled: both(
+    'Your old train is cancelled and refunded in full. Pay to buy these tickets, or cancel this order.',
+    '原车次已停运，票款将全额退还。您可以支付以购买新车票，或取消本订单。',
+  ),
+  forcedChangeTerms: both(
+    'This change does not use up the one change that a ticket allows.',
+    '本次改签不占用车票的改签次数。',
+  ),
+  changeFeeRefund: both('Change fee: ', '改签费：'),
   changeTerms: both(
     'You can change a ticket once, unless its train is disrupted. A change does not lower the fee for a later refund.',
     '除列车晚点、调整或停运外，每张车票只能改签一次。改签不会降低此后退票的手续费。',
@@ -156,6 +165,7 @@ export const BOOKING_TEXTS = {
     (place: number) => `Place ${place} on the waitlist`,
     (place) => `候补第 ${place} 位`,
   ),
+  choiceClosed: both('No longer available', '已无法候补'),
   seatsHeld: both('Seats are reserved', '座位已保留'),
   leaveWaitlist: both('Leave the waitlist', '取消候补'),
   leaveQuestion: both('Leave the waitlist?', '确定取消候补吗？'),
