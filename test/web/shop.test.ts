@@ -126,7 +126,7 @@ describe.skipIf(lacksBrowser)('the shop in Chromium', () => {
     await page.locator('.leg-tabs :last-child[aria-current]').waitFor();
     await link(page, en.changeTickets).click();
     await arrive(en.changeTickets);
-    await link(page, 'G6 Second class').click();
+    await page.getByRole('link', { name: 'Second class' }).last().click();
     await arrive(en.confirmChange);
     await button(page, en.changeNow).click();
     await page.getByText(en.replacesOld).waitFor();
