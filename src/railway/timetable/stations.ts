@@ -217,9 +217,10 @@ function warnOfCoordinates([first, ...others]: readonly Stop[], findings: Findin
 
 /** Feeds write an unknown position as empty fields or as 0, 0. */
 function coordinatesOf(row: CsvRow): Coordinates | undefined {
-  const degrees = (column: string): number => Number.parseFloat(degreesText(row, column));
+  if (hasBadCoordinates(row)) return undefined;
+  const degrees = (column: string): number => Number(degreesText(row, column));
   const point = { latitude: degrees('stop_lat'), longitude: degrees('stop_lon') };
-  return isOnEarth(point) && (point.latitude !== 0 || point.longitude !== 0) ? point : undefined;
+  return point.latitude !== 0 || point.longitude !== 0 ? point : undefined;
 }
 
 /** Returns the station that a stop belongs to. It is at most two levels up: from boarding area to platform to station. */
