@@ -20,7 +20,7 @@ describe('a missing or outdated data directory', () => {
     rmSync(cluster.nodes.dataDirectory('n2'), { recursive: true });
     cluster.nodes.start('n2');
     expect(await cluster.nodes.ended('n2')).toBe(1);
-    const said = cluster.nodes.logTail('n2', 7);
+    const said = cluster.nodes.logTail('n2', 8);
     expect(said).toContain(`error: n2 has no directory: ${cluster.nodes.dataDirectory('n2')} (NOT_FOUND)\n`);
     expect(said).toMatch(
       /its disk is lost: railkv node decommission .*n2 --lost; then rename the node to n4 /,
