@@ -154,8 +154,16 @@ export async function clustersAt(target: Target): Promise<string[]> {
 
 /** A backup without a log counts too, because it still has personal data to prune. */
 async function hasBackup(target: Target, folder: string): Promise<boolean> {
-  for (const kind of ['log/', 'base/', 'erasures/'])
-    for await (const { name } of target.list(folder + kind)) if (NUMBERED.test(name)) return true;
+  for (const kind of ['log/', 'base/', 'erasures/']) if (await hasObject(target, folder + kind)) return true;
+  return false;
+}
+
+/** A listed folder is no evidence, because some S3 servers list a folder after its last object is deleted. */
+async function hasObject(target: Target, folder: string): Promise<boolean> {
+  for await (const { name } of target.list(folder)) {
+    const isFolder = name.endsWith('/');
+    if (NUMBERED.test(name) && (!isFolder || (await hasObject(target, folder + name)))) return true;
+  }
   return false;
 }
 
