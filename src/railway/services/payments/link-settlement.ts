@@ -150,7 +150,7 @@ export class LinkSettlement {
     const primary = await this.#decide(secondary, payer, buyer);
     const link = typeof primary === 'string' ? undefined : linkTo(primary, secondary);
     if (typeof primary === 'string' || link === undefined) return await this.#release(secondary, buyer);
-    // A request continues without a choice that has ended. If a transfer to it is already under way, that money is refunded.
+    // A request continues without a choice that has ended. If a transfer to it is in progress, that money is refunded.
     if (primary.state === 'held' && payer.kind === 'choice' && secondary.state !== 'held')
       return await this.#release(secondary, buyer);
     if (primary.state === 'held') return secondary;
