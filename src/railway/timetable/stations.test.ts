@@ -84,3 +84,13 @@ describe('a station is found by', () => {
     expect(plan.findings).toMatchObject([{ severity: 'warning', file: 'translations.txt' }]);
   });
 });
+
+it('ignores coordinates whose digits a spreadsheet has grouped', async () => {
+  const stops = ['K,Köln,"50,943","6,959"', 'D,Düsseldorf,5.121.996,6.794.138', 'B,Berlin,52.525,'];
+  const stations = await stationsOf({ 'stops.txt': table('stop_id,stop_name,stop_lat,stop_lon', ...stops) });
+  expect(stations.map(({ coordinates }) => coordinates)).toEqual([
+    { latitude: 50.943, longitude: 6.959 },
+    undefined,
+    undefined,
+  ]);
+});
