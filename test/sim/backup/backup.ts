@@ -100,16 +100,18 @@ export class SimBackup {
     return this.cluster.live().some(({ node }) => (node?.core.view.level ?? 0) >= LEVEL_OF.backup);
   }
 
+  async #awaitPoint(withinMs: number): Promise<void> {
+    const sinceMs = this.world.nowMs;
+    await this.eventually('BackupCatchesUp', withinMs, () => {
+      const { lagMs = Number.POSITIVE_INFINITY, cause = 'no process runs' } =
+        this.#processes.shipper?.report ?? {};
+      return this.world.nowMs - lagMs > sinceMs ? undefined : `there is no new exact point: ${cause}`;
+    });
+  }
+
   async #restoreNewest(): Promise<readonly SavedGroup[]> {
     // The first point may need a restart and a base.
-    for (const withinMs of [BASE_WITHIN_MS, POINT_WITHIN_MS]) {
-      const sinceMs = this.world.nowMs;
-      await this.eventually('BackupCatchesUp', withinMs, () => {
-        const { lagMs = Number.POSITIVE_INFINITY, cause = 'no process runs' } =
-          this.#processes.shipper?.report ?? {};
-        return this.world.nowMs - lagMs > sinceMs ? undefined : `there is no new exact point: ${cause}`;
-      });
-    }
+    for (const withinMs of [BASE_WITHIN_MS, POINT_WITHIN_MS]) await this.#awaitPoint(withinMs);
     const store = this.#storeOf(this.#processes.objects);
     const { newest, faults } = await verifyBackup(JOB, await readContents(store));
     if (newest === undefined || faults.length > 0)
@@ -160,6 +162,9 @@ export class SimBackup {
   /** The other clients must be closed. Timers wake groups too, so each group has to sleep only once. */
   async checkSleep(): Promise<void> {
     const { cluster } = this;
+    // Deleting a base takes a lock. With the short retention, that write recurs before a group with a dead replica may quiesce.
+    this.#processes.lengthenRetention();
+    if (this.#hasLevel) await this.#awaitPoint(BASE_WITHIN_MS);
     const open = new Set(
       cluster
         .live()

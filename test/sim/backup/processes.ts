@@ -21,7 +21,8 @@ export class BackupProcesses {
   /** Every object that was ever written, including those that the retention has deleted. */
   readonly written = new Map<string, { readonly bytes: Buffer; readonly atMs: number }>();
   shipper: Shipper | undefined;
-  readonly #keepMs: number;
+  #keepMs: number;
+  #endProcess = (): void => {};
 
   constructor(
     private readonly world: World,
@@ -29,6 +30,13 @@ export class BackupProcesses {
     private readonly random: SeededRandom,
   ) {
     this.#keepMs = random.pick([15_000, DAY_MS]);
+  }
+
+  /** Restarts the process with a retention of a day, unless it has that already. */
+  lengthenRetention(): void {
+    if (this.#keepMs === DAY_MS) return;
+    this.#keepMs = DAY_MS;
+    this.#endProcess();
   }
 
   /** Runs one process, and starts the next when it has ended. */
@@ -42,6 +50,7 @@ export class BackupProcesses {
       this.shipper = undefined;
       world.after(random.between(100, 2_000), () => void this.ship());
     };
+    this.#endProcess = end;
     const target = new MemoryTarget(this.objects);
     target.onChange = async (name, when) => {
       const bytes = this.objects.get(name);
