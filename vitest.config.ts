@@ -68,6 +68,11 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
+const CAMPAIGN = {
+  name: 'campaign',
+  description: 'A repetition or a long scene, which only `npm run campaign` runs.',
+};
+
 const shared = {
   setupFiles: ['test/fixed-seed.ts'],
   // Tests wait for events, never for a time. A busy machine can be many times slower, so the timeout ends only a test that hangs.
@@ -89,7 +94,7 @@ export default defineConfig({
     sequence: { sequencer: LongestFirst },
     projects: [
       { test: { ...shared, name: 'fast', include: ALL, exclude: SLOW } },
-      { test: { ...shared, name: 'slow', include: SLOW } },
+      { test: { ...shared, name: 'slow', include: SLOW, tags: [CAMPAIGN] } },
     ],
   },
 });
