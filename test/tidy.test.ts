@@ -98,6 +98,11 @@ describe('the source tree', () => {
     expect(marked).toEqual([]);
   });
 
+  it('skips a test only through prerequisites.ts, so that CI skips none', () => {
+    const ownCondition = /\.(skipIf|runIf)\((?!\s*lacks)|context\.skip\((?!\s*lacks)/;
+    expect(sources.filter((path) => ownCondition.test(read(path)))).toEqual([]);
+  });
+
   it("names a payment provider's host in no test, so that tests can reach only the fakes", () => {
     const tests = sources.filter((path) => /^(test|bench)\/|\.test\.ts$|\/testing\//.test(path));
     expect(tests.filter((path) => /(stripe|alipay(dev)?)\.com/.test(read(path)))).toEqual([]);

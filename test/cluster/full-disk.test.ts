@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { closeSync, fsyncSync, mkdirSync, openSync, rmSync, statfsSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { lacks } from '../prerequisites.js';
 import { until } from '../until.js';
 import { TicketCluster } from './faults/ticket-cluster.js';
 
@@ -53,10 +54,9 @@ describe('a disk that fills up', () => {
       },
     });
     try {
-      if (problem !== undefined) {
-        if (process.env['CI'] === 'true') throw new Error(problem);
-        context.skip(problem);
-      }
+      const lacksDisk = lacks(() => problem === undefined);
+      context.skip(lacksDisk, problem);
+      expect(problem).toBeUndefined();
       await cluster.buyEverywhere();
       await until(async () => ((await cluster.status('n2'))?.groupsLed ?? 0) > 0);
 

@@ -1,9 +1,10 @@
 /** Runs the examples of docs/grpc.md with grpcurl and Python, against three real nodes with the sample timetable. */
-import { spawnSync } from 'node:child_process';
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseOrderReference } from '../../src/proto/order-reference.js';
+import { lacksProgram } from '../prerequisites.js';
 import { until } from '../until.js';
 import { type Watched, watch } from './faults/command-line.js';
 import { TicketCluster } from './faults/ticket-cluster.js';
@@ -12,10 +13,10 @@ import { projectRoot } from './project-root.js';
 
 const DATE = new Date(Date.now() + 2 * 86_400_000).toISOString().slice(0, 10);
 
-const lacks = (command: string): boolean =>
-  process.env['RAILKV_CI'] === undefined && spawnSync('sh', ['-c', command]).status !== 0;
-const lacksGrpcurl = lacks('command -v grpcurl');
-const lacksPython = lacks(`command -v grpc_python_plugin && ${PYTHON} -c 'import grpc, google.protobuf'`);
+const lacksGrpcurl = lacksProgram('command -v grpcurl');
+const lacksPython = lacksProgram(
+  `command -v grpc_python_plugin && ${PYTHON} -c 'import grpc, google.protobuf'`,
+);
 
 describe.skipIf(lacksGrpcurl && lacksPython)('the gRPC manual', () => {
   let cluster: TicketCluster;

@@ -1,8 +1,9 @@
 /** Transactions and locks on three real nodes. `ETCD_TRANSACTIONS=10000` lengthens the comparison with etcd. */
-import { spawnSync } from 'node:child_process';
+
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { lacksProgram } from '../prerequisites.js';
 import { until } from '../until.js';
 import { type Watched, watch } from './faults/command-line.js';
 import { TicketCluster } from './faults/ticket-cluster.js';
@@ -27,7 +28,7 @@ function start(program: string, ...args: string[]): Watched {
   return watched;
 }
 
-const lacksEtcd = process.env['RAILKV_CI'] === undefined && spawnSync('etcd', ['--version']).status !== 0;
+const lacksEtcd = lacksProgram('etcd --version');
 
 it.skipIf(lacksEtcd)(
   'random transactions take the same branches and return the same values as in etcd',

@@ -1,13 +1,13 @@
 /** A real S3 server, SeaweedFS, on loopback. Its clients always get an endpoint and credentials, so they contact no other address. */
-import { spawnSync } from 'node:child_process';
+
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadS3Client, type S3Settings } from '../../src/ops/backup/continuous/s3-target.js';
+import { lacksProgram } from '../prerequisites.js';
 import { freePorts } from './node-processes.js';
 import { ServerProcess } from './server-process.js';
 
-export const lacksS3 = (): boolean =>
-  process.env['RAILKV_CI'] === undefined && spawnSync('weed', ['version']).status !== 0;
+export const lacksS3 = (): boolean => lacksProgram('weed version');
 
 const CREDENTIALS = { accessKeyId: 'railway', secretAccessKey: 'a-secret-for-tests' };
 const PORT_FLAGS = ['s3', 'master', 'volume', 'filer'].flatMap((part) => [

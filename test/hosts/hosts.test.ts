@@ -2,7 +2,8 @@
 import { expect, test } from 'vitest';
 import { watch } from '../cluster/faults/command-line.js';
 import { projectRoot } from '../cluster/project-root.js';
-import { isRoot, missingRequirement } from './requirements.js';
+import { lacks } from '../prerequisites.js';
+import { missingRequirement } from './requirements.js';
 
 const CASES = [
   'leader-hears-nothing',
@@ -13,7 +14,9 @@ const CASES = [
   'restore',
 ];
 
-test.skipIf(!isRoot || (process.env['RAILKV_CI'] === undefined && missingRequirement() !== undefined))(
+const lacksHosts = lacks(() => missingRequirement() === undefined);
+
+test.skipIf(lacksHosts)(
   'a deployment on separate hosts sells through network faults, a renewal and a restore',
   async () => {
     const { code, out, err } = await watch(

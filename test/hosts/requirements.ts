@@ -7,7 +7,7 @@ export const PATH = `${process.env['PATH']}:/usr/sbin:/sbin`;
 /** The command prefix that runs a program in its own network, mount and process namespaces. They end with it, or with its caller. */
 export const ISOLATED = ['--pdeathsig', 'KILL', 'unshare', '--net', '--pid', '--mount-proc', '--kill-child'];
 
-export const isRoot = process.getuid?.() === 0;
+const isRoot = process.getuid?.() === 0;
 
 /** Returns the reason why the test hosts cannot run here, or undefined if they can. */
 export function missingRequirement(): string | undefined {

@@ -413,9 +413,8 @@ describe.each(RIGS)('with the provider %s', (provider, rigOf) => {
     await finish(Promise.all(sales.map(check)));
   });
 
-  it.runIf(provider === 'alipay')(
-    'legs are refunded together if their trade allows no partial refund',
-    async () => {
+  if (provider === 'alipay')
+    it('legs are refunded together if their trade allows no partial refund', async () => {
       const sale = await world.sale();
       const steps = async (): Promise<string> => {
         await sale.book();
@@ -427,8 +426,7 @@ describe.each(RIGS)('with the provider %s', (provider, rigOf) => {
         return await sale.outcome();
       };
       expect(await finish(steps())).toBe('refunded refunded refunded: 0');
-    },
-  );
+    });
 
   it('the failed refund of a leg is recorded on that leg, and can be retried', async () => {
     const sale = await world.sale();

@@ -6,6 +6,7 @@ import { runWith } from '../../src/cli/testing/fakes.js';
 import { EXIT } from '../../src/proto/exit-codes.js';
 import { LevelDisk } from '../../src/store/level/level-disk.js';
 import { NodeStore } from '../../src/store/node-store.js';
+import { lacksRoot } from '../prerequisites.js';
 
 let folder: string;
 const directory = (id: string): string => join(folder, 'data', id);
@@ -53,18 +54,15 @@ describe('recover placement', () => {
     expect(ran.stdout).toContain('the placement driver was recovered from');
   });
 
-  it.runIf(process.getuid?.() === 0)(
-    'refuses root directories of different users, and opens none',
-    async () => {
-      give('n3', 65_534);
-      const before = await incarnationOf('n1');
-      const ran = await recover('n2', 'n1', 'n3');
-      expect(ran.code).toBe(EXIT.refused);
-      expect(ran.stderr).toContain(
-        `${directory('n1')} and ${directory('n3')} belong to different users (OWNERS_DIFFER)`,
-      );
-      expect(await incarnationOf('n1')).toBe(before);
-      expect(statSync(directory('n3')).uid).toBe(65_534);
-    },
-  );
+  it.skipIf(lacksRoot)('refuses root directories of different users, and opens none', async () => {
+    give('n3', 65_534);
+    const before = await incarnationOf('n1');
+    const ran = await recover('n2', 'n1', 'n3');
+    expect(ran.code).toBe(EXIT.refused);
+    expect(ran.stderr).toContain(
+      `${directory('n1')} and ${directory('n3')} belong to different users (OWNERS_DIFFER)`,
+    );
+    expect(await incarnationOf('n1')).toBe(before);
+    expect(statSync(directory('n3')).uid).toBe(65_534);
+  });
 });

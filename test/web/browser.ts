@@ -6,6 +6,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { delimiter, join } from 'node:path';
 import { type Browser, chromium, type Page } from 'playwright-core';
+import { lacks } from '../prerequisites.js';
 
 const PROGRAMS = ['chromium', 'chromium-browser', 'google-chrome'];
 
@@ -18,7 +19,7 @@ const executablePath = (process.env['PATH'] ?? '')
  * True if the browser tests are to be skipped: `describe.skipIf(lacksBrowser)('in Chromium, ...')`. It is never true in CI, where
  * a missing browser makes `launchBrowser` fail instead.
  */
-export const lacksBrowser = executablePath === undefined && process.env['RAILKV_CI'] === undefined;
+export const lacksBrowser = lacks(() => executablePath !== undefined);
 
 /** Starts a headless Chromium that can reach only this machine. The caller closes it. */
 export function launchBrowser(...options: string[]): Promise<Browser> {

@@ -1,5 +1,5 @@
 /** Runs the shop behind a real nginx with deploy/nginx.conf, in which only the addresses and the certificate are changed. */
-import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
@@ -11,10 +11,11 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { TestProvider } from '../../src/railway/web/identity/testing/test-provider.js';
 import { Browser } from '../../src/railway/web/identity/testing/test-shop.js';
 import { freePorts } from '../cluster/node-processes.js';
+import { lacksProgram } from '../prerequisites.js';
 import { readDeployed } from './prometheus.js';
 import { startWebCluster } from './web-cluster.js';
 
-const lacksNginx = process.env['RAILKV_CI'] === undefined && spawnSync('nginx', ['-v']).error !== undefined;
+const lacksNginx = lacksProgram('nginx -v');
 
 /** Starts nginx, and returns a site whose requests go through it. */
 async function startNginx(

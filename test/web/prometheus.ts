@@ -1,13 +1,13 @@
 /** Runs promtool, and reads the alert rules and the dashboard of deploy/. */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { projectRoot } from '../cluster/project-root.js';
+import { lacksProgram } from '../prerequisites.js';
 
 /** True if the tests that need promtool are to be skipped. It is never true in CI, where they fail instead. */
-export const lacksPromtool =
-  process.env['RAILKV_CI'] === undefined && spawnSync('promtool', ['--version']).error !== undefined;
+export const lacksPromtool = lacksProgram('promtool --version');
 
 /** @throws Error with promtool's output, if it exits with a status other than 0. */
 export function promtool(args: readonly string[], input?: string): string {

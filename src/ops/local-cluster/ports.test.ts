@@ -5,6 +5,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { lacksLinux } from '../../../test/prerequisites.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { type Address, checkPortsFree, findHolder, freePort } from './ports.js';
 
@@ -55,25 +56,22 @@ describe('ports', () => {
     expect(error.reason).toBe('PORT_UNUSABLE');
   });
 
-  it.runIf(process.platform === 'linux')(
-    'held by a node are attributed to the start process that runs it',
-    async () => {
-      const node = `const s = require('node:net').createServer(); s.listen(0, '127.0.0.1', () => console.log(s.address().port))`;
-      const start = `require('node:child_process').spawn(process.execPath, ['-e', ${JSON.stringify(node)}], { stdio: 'inherit' })`;
-      const folder = await mkdtemp(join(tmpdir(), 'ports-'));
-      await writeFile(join(folder, 'main.js'), start);
-      const started = spawn(process.execPath, [join(folder, 'main.js'), 'start'], { detached: true });
-      try {
-        const [port] = (await once(started.stdout, 'data')) as [Buffer];
-        expect(findHolder(Number(port))?.pid).toBe(started.pid);
-      } finally {
-        process.kill(-(started.pid ?? 0));
-        await rm(folder, { recursive: true });
-      }
-    },
-  );
+  it.skipIf(lacksLinux)('held by a node are attributed to the start process that runs it', async () => {
+    const node = `const s = require('node:net').createServer(); s.listen(0, '127.0.0.1', () => console.log(s.address().port))`;
+    const start = `require('node:child_process').spawn(process.execPath, ['-e', ${JSON.stringify(node)}], { stdio: 'inherit' })`;
+    const folder = await mkdtemp(join(tmpdir(), 'ports-'));
+    await writeFile(join(folder, 'main.js'), start);
+    const started = spawn(process.execPath, [join(folder, 'main.js'), 'start'], { detached: true });
+    try {
+      const [port] = (await once(started.stdout, 'data')) as [Buffer];
+      expect(findHolder(Number(port))?.pid).toBe(started.pid);
+    } finally {
+      process.kill(-(started.pid ?? 0));
+      await rm(folder, { recursive: true });
+    }
+  });
 
-  it.runIf(process.platform === 'linux')('stay reserved after they were found free', async () => {
+  it.skipIf(lacksLinux)('stay reserved after they were found free', async () => {
     const found = await Promise.all(Array.from({ length: 100 }, freePort));
     await checkPortsFree(found.map((port) => address(port))); // their owner listens, and stops
     const given: number[] = [];

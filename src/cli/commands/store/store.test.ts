@@ -2,6 +2,7 @@ import { chmodSync, chownSync, cpSync, mkdtempSync, readdirSync, statSync, write
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { lacksRoot } from '../../../../test/prerequisites.js';
 import { writeJoinedNode } from '../../../ops/local-cluster/joined-node.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { runWith } from '../../testing/fakes.js';
@@ -98,24 +99,21 @@ describe('init, then store', () => {
     },
   );
 
-  it.runIf(process.getuid?.() === 0)(
-    "creates no root-owned files when root audits another user's node",
-    async () => {
-      const nobody = 65_534;
-      const copy = join(folder, 'copy');
-      cpSync(directory('n1'), copy, { recursive: true });
-      const paths = () => [
-        copy,
-        ...readdirSync(copy, { recursive: true }).map((name) => join(copy, String(name))),
-      ];
-      chmodSync(folder, 0o755);
-      for (const path of paths()) chownSync(path, nobody, nobody);
-      expect((await runWith(['store', 'audit', copy])).code).toBe(EXIT.ok);
-      process.seteuid?.(0);
-      process.setegid?.(0);
-      expect(paths().filter((path) => statSync(path).uid !== nobody)).toEqual([]);
-    },
-  );
+  it.skipIf(lacksRoot)("creates no root-owned files when root audits another user's node", async () => {
+    const nobody = 65_534;
+    const copy = join(folder, 'copy');
+    cpSync(directory('n1'), copy, { recursive: true });
+    const paths = () => [
+      copy,
+      ...readdirSync(copy, { recursive: true }).map((name) => join(copy, String(name))),
+    ];
+    chmodSync(folder, 0o755);
+    for (const path of paths()) chownSync(path, nobody, nobody);
+    expect((await runWith(['store', 'audit', copy])).code).toBe(EXIT.ok);
+    process.seteuid?.(0);
+    process.setegid?.(0);
+    expect(paths().filter((path) => statSync(path).uid !== nobody)).toEqual([]);
+  });
 
   it.each(['audit', 'dump'])(
     "%s explains what to pass when the path is not a node's directory",

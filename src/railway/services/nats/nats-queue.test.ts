@@ -1,5 +1,5 @@
 /** The queue in a real NATS server. Where none is installed, these tests are reported as not run. */
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,6 +7,7 @@ import { jetstreamManager } from '@nats-io/jetstream';
 import { connect } from '@nats-io/transport-node';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { freePorts } from '../../../../test/cluster/node-processes.js';
+import { lacksProgram } from '../../../../test/prerequisites.js';
 import { until } from '../../../../test/until.js';
 import type { OutboxTask } from '../../../client/ledger/ledger-api.js';
 import { testEnv } from '../../../edge/grpc/testing.js';
@@ -57,15 +58,7 @@ class Broker {
   }
 }
 
-/** @returns why there is no server, or undefined */
-function missing(): string | undefined {
-  try {
-    execFileSync('nats-server', ['--version']);
-    return undefined;
-  } catch {
-    return 'nats-server is not installed: apt-get install nats-server';
-  }
-}
+const lacksNats = lacksProgram('nats-server --version');
 
 let broker: Broker;
 beforeEach(async () => {
@@ -79,8 +72,7 @@ const queueAt = ({ port }: Broker): NatsQueue =>
 
 describe('a queue in NATS JetStream', () => {
   it('delivers every message even if the server is killed and its data is deleted', async (context) => {
-    const why = missing();
-    if (why !== undefined) context.skip(why);
+    context.skip(lacksNats);
     await broker.startWithStore();
 
     // Nodes hand over again what is untold after a minute, which is a second here.
@@ -131,8 +123,7 @@ describe('a queue in NATS JetStream', () => {
   });
 
   it('is rejected if its stream is incompatible or JetStream is disabled', async (context) => {
-    const why = missing();
-    if (why !== undefined) context.skip(why);
+    context.skip(lacksNats);
     await broker.start();
     const refused = queueAt(broker).check();
     await expect(refused).rejects.toThrow(QueueRefused);
@@ -155,7 +146,7 @@ describe('a queue in NATS JetStream', () => {
   });
 });
 
-describe.skipIf(missing() !== undefined)('a NATS server with limits', () => {
+describe.skipIf(lacksNats)('a NATS server with limits', () => {
   const EVENT = { id: 'o1#1', line: 'jinghu', kind: 'sold', body: '{}' };
   const user = (more: string) => `authorization { users: [{ user: shop, password: "50%off", ${more} }] }`;
   const account = (limits: string) =>
