@@ -1,4 +1,4 @@
-/** Checks the alert rules and the dashboard of deploy/. test/web/console-cluster.test.ts checks them against real processes. */
+/** Checks the alert rules and the dashboard of deploy/. test/web/console-cluster.suite.ts checks them against real processes. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';

@@ -115,7 +115,9 @@ describe('the source tree', () => {
 
   it('asserts something in every test file', () => {
     const idle = sources.filter(
-      (path) => path.endsWith('.test.ts') && !/\bexpect(TypeOf)?\b|\bassert\b|conformance/i.test(read(path)),
+      (path) =>
+        /\.(test|suite)\.ts$/.test(path) &&
+        !/\bexpect(TypeOf)?\b|\bassert\b|conformance|\.suite\.js'/i.test(read(path)),
     );
     expect(idle).toEqual([]);
   });
