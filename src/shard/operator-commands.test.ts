@@ -59,6 +59,27 @@ describe('operators', () => {
     expect(machine.revision).toBe(revision);
   });
 
+  it("of the placement driver are superseded by an administrator's request", () => {
+    const machine = bootstrapped();
+    raise(machine, LEVEL_OF.intents);
+    apply(machine, { registerLines: { lines: [line('jinghu')] } });
+    const { intent, epoch, replicas } = machine.view.group(2)!;
+    const moveOf = (at: number) => move(nodeWithout(machine, 2), replicas[at]!.node);
+    expect(start(machine, plan(2, 'balance-replica', moveOf(0)))).toMatchObject([{ id: 1 }]);
+    const wanted = { voters: 3, ackQuorum: 2 };
+    const request = { id: 'r1', group: 2, caller: 'admin', text: 'move a replica', steps: moveOf(1) };
+    const changeGroup = { ...request, wanted, before: wanted, epoch, intentVersion: intent!.version };
+    expect(apply(machine, { changeGroup })).toMatchObject({ kind: 'noted' });
+    expect(machine.operators.get(1)).toMatchObject({
+      result: 'replaced',
+      message: 'superseded by a request of admin: move a replica',
+    });
+    expect(machine.operators.get(2)).toMatchObject({ kind: 'admin', result: 'running' });
+    expect(start(machine, plan(2, 'balance-replica', moveOf(0)))).toMatchObject([
+      { reason: 'CHANGE_PENDING' },
+    ]);
+  });
+
   it.each([
     ['the kind of a request', plan(1, 'admin', move('n2', 'n4')), 'INVALID_REQUEST'],
     ['a group that is not', plan(77, 'repair', move('n2', 'n4')), 'GROUP_NOT_FOUND'],

@@ -48,6 +48,12 @@ it.each([
   expect(started).toHaveLength(50);
 });
 
+it('starts searches in order while the queue is not congested', async () => {
+  const { started, drain } = queueOf(50, 0);
+  await drain();
+  expect(started).toEqual([...Array(50).keys()]);
+});
+
 it('gives searches a third of the time when other work is slow', async () => {
   const { shed, drain } = queueOf(WAITING_MAX, 2);
   expect(await drain(100)).toBeOneOf([25, 26]); // The last search of a slice may count as part of the pause.

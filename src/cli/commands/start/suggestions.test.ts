@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { simGateway } from '../../../../test/web/sim-gateway.js';
-import { suggestCommands } from './suggestions.js';
+import { clusterExport, suggestCommands } from './suggestions.js';
 
 it('names the stations in English if the timetable has a translation', async () => {
   const { railway, cluster } = await simGateway();
@@ -14,4 +14,13 @@ it('names the stations in English if the timetable has a translation', async () 
   });
   cluster.shutDown();
   expect(query).toContain("--from 'Beijing South'");
+});
+
+it('suggests an export when other commands would not find this cluster', () => {
+  const nodes = [{ client: '127.0.0.1:17201' }, { client: '127.0.0.1:17202' }];
+  expect(clusterExport('/srv/other.yaml', nodes)).toEqual([
+    'export RAILKV_CLUSTER=127.0.0.1:17201,127.0.0.1:17202',
+  ]);
+  expect(clusterExport('./cluster.yaml', nodes)).toEqual([]);
+  expect(clusterExport(undefined, nodes)).toEqual([]);
 });
