@@ -92,7 +92,7 @@ describe('the source tree', () => {
 
   it('has no unfinished marks, no skipped tests and no silenced checks', () => {
     const marks =
-      /\b(TODO|FIXME|HACK)\b|\b(it|test|describe)\.(skip|only|todo)\(|@ts-(ignore|nocheck|expect-error)|eslint-disable/;
+      /\b(TODO|FIXME|HACK)\b|\b(it|test|describe)\.(skip|only|todo)\(|@ts-(ignore|nocheck|expect-error)|(es|ox)lint-disable/;
     const code = (path: string): string => read(path).replaceAll(/^\s*(\*|\/\*\*).*$/gm, '');
     const marked = sources.filter((path) => path !== 'test/tidy.test.ts' && marks.test(code(path)));
     expect(marked).toEqual([]);
