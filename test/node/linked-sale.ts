@@ -195,7 +195,7 @@ export class Sale {
   look = (line: Line): Promise<Order> =>
     this.#ask((payments) => payments.look(this.reference(line), this.name));
   retryRefunds = (line: Line): Promise<Order> =>
-    this.#ask((payments) => payments.payBackAgain(this.reference(line), this.name));
+    this.#ask((payments) => payments.refunds.payBackAgain(this.reference(line), this.name));
 
   /** Delivers a webhook once, so that only the outbox can finish its work after a crash. */
   async webhook({ id }: ProviderPayment): Promise<void> {

@@ -251,7 +251,7 @@ const WAYS: Readonly<Record<Row, Way>> = {
       await passage.compare();
       expect((await passage.order()).money?.debts).toMatchObject([{ state: 'failed' }]);
       await passage.ask(async (service) => {
-        if (!isBack(await passage.order())) await service.payBackAgain(passage.reference, BUYER);
+        if (!isBack(await passage.order())) await service.refunds.payBackAgain(passage.reference, BUYER);
       });
     },
   },

@@ -188,7 +188,7 @@ export class Payers {
     for (const { reference, money } of orders) {
       const debts = money?.debts ?? [];
       if (debts.some(({ state }) => state === 'failed'))
-        await this.#ask(({ payments }) => payments.payBackAgain(reference, PAYER)); // as an administrator does
+        await this.#ask(({ payments }) => payments.refunds.payBackAgain(reference, PAYER)); // as an administrator does
       if (
         money?.state === 'open' ||
         money?.state === 'closing' ||

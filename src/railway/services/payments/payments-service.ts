@@ -205,7 +205,9 @@ export class ProviderPayments
     caller: Caller,
     { reference, buyer }: pb.GetPlacedRequest.$Properties,
   ): Promise<pb.PlacedOrder.$Properties> {
-    return placedOrder(await this.payments.payBackAgain(reference ?? '', actingFor(caller, buyer).caller));
+    return placedOrder(
+      await this.payments.refunds.payBackAgain(reference ?? '', actingFor(caller, buyer).caller),
+    );
   }
 
   async closeRefunds(
@@ -213,7 +215,9 @@ export class ProviderPayments
     { reference, buyer, note }: pb.CloseRefundsRequest.$Properties,
   ): Promise<pb.PlacedOrder.$Properties> {
     const owner = actingFor(caller, buyer).caller;
-    return placedOrder(await this.payments.closeRefunds(reference ?? '', owner, checkNote(note, 'note')));
+    return placedOrder(
+      await this.payments.refunds.closeRefunds(reference ?? '', owner, checkNote(note, 'note')),
+    );
   }
 
   reconcile(

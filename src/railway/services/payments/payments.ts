@@ -1,15 +1,15 @@
 /**
- * The steps that keep orders and the payment provider consistent: opening, checking and closing payments, and issuing refunds.
+ * The steps that keep orders and the payment provider consistent: opening, checking and closing payments. Refunds are in refunds.ts.
  * They are stateless and idempotent. Each step reads the current state first, so any process can repeat it after a crash at any
  * point (testing/crash-table.ts).
  */
 
-import { type Order, type OutboxTask, RailkvError, type RefundRecord } from '../../../client/index.js';
+import { type Order, type OutboxTask, RailkvError } from '../../../client/index.js';
 import { payerLink } from '../../../proto/order-links.js';
 import { type Booking, findSecondary, readBooking, withOrder } from '../../sales/booking/money.js';
 import { findOrder, isOrderGone, isRetired } from '../../sales/booking/read.js';
 import { possibleRefundKeys, refundKeys } from './booking.js';
-import { keyOfOrder, type OrderUpdate, paidMoney, resultOf, updatesFor } from './differences.js';
+import { keyOfOrder, type OrderUpdate, paidMoney, updatesFor } from './differences.js';
 import {
   awaitsMoney,
   awaitsPrimary,
@@ -25,16 +25,14 @@ import {
   type PaymentProvider,
   type PaymentTerms,
   type ProviderPayment,
-  type ProviderRefund,
   providerOf,
   type RecordedPayment,
 } from './provider.js';
-import { coverageOf, outcomeOf, returnedBy } from './refund-coverage.js';
-import { isOfLoss, keyOfRecord, keyOfTry, keyOfWhole, triesOf } from './refund-keys.js';
-import type { ReturnedTickets } from './returned-tickets.js';
+import { coverageOf, returnedBy } from './refund-coverage.js';
+import { isOfLoss } from './refund-keys.js';
+import { Refunds } from './refunds.js';
+import type { BookingAndPayment, ChangeGuard, PaymentSteps } from './step-types.js';
 
-/** How long a caller should wait before it asks again about a pending refund. */
-const PENDING_RETRY_MS = 2_000;
 /** The buyers' order lists. */
 export interface OrderLists {
   /** Adds the order to its buyer's list unless it is there, and throws if that is not certain. */
@@ -52,22 +50,10 @@ export interface PaymentClusters {
   readonly formerly: readonly string[];
 }
 
-/** Decides whether a payment of a former cluster may be closed or refunded yet. */
-export interface ChangeGuard {
-  checkMayChange(payment: ProviderPayment): Promise<void>;
-  /** Whether the former cluster may have sold the payment's order after the snapshot, and archived it. */
-  mayBeArchived(payment: ProviderPayment): Promise<boolean>;
-}
-
-/** A booking and one of its payments. The orders were read after the payment, if their comparison depends on that. */
-export interface BookingAndPayment {
-  readonly booking: Booking;
-  readonly payment: ProviderPayment;
-}
-
-export class Payments {
+export class Payments implements PaymentSteps {
   readonly providers: readonly PaymentProvider[];
   readonly links: LinkSettlement;
+  readonly refunds: Refunds;
 
   /**
    * @param provider The provider that takes new payments.
@@ -83,6 +69,7 @@ export class Payments {
   ) {
     this.providers = [provider, ...others];
     this.links = new LinkSettlement(store);
+    this.refunds = new Refunds(this, guard);
   }
 
   /**
@@ -97,7 +84,7 @@ export class Payments {
     const booking = await this.#payable(named, buyer);
     const { order } = booking;
     const { reference } = order;
-    const known = order.money?.payment && (await this.#get(order.money.payment, booking, page));
+    const known = order.money?.payment && (await this.get(order.money.payment, booking, page));
     // A paid or pending payment is returned in any state of the order. An open payment link is returned only while paying it can
     // still buy the tickets.
     if (known && (known.state === 'paid' || known.state === 'pending')) return known;
@@ -120,7 +107,7 @@ export class Payments {
     // payment created here is never shown to the buyer.
     return money?.payment === undefined || money.payment === made.id
       ? made
-      : await this.#get(money.payment, booking, page);
+      : await this.get(money.payment, booking, page);
   }
 
   /** Like `begin`, but without a read, for an order from `NewOrders`. If that order has changed, `begin` decides the result. */
@@ -187,7 +174,7 @@ export class Payments {
     const payment = order.money?.payment;
     if (payment === undefined || mayFetch?.(payment) === false) return order;
     const booking = await readBooking(this.store, order, buyer);
-    return (await this.update(booking, await this.#get(payment, booking))).order;
+    return (await this.update(booking, await this.get(payment, booking))).order;
   }
 
   /**
@@ -209,7 +196,7 @@ export class Payments {
     const { payment, state } = order.money ?? {};
     if (payment !== undefined && (state === 'closing' || (state === 'open' && order.state !== 'held'))) {
       const booking = await readBooking(this.store, order, buyer);
-      const closed = await this.#close(await this.#get(payment, booking), booking);
+      const closed = await this.#close(await this.get(payment, booking), booking);
       if (closed.state === 'pending' || (closed.state === 'open' && order.state === 'held'))
         throw new RailkvError('SERVER_BUSY', `payment ${payment} is still pending at the provider`);
       // Some providers cannot close a payment link before it expires. An order that has ended does not wait for that expiry. If
@@ -220,65 +207,13 @@ export class Payments {
       if (isPaidWaiter(settled)) settled = await this.links.settleLinks(settled, buyer);
     }
     const owed = (settled.money?.debts ?? []).filter((debt) => debt.state === 'owed');
-    return await this.#payBackAll(settled, buyer, owed);
+    return await this.refunds.payBackAll(settled, buyer, owed);
   }
 
   async #close(payment: ProviderPayment, booking: Booking): Promise<ProviderPayment> {
     if (payment.state === 'paid') return payment;
     await this.guard?.checkMayChange(payment);
     return await this.providerOf(payment.id).close(payment.id, this.#recorded(payment.id, booking));
-  }
-
-  /**
-   * Records that an operator has settled the order's failed refunds outside railkv. A repeat with the same note changes nothing.
-   * @throws RailkvError INVALID_REQUEST if no refund has failed, or VERSION_TOO_OLD
-   */
-  async closeRefunds(reference: string, buyer: string, note: string): Promise<Order> {
-    let order = await this.order(reference, buyer);
-    const debts = order.money?.debts ?? [];
-    if (!debts.some((debt) => needsOperator(debt) || debt.note === note))
-      throw new RailkvError('INVALID_REQUEST', `order ${reference} has no failed refund to close`);
-    for (const { number } of debts.filter(needsOperator))
-      order = await this.store.ledger.recordRefund(reference, { debt: number, note }, { buyer });
-    return order;
-  }
-
-  /**
-   * Ends tickets whose refund the provider has made and the store has lost, and records that refund.
-   * @returns undefined if the order has changed meanwhile. For example, a waiter may get the seats that another repair has freed.
-   */
-  async endTickets(
-    { booking, payment }: BookingAndPayment,
-    { order, passengers, owed, changeFees }: ReturnedTickets,
-  ): Promise<Booking | undefined> {
-    const { buyer } = booking;
-    const refund = {
-      passengers,
-      owed,
-      evenIfChecked: true,
-      reason: `reconciliation found a refund of ${payment.id}`,
-    };
-    try {
-      if (changeFees) await this.store.ledger.review(order.reference, { changeFees }, { buyer });
-      else if (isPaidWaiter(order)) await this.store.tickets.cancel(order.reference, { buyer });
-      else await this.store.ledger.refund(order.reference, refund, { buyer });
-    } catch (error) {
-      if (error instanceof RailkvError && STATE_CHANGED.has(error.reason)) return undefined;
-      throw error;
-    }
-    return await this.update(await this.booking(booking.order.reference, buyer), payment);
-  }
-
-  /**
-   * Retries the order's failed refunds.
-   * @throws RailkvError INVALID_REQUEST if no refund has failed, or SERVER_BUSY while the new attempt is pending.
-   */
-  async payBackAgain(reference: string, buyer: string): Promise<Order> {
-    const order = await this.order(reference, buyer);
-    const failed = (order.money?.debts ?? []).filter(needsOperator);
-    if (failed.length === 0)
-      throw new RailkvError('INVALID_REQUEST', `order ${reference} has no failed refund to retry`);
-    return await this.#payBackAll(order, buyer, failed);
   }
 
   /**
@@ -379,7 +314,7 @@ export class Payments {
 
   /** Keeps the total of refunds, which some providers report only in a listing. */
   async #getAgain({ id, refunded }: ProviderPayment, booking: Booking): Promise<ProviderPayment> {
-    return { ...(refunded !== undefined && { refunded }), ...(await this.#get(id, booking)) };
+    return { ...(refunded !== undefined && { refunded }), ...(await this.get(id, booking)) };
   }
 
   /**
@@ -403,7 +338,7 @@ export class Payments {
    * @param page The caller's choices, for a provider that builds a new payment link on every call.
    * @throws RailkvError WRONG_CLUSTER if it belongs to another cluster, or INVALID_REQUEST if it does not exist.
    */
-  async #get(id: string, booking: Booking, page: PageChoices = {}): Promise<ProviderPayment> {
+  async get(id: string, booking: Booking, page: PageChoices = {}): Promise<ProviderPayment> {
     const provider = this.providerOf(id);
     const recorded = { ...this.#recorded(id, booking), ...page };
     const payment = await provider.get(id, recorded);
@@ -451,52 +386,6 @@ export class Payments {
     );
   }
 
-  /**
-   * Issues refunds and records their results. A refund that is pending at the provider is not recorded, because no money has left yet.
-   * @throws RailkvError SERVER_BUSY if a refund is pending, after the others have been issued.
-   */
-  async #payBackAll(order: Order, buyer: string, debts: readonly RefundRecord[]): Promise<Order> {
-    let updated = order;
-    let pending: string | undefined;
-    for (const debt of debts) {
-      const refund = await this.#payBack(updated, buyer, debt);
-      if (refund.state === 'pending')
-        pending = `a refund of payment ${debt.payment} is still pending at the provider${refund.awaits ? `, and needs ${refund.awaits}` : ''}`;
-      else
-        updated = await this.store.ledger.recordRefund(order.reference, resultOf(debt.number, refund), {
-          buyer,
-        });
-    }
-    if (pending === undefined) return updated;
-    throw new RailkvError('SERVER_BUSY', pending, { retryAfterMs: PENDING_RETRY_MS });
-  }
-
-  /**
-   * Refunds the part of a record's amount that the provider has not returned yet. A failed attempt is repeated only if the order
-   * already records the failure, which is the case when an operator asks for the retry.
-   */
-  async #payBack(order: Order, buyer: string, debt: RefundRecord): Promise<ProviderRefund> {
-    const { payment: id, number } = debt;
-    const known = await readBooking(this.store, order, buyer);
-    const { booking, payment } = await this.confirmed(known, await this.#get(id, known));
-    const key = keyOfRecord(id, order, number);
-    const { covers } = coverageOf(booking, payment);
-    const cover = covers.find((each) => each.key === key);
-    if (cover === undefined)
-      throw new RailkvError('DEBT_NOT_FOUND', `${order.reference} has no refund record ${number}`);
-    const outcome = outcomeOf(cover, payment);
-    if (outcome !== undefined && (outcome.state !== 'failed' || debt.state !== 'failed')) return outcome;
-    await this.guard?.checkMayChange(payment);
-    const provider = this.providerOf(id);
-    const refund = await provider.refund(id, cover.missing, keyOfTry(key, triesOf(payment, key).length));
-    const open = covers.reduce((total, each) => total + (each.debt.note === undefined ? each.missing : 0), 0);
-    if (!refund.needsWhole || open !== payment.paid?.amount) return refund;
-    // Its key names no record, so this refund counts for all of them, including those that have failed.
-    const whole = await provider.refund(id, open, keyOfWhole(id));
-    if (whole.state === 'made') await this.update(booking, await this.#get(id, booking));
-    return whole;
-  }
-
   #record(reference: string, buyer: string, news: OrderUpdate): Promise<Order> {
     const { ledger } = this.store;
     switch (news.kind) {
@@ -515,8 +404,6 @@ export class Payments {
 /** Whether a payment that the order has not recorded may still buy its tickets. */
 export const canBuy = (order: Order, payment: ProviderPayment): boolean =>
   order.state === 'held' && returnedBy(payment) === 0;
-
-const needsOperator = ({ state, note }: RefundRecord): boolean => state === 'failed' && note === undefined;
 
 export const noSuchPayment = (id: string): RailkvError =>
   new RailkvError(

@@ -162,7 +162,7 @@ describe.each(RIGS)('the provider %s', (name, open) => {
     await rig.forward(4 * DAY_MS, payment.id);
     await scene.reconcile();
     expect((await scene.stored(payment)).money?.debts).toMatchObject([{ state: 'failed' }]);
-    const { money } = await scene.service.payments.payBackAgain(payment.order.reference, 'alice');
+    const { money } = await scene.service.payments.refunds.payBackAgain(payment.order.reference, 'alice');
     expect(money?.debts).toMatchObject([{ state: 'back' }]);
     expectBooksToAgree();
   });

@@ -237,7 +237,7 @@ export class Reconciliation {
         findings: compared.findings.map((each) => (each.what === what ? { ...each, remedy } : each)),
       };
     }
-    const ended = await payments.endTickets({ booking, payment }, returned);
+    const ended = await payments.refunds.endTickets({ booking, payment }, returned);
     if (ended === undefined) return await this.#compareAgain(booking, payment, pass);
     const next = await this.#compareAmounts(ended, payment, pass);
     const repair = returned.changeFees ? `it was ${asFee}` : `${tickets} were ended${more}`;

@@ -62,7 +62,7 @@ function paymentIn(body: Uint8Array): string | undefined {
 
 /**
  * Compares in constant time, so that response times do not reveal a signature character by character. `timingSafeEqual` is not
- * available here, because only I/O adapter modules may import node:crypto (eslint.config.js). The library's own `verify` is not
+ * available here, because only I/O adapter modules may import node:crypto. The library's own `verify` is not
  * used either, because it reads the system clock.
  */
 function sameText(given: string, right: string): boolean {

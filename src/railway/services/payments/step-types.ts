@@ -1,0 +1,29 @@
+/** The types that the steps of payments and of refunds share. */
+import type { Order } from '../../../client/index.js';
+import type { Booking } from '../../sales/booking/money.js';
+import type { PaymentStore } from './payment-store.js';
+import type { PaymentProvider, ProviderPayment } from './provider.js';
+
+/** Decides whether a payment of a former cluster may be closed or refunded yet. */
+export interface ChangeGuard {
+  checkMayChange(payment: ProviderPayment): Promise<void>;
+  /** Whether the former cluster may have sold the payment's order after the snapshot, and archived it. */
+  mayBeArchived(payment: ProviderPayment): Promise<boolean>;
+}
+
+/** A booking and one of its payments. The orders were read after the payment, if their comparison depends on that. */
+export interface BookingAndPayment {
+  readonly booking: Booking;
+  readonly payment: ProviderPayment;
+}
+
+/** The part of `Payments` that refunds use. */
+export interface PaymentSteps {
+  readonly store: PaymentStore;
+  order(reference: string, buyer: string): Promise<Order>;
+  booking(reference: string, buyer: string): Promise<Booking>;
+  get(id: string, booking: Booking): Promise<ProviderPayment>;
+  confirmed(booking: Booking, payment: ProviderPayment): Promise<BookingAndPayment>;
+  update(booking: Booking, payment: ProviderPayment): Promise<Booking>;
+  providerOf(payment: string): PaymentProvider;
+}
