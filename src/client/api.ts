@@ -26,8 +26,6 @@ import type {
   NodeProbe,
   NodeStatus,
   NodeTraffic,
-  RecoveryRequest,
-  ReplicaChunk,
   Route,
   RoutesQuery,
   ScrubProgress,
@@ -37,6 +35,8 @@ import type { StaffApi } from './staff/staff-api.js';
 import type { Amendment, Backdating, Cancellation, SuspensionRequest } from './types/amendment-requests.js';
 import type { Amended, AmendmentPreview, SaleTimes } from './types/amendment-types.js';
 import type { DelayReport } from './types/delay-types.js';
+import type { ReplicaChunk } from './types/export-types.js';
+import type { RecoveryRequest } from './types/recovery-types.js';
 import type { BlockRequest, SeatMap } from './types/seat-types.js';
 import type {
   BuyRequest,

@@ -35,8 +35,10 @@ export { planHash } from './tickets/ticket-results.js';
 export type * from './types/amendment-requests.js';
 export type * from './types/amendment-types.js';
 export type * from './types/delay-types.js';
+export type * from './types/export-types.js';
 export type * from './types/link-types.js';
 export type * from './types/money-types.js';
+export type * from './types/recovery-types.js';
 export type * from './types/seat-types.js';
 export type * from './types/ticket-types.js';
 

@@ -15,8 +15,6 @@ import type {
   NodeProbe,
   NodeStatus,
   NodeTraffic,
-  RecoveryRequest,
-  ReplicaChunk,
   Route,
   RoutesQuery,
   ScrubProgress,
@@ -24,6 +22,8 @@ import type {
 } from '../routing/cluster-types.js';
 import { probeNode } from '../routing/node-probe.js';
 import type { Placement } from '../routing/placement.js';
+import type { ReplicaChunk } from '../types/export-types.js';
+import type { RecoveryRequest } from '../types/recovery-types.js';
 import { changeGroup } from './change-group.js';
 import { serviceStatus } from './service-status.js';
 

@@ -6,6 +6,7 @@
 import type { pb } from '../../proto/index.js';
 import { salesFromWire } from '../../proto/placement-names.js';
 import { levelFromWire } from '../../proto/versions.js';
+import type { ReplicaChunk } from '../types/export-types.js';
 import type {
   BackupStatus,
   Cluster,
@@ -17,7 +18,6 @@ import type {
   NodeStatus,
   NodeTraffic,
   Replica,
-  ReplicaChunk,
   Route,
   Voters,
 } from './cluster-types.js';
