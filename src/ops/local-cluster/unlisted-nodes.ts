@@ -1,18 +1,12 @@
 /** Finds the members of a cluster that its file does not list, in the membership that the listed nodes keep beside their stores. */
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { z } from 'zod';
+import { clusterKnownAt, type KnownCluster } from '../../server/main/known-cluster.js';
 import type { ClusterPaths } from './data-directory.js';
 
 export interface Member {
   readonly id: string;
   readonly client: string;
 }
-
-const shape = z.object({
-  revision: z.int(),
-  nodes: z.array(z.object({ nodeId: z.string(), clientAddress: z.string() })),
-});
 
 /** Returns none if a listed node had another address, because the file may then describe another cluster than the data. */
 export function unlistedNodes(places: ClusterPaths, listed: readonly Member[]): Member[] {
@@ -29,10 +23,10 @@ export function unlistedNodes(places: ClusterPaths, listed: readonly Member[]): 
   return members.filter(({ id }) => !addresses.has(id));
 }
 
-function membershipAt(store: string): z.infer<typeof shape> | undefined {
+function membershipAt(store: string): KnownCluster | undefined {
   try {
-    return shape.parse(JSON.parse(readFileSync(`${store}.cluster.json`, 'utf8')));
+    return clusterKnownAt(store);
   } catch {
-    return undefined; // The node may run on another machine or as another user, and it reports a corrupt file itself.
+    return undefined; // The node may run as another user.
   }
 }

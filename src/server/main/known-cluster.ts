@@ -54,11 +54,13 @@ export function readKnownCluster(directory: string, clusterId: string): KnownClu
   return read.data.clusterId === clusterId ? read.data : undefined;
 }
 
-/** Returns the ids of the nodes that a node last knew, including its own. The cluster id is not checked. */
-export function nodesKnownAt(directory: string): readonly string[] {
-  const read = shape.safeParse(parse(readIfThere(knownClusterPath(directory)) ?? ''));
-  return read.success ? read.data.nodes.map(({ nodeId }) => nodeId) : [];
-}
+/** Like `readKnownCluster`, but for any cluster id, and undefined if the file is malformed. */
+export const clusterKnownAt = (directory: string): KnownCluster | undefined =>
+  shape.safeParse(parse(readIfThere(knownClusterPath(directory)) ?? '')).data;
+
+/** Returns the ids of the nodes that a node last knew, including its own. */
+export const nodesKnownAt = (directory: string): readonly string[] =>
+  clusterKnownAt(directory)?.nodes.map(({ nodeId }) => nodeId) ?? [];
 
 export function writeKnownCluster(directory: string, known: KnownCluster): void {
   const path = knownClusterPath(directory);

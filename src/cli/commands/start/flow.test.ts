@@ -329,7 +329,9 @@ describe('start', () => {
   it('names the joined nodes that it does not start, before it waits and when it gives up', async () => {
     const machine = new Machine('n1', 'n2', 'n3');
     const nodes = [{ ...sampleCluster.nodes[0]!, nodeId: 'n4' }];
-    writeFileSync(join(machine.data, 'n1.cluster.json'), JSON.stringify({ revision: 1, nodes }));
+    const members = nodes.map((node) => ({ ...node, peerAddress: '', labels: {}, placement: true }));
+    const known = { clusterId: 'test', revision: 1, removed: '', nodes: members };
+    writeFileSync(join(machine.data, 'n1.cluster.json'), JSON.stringify(known));
     machine.silent.add('n1');
     const advice = /also has n4, .* railkv serve --data DIR/;
     await expect(machine.start()).rejects.toMatchObject({
