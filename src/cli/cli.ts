@@ -11,7 +11,7 @@ export interface Cli {
   /**
    * Calls `work`, which implements `command`, and records the exit code. If the hints that suggest a next command have to repeat
    * the user's options, `run` first loads the definitions of the other commands.
-   * @param kind `changes` if the command may change the cluster, or `serves` if it runs a node. A `serves` command prints hints
+   * @param kind `changes` if the command may change the cluster, or `serves` if it runs a server. A `serves` command prints hints
    *   only after a failure, so the other commands are loaded only then.
    */
   run(

@@ -74,7 +74,7 @@ export function addServices(parent: Command, cli: Cli): void {
       ),
     )
     .action((values: ServicesValues & CommonValues) =>
-      cli.run(command, 'reads', async ({ host }) => {
+      cli.run(command, 'serves', async ({ host }) => {
         await serveServices(values, host);
         return { human: '', json: {}, exitCode: EXIT.ok };
       }),

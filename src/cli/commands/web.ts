@@ -54,7 +54,7 @@ export function addWeb(parent: Command, cli: Cli): void {
       ),
     )
     .action((values: WebValues) =>
-      cli.run(command, 'reads', async ({ host, caller }) => {
+      cli.run(command, 'serves', async ({ host, caller }) => {
         // The help and shell completion load every command, so the gateway's libraries are imported only here.
         const { serveWeb } = await import('../../ops/launch/web/serve-web.js');
         await serveWeb(values, host, caller);
