@@ -12,6 +12,7 @@ import { escapeForTerminal } from '../text/escape.js';
 import { dateIn } from '../text/time-zones.js';
 import { UsageError } from '../text/usage-error.js';
 import { DEFAULT_TIMEZONE } from './dates.js';
+import { withAdviceIfEmpty } from './empty-store.js';
 import type { CliHost } from './host.js';
 import { type CommonValues, timeoutMs } from './options.js';
 import { type Colours, coloursFor } from './output/colour.js';
@@ -80,8 +81,8 @@ export async function invoke(
     if (!json) aside(suggested(text));
   };
   const asideColours = coloursFor(terminal.errIsTty, terminal.env);
-  const complain = (error: unknown): void => {
-    const found = errorReportOf(error, changes);
+  const complain = async (error: unknown): Promise<void> => {
+    const found = await withAdviceIfEmpty(errorReportOf(error, changes), connected);
     const { next } = found;
     const isFixed = Object.values(NEXT_STEPS).some((fixed) => fixed === next);
     const complaint = {
@@ -131,7 +132,7 @@ export async function invoke(
     if (result.aside !== undefined) note(result.aside);
     if (result.next !== undefined) note(renderNext(result.next, asideColours));
   } catch (error) {
-    complain(error);
+    await complain(error);
   } finally {
     await connected?.then(
       (client) => client.close(),

@@ -12,7 +12,7 @@ import type { Message } from '../../src/railway/services/notifications/message.j
 import { Notifications } from '../../src/railway/services/notifications/notifications.js';
 import { Payments } from '../../src/railway/services/payments/payments.js';
 import { WebhookAddresses } from '../../src/railway/services/webhook-addresses.js';
-import type { Cluster } from '../sim/cluster.js';
+import { Cluster } from '../sim/cluster.js';
 import { OrderServices } from '../sim/order-services.js';
 import { connect } from '../sim/split-world.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
@@ -184,7 +184,33 @@ describe('a change that was entered late', () => {
   });
 });
 
+it('advises an import if a command finds nothing because the cluster is empty', async () => {
+  const empty = await Cluster.start({ seed: 1 });
+  for (const line of [BUY, `query ${JOURNEY}`, CANCEL])
+    expect((await runOn(empty, line)).err).toMatch(/_NOT_FOUND.*next: .*railkv timetable import FEED/s);
+  expect((await railkv(BUY.replace('VNP', 'XYZ'))).err).toMatch(/next: .*railkv timetable show/);
+  await empty.shutDown();
+});
+
 describe('run amend', () => {
+  it('counts waiters apart from passengers', async () => {
+    const offer = { run: RUN, from: { station: 'VNP', stop: 0 }, to: { station: 'AOH', stop: 3 } };
+    const waitUntilMs = Math.round(shop.clock.wallMs()) + 600_000;
+    const hold = { offer, class: 'second', currency: 'CNY', holdMs: 600_000, buyer: 'alice', waitUntilMs };
+    // The train has ten seats, so the last order waits.
+    for (const passengers of [[...'abcde'], [...'fghij'], ['k']])
+      await cluster.finish(
+        shop.railkv.ledger.hold({ ...hold, passengers, fares: passengers.map(() => FARE) }),
+      );
+    const { err, out } = await railkv(`${AMEND} --shift 30m -y`);
+    expect(err).toContain('10 passengers in 2 orders will be retimed\n  1 waiter in 1 order will be retimed');
+    expect(out).toContain('10 passengers in 2 orders were retimed\n  1 waiter in 1 order was retimed');
+    expect(JSON.parse((await railkv(`${CANCEL} --dry-run -o json`)).out)).toMatchObject({
+      effects: { withdrawn: { orders: 3, passengers: 11 } },
+      waiting: { withdrawn: { orders: 1, passengers: 1 } },
+    });
+  });
+
   it('gives the full time to pay for a train that was about to leave and is moved later', async () => {
     const { stops, dayStartMs } = await read();
     await paidOrder('a');

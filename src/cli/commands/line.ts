@@ -10,6 +10,7 @@ import { plural } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';
 import { UsageError } from '../../text/usage-error.js';
 import { type Cli, examples } from '../cli.js';
+import { NO_LINES } from '../empty-store.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions } from '../options.js';
 import { hanging, renderTable, right } from '../output/table.js';
@@ -85,10 +86,7 @@ async function listLines(invocation: Invocation): Promise<Result> {
   );
   return {
     human: found.length === 0 ? '' : table,
-    aside:
-      found.length === 0
-        ? 'no lines yet; import a timetable: railkv timetable import FEED --from today --days 14\n'
-        : `${plural(found.length, 'line')}\n`,
+    aside: found.length === 0 ? `${NO_LINES}\n` : `${plural(found.length, 'line')}\n`,
     json: { lines: found.map(lineJson) },
   };
 }

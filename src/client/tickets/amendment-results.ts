@@ -55,12 +55,13 @@ const effectsFrom = (effects: pb.AmendmentEffects): AmendmentEffects => ({
 });
 
 export function previewFrom(response: pb.PreviewAmendResponse): AmendmentPreview {
-  const { planVersion, changesPlan, notifies, effects, asOf } = response;
+  const { planVersion, changesPlan, notifies, effects, waiting, asOf } = response;
   return {
     planVersion,
     changesPlan,
     notifies,
     ...effectsFrom(effects ?? new pb.AmendmentEffects()),
+    ...(waiting && { waiting: effectsFrom(waiting) }),
     asOf: asOfFrom(asOf),
   };
 }

@@ -70,6 +70,8 @@ export interface AmendmentEffects {
 export interface AmendmentPreview extends AmendmentEffects {
   /** The present version of the run's plan. */
   readonly planVersion: number;
+  /** The part of these effects that concerns orders on the waitlist. Absent if there is none. */
+  readonly waiting?: AmendmentEffects;
   /** False if the run already has the amended plan, so that the amendment would do nothing. */
   readonly changesPlan: boolean;
   /** False if the cluster's sales mode is `open`, in which buyers are not notified. */

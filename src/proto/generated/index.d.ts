@@ -23980,6 +23980,9 @@ export namespace railkv {
             /** PreviewAmendResponse asOf. */
             asOf?: (railkv.v1.AsOf|null);
 
+            /** PreviewAmendResponse waiting. */
+            waiting?: (railkv.v1.AmendmentEffects|null);
+
             /**
              * Creates a new PreviewAmendResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -24026,6 +24029,9 @@ export namespace railkv {
 
                 /** PreviewAmendResponse asOf */
                 asOf?: (railkv.v1.AsOf.$Properties|null);
+
+                /** PreviewAmendResponse waiting */
+                waiting?: (railkv.v1.AmendmentEffects.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -1,4 +1,5 @@
 /** The steps that `railkv run amend` and `railkv run cancel` share: preview the change, ask, apply it, and wait until the orders are adjusted. */
+import { isDeepStrictEqual } from 'node:util';
 import type { Command } from 'commander';
 import {
   type Amended,
@@ -12,6 +13,7 @@ import {
   type RunDetail,
 } from '../../../client/index.js';
 import { progressAt } from '../../../proto/expected-times.js';
+import { affectedBy, type Effect } from '../../../railway/sales/affected.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
@@ -129,6 +131,7 @@ export async function changeRun(
     warnings,
     notifies: preview.notifies,
     effects: effectsJson(preview),
+    ...(preview.waiting && { waiting: effectsJson(preview.waiting) }),
   };
   if (!preview.changesPlan) {
     if (change.verb === 'backdate' && detail.cancelled && values.reason !== undefined)
@@ -137,7 +140,7 @@ export async function changeRun(
     return { human: `${name} already has this plan${why}: nothing was changed\n`, json };
   }
   const warned = warnings.map((text) => `warning: ${text}\n`).join('');
-  const plan = `${change.verb} ${name}\n${indented([...change.lines, ...effectLines(preview, 'will be')])}`;
+  const plan = `${change.verb} ${name}\n${indented([...change.lines, ...effectLines(preview)])}`;
   if (values.dryRun) return { human: plan, aside: `${warned}dry run: nothing was changed\n`, json };
   if (values.yes) invocation.note(`${plan}${warned}`);
   else await confirm(invocation, `${plan}${warned}`.trimEnd());
@@ -152,7 +155,7 @@ export async function changeRun(
     effects: effects === undefined ? null : effectsJson(effects),
   };
   if (effects !== undefined)
-    return { human: `${done}${indented(effectLines(effects, 'were'))}`, json: applied };
+    return { human: `${done}${indented(effectLines(preview, effects))}`, json: applied };
   return {
     human: done,
     aside:
@@ -230,19 +233,32 @@ async function followPass(
 
 const indented = (lines: readonly string[]): string => lines.map((line) => `  ${line}\n`).join('');
 
-function effectLines(
-  { checked, retimed, reseated, withdrawn, refunds }: AmendmentEffects,
-  tense: 'will be' | 'were',
-): readonly string[] {
-  const count = ({ orders, passengers }: OrderCount): string =>
-    `${plural(passengers, 'passenger')} in ${plural(orders, 'order')}`;
-  const lines = Object.entries({ retimed, reseated, withdrawn })
-    .filter(([, { orders }]) => orders > 0)
-    .map(
-      ([what, affected]) =>
-        `${count(affected)} ${tense === 'were' && affected.passengers === 1 ? 'was' : tense} ${what}`,
-    );
-  if (lines.length === 0) return [`no passenger is affected (the train has ${count(checked)})`];
+/** @param result What the applied change did. Without it, the lines are a forecast. */
+function effectLines(preview: AmendmentPreview, result?: AmendmentEffects): readonly string[] {
+  const groupsOf = (effect: Effect): Readonly<Record<string, OrderCount>> => {
+    // A run stores only totals, so the waiters are known only if the result equals the preview.
+    if (result === undefined || isDeepStrictEqual(result[effect], preview[effect]))
+      return affectedBy(preview, effect);
+    return { [preview.waiting ? 'seated or waiting passenger' : 'passenger']: result[effect] };
+  };
+  const describe = (effect: Effect, predicate: (people: number) => string): string[] =>
+    Object.entries(groupsOf(effect))
+      .filter(([, { orders }]) => orders > 0)
+      .map(
+        ([noun, { orders, passengers }]) =>
+          `${plural(passengers, noun)} in ${plural(orders, 'order')}${predicate(passengers)}`,
+      );
+  const lines = (['retimed', 'reseated', 'withdrawn'] as const).flatMap((effect) =>
+    describe(
+      effect,
+      (people) => ` ${result === undefined ? 'will be' : people === 1 ? 'was' : 'were'} ${effect}`,
+    ),
+  );
+  if (lines.length === 0)
+    return [
+      `no passenger is affected (the train has ${describe('checked', () => '').join(' and ') || 'no orders'})`,
+    ];
+  const { refunds } = result ?? preview;
   return [
     ...lines,
     ...refunds.map(({ amount, currency }) => `${formatAmount(amount, currency)} will be refunded`),

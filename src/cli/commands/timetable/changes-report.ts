@@ -1,5 +1,6 @@
 /** Formats the amendments and cancellations of an import, with their effects on passengers, as text and JSON. */
-import { type AmendmentEffects, formatAmount } from '../../../client/index.js';
+import { type AmendmentPreview, formatAmount } from '../../../client/index.js';
+import { affectedBy } from '../../../railway/sales/affected.js';
 import { CANCELLED_SHARE_MAX, type DayLosses } from '../../../railway/timetable/amend/cancellation-limit.js';
 import type { RunChange, RunChanges, SkippedChange } from '../../../railway/timetable/amend/run-changes.js';
 import { nameOf } from '../../../railway/timetable/publish/published-runs.js';
@@ -7,11 +8,13 @@ import { plural } from '../../../text/format.js';
 import type { Json } from '../../output/json.js';
 import { renderRuns } from './import-report.js';
 
-function describeEffects(all: readonly AmendmentEffects[]): string {
-  const passengers = (['retimed', 'reseated', 'withdrawn'] as const).flatMap((kind) => {
-    const count = all.reduce((sum, effects) => sum + effects[kind].passengers, 0);
-    return count === 0 ? [] : [`${plural(count, 'passenger')} ${kind}`];
-  });
+function describeEffects(all: readonly AmendmentPreview[]): string {
+  const passengers = (['retimed', 'reseated', 'withdrawn'] as const).flatMap((effect) =>
+    (['passenger', 'waiter'] as const).flatMap((noun) => {
+      const count = all.reduce((sum, preview) => sum + affectedBy(preview, effect)[noun].passengers, 0);
+      return count === 0 ? [] : [`${plural(count, noun)} ${effect}`];
+    }),
+  );
   const totals = new Map<string, number>();
   for (const { currency, amount } of all.flatMap(({ refunds }) => refunds))
     totals.set(currency, (totals.get(currency) ?? 0) + amount);

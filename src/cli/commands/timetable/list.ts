@@ -5,6 +5,7 @@ import { formatJourney, plural } from '../../../text/format.js';
 import { isoIn } from '../../../text/time-zones.js';
 import { type Cli, examples } from '../../cli.js';
 import { checkDate } from '../../dates.js';
+import { NO_LINES } from '../../empty-store.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { onLocalDate } from '../../local-date.js';
 import { clusterOptions, parseCount, readOption, timezoneOption } from '../../options.js';
@@ -58,7 +59,7 @@ async function listLines(client: RailkvClient, invocation: Invocation): Promise<
   }));
   const json = { lines: lines.map((line) => ({ ...line })) };
   if (lines.length === 0) {
-    const aside = 'no lines yet; publish a timetable: railkv timetable import FEED --from today --days 14\n';
+    const aside = `${NO_LINES}\n`;
     return { human: '', aside, json };
   }
   return {

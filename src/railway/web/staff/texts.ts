@@ -129,7 +129,7 @@ export const TEXTS_IN = byLanguage({
     (train: string, date: string) => `Cancel ${train} on ${date}?`,
     (train, date) => `确认停运${date}的 ${train} 次列车？`,
   ),
-  passengerCount: both('Passengers', '旅客'),
+  passengerCount: both('Passengers and waiters', '旅客（含候补）'),
   buyersNotified: both(
     'These orders end. Their buyers are notified with your reason, and get the whole fare back.',
     '以上订单将被取消。购票人将收到含停运原因的通知，并获全额退款。',

@@ -13,6 +13,7 @@ import { amendProblem } from '../commands/life-cycle-rules.js';
 import { isPlan, nextPlan } from '../commands/next-plan.js';
 import { adjustmentOf, exchangeSeats, stageOf } from '../orders/adjustment.js';
 import { Effects } from '../orders/amendment-effects.js';
+import { isWaiting } from '../orders/order.js';
 import { type Result, refuse } from '../refusals.js';
 import type { RunPlan } from '../run-plan.js';
 import type { Run } from '../runs/run.js';
@@ -53,8 +54,8 @@ export function previewAmend(
   );
   if (!isPlan(next)) throw errorOf(next);
   const keepsRequests = state.followsDisruptions || level >= LEVEL_OF.disruptions;
-  const effects = effectsOf(run, next, next !== plan, amend.releaseBlocks ?? [], keepsRequests).describe();
-  return { planVersion: plan.version, changesPlan: next !== plan, effects };
+  const effects = effectsOf(run, next, next !== plan, amend.releaseBlocks ?? [], keepsRequests);
+  return { planVersion: plan.version, changesPlan: next !== plan, ...effects };
 }
 
 function effectsOf(
@@ -63,9 +64,9 @@ function effectsOf(
   changesPlan: boolean,
   released: readonly string[],
   keepsRequests: boolean,
-): Effects {
+): Pick<pb.PreviewAmendResponse.$Properties, 'effects' | 'waiting'> {
   const inventories = run.inventoriesFor(plan, released);
-  const effects = new Effects();
+  const [effects, waiting] = [new Effects(), new Effects()];
   const staged = [...run.requests.orderRowsAfter('')]
     .flatMap(({ orders }) => orders)
     .map(({ outcome: { order } }) => ({ order, stage: stageOf(order, plan) }));
@@ -74,12 +75,14 @@ function effectsOf(
     const adjustment = adjustmentOf(order, plan, inventory, keepsRequests);
     // The pass does not count the orders that were bought under its own plan, which exist if an amendment is backdated.
     const isCounted = !changesPlan || order.amended?.boughtVersion !== plan.version;
-    if (adjustment?.kind !== 'withdraw' && isCounted) effects.addKept(order);
-    if (adjustment === undefined) continue;
-    effects.add(order, adjustment);
-    exchangeSeats(inventory, order, adjustment, plan);
+    for (const counts of isWaiting(order) ? [effects, waiting] : [effects]) {
+      if (adjustment?.kind !== 'withdraw' && isCounted) counts.addKept(order);
+      if (adjustment !== undefined) counts.add(order, adjustment);
+    }
+    if (adjustment !== undefined) exchangeSeats(inventory, order, adjustment, plan);
   }
-  return effects;
+  const hasWaiters = staged.some(({ order }) => isWaiting(order));
+  return { effects: effects.describe(), ...(hasWaiters && { waiting: waiting.describe() }) };
 }
 
 const errorOf = ({ refusal }: Result): RailkvError =>
