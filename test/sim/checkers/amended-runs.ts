@@ -26,14 +26,20 @@ const liveOf = ({ tickets }: Order): pb.Ticket.$Properties[] =>
   (tickets ?? []).filter(({ state }) => state === 'held' || state === 'sold');
 
 /** Whether the plan serves the order's journey and has the seats of these tickets. */
-function allows(plan: ModelPlan, order: Order, tickets: readonly pb.Ticket.$Properties[]): boolean {
-  const seats = plan.seats(order.class ?? '');
+function allows(
+  plan: ModelPlan,
+  order: Order,
+  tickets: readonly pb.Ticket.$Properties[],
+  seats: ReadonlySet<string>,
+): boolean {
   const isServed = plan.times(order.fromStop ?? 0, order.toStop ?? 0) !== undefined;
-  return tickets.length === 0 || (isServed && tickets.every((ticket) => seats.includes(seatOf(ticket))));
+  return tickets.length === 0 || (isServed && tickets.every((ticket) => seats.has(seatOf(ticket))));
 }
 
 export class AmendedRuns implements CanonListener {
   readonly #plans = new Map<string, ModelPlan>();
+  /** The seats of each plan by class, because listing them for each order would take a fifth of a simulation's time. */
+  readonly #seats = new Map<ModelPlan, Map<string, ReadonlySet<string>>>();
   /** The runs that had a command, or a pass (which adjusts their orders to an amendment), since their orders were last checked. */
   readonly #unchecked = new Set<string>();
 
@@ -59,18 +65,36 @@ export class AmendedRuns implements CanonListener {
     const name = runName(runOf(command));
     if (command.publish && !this.#plans.has(name)) this.#plans.set(name, new ModelPlan(command.publish));
     const plan = this.#plans.get(name);
-    if (command.amend) plan?.amend(command.amend, nowMs);
+    if (command.amend && plan) {
+      plan.amend(command.amend, nowMs);
+      this.#seats.delete(plan);
+    }
     if (command.suspend) plan?.suspend(command.suspend, nowMs);
     if (plan?.suspendedSince !== undefined && (command.purchase ?? command.confirm))
       this.fail('SuspendedSellsNothing', `${answer.order?.reference} was sold while its run is suspended`);
     if (plan === undefined || plan.version === 1) return;
     this.#unchecked.add(name);
     const { order } = answer;
-    if (order && !allows(plan, order, command.refund ? (order.tickets ?? []) : liveOf(order)))
+    if (
+      order &&
+      !allows(
+        plan,
+        order,
+        command.refund ? (order.tickets ?? []) : liveOf(order),
+        this.#seatsOf(plan, order.class ?? ''),
+      )
+    )
       this.fail(
         'AdjustedFirst',
         `${order.reference} was changed although plan ${plan.version} does not allow its tickets`,
       );
+  }
+
+  #seatsOf(plan: ModelPlan, className: string): ReadonlySet<string> {
+    const classes = this.#seats.get(plan) ?? new Map<string, ReadonlySet<string>>();
+    const seats = classes.get(className) ?? new Set(plan.seats(className));
+    this.#seats.set(plan, classes.set(className, seats));
+    return seats;
   }
 
   #check(name: string, run: Run, plan: ModelPlan): void {
@@ -78,10 +102,13 @@ export class AmendedRuns implements CanonListener {
     if (records === undefined) return;
     if (!run.isAdjusting) this.#unchecked.delete(name);
     const taken = new Set<string>();
+    /** For each class and segment, the seats of the present coaches that have an owner. */
+    const owned = new Map<string, number>();
     for (const { requestId, outcome } of records) {
       const order = describeOrder(run, requestId, outcome.order, run.presentPlan, 'now');
+      const seats = this.#seatsOf(plan, order.class ?? '');
       if (order.withdrawn) this.#checkRefund(order);
-      if (!run.isAdjusting && !allows(plan, order, liveOf(order)))
+      if (!run.isAdjusting && !allows(plan, order, liveOf(order), seats))
         this.fail(
           'AmendedSeats',
           `${order.reference} is live after the pass, but plan ${plan.version} does not allow it`,
@@ -91,16 +118,18 @@ export class AmendedRuns implements CanonListener {
           const place = `${order.class} ${seatOf(ticket)} ${segment}`;
           if (taken.has(place)) this.fail('AmendedSeats', `${name}: ${place} has two owners`);
           taken.add(place);
+          const key = `${order.class} ${segment}`;
+          if (seats.has(seatOf(ticket))) owned.set(key, (owned.get(key) ?? 0) + 1);
         }
     }
     for (const [className, inventory] of run.classes)
       for (let segment = 0; segment < inventory.segments; segment += 1) {
-        const free = plan.seats(className).filter((seat) => !taken.has(`${className} ${seat} ${segment}`));
+        const free = this.#seatsOf(plan, className).size - (owned.get(`${className} ${segment}`) ?? 0);
         const left = inventory.remaining(segment, segment + 1);
-        if (left !== free.length)
+        if (left !== free)
           this.fail(
             'AmendedSeats',
-            `${name} ${className}, segment ${segment}: ${left} seats are on sale, but ${free.length} are free`,
+            `${name} ${className}, segment ${segment}: ${left} seats are on sale, but ${free} are free`,
           );
       }
   }

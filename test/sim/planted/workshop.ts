@@ -82,9 +82,13 @@ export class Bench {
    * @param line receives each line of the output, and returns whether to continue
    */
   async run(args: readonly string[], line: (text: string) => boolean): Promise<void> {
-    const child = spawn(process.execPath, [join(this.root, 'dist', ENTRY), ...args], {
-      stdio: ['ignore', 'pipe', 'pipe'],
-    });
+    const child = spawn(
+      process.execPath,
+      ['--max-semi-space-size=128', join(this.root, 'dist', ENTRY), ...args],
+      {
+        stdio: ['ignore', 'pipe', 'pipe'],
+      },
+    );
     this.#children.add(child);
     let rest = '';
     let complaints = '';
