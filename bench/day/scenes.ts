@@ -9,6 +9,7 @@ export const SCENES = [
   'cold-start',
   'new-gateway',
   'new-services',
+  'ramp',
   'search-flood',
   'order-flood',
   'sell-out',
@@ -30,6 +31,8 @@ const SEARCHES_PER_PAGE = 10;
 const SPARED_EVERY = 10;
 /** Estimates the peak of orders from that of searches, so that enough buyers are registered beforehand. */
 const SEARCHES_PER_ORDER_AT_PEAK = 15;
+/** The loads between the usual one and a flood, as multiples of the peak. */
+const RAMP = [0.5, 1, 2];
 const IN_FLIGHT = 64;
 const SOLD_OUT_TRIPS_MAX = 500;
 
@@ -84,6 +87,13 @@ export async function playDay(
     phaseSeconds,
     ordering(closedLoop(Math.min(IN_FLIGHT, buyers)), buyers),
   );
+  for (const step of scenes.includes('ramp') ? RAMP : [])
+    await phases.play(
+      `ramp x${step}`,
+      phaseSeconds,
+      searching(openLoop(step * searchPeak.perSecond)),
+      ordering(),
+    );
   const searched = await flood('search-flood', searching(openLoop(times * searchPeak.perSecond)), ordering());
   const orderFlood = openLoop(times * orderPeak.perSecond);
   await flood('order-flood', searching(), ordering(orderFlood));
