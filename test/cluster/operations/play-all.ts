@@ -1,17 +1,8 @@
 /** Runs every scenario in turn, each in its own process. Its output goes to a file, and its results into a table. */
-import { spawn } from 'node:child_process';
-import {
-  closeSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  openSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { runLogged } from '../logged-run.js';
 import { projectRoot } from '../project-root.js';
 import { ALL_SCENARIOS } from './scenarios/all.js';
 import { emptySummary, type Summary, summaryTable } from './summary.js';
@@ -19,33 +10,7 @@ import { emptySummary, type Summary, summaryTable } from './summary.js';
 /** The time limit of a scenario. After it, the scenario is assumed to hang, and is killed with all processes that it started. */
 const LONGEST_MS = 15 * 60_000;
 
-/** @returns its exit code; null when it was killed */
-async function run(args: readonly string[], printTo: string): Promise<number | null> {
-  const print = openSync(printTo, 'w');
-  const script = join(projectRoot, 'dist/test/cluster/operations/main.js');
-  // Use a new process group, so that the kill also reaches the scenario's child processes.
-  const child = spawn(process.execPath, [script, ...args], {
-    stdio: ['ignore', print, print],
-    detached: true,
-  });
-  closeSync(print);
-  const kill = (): void => {
-    if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
-  };
-  const interrupted = (): void => {
-    kill();
-    process.exit(130);
-  };
-  const timer = setTimeout(kill, LONGEST_MS);
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, interrupted);
-  const code = await new Promise<number | null>((done, failed) => {
-    child.once('error', failed);
-    child.once('exit', done);
-  });
-  clearTimeout(timer);
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.removeListener(signal, interrupted);
-  return code;
-}
+const SCRIPT = join(projectRoot, 'dist/test/cluster/operations/main.js');
 
 /**
  * Runs all scenarios.
@@ -65,10 +30,14 @@ export async function playAll(
     const [print, figures] = [join(directory, `${name}.txt`), join(directory, `${name}.json`)];
     rmSync(figures, { force: true });
     const beganMs = Date.now();
-    const code = await run(['--scenario', name, '--summary', figures, ...options], print);
+    const command = [process.execPath, SCRIPT, '--scenario', name, '--summary', figures, ...options];
+    const code = await runLogged(command, { log: print, limitMs: LONGEST_MS });
+    if (code === 'interrupted') return 130;
     const seconds = (Date.now() - beganMs) / 1_000;
     const why =
-      code === null ? `it was killed after ${seconds.toFixed(0)} s` : `it ended with ${code}: ${print}`;
+      code === 'timed out'
+        ? `it was killed after ${seconds.toFixed(0)} s`
+        : `it ended with ${code}: ${print}`;
     const summary = existsSync(figures)
       ? (JSON.parse(readFileSync(figures, 'utf8')) as Summary)
       : emptySummary(name, [why], seconds);

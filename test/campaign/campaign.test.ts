@@ -1,0 +1,87 @@
+/** Runs the campaign's command with small jobs in a repository of its own. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { beforeEach, expect, it } from 'vitest';
+import { projectRoot } from '../cluster/project-root.js';
+import { historyOf, runJobs } from './campaign.js';
+import type { Job } from './jobs.js';
+import { Records } from './records.js';
+import { rowsOf } from './table.js';
+
+let root: string;
+
+const git = (line: string) => execFileSync('git', line.split(' '), { cwd: root });
+const commit = () =>
+  git(
+    '-c user.name=test -c user.email=test@example.invalid -c commit.gpgsign=false commit -q --allow-empty -m change',
+  );
+
+beforeEach(() => {
+  root = join(mkdtempSync(join(tmpdir(), 'railkv-campaign-')), 'checkout');
+  mkdirSync(root);
+  git('init -q');
+  commit();
+});
+
+function campaign(jobs: Record<string, string>, ...args: string[]) {
+  writeFileSync(join(root, '../jobs.yaml'), JSON.stringify(jobs));
+  const main = join(projectRoot, 'dist/test/campaign/main.js');
+  const line = [main, 'extra', '--extra', '../jobs.yaml', '--records', '../records', ...args];
+  return spawnSync(process.execPath, line, { cwd: root, encoding: 'utf8' });
+}
+
+const records = () => new Records(join(root, '../records'));
+
+async function resultsOf(jobs: Job[], limitMs = 600_000): Promise<string[]> {
+  const history = historyOf(root, 'HEAD');
+  await runJobs({ root, commit: history[0]!, records: records(), limitMs, progress: () => {} }, jobs);
+  return rowsOf(jobs, records(), history).map(({ result, last }) => last?.failure ?? result);
+}
+
+it('continues after an interruption, and shows earlier failures and the results of earlier commits', () => {
+  const first = 'echo ran >> ../count';
+  const interrupt =
+    'until grep -qw $$ ../records/running.pid; do sleep 0.05; done; kill -INT $PPID; sleep 600';
+  const interrupted = campaign({ first, second: 'false | cat', third: interrupt });
+  expect(interrupted.stdout).toMatch(/first +passed.*second +failed .*exit code 1.*third +not run/s);
+  expect(interrupted.status).toBe(130);
+
+  const jobs = { first, second: 'true', third: 'true' };
+  const continued = campaign(jobs);
+  expect(continued.stdout).toMatch(/second +passed .* earlier failures on the same commit: 1\n/);
+  expect(continued.status).toBe(0);
+
+  commit();
+  const later = campaign(jobs, '--status');
+  expect(later.stdout).toMatch(/first +not run +\d+ +passed on [0-9a-f]{8}\n/);
+  expect([later.status, campaign(jobs, '--accept-earlier').status]).toEqual([1, 0]);
+  expect(readFileSync(join(root, '../count'), 'utf8')).toBe('ran\n');
+});
+
+it('passes a control run only if it fails for its own reason', async () => {
+  const commands = ['echo lost; exit 1', 'echo lost', 'echo crashed; exit 1'];
+  const jobs = commands.map((command, at) => ({ name: `control-${at}`, command, mustReport: /lost/ }));
+  const missed = 'the planted fault was not reported';
+  expect(await resultsOf(jobs)).toEqual(['passed', missed, missed]);
+});
+
+it('fails a job that hangs, and does not run one that lacks an option', async () => {
+  const jobs = [
+    { name: 'hangs', command: 'sleep 600' },
+    { name: 'upgrade', command: 'true', lacks: '--older' },
+  ];
+  expect(await resultsOf(jobs, 1)).toEqual(['timed out', 'not run']);
+});
+
+it('records no result if the checkout changes during a job', async () => {
+  await expect(resultsOf([{ name: 'edits', command: 'touch new.ts' }])).rejects.toThrow(/differs.*new\.ts/s);
+  expect(records().read(historyOf(root, 'HEAD'))).toEqual([]);
+});
+
+it('does not start beside another campaign', async () => {
+  mkdirSync(records().folder);
+  writeFileSync(join(records().folder, 'running.pid'), String(process.ppid));
+  await expect(resultsOf([{ name: 'any', command: 'true' }])).rejects.toThrow('is still running');
+});

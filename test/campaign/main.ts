@@ -1,0 +1,109 @@
+/** `npm run campaign`: runs the long checks of a release that have not passed on this commit yet, and prints one table. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { InvalidArgumentError, Option } from 'commander';
+import { parse } from 'yaml';
+import { z } from 'zod';
+import { developmentCommand, positive } from '../command-line.js';
+import { CampaignError, historyOf, runJobs } from './campaign.js';
+import { type Job, type JobOptions, jobsOf } from './jobs.js';
+import { Records } from './records.js';
+import { type Row, renderTable, rowsOf } from './table.js';
+
+interface Flags extends JobOptions {
+  readonly status?: string;
+  readonly again?: true;
+  readonly acceptEarlier?: true;
+  readonly extra?: readonly Job[];
+  readonly records: string;
+  readonly minutes: number;
+  readonly output: 'human' | 'json';
+}
+
+/** A timer cannot be longer than 24 days. */
+const MINUTES_MAX = 30_000;
+const EXTRA_JOBS = z.record(z.string().regex(/^\w[\w/-]{0,99}$/), z.string().min(1));
+
+function builtCheckout(path: string): string {
+  if (existsSync(join(path, 'dist/src/cli/main.js'))) return resolve(path);
+  throw new InvalidArgumentError('It has to be a checkout in which npm ci has run.');
+}
+
+function extraJobs(path: string): Job[] {
+  try {
+    const jobs = EXTRA_JOBS.parse(parse(readFileSync(path, 'utf8'), { schema: 'failsafe' }));
+    return Object.entries(jobs).map(([name, command]) => ({ name: `extra/${name}`, command }));
+  } catch (error) {
+    const why = error instanceof z.ZodError ? z.prettifyError(error) : (error as Error).message;
+    throw new InvalidArgumentError(
+      `It has to be a YAML file with lines such as "my-job: make check".\n${why}`,
+    );
+  }
+}
+
+const program = developmentCommand('npm run campaign --')
+  .description(
+    'Run the long checks of a release one at a time, and record each result with the commit. Jobs that have passed on this commit are skipped, so the same command continues after an interruption.',
+  )
+  .argument('[jobs...]', 'jobs or groups of jobs, such as demo/storm or sim, in this order (default: all)')
+  .addOption(
+    new Option('--status [commit]', 'only print the table of a commit').preset('HEAD').conflicts('again'),
+  )
+  .option('--older <checkout>', 'the built previous release, which upgrade and hosts need', builtCheckout)
+  .option('--feed <path>', 'a national GTFS feed for the benchmarks (default: a generated one)')
+  .option('--from <date>', 'the first service date in that feed')
+  .option('--again', 'also repeat the jobs that have passed')
+  .option(
+    '--accept-earlier',
+    'count a pass on an ancestor of the commit, after a change that cannot affect it',
+  )
+  .option('--extra <file>', 'your own jobs, as YAML that maps names to bash commands', extraJobs)
+  .option('--records <folder>', 'the folder of results and logs', '.campaign')
+  .option('--minutes <m>', 'the time limit of each job', positive, 120)
+  .addOption(new Option('-o, --output <format>', 'output format').choices(['human', 'json']).default('human'))
+  .addHelpText(
+    'after',
+    `
+Examples:
+  npm run campaign -- --older ../railkv-0.5
+  npm run campaign -- operations demo/rush
+  npm run campaign -- --status HEAD~3
+
+Exit codes: 0 if all selected jobs have passed, 1 if one has failed or not run,
+2 if the campaign cannot run, and 130 after an interruption.`,
+  )
+  .parse();
+const flags = program.opts<Flags>();
+
+function select(jobs: readonly Job[], name: string): Job[] {
+  const found = jobs.filter((job) => `${job.name}/`.startsWith(name.replace(/\/?$/, '/')));
+  if (found.length === 0) throw new CampaignError(`there is no job '${name}': --status lists the jobs`);
+  return found;
+}
+
+const hasPassed = ({ result, last }: Row): boolean =>
+  flags.acceptEarlier ? last !== undefined && last.failure === undefined : result === 'passed';
+
+async function main(): Promise<number> {
+  if (flags.minutes > MINUTES_MAX) throw new CampaignError(`--minutes can be at most ${MINUTES_MAX}`);
+  const root = process.cwd();
+  const history = historyOf(root, flags.status ?? 'HEAD');
+  const commit = history[0]!;
+  const all = [...jobsOf(commit, flags), ...(flags.extra ?? [])];
+  const jobs =
+    program.args.length === 0 ? all : [...new Set(program.args.flatMap((name) => select(all, name)))];
+  const records = new Records(flags.records);
+  const before = rowsOf(jobs, records, history);
+  const due = jobs.filter((_, at) => flags.again || !hasPassed(before[at]!));
+  const campaign = { root, commit, records, limitMs: flags.minutes * 60_000, progress: console.error };
+  const isFinished = flags.status !== undefined || (await runJobs(campaign, due));
+  const rows = rowsOf(jobs, records, history);
+  console.log(flags.output === 'json' ? JSON.stringify({ commit, jobs: rows }) : renderTable(rows, commit));
+  if (!isFinished) return 130;
+  return rows.every(hasPassed) ? 0 : 1;
+}
+
+process.exitCode = await main().catch((error: unknown) => {
+  if (error instanceof CampaignError) return program.error(`error: ${error.message}`);
+  throw error;
+});
