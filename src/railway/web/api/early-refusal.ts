@@ -5,10 +5,10 @@ import type { Sales } from '../sales/sales.js';
 const ORDER = z.object({ offer: z.string(), class: z.string(), passengers: z.array(z.unknown()) });
 
 export function refusesOrderEarly(sales: Sales, url: string, body: Buffer): boolean {
-  if (url !== '/v1/orders' || !sales.isFlooded) return false;
+  if (url !== '/v1/orders' || !sales.gates.isFlooded) return false;
   try {
     const order = ORDER.parse(JSON.parse(body.toString()));
-    return sales.refusesEarly(order, order.passengers.length);
+    return sales.gates.refusesEarly(order, order.passengers.length);
   } catch {
     // The operation explains an invalid request.
     return false;

@@ -26,7 +26,6 @@ import {
   type Trip,
 } from '../../../client/index.js';
 import { isLoopback } from '../../../edge/address.js';
-import type { Gate } from '../../../edge/admission/gate.js';
 import { DOCUMENT_SHAPE } from '../../../proto/passenger-document.js';
 import { parsePass } from '../../../proto/room-pass.js';
 import { readJourney } from '../../sales/booking/journey.js';
@@ -42,7 +41,7 @@ import { type TicketStyle, ticketStyle } from '../../sales/ticket/ticket-documen
 import type { Buyer, Gateway } from '../gateway.js';
 import { type CacheCounters, LoadCache } from '../search/load-cache.js';
 import type { Catalogue } from './catalogue.js';
-import { type OrderClass, orderGates } from './order-gates.js';
+import { type OrderClass, OrderGates } from './order-gates.js';
 import type {
   BookingRequest,
   BuyerOrder,
@@ -80,14 +79,14 @@ export class Sales {
   readonly #nextPollMs = new LRUCache<string, number>({ max: POLLED_ORDERS_MAX });
   readonly #catalogue: Catalogue;
   readonly #terms: LoadCache<SaleTerms>;
-  readonly #gates: Record<OrderClass, Gate>;
+  readonly gates: OrderGates;
 
   constructor(
     private readonly gateway: Gateway,
     catalogue: Catalogue,
     onRefused: (name: OrderClass) => void = () => {},
   ) {
-    this.#gates = orderGates(gateway.clock, onRefused);
+    this.gates = new OrderGates(gateway.clock, catalogue, onRefused);
     this.#catalogue = catalogue;
     this.#terms = new LoadCache(gateway.clock, { ttlMs: TERMS_MS, bytesMax: 65_536, bytesOf: () => 0 });
   }
@@ -188,7 +187,7 @@ export class Sales {
   async place(buyer: Buyer, request: OrderRequest): Promise<BuyerOrder> {
     const { price, replaces } = request;
     // A correction may need only the seats that it already holds.
-    const name = replaces ? 'order' : this.#classOf([request], request.passengers.length);
+    const name = replaces ? 'order' : this.gates.classOf([request], request.passengers.length);
     try {
       return await this.#book(name, buyer, request, [request], async (options) => {
         const order = {
@@ -217,7 +216,7 @@ export class Sales {
   placeItinerary(buyer: Buyer, request: ItineraryOrder): Promise<BuyerOrder> {
     const { legs, returnLegs = [], price } = request;
     const rides = [...legs, ...returnLegs];
-    const name = this.#classOf(rides, request.passengers.length);
+    const name = this.gates.classOf(rides, request.passengers.length);
     return this.#book(name, buyer, request, rides, async (options) =>
       this.gateway.railkv.orders.placeItinerary({
         ...options,
@@ -423,24 +422,6 @@ export class Sales {
     return this.gateway.railkv.orders.updateContact(changes, { buyer: buyer.name });
   }
 
-  /** True if new orders are being refused, so that `refusesEarly` is worth asking. */
-  get isFlooded(): boolean {
-    return this.#gates.order.isFlooded || this.#gates['sold-out'].isFlooded;
-  }
-
-  /** Counts and reports the refusal of an order that has no chance of admission. @throws RailkvError RUN_NOT_FOUND */
-  refusesEarly(ride: Ride, passengers: number): boolean {
-    return this.#gates[this.#classOf([ride], passengers)].refusesEarly(tripOfOfferId(ride.offer).run.line);
-  }
-
-  /** The view only chooses the class, because a refund may have freed a seat, and a repeated request may own the last one. */
-  #classOf(rides: readonly Ride[], passengers: number): OrderClass {
-    const looksSoldOut = rides.some((ride) =>
-      this.#catalogue.looksSoldOut(ride.offer, ride.class, passengers),
-    );
-    return looksSoldOut ? 'sold-out' : 'order';
-  }
-
   /** Admits and runs a call that creates orders on `rides`, and drops the cached prices or seats that its refusal proves wrong. */
   async #book(
     name: OrderClass,
@@ -452,7 +433,7 @@ export class Sales {
     if (!KEY_SHAPE.test(key)) throw invalidField('key', 'the key must be 8 to 64 letters, digits, _ or -');
     const line = rides[0] ? tripOfOfferId(rides[0].offer).run.line : '';
     try {
-      const placed = await this.#gates[name].run(line, async () => {
+      const placed = await this.gates.run(name, line, async () => {
         const allowed =
           passes && (await Promise.all(passes.map(async (pass) => (await this.#passOf(buyer, pass)) ?? '')));
         // Every attempt counts as a retry, because another gateway may be working on the same key.
