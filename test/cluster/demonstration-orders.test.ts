@@ -5,7 +5,8 @@ import { play } from './play-demo.js';
 import { lacksS3 } from './s3-server.js';
 
 it('charges, notifies and refunds to the cent while services, bank and nodes are killed in turn', async () => {
-  const said = await play('orders', '--scene', 'sale', '--short', '--orders', '12', '--at-once', '4');
+  // Each of the seven processes is killed once.
+  const said = await play(...'orders --scene sale --short --orders 12 --at-once 4 --kills-max 7'.split(' '));
   expect(said.out).toMatch(/audit: nothing sold without money, nothing paid without a ticket or a refund/);
   expect(said.out).toMatch(/export: 0 differences in [1-9]/);
   expect(said.out).toMatch(/demo: passed\n$/);
@@ -14,6 +15,7 @@ it('charges, notifies and refunds to the cent while services, bank and nodes are
 
 it.skipIf(lacksS3())(
   'restores a lost cluster from S3, and refunds the missing sales to the cent',
+  { tags: ['campaign'] },
   async () => {
     // The age of the lost sales depends on the machine's speed, so the simulator checks the lag instead.
     const said = await play(

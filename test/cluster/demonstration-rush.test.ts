@@ -2,7 +2,9 @@
 import { expect, it } from 'vitest';
 import { play } from './play-demo.js';
 
-it('sells out fairly through a waiting room while a gateway and a leader are killed', async () => {
+it('sells out fairly through a waiting room while a gateway and a leader are killed', {
+  tags: ['campaign'],
+}, async () => {
   const said = await play('rush', '--short');
   expect(said.out).toMatch(/kill -9 gateway-1/);
   expect(said.out).toMatch(/kill -9 n\d, the leader/);
