@@ -20,37 +20,43 @@ it('backs up across a key rotation, restores a time and a point, and refuses wha
   const backup = await startBackup(cluster.nodes, { to: 'backups' });
   onTestFinished(() => backup.process.end());
   const pathOf = (...names: string[]): string => join(cluster.directory, ...names);
+  const done = async (...args: string[]): Promise<string> => {
+    const { code, out, err } = await cluster.cli(args);
+    if (code !== 0) throw new Error(err);
+    return out;
+  };
+  const command = (...args: string[]): Promise<string> => done('backup', ...args, '--config', 'backup.yaml');
   const refuses = (text: string, ...args: string[]): Promise<void> =>
-    expect(backup.command(...args)).rejects.toThrow(text);
+    expect(command(...args)).rejects.toThrow(text);
 
   // The base's first point may be inexact, but a lag is reported only for an exact one.
   await until(async () => (await cluster.status('n1'))?.backup?.lagMs !== undefined);
   await backup.process.end();
-  cluster.nodes.railkv('cert', 'backup', '--rotate');
+  await done('cert', 'backup', '--rotate');
   const lost = await cluster.buy();
   await cluster.client.tickets.cancelRun({ run: cluster.runs[1]!, reason: 'a mistake' });
   backup.process.start();
   let before!: Point;
   await until(async () => {
-    const { clusters } = JSON.parse(await backup.command('list', '--changes', '1h', '-o', 'json')) as {
+    const { clusters } = JSON.parse(await command('list', '--changes', '1h', '-o', 'json')) as {
       clusters: [{ changes: { before: Point }[] }];
     };
     return clusters[0].changes.some((change) => (before = change.before));
   });
 
-  expect(await backup.command('base')).toBe('saved a new base\n');
+  expect(await command('base')).toBe('saved a new base\n');
 
-  cluster.nodes.railkv('cert', 'backup', '--dir', 'other');
+  await done('cert', 'backup', '--dir', 'other');
   const wrongKey = ['--key-from', pathOf('other/backup.key')];
   await refuses('ALREADY_EXISTS', 'prune', clusterId, '--yes');
   await refuses('BACKUP_KEY_WRONG', 'prune', clusterId, '--yes', ...wrongKey);
   await backup.process.end('SIGTERM');
-  expect(await backup.command('off')).toContain('expects no continuous backup');
+  expect(await command('off')).toContain('expects no continuous backup');
   await refuses('BACKUP_NOT_RUNNING', 'base');
   await cluster.nodes.endAll('SIGKILL');
   renameSync(pathOf('data'), pathOf('former'));
 
-  expect(await backup.command('verify', '--drill')).toContain('restored and audited 3 groups');
+  expect(await command('verify', '--drill')).toContain('restored and audited 3 groups');
   await refuses('BACKUP_KEY_WRONG', 'restore', ...wrongKey);
   await refuses('NO_RESTORE_POINT', 'restore', '--to', '2020-01-01 08:00+08');
   await refuses('CONFIRMATION_NEEDED', 'restore', '--to', before.at);
@@ -64,9 +70,9 @@ it('backs up across a key rotation, restores a time and a point, and refuses wha
   // Like a mount point, a link to a folder cannot be replaced by a rename.
   mkdirSync(pathOf('volume'));
   symlinkSync(pathOf('volume'), pathOf('link'));
-  await backup.command('restore', '--point', `${before.number}`, '--snapshot', pathOf('link'), '--yes');
+  await command('restore', '--point', `${before.number}`, '--snapshot', pathOf('link'), '--yes');
   expect(await cluster.cli(['snapshot', 'verify', 'volume'])).toMatchObject({ code: 0 });
-  await backup.command('prune', clusterId, '--yes');
+  await command('prune', clusterId, '--yes');
   expect(readdirSync(pathOf('backups'))).toEqual([]);
 
   cluster.nodes.startAll();

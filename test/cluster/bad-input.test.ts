@@ -4,7 +4,10 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { connect, type Order, type RailkvClient } from '../../src/client/index.js';
 import { DATE, TicketCluster } from './faults/ticket-cluster.js';
+import { freePorts } from './node-processes.js';
 import { projectRoot } from './project-root.js';
+
+const UNUSED_ADDRESS = `127.0.0.1:${(await freePorts(1))[0]}`;
 
 let cluster: TicketCluster;
 let mine: Order;
@@ -111,7 +114,7 @@ describe('the command', () => {
     ['no name of the caller', { as: '' }, 2, /the caller name is empty \(USAGE\)\n next: pass --as CALLER/],
     [
       'a cluster that is not there',
-      { cluster: '127.0.0.1:1', timeout: '2s' },
+      { cluster: UNUSED_ADDRESS, timeout: '2s' },
       4,
       /\(UNREACHABLE\)\n next: start the cluster/,
     ],
@@ -223,7 +226,7 @@ describe('the SDK', () => {
     expect(await buy({ requestId: 'with blanks' })).toBe('INVALID_REQUEST');
     expect(await reasonOf(cluster.connect({ caller: '' }))).toMatch(/INVALID_REQUEST|UNAUTHENTICATED/);
     expect(await reasonOf(cluster.connect({ cluster: 'another' }))).toBe('WRONG_CLUSTER');
-    expect(await reasonOf(connect({ seeds: ['127.0.0.1:1'], caller: 'me', readTimeoutMs: 1_000 }))).toBe(
+    expect(await reasonOf(connect({ seeds: [UNUSED_ADDRESS], caller: 'me', readTimeoutMs: 1_000 }))).toBe(
       'UNREACHABLE',
     );
     expect(await cluster.books()).toBe(books);

@@ -49,9 +49,17 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.end());
 
-async function refused(args: readonly string[], code: number, said: RegExp): Promise<void> {
+/** Without this setting, `railkv serve` starts a second process and passes on its exit code. */
+const THREAD_POOL: Readonly<Record<string, string>> = { UV_THREADPOOL_SIZE: '16' };
+
+async function refused(
+  args: readonly string[],
+  code: number,
+  said: RegExp,
+  env = THREAD_POOL,
+): Promise<void> {
   const filled = args.map((arg) => (arg === 'GROUP' ? group : arg));
-  const { err, ...end } = await cluster.cli(filled);
+  const { err, ...end } = await (args[0] === 'serve' ? cluster.cliProcess(filled, env) : cluster.cli(filled));
   expect({ filled, err, ...end }).toMatchObject({ code, out: '' });
   expect(err).toMatch(said);
   expect(err).toMatch(/^(verifying groups: \d of \d\n)*error: .+ \([A-Z_]+\)\n next: .+\n$/s);
@@ -211,7 +219,8 @@ describe('railkv config diff', () => {
   });
 });
 
-describe('a node that wants to join', () => {
+// These tests run concurrently, because one of them only waits for a timeout.
+describe.concurrent('a node that wants to join', () => {
   const join2 = async (seed: string, data: string, ...more: string[]): Promise<string[]> => {
     const [peer, client] = await freePorts(2);
     const addresses = ['--peer', `127.0.0.1:${peer}`, '--client', `127.0.0.1:${client}`];
@@ -227,13 +236,19 @@ describe('a node that wants to join', () => {
   it('is refused if its address is in use, before it contacts the cluster', async () => {
     const [taken = ''] = cluster.nodes.seeds;
     const args = await join2(taken, 'join-taken', '--http', taken);
-    await refused(args, 4, /port \d+, the http address .* is in use.*\(PORT_IN_USE\)\n next: .*with --http/);
+    await refused(
+      args,
+      4,
+      /port \d+, the http address .* is in use.*\(PORT_IN_USE\)\n next: .*with --http/,
+      {},
+    );
     expect(existsSync(join(cluster.directory, 'join-taken'))).toBe(false);
     expect(await picture()).toBe(before);
   });
 
   it('a cluster that does not exist gets an error', async () => {
-    await refused(await join2('127.0.0.1:1', 'join-nobody'), 4, /\(UNREACHABLE\)\n next: /);
+    const [unused] = await freePorts(1);
+    await refused(await join2(`127.0.0.1:${unused}`, 'join-nobody'), 4, /\(UNREACHABLE\)\n next: /);
   });
 
   it('with the identity of another cluster is refused, and its directory is left as it was', async () => {

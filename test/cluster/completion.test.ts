@@ -19,11 +19,13 @@ describe('completion', () => {
     expect(candidates('status', '--output', '')).toEqual(['table', 'json']);
   });
 
-  it.each(['bash', 'zsh', 'fish'])('prints a script for %s that asks this program', (shell) => {
+  it.each(['zsh', 'fish'])('prints a script for %s that asks this program', (shell) => {
     expect(railkv('completion', shell)).toContain('railkv complete --');
   });
 
-  it('prints a script that bash can read', () => {
-    execFileSync('bash', ['-n'], { input: railkv('completion', 'bash') });
+  it('prints a script for bash that asks this program, and that bash can read', () => {
+    const input = railkv('completion', 'bash');
+    expect(input).toContain('railkv complete --');
+    execFileSync('bash', ['-n'], { input });
   });
 });

@@ -161,7 +161,7 @@ describe('one flipped byte', () => {
     await until(async () => (await damaged()).length > 0);
     const [group, ...more] = await damaged();
     expect(more).toEqual([]);
-    const { code, out } = await cluster.cli(['status']);
+    const { code, out } = await cluster.cliProcess(['status']);
     expect(code).toBe(5);
     expect(out).toMatch(
       new RegExp(`problem: the replica of group ${group} .* on ${NODE} is corrupt and has stopped`),

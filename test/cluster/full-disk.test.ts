@@ -67,7 +67,7 @@ describe('a disk that fills up', () => {
         return status?.lowOnDisk === true && status.groupsLed === 0;
       });
       await cluster.buyEverywhere();
-      const { code, out } = await cluster.cli(['status']);
+      const { code, out } = await cluster.cliProcess(['status']);
       expect(code).toBe(5);
       expect(out).toMatch(/problem: n2 .*disk/);
       expect(out).toMatch(/next: .*(free|room|space)/);

@@ -49,7 +49,7 @@ it('an import survives kill -9 of a leader, and the next import resumes an inter
   expect(tally.alreadyThere).toBeGreaterThan(0);
   expect(tally.published + tally.alreadyThere).toBe(tally.feed.runs);
 
-  const again = await start().ended;
+  const again = await cluster.cli(args);
   expect(again).toMatchObject({ code: 0 });
   expect(JSON.parse(again.out)).toMatchObject({
     published: 0,

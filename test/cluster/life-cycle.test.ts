@@ -9,9 +9,10 @@ import { addDays, DAY_MS } from '../../src/proto/dates.js';
 import { dateIn } from '../../src/text/time-zones.js';
 import { until } from '../until.js';
 import { railkv, type Watched } from './faults/command-line.js';
+import { railkvInProcess } from './faults/in-process.js';
 import { freePorts } from './node-processes.js';
+import { setClock, useRealClock } from './older-fixture.js';
 import { projectRoot } from './project-root.js';
-import { shiftedEnvironment } from './shifted-clock.js';
 
 const FEED = join(projectRoot, 'examples/sample-feed');
 const DATE = addDays(dateIn('Asia/Shanghai', Date.now()), 2);
@@ -53,13 +54,13 @@ it('sells a chosen seat, follows a delay, and finds the order in the archive', a
     rmSync(cwd, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 });
   });
 
-  let env: Record<string, string> = {};
+  const options = { cwd, env: { RAILKV_CALLER: 'ann' } };
   const start = (line: string, ...more: string[]): Watched => {
-    started.push(railkv([...line.split(' '), ...more], { cwd, env: { ...env, RAILKV_CALLER: 'ann' } }));
+    started.push(railkv([...line.split(' '), ...more], options));
     return started.at(-1)!;
   };
   const run = async (line: string, code = 0): Promise<string> => {
-    const ended = await start(line).ended;
+    const ended = await railkvInProcess(line.split(' '), options);
     expect(ended, `railkv ${line}: ${ended.err}`).toMatchObject({ code });
     return ended.out + ended.err;
   };
@@ -86,7 +87,8 @@ it('sells a chosen seat, follows a delay, and finds the order in the archive', a
   await until(async () => /delayed +notified/.test(await run(`order ${ORDER}`)));
   expect(await stop(cluster)).toBe(0);
 
-  env = shiftedEnvironment(40 * DAY_MS);
+  onTestFinished(useRealClock);
+  setClock(Date.now() + 40 * DAY_MS);
   await start('start --no-sample --no-services').printed(/^ready: /m);
   expect(await run('archive archive')).toMatch(/archived \d+ runs with 1 order/);
   expect(await run(`order ${ORDER} --archive archive`)).toMatch(/#2 \(child\) +1 +2B +sold/);

@@ -3,6 +3,7 @@
  * the placement driver.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { until } from '../until.js';
 import { TicketCluster } from './faults/ticket-cluster.js';
 
 let cluster: TicketCluster;
@@ -37,14 +38,20 @@ const json = async (...args: readonly string[]): Promise<Printed> =>
 
 /** Repeats a command until its output matches, because the placement driver learns of a new leader shortly after the election. */
 async function untilSaid(pattern: RegExp, ...args: readonly string[]): Promise<string> {
-  let out = await said(...args);
-  while (!pattern.test(out)) out = await said(...args); // bounded by the test's timeout
+  let out = '';
+  await until(
+    async () => {
+      out = await said(...args);
+      return pattern.test(out);
+    },
+    () => out,
+  );
   return out;
 }
 
 describe('railkv line', () => {
   it('lists every line with its group, leader, ack quorum and replicas', async () => {
-    const out = await untilSaid(/^line-1 .*\n(.*\n)*line-2 .* n\d +2 of 3/m, 'line', 'list');
+    const out = await untilSaid(/^line-1 .* n\d +2 of 3.*\nline-2 .* n\d +2 of 3/m, 'line', 'list');
     expect(out).toMatch(/^LINE +NAME +GROUPS +LEADER +ACK +ON *\n/);
     expect(out).toMatch(/^line-1 +line-1 +\d+ +n[123] +2 of 3 +n1 n2 n3 *$/m);
     expect(out.trimEnd().split('\n')).toHaveLength(3);
@@ -54,7 +61,7 @@ describe('railkv line', () => {
   });
 
   it('shows a line with the failures that its group survives, and both groups after a split', async () => {
-    const before = await said('line', 'show', 'line-1');
+    const before = await untilSaid(/leader {2}n\d/, 'line', 'show', 'line-1');
     expect(before).toMatch(/^line line-1 \(line-1\), 1 group\n\ngroup (\d+)\n {2}leader {2}n[123]\n/);
     expect(before).toContain('votes   3 voters, ack quorum 2: sells with 1 down');
     const group = /^group (\d+)$/m.exec(before)?.[1] ?? '';
@@ -69,8 +76,9 @@ describe('railkv line', () => {
     );
     expect(after).toMatch(new RegExp(`^group ${group} line-1 before G11$`, 'm'));
     expect(after).toMatch(/^group \d+ line-1 from G11$/m);
-    const { lines } = await json('line', 'list');
-    expect(lines.map(({ groups }) => groups.length)).toEqual([2, 1]);
+    await until(
+      async () => (await json('line', 'list')).lines.map(({ groups }) => groups.length).join() === '2,1',
+    );
     await cluster.buyEverywhere();
   });
 });
@@ -78,6 +86,7 @@ describe('railkv line', () => {
 describe('railkv operator history', () => {
   it('lists finished operators, newest first, with result and reason, filtered by node or group and up to a limit', async () => {
     await said('node', 'drain', 'n3', '--reason', 'a new disk');
+    await untilSaid(/node-drain/, 'operator', 'history');
     await said('node', 'undrain', 'n3');
     const { operators, more } = await json('operator', 'history');
     expect(more).toBe(false);

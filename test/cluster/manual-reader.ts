@@ -11,12 +11,16 @@ import { expect } from 'vitest';
 import type { CodeBlock } from '../markdown.js';
 import { until } from '../until.js';
 import { type Watched, watch } from './faults/command-line.js';
+import { railkvInProcess } from './faults/in-process.js';
 
 /** The commands that keep running in a terminal of their own. */
 const START = 'npx railkv start';
 const SERVE = 'npx railkv serve --node';
 const JOIN = 'npx railkv serve --join';
 const RECEIVER = 'node receiver.mjs';
+
+/** Calls the installed program directly, because npx takes as long to start as a short command. */
+const withoutNpx = (command: string): string => command.replace(/^npx /, 'node_modules/.bin/');
 
 /** Builds a pattern for quoted output. Spacing, numbers, seat letters and order ids may differ, and `...` stands for any text. */
 function patternOf(quoted: string): RegExp {
@@ -79,12 +83,12 @@ export class ManualReader {
     // The status follows a node's death or return only after a moment, so a reader would repeat the command too.
     if (command.startsWith('npx railkv status')) {
       await until(
-        async () => (await this.#open(command).ended).code === code,
+        async () => (await this.#open(withoutNpx(command)).ended).code === code,
         () => this.#printed,
       );
       return;
     }
-    const ended = await this.#open(command).ended;
+    const ended = await this.#open(withoutNpx(command)).ended;
     expect(ended.code, `${command}\n${this.#printed}`).toBe(code);
     this.#reference = /^order (\S+)$/m.exec(ended.out)?.[1] ?? this.#reference;
   }
@@ -97,7 +101,9 @@ export class ManualReader {
   /** Waits as a reader would, until the restarted node and the new node are both up. */
   async #awaitFourthNode(joining: Watched): Promise<void> {
     await until(
-      async () => (await this.#open('npx railkv node list').ended).out.match(/^n\d .*\bup\b/gm)?.length === 4,
+      async () =>
+        (await railkvInProcess(['node', 'list'], { cwd: this.folder })).out.match(/^n\d .*\bup\b/gm)
+          ?.length === 4,
       () => joining.out + this.#printed,
     );
   }

@@ -1,8 +1,8 @@
-/** Runs the snippets of the README, the tutorial and the SDK guide against real clusters, from a packed and installed package. */
+/** Runs the snippets of the README, the tutorial and the SDK guide against a real cluster, from a packed and installed package. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { codeBlocks, readPage } from '../markdown.js';
 import { watch } from './faults/command-line.js';
 import { ManualReader } from './manual-reader.js';
@@ -13,7 +13,6 @@ import { projectRoot } from './project-root.js';
 const PORTS = [7101, 7102, 7103, 7104, 7201, 7202, 7203, 7204, 7301, 7302, 7303, 7401, 7402, 8080];
 
 let folder: string;
-let withFreePorts: (text: string) => string;
 let reader: ManualReader;
 
 async function npm(cwd: string, ...args: string[]): Promise<void> {
@@ -27,31 +26,28 @@ beforeAll(async () => {
   const [tarball = ''] = readdirSync(folder);
   expect(readPage('README.md')).toContain(`npm install /path/to/${tarball}`);
   writeFileSync(join(folder, 'package.json'), '{}');
-  await npm(folder, 'install', '--no-audit', '--no-fund', join(folder, tarball));
+  await npm(folder, 'install', '--no-audit', '--no-fund', '--prefer-offline', join(folder, tarball));
 
   const free = await freePorts(PORTS.length);
   const named = new RegExp(`\\b(${PORTS.join('|')})\\b`, 'g');
-  withFreePorts = (text) => text.replaceAll(named, (port) => String(free[PORTS.indexOf(Number(port))]));
+  const withFreePorts = (text: string): string =>
+    text.replaceAll(named, (port) => String(free[PORTS.indexOf(Number(port))]));
   // `railkv start` copies this file into a folder that has no cluster file.
   const template = join(folder, 'node_modules/railkv/cluster.yaml');
   writeFileSync(template, withFreePorts(readFileSync(template, 'utf8')));
-});
-beforeEach(() => {
   reader = new ManualReader(folder, withFreePorts);
+  await reader.run('npm start');
 });
-afterEach(async () => {
-  await reader.close();
-  for (const name of ['.railkv', 'cluster.yaml'])
-    rmSync(join(folder, name), { recursive: true, force: true });
+afterAll(async () => {
+  await reader?.close();
+  rmSync(folder, { recursive: true, force: true });
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 it('the README and then the tutorial work on one cluster, which loses a node and gains one', async () => {
   const sections = /^## Sell a seat[\s\S]*?^## The shop$/m.exec(readPage('README.md'))?.[0] ?? '';
   const readme = codeBlocks(sections);
   expect(readme.filter(({ code }) => /^sold .*CNY 553\.00/.test(code))).toHaveLength(2);
   expect(sections).toMatch(/^kill -9 PID$[\s\S]*^npx railkv serve --join /m);
-  await reader.run('npm start');
   await reader.follow(readme);
 
   const tutorial = codeBlocks(readPage('docs/tutorial.md'));
@@ -68,7 +64,6 @@ it('the JavaScript snippets of the SDK guide run as one program, and so does its
   const snippets = codeBlocks(page).filter(({ language }) => language === 'js');
   const example = /^ +(node node_modules\/\S+)/m.exec(page)?.[1];
   expect(example).toBeDefined();
-  await reader.run('npm start');
   await reader.follow([
     { language: 'js', code: `// guide.mjs\n${snippets.map(({ code }) => code).join('')}` },
     { language: 'sh', code: 'node guide.mjs' },

@@ -2,31 +2,40 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { connect, type RailkvClient } from '../../src/client/index.js';
 import { until } from '../until.js';
 import { railkv, type Said } from './faults/command-line.js';
+import { initInProcess, railkvInProcess } from './faults/in-process.js';
 import { freePorts, NodeProcesses } from './node-processes.js';
 
 let directory: string;
 let cluster: NodeProcesses;
 let client: RailkvClient | undefined;
 
-beforeEach(async () => {
+beforeAll(async () => {
   directory = mkdtempSync(join(tmpdir(), 'railkv-moved-'));
-  cluster = await NodeProcesses.create({ directory, nodes: 3, replicas: 3, ackQuorum: 2 });
+  cluster = await NodeProcesses.create({
+    directory,
+    nodes: 3,
+    replicas: 3,
+    ackQuorum: 2,
+    made: initInProcess,
+  });
   cluster.startAll();
   await cluster.ready();
 });
 afterEach(async () => {
   await client?.close();
   client = undefined;
+});
+afterAll(async () => {
   await cluster.endAll('SIGKILL');
   rmSync(directory, { recursive: true, force: true });
 });
 
 const cli = (...args: string[]): Promise<Said> =>
-  railkv([...args], { cwd: directory, env: { RAILKV_CLUSTER: cluster.seeds.join() } }).ended;
+  railkvInProcess(args, { cwd: directory, env: { RAILKV_CLUSTER: cluster.seeds.join() } });
 
 function rewrite(change: (text: string) => string): void {
   writeFileSync(cluster.configPath, change(readFileSync(cluster.configPath, 'utf8')));
@@ -70,7 +79,7 @@ describe('a cluster keeps working', () => {
     cluster.startAll();
     await cluster.ready();
     await until(isWell);
-    expect(await cli('kv', 'get', 'kept')).toMatchObject({ code: 0, out: 'yes\n' });
+    expect(await cli('kv', 'get', 'kept', '--read', 'linearizable')).toMatchObject({ code: 0, out: 'yes\n' });
   });
 
   it('after one machine changed its address, and only its own cluster file has the new one', async () => {
@@ -80,9 +89,11 @@ describe('a cluster keeps working', () => {
     cluster.start('n2');
     await cluster.ready(['n2']);
     await until(isWell);
+    const after = readFileSync(cluster.configPath, 'utf8');
     writeFileSync(cluster.configPath, before); // the other nodes keep the old file
     await restart('n1');
     await until(isWell);
+    writeFileSync(cluster.configPath, after);
   });
 
   it('after one disk of three died: the machine is back at its addresses, under a new id', async () => {
@@ -92,7 +103,7 @@ describe('a cluster keeps working', () => {
     for (const path of ['n3', 'n3.cluster.json'])
       rmSync(join(directory, 'data', path), { recursive: true, force: true });
     await until(async () => !(await isWell()));
-    const lost = await cli('node', 'decommission', 'n3', '--lost', '--yes');
+    const lost = await railkv(['node', 'decommission', 'n3', '--lost', '--yes'], { cwd: directory }).ended;
     expect(lost).toMatchObject({ code: 0 });
     const [, seeds] = /railkv serve --node NEWID (--join \S+)/.exec(lost.err) ?? [];
     rewrite((text) => text.replace('id: n3,', 'id: n4,'));

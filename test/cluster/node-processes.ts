@@ -28,8 +28,8 @@ export interface ClusterOptions {
   readonly labels?: (at: number) => NodeLabels;
   /** The text that replaces `insecure: true` in cluster.yaml. */
   readonly security?: string;
-  /** Creates the data directories that the cluster file names. If it is given, `railkv init` is not run. */
-  readonly made?: (configPath: string) => void;
+  /** Creates the data directories that the cluster file names. It is awaited instead of `railkv init`. */
+  readonly made?: (configPath: string) => unknown;
   /** Called after cluster.yaml has been written, and before any data directory is created. */
   readonly beforeInit?: (nodeDirectory: (node: string) => string) => void;
 }
@@ -100,8 +100,8 @@ export class NodeProcesses {
     const cluster = new NodeProcesses(options, nodes);
     writeFileSync(cluster.configPath, lines.join('\n'));
     options.beforeInit?.((node) => cluster.dataDirectory(node));
-    if (options.made === undefined) cluster.railkv('init', '--config', cluster.configPath);
-    else options.made(cluster.configPath);
+    if (options.made === undefined) cluster.railkv('init');
+    else await options.made(cluster.configPath);
     return cluster;
   }
 

@@ -4,11 +4,8 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, vi } from 'vitest';
-import { runCli } from '../../src/cli/program.js';
-import { processTerminal, type Terminal } from '../../src/cli/terminal.js';
-import { connect } from '../../src/client/index.js';
 import { restoreKey } from '../../src/proto/restore-record.js';
-import { RAILKV } from './faults/command-line.js';
+import { railkvInProcess } from './faults/in-process.js';
 import { NodeProcesses } from './node-processes.js';
 import { projectRoot } from './project-root.js';
 import type { ServerProcess } from './server-process.js';
@@ -16,7 +13,7 @@ import { shiftedDate, shiftedEnvironment } from './shifted-clock.js';
 
 export interface Step {
   readonly command: string;
-  readonly code: number;
+  readonly code: number | null;
   readonly json: unknown;
 }
 
@@ -32,8 +29,6 @@ export const PASSING = [
   ...['uptimeMs', 'silentMs', 'cpuSeconds', 'commandsPerSecond', 'groupsAsleep', 'copies', 'leads'],
   ...['message', 'next', 'waitsFor'],
 ];
-/** Matches the arguments of a command that name a file. */
-const FILES = /^(feed|layout\.yaml|cluster\.yaml|\.\/.+)$/;
 
 /** Turns recorded output into a pattern, in which the fields listed in `passing` match any value of the same type. */
 function patternOf(old: unknown, passing: readonly string[], name = ''): unknown {
@@ -115,21 +110,9 @@ export class OlderFixture {
     expect(await this.done('store audit ./data/n1')).toMatchObject({ problems: 0 });
   }
 
-  /** Runs a CLI command in this process, because starting a process for each command would take minutes in total. */
   async run(command: string): Promise<Step> {
-    let out = '';
-    const terminal: Terminal = {
-      ...processTerminal(),
-      out: (text) => {
-        out += typeof text === 'string' ? text : Buffer.from(text).toString();
-      },
-      err: () => {},
-      errIsTty: false,
-      env: { RAILKV_CLUSTER: this.cluster.seeds.join() },
-    };
-    const host = { terminal, connect, defaultCaller: () => 'counter', version: 'test', main: RAILKV };
-    const words = command.split(' ').map((word) => (FILES.test(word) ? join(this.directory, word) : word));
-    const code = await runCli([...words, '-o', 'json'], host, () => {});
+    const options = { cwd: this.directory, env: { RAILKV_CLUSTER: this.cluster.seeds.join() } };
+    const { code, out } = await railkvInProcess([...command.split(' '), '-o', 'json'], options);
     return { command, code, json: out === '' ? undefined : JSON.parse(out, withoutRestoreRecord) };
   }
 

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { railkv, type Said, type Watched } from './faults/command-line.js';
+import { railkvInProcess } from './faults/in-process.js';
 import { freePorts } from './node-processes.js';
 
 let directory: string;
@@ -39,7 +40,7 @@ afterEach(async () => {
   rmSync(directory, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 });
 });
 
-const run = (...args: string[]): Promise<Said> => railkv(args, { cwd: directory }).ended;
+const run = (...args: string[]): Promise<Said> => railkvInProcess(args, { cwd: directory });
 const as = (role: string): string[] => ['--config', 'secure.yaml', '--cert', `certs/${role}.crt`];
 const TRIP = ['--from', '北京南', '--to', '上海虹桥', '--date', '+2d'];
 
@@ -93,7 +94,7 @@ describe('railkv start --secure', () => {
     );
     expect(await run('refund', reference, ...as('seller'), '--buyer', 'buyer')).toMatchObject({ code: 0 });
 
-    const status = await run('status', ...as('operator'));
+    const status = await railkv(['status', ...as('operator')], { cwd: directory }).ended;
     expect(status).toMatchObject({ code: 0, err: '' });
     expect(status.out).toMatch(/ CERTIFICATE /);
     expect(status.out).toMatch(/^n1 .* 36[45] days /m);

@@ -45,7 +45,8 @@ function start(): Watched {
   return process;
 }
 
-const run = (...args: string[]): Promise<Said> => railkv([...args, '--as', 'me'], { cwd: directory }).ended;
+const run = (...args: string[]): Promise<Said> =>
+  railkv(args, { cwd: directory, env: { RAILKV_CALLER: 'me' } }).ended;
 
 describe('railkv start', () => {
   it('shows its screen, sells, stops at Ctrl-C, and has the ticket when it starts again', async () => {

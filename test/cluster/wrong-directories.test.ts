@@ -10,11 +10,18 @@ import { IDENTITY_FILE } from '../../src/store/directory/identity.js';
 import { LevelDisk } from '../../src/store/level/level-disk.js';
 import { SlotFile } from '../../src/store/log/slot-file.js';
 import { railkv, type Said } from './faults/command-line.js';
+import { initInProcess } from './faults/in-process.js';
 import { NodeProcesses } from './node-processes.js';
 
 const parent = mkdtempSync(join(tmpdir(), 'railkv-wrong-'));
 const make = (name: string): Promise<NodeProcesses> =>
-  NodeProcesses.create({ directory: join(parent, name), nodes: 3, replicas: 3, ackQuorum: 2 });
+  NodeProcesses.create({
+    directory: join(parent, name),
+    nodes: 3,
+    replicas: 3,
+    ackQuorum: 2,
+    made: initInProcess,
+  });
 let cluster: NodeProcesses;
 let aside: string;
 
@@ -24,9 +31,11 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(parent, { recursive: true, force: true }));
 
-const serve = (node: string, config = cluster.configPath): Promise<Said> =>
-  railkv(['serve', '--config', config, '--node', node], { cwd: parent, env: { UV_THREADPOOL_SIZE: '16' } })
-    .ended;
+const serve = (node: string, ...more: string[]): Promise<Said> =>
+  railkv(['serve', '--node', node, ...more], {
+    cwd: cluster.options.directory,
+    env: { UV_THREADPOOL_SIZE: '16' },
+  }).ended;
 
 /** Runs n1 with `directory` in the place of its own data directory, and restores its own afterwards. */
 async function served(directory: string): Promise<Said> {
@@ -78,7 +87,7 @@ describe('a node refuses', () => {
       wrong,
       text.replace('ackQuorum:', 'ackQourum:').replace(/http: '[^']*', zone: a/, 'zone: a'),
     );
-    const said = await serve('n1', wrong);
+    const said = await serve('n1', '--config', wrong);
     expect(said).toMatchObject({ code: 2, out: '' });
     expect(said.err).toMatch(
       /wrong\.yaml:4:3 cluster\.ackQourum: is not a key that railkv knows: correct or remove it/,

@@ -11,7 +11,8 @@ import {
   type RunPlan,
 } from '../../../src/client/index.js';
 import { type ClusterOptions, NodeProcesses } from '../node-processes.js';
-import { railkv, type Said } from './command-line.js';
+import { type RunOptions, railkv, type Said } from './command-line.js';
+import { initInProcess, railkvInProcess } from './in-process.js';
 
 const DAY_MS = 86_400_000;
 const STATIONS = ['北京南', '天津南', '济南西', '徐州东', '南京南', '苏州北', '上海虹桥'];
@@ -68,6 +69,7 @@ export class TicketCluster {
       nodes: 3,
       replicas: 3,
       ackQuorum: 2,
+      made: initInProcess,
       ...(yaml === undefined ? {} : { yaml }),
       ...(beforeInit === undefined ? {} : { beforeInit }),
     });
@@ -111,10 +113,21 @@ export class TicketCluster {
     return await Promise.all(this.runs.map((run) => this.buy(run)));
   }
 
-  /** Runs the railkv command against this cluster. The caller is `railway`, unless `env` sets RAILKV_CALLER. */
-  cli(args: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<Said> {
-    const named = { RAILKV_CLUSTER: this.nodes.seeds.join(','), RAILKV_CALLER: 'railway' };
-    return railkv(args, { cwd: this.directory, env: { ...named, ...env } }).ended;
+  /** Runs the railkv command against this cluster, in this process. The caller is `railway`. */
+  cli(args: readonly string[]): Promise<Said> {
+    return railkvInProcess(args, this.#cliOptions());
+  }
+
+  /** Like `cli`, but in a process of its own. */
+  cliProcess(args: readonly string[], env?: RunOptions['env']): Promise<Said> {
+    return railkv(args, this.#cliOptions(env)).ended;
+  }
+
+  #cliOptions(env?: RunOptions['env']): RunOptions {
+    return {
+      cwd: this.directory,
+      env: { RAILKV_CLUSTER: this.nodes.seeds.join(','), RAILKV_CALLER: 'railway', ...env },
+    };
   }
 
   /** Returns the free, held and sold seats of each class on each segment of each train, from linearizable reads. */

@@ -69,10 +69,10 @@ export class OrderExport {
   #start(...flags: string[]): Watched {
     const { nodes, options } = this.stage;
     const files = ['--out', this.#path, '--cursor', `${this.#path}.cursor`];
-    return railkv(
-      ['export', 'orders', '--with-passengers', ...files, '--cluster', nodes.seeds.join(), ...flags],
-      { cwd: options.directory },
-    );
+    return railkv(['export', 'orders', '--with-passengers', ...files, ...flags], {
+      cwd: options.directory,
+      env: { RAILKV_CLUSTER: nodes.seeds.join() },
+    });
   }
 
   #bytes(): number {

@@ -1,0 +1,50 @@
+/** Runs the railkv command in the test's own process, because a new process spends seconds on loading its modules. */
+import { dirname } from 'node:path';
+import { runCli } from '../../../src/cli/program.js';
+import { processTerminal, type Terminal } from '../../../src/cli/terminal.js';
+import { connect } from '../../../src/client/index.js';
+import { versionAt } from '../../../src/ops/launch/package-root.js';
+import { projectRoot } from '../project-root.js';
+import { RAILKV, type RunOptions, type Said } from './command-line.js';
+
+/**
+ * Calls must not overlap, because each changes the working directory. A command that serves, or that gets a signal, needs a
+ * process of its own.
+ */
+export async function railkvInProcess(
+  args: readonly string[],
+  { cwd, env = {} }: Omit<RunOptions, 'detached'>,
+): Promise<Said> {
+  const out: Uint8Array[] = [];
+  const err: string[] = [];
+  const terminal: Terminal = {
+    ...processTerminal(),
+    out: (text) => void out.push(Buffer.from(text)),
+    err: (text) => void err.push(text),
+    outIsTty: false,
+    errIsTty: false,
+    inIsTty: false,
+    columns: undefined,
+    env,
+  };
+  const host = {
+    terminal,
+    connect,
+    defaultCaller: () => 'counter',
+    version: versionAt(RAILKV),
+    main: RAILKV,
+  };
+  process.chdir(cwd);
+  try {
+    const code = await runCli(args, host);
+    return { code, out: Buffer.concat(out).toString(), err: err.join('') };
+  } finally {
+    process.chdir(projectRoot);
+  }
+}
+
+/** Creates the data directories of a cluster file. It serves as `ClusterOptions.made`. */
+export async function initInProcess(configPath: string): Promise<void> {
+  const { code, err } = await railkvInProcess(['init', '--config', configPath], { cwd: dirname(configPath) });
+  if (code !== 0) throw new Error(`railkv init failed: ${err}`);
+}
