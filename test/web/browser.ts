@@ -8,7 +8,8 @@ import { delimiter, join } from 'node:path';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { lacks } from '../prerequisites.js';
 
-const PROGRAMS = ['chromium', 'chromium-browser', 'google-chrome'];
+/** The headless shell comes first, because it has no browser window to build, and so needs far less CPU. */
+const PROGRAMS = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome'];
 
 const executablePath = (process.env['PATH'] ?? '')
   .split(delimiter)
@@ -25,7 +26,7 @@ export const lacksBrowser = lacks(() => executablePath !== undefined);
 export function launchBrowser(...options: string[]): Promise<Browser> {
   if (executablePath === undefined)
     throw new Error(
-      `none of ${PROGRAMS.join(', ')} is on PATH: install one, such as with "apt-get install chromium"`,
+      `none of ${PROGRAMS.join(', ')} is on PATH: install one, such as with "apt-get install chromium-headless-shell"`,
     );
   const args = [
     '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost',

@@ -49,14 +49,14 @@ describe.skipIf(lacksBrowser)('in Chromium, the console', () => {
     await listener.close(0);
   });
 
-  it.each([
-    { width: 320, script: true, colorScheme: 'light' },
-    { width: 320, script: false, colorScheme: 'dark' },
-    { width: 1_280, script: true, colorScheme: 'dark' },
-    { width: 1_280, script: false, colorScheme: 'light' },
-  ] as const)(
-    'has no fault on any screen at $width px with script $script in $colorScheme colours',
-    async ({ colorScheme, ...options }) => {
+  for (const { colorScheme, tags, ...options } of [
+    { width: 320, script: true, colorScheme: 'light', tags: [] },
+    { width: 320, script: false, colorScheme: 'dark', tags: ['campaign'] },
+    { width: 1_280, script: true, colorScheme: 'dark', tags: [] },
+    { width: 1_280, script: false, colorScheme: 'light', tags: ['campaign'] },
+  ] as const) {
+    const setting = `${options.width} px with script ${options.script} in ${colorScheme} colours`;
+    it(`has no fault on any screen at ${setting}`, { tags: [...tags] }, async () => {
       fake.text = HOSTILE;
       fake.makeBusy();
       await fake.request('/doctor', { method: 'POST' });
@@ -76,8 +76,14 @@ describe.skipIf(lacksBrowser)('in Chromium, the console', () => {
       await fake.clock.advance(10_000);
       await check('/');
       expect(found).toEqual([]);
-    },
-  );
+    });
+  }
+
+  it('draws its charts without script', async () => {
+    fake.makeBusy();
+    const { page, faults } = await open('/', { width: 320, script: false });
+    expect([await page.locator('.plot svg').count(), await faults()]).toEqual([3, []]);
+  });
 
   it('filters groups and runs the doctor without script', async () => {
     const { page } = await open('/groups', { script: false });

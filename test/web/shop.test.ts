@@ -167,9 +167,13 @@ describe.skipIf(lacksBrowser)('the shop in Chromium', () => {
     [320, 1_280].flatMap((width) => [true, false].map((script) => ({ language, width, script }))),
   );
 
-  it.each(SETTINGS)(
-    'searches, orders, pays and refunds in $language at $width px with script $script',
-    async ({ language, ...options }) => {
+  /** These two have each language, each width, and script on and off. The campaign runs the other combinations. */
+  const IN_CI = ['zh at 320 px with script true', 'en at 1280 px with script false'];
+
+  for (const { language, ...options } of SETTINGS) {
+    const setting = `${language} at ${options.width} px with script ${options.script}`;
+    const tags = IN_CI.includes(setting) ? [] : ['campaign'];
+    it(`searches, orders, pays and refunds in ${setting}`, { tags }, async () => {
       const texts = TEXTS_IN[language];
       const [from, to] = CITIES[language];
       const { page, name, document, arrive } = await newBuyer({ ...options, locale: language });
@@ -219,8 +223,8 @@ describe.skipIf(lacksBrowser)('the shop in Chromium', () => {
           },
         },
       ]);
-    },
-  );
+    });
+  }
 
   it('sells a ticket by keyboard alone, which staff can find and check', async () => {
     const { page, document } = await newBuyer();

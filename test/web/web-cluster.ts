@@ -33,8 +33,9 @@ export interface WebCluster {
   readonly directory: string;
   /** The `railkv start` process. */
   readonly start: Watched;
-  /** Returns the process id that a node had at the start. */
-  pidOf(node: string): number;
+  /** Kills a node with SIGKILL, and adds it to `killed`. */
+  kill(node: string): void;
+  readonly killed: readonly string[];
   /** Runs a command against the cluster: as an operator, and on an insecure cluster under the name `DEFAULT_BUYER`. */
   run(...args: string[]): Promise<Said>;
   /** Connects an SDK client, which `stop` closes. On an insecure cluster the role is only the caller's name. */
@@ -85,6 +86,8 @@ export async function startWebCluster(options: WebClusterOptions = {}): Promise<
     if (found === undefined) throw new Error(`the start screen lacks ${pattern}:\n${start.out}${start.err}`);
     return found;
   };
+  const pidOf = (node: string): number => Number(shown(new RegExp(`^ +${node}(?: +\\S+){3} +(\\d+) `, 'm')));
+  const killed: string[] = [];
   const read = (name: string): string => readFileSync(join(directory, 'certs', name), 'utf8');
   try {
     await start.printed(/^ready: /m);
@@ -95,7 +98,11 @@ export async function startWebCluster(options: WebClusterOptions = {}): Promise<
       metrics: `http://${http}/metrics`,
       directory,
       start,
-      pidOf: (node) => Number(shown(new RegExp(`^ +${node}(?: +\\S+){3} +(\\d+) `, 'm'))),
+      kill(node) {
+        process.kill(pidOf(node), 'SIGKILL');
+        killed.push(node);
+      },
+      killed,
       run: (...args) =>
         railkv([...args, ...config, ...(secure ? ['--cert', 'certs/operator.crt'] : [])], place).ended,
       async connect(role = 'operator') {

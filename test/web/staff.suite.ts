@@ -1,20 +1,16 @@
 /** Uses the staff site in Chromium, on a secure cluster where each person has a token of their own. */
-import { once } from 'node:events';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 import type { Browser, Page } from 'playwright-core';
-import { SMTPServer } from 'smtp-server';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
 import { addDays } from '../../src/proto/dates.js';
 import { bookingCode } from '../../src/railway/sales/booking-code.js';
 import { TEXTS_IN } from '../../src/railway/web/shop/texts/texts.js';
 import { railkv } from '../cluster/faults/command-line.js';
-import { freePorts } from '../cluster/node-processes.js';
 import { until } from '../until.js';
 import { lacksBrowser, launchBrowser, type Visit, type VisitOptions, visit } from './browser.js';
-import { startWebCluster, type WebCluster } from './web-cluster.js';
+import { cluster, tokenOf } from './shared-cluster.js';
 
 const ROLES = {
   family: 'buyer',
@@ -26,15 +22,10 @@ const ROLES = {
 type Person = keyof typeof ROLES;
 const PHONE = { width: 360, height: 780 };
 
-const mails: string[] = [];
-let mailServer: SMTPServer;
-let cluster: WebCluster;
 let operator: RailkvClient;
 let browser: Browser;
 let date: string;
 
-const tokenOf = (person: Person): string =>
-  readFileSync(join(cluster.directory, `${person}.token`), 'utf8').trim();
 /** Chromium plays this file as the camera's video. One JPEG picture is a valid Motion JPEG stream. */
 const cameraFile = (): string => join(cluster.directory, 'camera.mjpeg');
 const press = (page: Page, name: string | RegExp): Promise<void> =>
@@ -52,7 +43,7 @@ async function signIn(person: Person, url: string, options?: VisitOptions): Prom
   const opened = await visit(browser, options);
   onTestFinished(opened.close);
   await opened.page.goto(url);
-  await opened.page.getByLabel('Token').fill(tokenOf(person));
+  await opened.page.getByLabel('Token').fill(tokenOf(person, ROLES[person]));
   await press(opened.page, 'Sign in');
   return opened;
 }
@@ -94,25 +85,8 @@ async function buyForFamily({ page }: Visit): Promise<void> {
 
 describe.skipIf(lacksBrowser)('the staff site', () => {
   beforeAll(async () => {
-    const [smtp, client, http] = await freePorts(3);
-    mailServer = new SMTPServer({
-      disabledCommands: ['STARTTLS', 'AUTH'],
-      disableReverseLookup: true,
-      onData: (stream, _, done) =>
-        void text(stream).then((mail) => mails.push(mail.replaceAll('=\r\n', '')) && done()),
-    }).on('error', () => {});
-    await once(mailServer.listen(smtp, '127.0.0.1'), 'listening');
-    const mail = { server: `smtp://127.0.0.1:${smtp}`, from: 'tickets@railway.example' };
-    const services = { client: `127.0.0.1:${client}`, http: `127.0.0.1:${http}`, mail };
-    cluster = await startWebCluster({ secure: true, yaml: `services: ${JSON.stringify(services)}` });
-    await Promise.all(
-      Object.entries(ROLES).map(
-        ([name, role]) =>
-          railkv(['cert', 'token', name, '--role', role, '--dir', 'certs', '--out', `${name}.token`], {
-            cwd: cluster.directory,
-          }).ended,
-      ),
-    );
+    for (const [name, role] of Object.entries(ROLES))
+      writeFileSync(join(cluster.directory, `${name}.token`), tokenOf(name, role), { mode: 0o600 });
     operator = await cluster.connect();
     date = addDays((await operator.tickets.sampleJourneys())[0]!.date, 3);
     browser = await launchBrowser(
@@ -121,11 +95,7 @@ describe.skipIf(lacksBrowser)('the staff site', () => {
       `--use-file-for-fake-video-capture=${cameraFile()}`,
     );
   });
-  afterAll(async () => {
-    await browser?.close();
-    await cluster?.stop();
-    mailServer?.close();
-  });
+  afterAll(() => browser?.close());
 
   it("follows a family's order through a check, a refund and a cancellation, each under its author's name", async () => {
     // The shop offers only a known address, and a sign-in with a token brings none.
@@ -184,7 +154,9 @@ describe.skipIf(lacksBrowser)('the staff site', () => {
     await audited('dispatcher-1', '"railway"', '1500 s late');
     await audited('dispatcher-1', '"railway"', 'Typhoon');
 
-    await until(() => mails.some((mail) => mail.includes('family@mail.example') && mail.includes('Typhoon')));
+    await until(() =>
+      cluster.mails.some((mail) => mail.includes('family@mail.example') && mail.includes('Typhoon')),
+    );
     await until(async () => {
       await family.page.goto(`${cluster.shop}/en/`);
       return (await family.page.locator('main').innerText()).trim().startsWith('Train cancelled');
@@ -223,7 +195,9 @@ describe.skipIf(lacksBrowser)('the staff site', () => {
         redirect: 'manual',
       });
     const cookieOf = async (person: Person): Promise<string | undefined> =>
-      (await post('/sign-in', { token: tokenOf(person) })).headers.getSetCookie()[0]?.split(';')[0];
+      (await post('/sign-in', { token: tokenOf(person, ROLES[person]) })).headers
+        .getSetCookie()[0]
+        ?.split(';')[0];
     const cancel = `/trains/cancel?${new URLSearchParams({ ...run, reason: 'None' })}`;
     const refund = `/orders/refund?${new URLSearchParams({ reference, buyer, ticket: '0' })}`;
     const form = { version: '1', back: '0' };

@@ -4,17 +4,16 @@ import type { IncomingMessage } from 'node:http';
 import { get } from 'node:https';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
 import type { Offer, RailkvClient } from '../../src/client/index.js';
-import { makeToken } from '../../src/ops/deploy/pki/authority.js';
 import { PARENT_PIPE_ENV } from '../../src/ops/local-cluster/parent-pipe.js';
 import { freePort } from '../../src/ops/local-cluster/ports.js';
 import type { CallerRole } from '../../src/proto/principal.js';
 import { railkv } from '../cluster/faults/command-line.js';
 import { until } from '../until.js';
 import { lacksPromtool, promtool } from './prometheus.js';
-import { startWebCluster, type WebCluster } from './web-cluster.js';
+import { cluster, tokenOf } from './shared-cluster.js';
 
 const JOURNEY = {
   from: 'VNP',
@@ -22,13 +21,11 @@ const JOURNEY = {
   date: new Date(Date.now() + 5 * 86_400_000).toISOString().slice(0, 10),
 };
 
-let cluster: WebCluster;
 let operator: RailkvClient;
 let offer: Offer;
 let orderBody: (passenger: string) => string;
 
 beforeAll(async () => {
-  cluster = await startWebCluster({ nodes: 3, secure: true });
   operator = await cluster.connect();
   offer = (await operator.tickets.search(JOURNEY)).offers[0] as Offer;
   const found = await fetch(`${cluster.shop}/v1/offers?${new URLSearchParams(JOURNEY)}`);
@@ -39,10 +36,7 @@ beforeAll(async () => {
   const price = classes.find((each) => each.class === 'second')?.price;
   orderBody = (document) => JSON.stringify({ offer: id, class: 'second', passengers: [{ document }], price });
 });
-afterAll(() => cluster?.stop());
 
-const tokenOf = (caller: string, role: CallerRole): string =>
-  makeToken(join(cluster.directory, 'certs'), caller, role, { nowMs: Date.now(), lengthMs: 3_600_000 });
 const as = (caller: string, role: CallerRole = 'buyer') => ({
   authorization: `Bearer ${tokenOf(caller, role)}`,
 });
@@ -165,9 +159,22 @@ it.skipIf(lacksPromtool)('exports metrics that promtool accepts and that docs/me
 });
 
 it("loads none of the gateway's libraries for the help, which loads every command", async () => {
-  const { err } = await railkv(['--help'], { cwd: cluster.directory, env: { NODE_DEBUG: 'esm' } }).ended;
+  // The debugger lists the loaded scripts. NODE_DEBUG=esm would make the command several times slower.
+  const listScripts = `process.on('exit', () => {
+    const session = new (require('node:inspector').Session)();
+    const urls = [];
+    session.connect();
+    session.on('Debugger.scriptParsed', ({ params }) => urls.push(params.url));
+    session.post('Debugger.enable');
+    require('node:fs').writeFileSync('scripts.txt', urls.join(' '));
+  });`;
+  writeFileSync(join(cluster.directory, 'list-scripts.cjs'), listScripts);
+  await railkv(['--help'], { cwd: cluster.directory, env: { NODE_OPTIONS: '--require ./list-scripts.cjs' } })
+    .ended;
+  const loaded = readFileSync(join(cluster.directory, 'scripts.txt'), 'utf8');
+  expect(loaded).toContain('cli/commands/web.js');
   const libraries = ['commander/', 'hono/dist/hono.js', '@hono/', 'openid-client/'];
-  expect(libraries.filter((path) => err.includes(`node_modules/${path}`))).toEqual(['commander/']);
+  expect(libraries.filter((path) => loaded.includes(`node_modules/${path}`))).toEqual(['commander/']);
 });
 
 it('makes one order of 50 identical posts to two gateways, while a gateway and the leader are killed', async () => {
@@ -196,7 +203,7 @@ it('makes one order of 50 identical posts to two gateways, while a gateway and t
   for (let sent = 0; sent < 50; sent++) {
     posts.push(post(sent));
     await sleep(2);
-    if (sent === 10) process.kill(cluster.pidOf(leader), 'SIGKILL');
+    if (sent === 10) cluster.kill(leader);
     if (sent === 25) second.process.child.kill('SIGKILL');
   }
   const ids = new Set(await Promise.all(posts));

@@ -1,53 +1,17 @@
 /** Follows a sold order in Chromium and in the buyer's mailbox, at a railway with its own brand, while its train is delayed and cancelled. */
-import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
-import { SMTPServer } from 'smtp-server';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { addDays } from '../../src/proto/dates.js';
 import { orderIdOf } from '../../src/railway/sales/ids.js';
-import { freePorts } from '../cluster/node-processes.js';
 import { until } from '../until.js';
 import { lacksBrowser, launchBrowser, visit } from './browser.js';
-import { DEFAULT_BUYER, startWebCluster } from './web-cluster.js';
-
-const LOGO =
-  '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 48 32"><path fill="#00704a" d="M2 22 14 6h32l-6 7H18l-7 9zm14 4 6-8h14l-6 8z"/></svg>';
+import { cluster } from './shared-cluster.js';
+import { DEFAULT_BUYER } from './web-cluster.js';
 
 describe.skipIf(lacksBrowser)('a sold order', () => {
   it('can be kept offline and by e-mail, and reports a late or cancelled train first', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'railkv-ticket-'));
-    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-    writeFileSync(join(folder, 'logo.svg'), LOGO);
-    const [smtp, client, http, shop] = await freePorts(4);
-    const mails: string[] = [];
-    const server = new SMTPServer({
-      disabledCommands: ['STARTTLS', 'AUTH'],
-      disableReverseLookup: true,
-      onData: (stream, _, done) =>
-        void text(stream).then((mail) => mails.push(mail.replaceAll('=\r\n', '')) && done()),
-    }).on('error', () => {});
-    await once(server.listen(smtp, '127.0.0.1'), 'listening');
-    onTestFinished(() => server.close());
-    const mail = { server: `smtp://127.0.0.1:${smtp}`, from: 'tickets@railway.example' };
-    const brand = {
-      name: { en: 'Coast Rail', zh: '海岸铁路' },
-      logo: join(folder, 'logo.svg'),
-      colors: { primary: '#00704a', accent: '#ffd166' },
-      links: {
-        help: 'mailto:help@railway.example',
-        terms: 'https://railway.example/terms',
-        privacy: 'https://railway.example/privacy',
-      },
-    };
-    const cluster = await startWebCluster({
-      web: { shop: `127.0.0.1:${shop}`, publicUrl: `http://127.0.0.1:${shop}` },
-      yaml: `services: ${JSON.stringify({ client: `127.0.0.1:${client}`, http: `127.0.0.1:${http}`, mail })}\nbrand: ${JSON.stringify(brand)}`,
-    });
-    onTestFinished(() => cluster.stop());
+    const { mails } = cluster;
     const browser = await launchBrowser();
     onTestFinished(() => browser.close());
     const railway = await cluster.connect();
@@ -97,7 +61,7 @@ describe.skipIf(lacksBrowser)('a sold order', () => {
       page.waitForEvent('download'),
       page.getByRole('link', { name: 'Download' }).click(),
     ]);
-    const file = join(folder, download.suggestedFilename());
+    const file = join(cluster.directory, download.suggestedFilename());
     await download.saveAs(file);
     const offline = await visit(browser, { width: 390, height: 844 });
     await offline.page.context().setOffline(true);

@@ -1,17 +1,11 @@
 /** Runs the examples of docs/http.md as they are written, against `railkv start`, and checks what only a real listener can show. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { codeBlocks, readPage } from '../markdown.js';
 import { lacksBrowser, launchBrowser, visit } from './browser.js';
 import { checkedBody } from './openapi-check.js';
-import { startWebCluster, type WebCluster } from './web-cluster.js';
-
-let cluster: WebCluster;
-beforeAll(async () => {
-  cluster = await startWebCluster({ web: { limits: {} } });
-});
-afterAll(() => cluster?.stop());
+import { cluster } from './shared-cluster.js';
 
 /** Runs the manual's blocks of one language as one program. Only the gateway's address is replaced. */
 async function run(language: string, program: string, ...flags: string[]): Promise<string> {

@@ -9,14 +9,12 @@ import { pb } from '../../src/proto/index.js';
 import type { CallerRole } from '../../src/proto/principal.js';
 import { ORDERS, ROOMS, TICKETS } from '../../src/proto/services.js';
 import { dateIn } from '../../src/text/time-zones.js';
-import { railkv } from '../cluster/faults/command-line.js';
-import { startWebCluster, type WebCluster } from './web-cluster.js';
+import { cluster, tokenOf } from './shared-cluster.js';
 
-const DATE = addDays(dateIn('Asia/Shanghai', Date.now()), 5);
+const DATE = addDays(dateIn('Asia/Shanghai', Date.now()), 8);
 const JOURNEY = { from: 'VNP', to: 'AOH', date: DATE };
 const ATTEMPT = { metadata: { caller: 'plain' }, timeoutMs: 30_000 };
 
-let cluster: WebCluster;
 let operator: RailkvClient;
 let buyer: RailkvClient;
 let seller: RailkvClient;
@@ -45,7 +43,6 @@ async function run(...args: string[]): Promise<string> {
 
 /** The first room opens long after the tests have ended. */
 beforeAll(async () => {
-  cluster = await startWebCluster({ secure: true });
   operator = await cluster.connect('operator');
   buyer = await cluster.connect('buyer');
   seller = await cluster.connect('seller');
@@ -60,7 +57,6 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await Promise.all(transports.map((transport) => transport.close()));
-  await cluster.stop();
 });
 
 const order = (passenger: string) => ({ offer, class: 'second', passengers: [passenger] });
@@ -145,8 +141,8 @@ describe('before its turn', () => {
       return { status: response.status, ...((await response.json()) as { reason?: string; pass?: string }) };
     };
     const tokens = {
-      buyer: await tokenOf('alice', 'buyer'),
-      seller: await tokenOf('kiosk', 'seller'),
+      buyer: tokenOf('alice', 'buyer'),
+      seller: tokenOf('kiosk', 'seller'),
     } as Record<string, string>;
     const body = { offer: offerId, class: 'second', passengers: [{ id: 'P1' }], price };
     const { pass } = await post('buyer', '/rooms/spring/passes', {});
@@ -183,13 +179,6 @@ describe('before its turn', () => {
     );
   });
 });
-
-async function tokenOf(name: string, role: string): Promise<string> {
-  const { out } = await railkv(['cert', 'token', name, '--role', role, '--dir', 'certs', '-o', 'json'], {
-    cwd: cluster.directory,
-  }).ended;
-  return (JSON.parse(out) as { token: string }).token;
-}
 
 describe('at its turn', () => {
   it('an account with 1,000 early joins has one place and gets one order', async () => {

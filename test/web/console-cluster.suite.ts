@@ -4,20 +4,17 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { stringify } from 'yaml';
 import type { RunKey } from '../../src/client/index.js';
-import { railkv } from '../cluster/faults/command-line.js';
-import { freePorts } from '../cluster/node-processes.js';
 import { problemsIn, problemsOn, SCREENS, textOf } from './fake-console.js';
 import { ALERTS, lacksPromtool, namesIn, promtool, QUERIES } from './prometheus.js';
-import { startWebCluster, type WebCluster } from './web-cluster.js';
+import { cluster, tokenOf } from './shared-cluster.js';
 
 const PATIENTLY = { timeout: 120_000, interval: 250 };
 const BUYER = 'buyer-zhang-wei';
 const PASSENGER = 'passenger-li-na';
 
-let cluster: WebCluster;
 let token: string;
 let run: RunKey;
 /** The URLs of the metrics of the processes that survive, by job. */
@@ -31,25 +28,20 @@ async function page(path: string, init: RequestInit = {}): Promise<string> {
 }
 
 beforeAll(async () => {
-  const [client, http] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
-  const yaml = `services: ${JSON.stringify({ client, http })}`;
-  cluster = await startWebCluster({ nodes: 3, secure: true, sales: 'notify', yaml });
-  const made = await railkv(['cert', 'token', 'watcher', '--role', 'reader', '--dir', 'certs'], {
-    cwd: cluster.directory,
-  }).ended;
-  token = made.out.trim();
+  if (cluster.killed.length === 0) cluster.kill('n2');
+  token = tokenOf('watcher', 'reader');
   const nodes =
     readFileSync(join(cluster.directory, 'cluster.yaml'), 'utf8').match(/^nodes: (.*)$/m)?.[1] ?? '';
-  const [n1, , n3] = JSON.parse(nodes) as { http: string }[];
+  const alive = (JSON.parse(nodes) as { id: string; http: string }[]).filter(
+    ({ id }) => !cluster.killed.includes(id),
+  );
   targets = [
-    ['railkv-node', `http://${n1?.http}/metrics`],
-    ['railkv-node', `http://${n3?.http}/metrics`],
-    ['railkv-services', `http://${http}/metrics`],
+    ...alive.map(({ http }) => ['railkv-node', `http://${http}/metrics`] as const),
+    ['railkv-services', cluster.servicesMetrics],
     ['railkv-web', cluster.metrics],
   ];
 
   const operator = await cluster.connect();
-  process.kill(cluster.pidOf('n2'), 'SIGKILL');
   // These calls give every metric a series: a sale, a refusal, an order at a price, a search, a refused request and a room.
   const [journey] = await operator.tickets.sampleJourneys({ limit: 1 });
   const search = { from: journey!.from.code, to: journey!.to.code, date: journey!.date };
@@ -69,7 +61,6 @@ beforeAll(async () => {
   await operator.orders.place({ ...purchase, passengers: ['another'] });
   await fetch(`${cluster.shop}/v1/offers?${new URLSearchParams(search)}`);
   await fetch(`${cluster.console}/doctor`, { method: 'POST', headers: { origin: 'http://other.example' } });
-  await cluster.run('sales', 'paid');
   await operator.rooms.create({
     id: 'spring',
     date: run.date,
@@ -79,15 +70,14 @@ beforeAll(async () => {
   await vi.waitFor(() => operator.rooms.get('spring'), PATIENTLY);
 });
 
-afterAll(() => cluster?.stop());
-
 describe('the console of a secure cluster with a node that was killed', () => {
   it('lists the same problems as railkv status', async () => {
     const listed = async () => [
       problemsOn(await page('/problems')),
       problemsIn((await cluster.run('status', '-o', 'json')).out),
     ];
-    await expect.poll(listed, PATIENTLY).toEqual([['node-silent n2'], ['node-silent n2']]);
+    const problems = [`node-silent ${cluster.killed[0]}`];
+    await expect.poll(listed, PATIENTLY).toEqual([problems, problems]);
     expect(await (await fetch(cluster.metrics)).text()).toContain('railkv_problems{kind="node-silent"} 1');
   });
 

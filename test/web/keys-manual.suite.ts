@@ -1,24 +1,17 @@
 /** Runs the examples of docs/keys.md as they are written, against a secure cluster and with a token that is limited to a prefix. */
 import { join } from 'node:path';
 import { runInThisContext } from 'node:vm';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { railkv, type Watched, watch } from '../cluster/faults/command-line.js';
 import { projectRoot } from '../cluster/project-root.js';
 import { codeBlocks, readPage } from '../markdown.js';
-import { startWebCluster, type WebCluster } from './web-cluster.js';
+import { cluster, tokenOf } from './shared-cluster.js';
 
-let cluster: WebCluster;
 let token: string;
 beforeAll(async () => {
-  cluster = await startWebCluster({ secure: true, web: { plainKeys: true }, args: ['--no-sample'] });
-  token = await tokenWith('--role', 'keys', '--prefix', 'jobs/');
+  const args = ['cert', 'token', 'reports', '--dir', 'certs', '--role', 'keys', '--prefix', 'jobs/'];
+  token = (await railkv(args, { cwd: cluster.directory }).ended).out.trim();
 });
-afterAll(() => cluster?.stop());
-
-const tokenWith = async (...flags: string[]): Promise<string> =>
-  (
-    await railkv(['cert', 'token', 'reports', '--dir', 'certs', ...flags], { cwd: cluster.directory }).ended
-  ).out.trim();
 
 const start = (program: string, ...args: string[]): Watched =>
   watch(program, args, { cwd: cluster.directory, env: { TOKEN: token, no_proxy: '127.0.0.1' } });
@@ -67,7 +60,7 @@ it('a request needs a token with the role keys, and stays within its prefixes', 
     (await fetch(`${cluster.shop}/v1${path}`, { method, headers: { authorization: `Bearer ${bearer}` } }))
       .status;
   for (const invalid of ['', 'nonsense']) expect(await status(invalid, '/key?name=jobs/a')).toBe(401);
-  expect(await status(await tokenWith('--role', 'seller'), '/key?name=jobs/a')).toBe(403);
+  expect(await status(tokenOf('reports', 'seller'), '/key?name=jobs/a')).toBe(403);
   expect(await status(token, '/key?name=jobs/a')).toBe(404);
   for (const path of ['/key?name=other', '/keys', '/keys?prefix=job', '/keys?name=other', '/orders'])
     expect(await status(token, path), path).toBe(403);
