@@ -16,12 +16,13 @@ it('every kind of load of the web benchmark gets its responses', async () => {
   expect(rows).toHaveLength(6);
   for (const { name, answered, failures } of rows) {
     expect(answered, name).toBeGreaterThan(0);
-    // The gateway sheds a search that has waited for a second, so only the machine's speed decides whether it sheds any.
-    const isShed = (reason: string) => reason === 'SERVER_BUSY' && name.includes('searches');
+    // The gateway sheds a search that has waited too long, so only the machine's speed decides whether it sheds any.
+    const isShed = (reason: string) => reason === 'SEARCH_SHED' && name.includes('searches');
     expect(
       Object.keys(failures).filter((reason) => !isShed(reason)),
       name,
     ).toEqual([]);
   }
-  expect(verdicts.at(-1)).toContain(', 0 orders failed');
+  expect(verdicts.at(-2)).toContain(', 0 orders failed');
+  expect(verdicts.at(-1)).toBe('after the load: every search is complete');
 });

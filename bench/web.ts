@@ -3,6 +3,7 @@
  * paid orders beside the SDK, and a steady mix of both. `npm run bench -- --web --help` lists the options.
  */
 import { Option } from 'commander';
+import { SEARCH_SHED } from '../src/railway/web/http/request-guard.js';
 import { count, developmentCommand, positive } from '../test/command-line.js';
 import { ownDist } from './cluster/builds.js';
 import { scratchDirectory } from './cluster/scratch.js';
@@ -10,7 +11,7 @@ import { type Driven, drive, type Loop } from './load/drive.js';
 import { type PaidOrderOptions, paidOrders } from './load/paid-orders.js';
 import { markdown, whole } from './markdown.js';
 import { median, ratioOf } from './statistics.js';
-import { type SearchOptions, searches } from './web/searches.js';
+import { incompleteAlone, type SearchOptions, searches } from './web/searches.js';
 import { startWebCluster } from './web/web-cluster.js';
 
 const PARTS = ['searches', 'orders', 'mix'] as const;
@@ -65,7 +66,7 @@ const verdicts: string[] = [];
 
 const searchLoad = (origin: string, paths: readonly string[]): Load => ({
   module: searches,
-  options: { origin, paths } satisfies SearchOptions,
+  options: { origin, paths, shedMessage: SEARCH_SHED.error.message } satisfies SearchOptions,
 });
 
 function orderLoad(gateway?: string, expected = 0): Load {
@@ -171,6 +172,8 @@ try {
     ]);
   if (runs('orders')) await compare('paid orders', 0.7, 'the SDK', [orderLoad(), orderLoad(cluster.gateway)]);
   if (runs('mix')) await mix();
+  const incomplete = await incompleteAlone({ origin: cluster.gateway, paths: cluster.searchPaths });
+  verdicts.push(`after the load: ${incomplete ?? 'every search is complete'}`);
 } finally {
   await cluster.stop();
 }

@@ -1,7 +1,7 @@
 /** railkv with a national timetable and a web gateway, for the searches over HTTP. */
 import { PROCESS_KINDS, startDayCluster } from '../day/day-cluster.js';
 import { searchPaths } from '../day/timetable.js';
-import { type SearchOptions, searches } from '../web/searches.js';
+import { incompleteAlone, type SearchOptions, searches } from '../web/searches.js';
 import type { Prepared, System } from './system.js';
 
 export const railkvWithGateway = (name: string, dist: string, linesPerGroup?: number): System => ({
@@ -17,7 +17,8 @@ export const railkvWithGateway = (name: string, dist: string, linesPerGroup?: nu
       warmsUp: true,
       pids: cluster.pids.filter((_, at) => PROCESS_KINDS[at] === 'nodes'),
       servicePids: cluster.pids.filter((_, at) => PROCESS_KINDS[at] !== 'nodes'),
-      ways: ({ kind }) => (kind === 'search' ? [{ name, prepare }] : []),
+      ways: ({ kind }) =>
+        kind === 'search' ? [{ name, prepare, check: () => incompleteAlone(options) }] : [],
       stop: () => cluster.stop(),
     };
   },

@@ -166,6 +166,10 @@ async function measureAll(
       plan.say(`turn ${turn + 1} of ${plan.turns}, ${left} left: ${work.title}: ${way.name}: ${result}`);
     }
   }
+  for (const { way, turns } of steps) {
+    const [last, wrong] = [turns.at(-1), await way.check?.()];
+    if (last !== undefined && wrong !== undefined) turns.splice(-1, 1, { wrong, ...last });
+  }
   return plan.works.map((work) => ({
     work,
     ways: steps

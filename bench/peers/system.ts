@@ -48,6 +48,8 @@ export interface Way {
   readonly warmsUp?: boolean;
   /** Creates fresh trains. It is called before each measurement. */
   prepare(): Promise<Prepared>;
+  /** Returns the reason why the results are invalid, if any. It is called after all measurements, because it may fill caches. */
+  check?(): Promise<string | undefined>;
 }
 
 export interface Prepared {
