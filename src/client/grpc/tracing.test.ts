@@ -64,7 +64,11 @@ test('a store that is bound to the channel is active during the call', async () 
   const { kv, run } = await tracedClient();
   const store = new AsyncLocalStorage<string>();
   channel.start.bindStore(store, ({ operation }) => operation);
-  onTestFinished(() => void channel.start.unbindStore(store));
+  onTestFinished(() => {
+    channel.start.unbindStore(store);
+    // An enabled store slows down every promise of the later test files in this process.
+    store.disable();
+  });
   let active: string | undefined;
   const options = {
     get timeoutMs() {
