@@ -324,8 +324,8 @@ describe('railkv archive', () => {
   );
 });
 
-describe('400 days with a rolling window and archiving', () => {
-  const DAYS = 400;
+describe('a rolling window with archiving', () => {
+  const DAYS_MAX = 400;
   const WINDOW_DAYS = 15;
   /** The train's number and times change this often, so that old trains and stop patterns have to leave the index. */
   const TRAIN_DAYS = 25;
@@ -334,7 +334,10 @@ describe('400 days with a rolling window and archiving', () => {
 
   /** Writes a feed with one daily train, as one trip for each period with the same times. */
   function writeYear(): string {
-    const firstDays = Array.from({ length: (DAYS + TRAIN_DAYS) / TIMES_DAYS }, (_, at) => at * TIMES_DAYS);
+    const firstDays = Array.from(
+      { length: (DAYS_MAX + TRAIN_DAYS) / TIMES_DAYS },
+      (_, at) => at * TIMES_DAYS,
+    );
     const table = (header: string, row: (day: number) => string) =>
       [header, ...firstDays.map(row)].join('\n');
     const gtfsDate = (day: number): string => dateOf(day).replaceAll('-', '');
@@ -395,7 +398,7 @@ describe('400 days with a rolling window and archiving', () => {
     };
   }
 
-  it('always has tomorrow on sale, while rows, indexes, lists and memory stop growing after day 50', async () => {
+  async function operate(days: number): Promise<void> {
     const feed = writeYear();
     onTestFinished(() => rmSync(feed, { recursive: true }));
     const follower = new TimetableFollower({
@@ -410,7 +413,7 @@ describe('400 days with a rolling window and archiving', () => {
     const references: string[] = [];
     const sizes = [];
     let archived = 0;
-    for (let day = 1; day <= DAYS; day += 1) {
+    for (let day = 1; day <= days; day += 1) {
       goToDay(day);
       await finish(follower.round());
       const tomorrow = runOf(day + 1, trainOf(day + 1));
@@ -422,7 +425,7 @@ describe('400 days with a rolling window and archiving', () => {
       archived += (JSON.parse(stdout) as { orders: number }).orders;
       if (day % 50 === 0) sizes.push(await measure(day));
     }
-    expect(archived).toBe(DAYS - KEEP_DAYS - 2);
+    expect(archived).toBe(days - KEEP_DAYS - 2);
     expect([await inStore(references[0]!), await inArchive(references[0]!)]).toEqual(['RUN_RETIRED', true]);
     const [first, ...later] = sizes;
     for (const size of Object.values(first!.bytes)) expect(size).toBeGreaterThan(0);
@@ -431,5 +434,10 @@ describe('400 days with a rolling window and archiving', () => {
       for (const kind of ['rows', 'lists', 'cache'] as const)
         expect(bytes[kind], kind).toBeLessThan(1.03 * first!.bytes[kind]);
     }
-  });
+  }
+
+  it('always has tomorrow on sale, while rows, indexes, lists and memory stop growing after day 50', () =>
+    operate(100));
+
+  it('does so for 400 days', { tags: ['campaign'] }, () => operate(DAYS_MAX));
 });

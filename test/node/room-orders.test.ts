@@ -30,15 +30,19 @@ beforeEach(async () => {
 });
 afterEach(() => cluster.shutDown());
 
-function createRoom(opensAfterMs = 0) {
+function createRoom(opensAfterMs = 0, lastsMs = 600_000) {
   const opensMs = Math.floor(a.clock.wallMs()) + opensAfterMs;
-  const room = { id: 'spring', date: G1.date, opensMs, endsMs: opensMs + 600_000, sellers: ['listed'] };
+  const room = { id: 'spring', date: G1.date, opensMs, endsMs: opensMs + lastsMs, sellers: ['listed'] };
   return cluster.finish(operator.rooms.create(room));
 }
 
 /** Creates a room that is open, and admits the buyers in this order. */
 async function admit(...buyers: string[]): Promise<void> {
   await createRoom();
+  await enter(...buyers);
+}
+
+async function enter(...buyers: string[]): Promise<void> {
   for (const { rooms } of [a, b]) rooms.start();
   for (const id of buyers) {
     const { pass } = await cluster.finish(a.rooms.join({ id, role: 'buyer' }, { room: 'spring' }));
@@ -110,9 +114,10 @@ describe('the nodes', () => {
   });
 
   it('sell without a pass once the end time has passed', async () => {
-    await admit('alice');
+    await createRoom(0, 60_000);
+    await enter('alice');
     expect(await outcome(a, 'bob', 'k1')).toBe('PASS_REQUIRED');
-    await cluster.run(600_000);
+    await cluster.run(60_000);
     expect(await outcome(a, 'bob', 'k2')).toBe('held');
   });
 });

@@ -3,13 +3,12 @@ import { REGRESSION_SEEDS } from './regression-seeds.js';
 import { ALONE, complaint } from './seed-tests.js';
 import { simulate } from './simulation.js';
 
-// A seed that found a fault of the tests themselves runs only on request, because CI has a time limit and each has a unit test.
-const seeds = REGRESSION_SEEDS.filter(
-  ({ found }) =>
-    process.env.SIM_REGRESSIONS === 'all' || !/^in (a checker|a workload|the simulator):/.test(found),
-);
-
-it.each(seeds)('passes regression seed $seed: $found', async ({ seed, found: _found, ...given }) => {
-  const options = { ...ALONE, ...given };
-  expect(complaint(await simulate(seed, options), options)).toBeUndefined();
-});
+for (const { seed, found, ...given } of REGRESSION_SEEDS) {
+  // Each bug has a unit test too. CI runs the seeds of product bugs that name their kinds of faults, because the other seeds may draw
+  // different kinds after a change of the simulator.
+  const isInCi = given.kinds !== undefined && !/^in (a checker|a workload|the simulator):/.test(found);
+  it(`passes regression seed ${seed}: ${found}`, { tags: isInCi ? [] : ['campaign'] }, async () => {
+    const options = { ...ALONE, ...given };
+    expect(complaint(await simulate(seed, options), options)).toBeUndefined();
+  });
+}

@@ -24,7 +24,7 @@ describe('a railway that lives through three weeks', () => {
   });
 
   it('lives through exactly the same weeks again from the same seed', async () => {
-    const seed = SEEDS[0]!;
-    expect((await simulateRailway(seed)).diary).toEqual(outcomes.get(seed)?.diary);
+    const [seed, shortest] = [...outcomes].sort(([, a], [, b]) => a.diary.length - b.diary.length)[0]!;
+    expect((await simulateRailway(seed)).diary).toEqual(shortest.diary);
   });
 });
