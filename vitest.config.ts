@@ -73,12 +73,11 @@ const CAMPAIGN = {
   description: 'A repetition or a long scene, which only `npm run campaign` runs.',
 };
 
+/** Tests wait for events, never for a time. A busy machine can be many times slower, so a timeout ends only a test that hangs. */
+const endingAfter = (ms: number) => ({ testTimeout: ms, hookTimeout: ms });
+
 const shared = {
   setupFiles: ['test/fixed-seed.ts'],
-  // Tests wait for events, never for a time. A busy machine can be many times slower, so the timeout ends only a test that hangs.
-  // The longest test takes under seven minutes on two slow cores, and the orders demo may wait four minutes for redelivered tasks.
-  testTimeout: 900_000,
-  hookTimeout: 900_000,
   // Loading the product again for each file would take longer than the tests of most files. No test replaces a module.
   isolate: false,
   restoreMocks: true,
@@ -93,8 +92,10 @@ export default defineConfig({
     globalSetup: ['test/temporary-folder.ts'],
     sequence: { sequencer: LongestFirst },
     projects: [
-      { test: { ...shared, name: 'fast', include: ALL, exclude: SLOW } },
-      { test: { ...shared, name: 'slow', include: SLOW, tags: [CAMPAIGN] } },
+      // The longest fast test takes about 30 s on a busy machine.
+      { test: { ...shared, ...endingAfter(180_000), name: 'fast', include: ALL, exclude: SLOW } },
+      // The test hosts take up to seven minutes, and the orders demo may wait four minutes for redelivered tasks.
+      { test: { ...shared, ...endingAfter(900_000), name: 'slow', include: SLOW, tags: [CAMPAIGN] } },
     ],
   },
 });

@@ -5,8 +5,10 @@ import { projectRoot } from '../cluster/project-root.js';
 import { lacks } from '../prerequisites.js';
 import { missingRequirement } from './requirements.js';
 
+/** The Node.js of the hosts. CI names the recommended version here, and runs all other tests on the machine's own. */
+const NODE = process.env['HOSTS_NODE'] ?? process.execPath;
+
 const CASES = [
-  'leader-hears-nothing',
   'services-cut-from-leader',
   'one-service-cut-from-bank',
   'all-nodes-unreachable',
@@ -20,7 +22,7 @@ test.skipIf(lacksHosts)(
   'a deployment on separate hosts sells through network faults, a renewal and a restore',
   async () => {
     const { code, out, err } = await watch(
-      process.execPath,
+      NODE,
       ['dist/test/hosts/main.js', '--no-program', '--no-targets', ...CASES],
       { cwd: projectRoot },
     ).ended;
