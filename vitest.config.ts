@@ -27,18 +27,25 @@ const ALL = ['src', 'test', 'bench', 'examples'].map((folder) => `${folder}/**/*
 /** The slow files that take longest, in the order in which they start. */
 const LONGEST = [
   'test/hosts/hosts.test.ts',
-  'test/sim/regressions.test.ts',
+  'test/cluster/manual.test.ts',
+  'test/web/shop.test.ts',
+  'test/cluster/demonstration-orders.test.ts',
   'test/cluster/operations/operations.test.ts',
+  'test/web/three-nodes.test.ts',
+  'test/web/secure-node.test.ts',
   'test/cluster/installed-package.test.ts',
   'test/cluster/client-package.test.ts',
-  'test/cluster/demonstration.test.ts',
-  'test/cluster/demonstration-orders.test.ts',
-  'test/sim/railway/railway.test.ts',
-  'test/cluster/manual.test.ts',
-  'test/cluster/demonstration-storm.test.ts',
-  'test/cluster/demonstration-rush.test.ts',
-  'bench/sustained.test.ts',
   'bench/peers.test.ts',
+  'test/cluster/demonstration.test.ts',
+  'test/web/branded-railway.test.ts',
+  'test/sim/railway/railway.test.ts',
+  'test/sim/sim.test.ts',
+  'test/cluster/older-paid-version.test.ts',
+  'test/cluster/flipped-bytes.test.ts',
+  'bench/sustained.test.ts',
+  'bench/web.test.ts',
+  'bench/day.test.ts',
+  'bench/overload.test.ts',
 ];
 
 /** The suites that start clusters of real processes or run the fault simulator. `npm run test:slow` runs them. */
@@ -49,8 +56,8 @@ const SLOW = [
   'test/cluster/*.test.ts',
   'test/security/**/*.test.ts',
   'test/web/**/*.test.ts',
-  'test/sim/sim.test.ts',
-  'bench/{day,failover,overload,web}.test.ts',
+  'test/sim/regressions.test.ts',
+  'bench/failover.test.ts',
   'examples/**/*.test.ts',
 ];
 
