@@ -189,7 +189,7 @@ it('advises an import if a command finds nothing because the cluster is empty', 
   for (const line of [BUY, `query ${JOURNEY}`, CANCEL])
     expect((await runOn(empty, line)).err).toMatch(/_NOT_FOUND.*next: .*railkv timetable import FEED/s);
   expect((await railkv(BUY.replace('VNP', 'XYZ'))).err).toMatch(/next: .*railkv timetable show/);
-  await empty.shutDown();
+  empty.shutDown();
 });
 
 describe('run amend', () => {
