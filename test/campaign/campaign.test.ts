@@ -60,6 +60,26 @@ it('continues after an interruption, and shows earlier failures and the results 
   expect(readFileSync(join(root, '../count'), 'utf8')).toBe('ran\n');
 });
 
+it('repeats a job that has passed if its command has changed, with records inside the checkout', () => {
+  const codes = ['true', 'false'].map((edited) => campaign({ edited }, '--records', 'inside').status);
+  expect(codes).toEqual([0, 1]);
+});
+
+it("lets the children of an interrupted job's shell clean up", () => {
+  const started = 'until grep -qw $0 ../records/running.pid; do sleep 0.05; done';
+  const child = `trap "sleep 0.1; echo yes > ../cleaned; exit" TERM; ${started}; kill -INT $1; while :; do sleep 0.05; done`;
+  expect(campaign({ nested: `bash -c '${child}' $$ $PPID; true` }).status).toBe(130);
+  expect(readFileSync(join(root, '../cleaned'), 'utf8')).toBe('yes\n');
+});
+
+it('names a corrupt result and an unusable folder', () => {
+  records().prepare('abc');
+  const path = join(records().folder, 'abc/empty.json');
+  writeFileSync(path, '');
+  expect(() => records().read(['abc'])).toThrow(`cannot read ${path}`);
+  expect(() => new Records(path).prepare('abc')).toThrow('--records');
+});
+
 it('passes a control run only if it fails for its own reason', async () => {
   const commands = ['echo lost; exit 1', 'echo lost', 'echo crashed; exit 1'];
   const jobs = commands.map((command, at) => ({ name: `control-${at}`, command, mustReport: /lost/ }));

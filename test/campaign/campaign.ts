@@ -3,12 +3,10 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Ending, runLogged } from '../cluster/logged-run.js';
+import { CampaignError } from './campaign-error.js';
 import type { Job } from './jobs.js';
 import type { Records } from './records.js';
 import { shortHash } from './table.js';
-
-/** The campaign cannot start or continue. */
-export class CampaignError extends Error {}
 
 export interface Campaign {
   readonly root: string;

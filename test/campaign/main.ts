@@ -5,7 +5,8 @@ import { InvalidArgumentError, Option } from 'commander';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import { developmentCommand, positive } from '../command-line.js';
-import { CampaignError, historyOf, runJobs } from './campaign.js';
+import { historyOf, runJobs } from './campaign.js';
+import { CampaignError } from './campaign-error.js';
 import { type Job, type JobOptions, jobsOf } from './jobs.js';
 import { Records } from './records.js';
 import { type Row, renderTable, rowsOf } from './table.js';
@@ -68,6 +69,7 @@ Examples:
   npm run campaign -- --older ../railkv-0.5
   npm run campaign -- operations demo/rush
   npm run campaign -- --status HEAD~3
+  npm run campaign -- sim --status
 
 Exit codes: 0 if all selected jobs have passed, 1 if one has failed or not run,
 2 if the campaign cannot run, and 130 after an interruption.`,
@@ -84,6 +86,10 @@ function select(jobs: readonly Job[], name: string): Job[] {
 const hasPassed = ({ result, last }: Row): boolean =>
   flags.acceptEarlier ? last !== undefined && last.failure === undefined : result === 'passed';
 
+/** A pass does not count for another command, such as an edited job or a benchmark with another feed. */
+const hasChanged = ({ command, lacks }: Job, { result, last }: Row): boolean =>
+  result === 'passed' && lacks === undefined && last?.command !== command;
+
 async function main(): Promise<number> {
   if (flags.minutes > MINUTES_MAX) throw new CampaignError(`--minutes can be at most ${MINUTES_MAX}`);
   const root = process.cwd();
@@ -94,7 +100,9 @@ async function main(): Promise<number> {
     program.args.length === 0 ? all : [...new Set(program.args.flatMap((name) => select(all, name)))];
   const records = new Records(flags.records);
   const before = rowsOf(jobs, records, history);
-  const due = jobs.filter((_, at) => flags.again || !hasPassed(before[at]!));
+  const due = jobs.filter(
+    (job, at) => flags.again || !hasPassed(before[at]!) || hasChanged(job, before[at]!),
+  );
   const campaign = { root, commit, records, limitMs: flags.minutes * 60_000, progress: console.error };
   const isFinished = flags.status !== undefined || (await runJobs(campaign, due));
   const rows = rowsOf(jobs, records, history);

@@ -1,6 +1,7 @@
 /** Stores each attempt of a job as a result file and a log, in a folder for its commit. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { CampaignError } from './campaign-error.js';
 
 export interface Attempt {
   readonly job: string;
@@ -14,6 +15,16 @@ export interface Attempt {
 
 type AttemptKey = Pick<Attempt, 'job' | 'commit' | 'startedAt'>;
 
+function readAttempt(path: string): Attempt {
+  try {
+    return JSON.parse(readFileSync(path, 'utf8')) as Attempt;
+  } catch (error) {
+    throw new CampaignError(
+      `cannot read ${path} (${(error as Error).message}): delete it, and repeat its job with --again`,
+    );
+  }
+}
+
 export class Records {
   constructor(readonly folder: string) {}
 
@@ -25,13 +36,20 @@ export class Records {
       .flatMap((folder) =>
         readdirSync(folder)
           .filter((name) => name.endsWith('.json'))
-          .map((name) => JSON.parse(readFileSync(join(folder, name), 'utf8')) as Attempt)
+          .map((name) => readAttempt(join(folder, name)))
           .sort((a, b) => Date.parse(b.startedAt) - Date.parse(a.startedAt)),
       );
   }
 
   prepare(commit: string): void {
-    mkdirSync(join(this.folder, commit), { recursive: true });
+    try {
+      // Git must ignore a new folder, because the logs would otherwise count as a change of the checkout.
+      if (mkdirSync(this.folder, { recursive: true }) !== undefined)
+        writeFileSync(join(this.folder, '.gitignore'), '*\n');
+      mkdirSync(join(this.folder, commit), { recursive: true });
+    } catch (error) {
+      throw new CampaignError(`${(error as Error).message}: choose another folder with --records`);
+    }
   }
 
   logOf(attempt: AttemptKey): string {

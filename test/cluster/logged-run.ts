@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 export interface LoggedRun {
   readonly log: string;
@@ -16,6 +17,7 @@ export type Ending = number | NodeJS.Signals | 'timed out' | 'interrupted';
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 /** A command has this long after SIGTERM to remove its files. */
 const GRACE_MS = 10_000;
+const POLL_MS = 50;
 
 export async function runLogged(
   [program = '', ...args]: readonly string[],
@@ -38,6 +40,9 @@ export async function runLogged(
   try {
     onStart?.(pid);
     const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals];
+    // A shell exits before its children have removed their files.
+    if (stopped !== undefined)
+      for (let ms = 0; ms < GRACE_MS && signalGroup(pid, 0); ms += POLL_MS) await sleep(POLL_MS);
     return stopped ?? code ?? signal;
   } finally {
     for (const timer of timers) clearTimeout(timer);
@@ -46,10 +51,11 @@ export async function runLogged(
   }
 }
 
-function signalGroup(pid: number, signal: NodeJS.Signals): void {
+/** @returns false if all processes of the group have ended */
+function signalGroup(pid: number, signal: NodeJS.Signals | 0): boolean {
   try {
-    process.kill(-pid, signal);
+    return process.kill(-pid, signal);
   } catch {
-    // All processes of the group have ended.
+    return false;
   }
 }

@@ -1,0 +1,2 @@
+/** The campaign cannot start or continue. */
+export class CampaignError extends Error {}
