@@ -121,4 +121,15 @@ describe('the source tree', () => {
     );
     expect(idle).toEqual([]);
   });
+
+  it('loads every shared suite in a test file of its folder', () => {
+    const isLoaded = (suite: string): boolean =>
+      sources.some(
+        (path) =>
+          path.endsWith('.test.ts') &&
+          posix.dirname(path) === posix.dirname(suite) &&
+          read(path).includes(`./${posix.basename(suite, '.ts')}.js`),
+      );
+    expect(sources.filter((path) => path.endsWith('.suite.ts') && !isLoaded(path))).toEqual([]);
+  });
 });

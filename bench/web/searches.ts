@@ -64,7 +64,7 @@ export async function incompleteAlone({ origin, paths }: SearchOptions): Promise
       const response = await fetch(origin + path);
       const body = await response.text();
       if (response.ok && isComplete(JSON.parse(body) as OfferList)) break;
-      if (attempt === ALONE.attemptsMax)
+      if (attempt === ALONE.attemptsMax || !(response.ok || response.status === 503))
         return `${path} is incomplete even without load: ${body.slice(0, 300)}`;
       await sleep(ALONE.pauseMs);
     }

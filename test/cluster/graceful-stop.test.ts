@@ -2,16 +2,15 @@
  * Tests a graceful stop: the node transfers its leaderships first, so that no election is needed. A second signal ends it
  * immediately.
  */
-import { truncateSync } from 'node:fs';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it } from 'vitest';
 import { until } from '../until.js';
 import { TicketCluster } from './faults/ticket-cluster.js';
 
 let cluster: TicketCluster;
-beforeAll(async () => {
+beforeEach(async () => {
   cluster = await TicketCluster.start();
 });
-afterAll(() => cluster.end());
+afterEach(() => cluster.end());
 
 /** A node that leads a line at the moment. */
 async function leader(): Promise<string> {
@@ -25,6 +24,29 @@ async function leader(): Promise<string> {
   });
   return found;
 }
+
+it('SIGTERM transfers leadership, flushes pending writes, and exits with 0', async () => {
+  await cluster.buyEverywhere();
+  const node = await leader();
+  const led = new Set(
+    (await cluster.status(node))?.groups.filter(({ role }) => role === 'leader').map(({ group }) => group),
+  );
+  const child = cluster.nodes.running.get(node)!;
+  child.kill('SIGTERM');
+  await cluster.buyEverywhere();
+  expect(await child.ended()).toBe(0);
+  expect(cluster.lastLine(node)).toMatchObject({ msg: 'the node has stopped' });
+  expect(cluster.nodes.logTail(node, 50)).not.toMatch(/leadership transfer timed out/);
+  const others = ['n1', 'n2', 'n3'].filter((other) => other !== node);
+  await until(async () => {
+    const statuses = await Promise.all(others.map((other) => cluster.status(other)));
+    const roles = statuses.flatMap((status) => status?.groups ?? []).filter(({ role }) => role === 'leader');
+    return [...led].every((group) => roles.some((each) => each.group === group));
+  });
+  // The node's checkpoints include all entries, so nothing is left to replay.
+  const audit = await cluster.cli(['store', 'audit', cluster.nodes.dataDirectory(node)]);
+  expect(audit.out).toContain('no corruption found');
+});
 
 it('a second signal exits immediately and loses nothing', async () => {
   const orders = await cluster.buyEverywhere();
@@ -42,29 +64,4 @@ it('a second signal exits immediately and loses nothing', async () => {
     const order = await cluster.client.tickets.order(reference, { read: 'linearizable', timeoutMs: 60_000 });
     expect(order.state).toBe('sold');
   }
-});
-
-// This test is the last, because its node stays stopped.
-it('SIGTERM transfers leadership, flushes pending writes, and exits with 0', async () => {
-  await cluster.buyEverywhere();
-  const node = await leader();
-  const led = new Set(
-    (await cluster.status(node))?.groups.filter(({ role }) => role === 'leader').map(({ group }) => group),
-  );
-  truncateSync(cluster.nodes.logPath(node)); // The log may describe an earlier stop.
-  const child = cluster.nodes.running.get(node)!;
-  child.kill('SIGTERM');
-  await cluster.buyEverywhere();
-  expect(await child.ended()).toBe(0);
-  expect(cluster.lastLine(node)).toMatchObject({ msg: 'the node has stopped' });
-  expect(cluster.nodes.logTail(node, 50)).not.toMatch(/leadership transfer timed out/);
-  const others = ['n1', 'n2', 'n3'].filter((other) => other !== node);
-  await until(async () => {
-    const statuses = await Promise.all(others.map((other) => cluster.status(other)));
-    const roles = statuses.flatMap((status) => status?.groups ?? []).filter(({ role }) => role === 'leader');
-    return [...led].every((group) => roles.some((each) => each.group === group));
-  });
-  // The node's checkpoints include all entries, so nothing is left to replay.
-  const audit = await cluster.cli(['store', 'audit', cluster.nodes.dataDirectory(node)]);
-  expect(audit.out).toContain('no corruption found');
 });

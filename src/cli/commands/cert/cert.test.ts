@@ -125,6 +125,8 @@ describe('railkv cert', () => {
   it('prints a token, or writes it where only its owner reads it', async () => {
     const printed = await run('token', 'bob', '--role', 'seller', '--dir', dir);
     expect(printed.stdout.trim().split('.')).toHaveLength(3);
+    const json = await run('token', 'bob', '--role', 'seller', '--dir', dir, '-o', 'json');
+    expect(JSON.parse(json.stdout).token.split('.')).toHaveLength(printed.stdout.split('.').length);
     await run('token', 'bob', '--role', 'seller', '--for', '1h', '--dir', dir, '--out', at('bob.token'));
     expect(statSync(at('bob.token')).mode & 0o777).toBe(0o600);
     expect((await run('show', at('bob.token'))).stdout).toContain('token of seller bob of cluster main');
