@@ -168,7 +168,12 @@ describe('buy', () => {
   });
 
   it('names the query to try when the train does not run there', async () => {
-    const ran = await runWith(['buy', ...G1, '--passenger', 'P1'], { tickets: { search: found([]) } });
+    const ran = await runWith(['buy', ...G1, '--passenger', 'P1'], {
+      tickets: {
+        search: found([]),
+        lines: () => Promise.resolve([{ line: 'jinghu', name: 'jinghu', group: 2 }]),
+      },
+    });
     expect(ran.code).toBe(EXIT.refused);
     expect(ran.stderr).toContain('railkv query --from 北京南 --to 上海虹桥 --date 2026-12-01');
   });

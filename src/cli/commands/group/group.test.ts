@@ -136,6 +136,7 @@ describe('railkv group split', () => {
     const ran = await runWith(['group', 'split', '2', ...args], {
       cluster: { changeGroup, routes: () => Promise.resolve([ofJinghu]) },
       tickets: {
+        lines: () => Promise.resolve([{ line: 'jinghu', name: 'jinghu', group: 2 }]),
         async *runs() {
           yield { run: { line: 'jinghu', train: 'G5', date: '2026-12-01' } } as RunSummary;
         },
