@@ -102,6 +102,20 @@ describe('a gateway', () => {
     expect(Math.ceil((gateway.clock.monotonicMs() - sinceMs) / 1_000)).toBe(60);
   });
 
+  it.each(['timetable', 'availability'] as const)(
+    'is not ready while cold nodes refuse every read of the %s',
+    async (read) => {
+      world = await SearchWorld.start(1);
+      const { railkv, clock } = world.sim.gateway;
+      const refusing = vi
+        .spyOn(railkv.itineraries, read)
+        .mockRejectedValue(new RailkvError('SERVER_BUSY', 'the node is overloaded'));
+      clock.after(25_000, () => refusing.mockRestore());
+      await world.restartGateway();
+      expect(world.view.status.dates).toBeGreaterThan(0);
+    },
+  );
+
   it('keeps its reads within the budget however many searches its view cannot answer', async () => {
     world = await SearchWorld.start(1);
     const catalogue = new Catalogue(world.sim.gateway, world.sim.newView());

@@ -24,6 +24,8 @@ const ROOMS = { everyMs: 500, timeoutMs: 2_000 } as const;
 export const START_MS_MAX = 60_000;
 /** The start waits this long for lines whose timetable cannot be read. */
 const UNREAD_LINES_MS = 20_000;
+/** The start gives up on at most this share of the lines. If more fail, the nodes are probably still starting. */
+const FAILING_SHARE_MAX = 0.1;
 /** After a change, the pause between two reads of the timetable grows with the lines, because each line costs a request. */
 const TIMETABLE_MS_PER_LINE = 25;
 const TIMETABLE_MS_MAX = 30_000;
@@ -198,6 +200,11 @@ export class SearchView {
     const [{ timetable, fares }, seats] = [this, this.#seats];
     if (timetable === undefined || (timetable.unread.length > 0 && elapsedMs < UNREAD_LINES_MS)) return false;
     if (timetable.lines.some((line) => seats.groups.of(line).length === 0)) return false;
+    const failing = new Set([
+      ...timetable.unread.map(({ line }) => line),
+      ...timetable.lines.filter((line) => seats.groups.of(line).some(({ keepsFailing }) => keepsFailing)),
+    ]);
+    if (failing.size > FAILING_SHARE_MAX * timetable.lines.length) return false;
     if (fares.status === 'unknown' || fares.status === 'loading') return false;
     return this.#dates.isFull(seats.bytes) || !this.#dates.all.some((date) => seats.isLoading(date));
   }
