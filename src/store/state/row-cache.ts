@@ -5,7 +5,9 @@
  * least recently used ones drop their decoded data. Eviction happens only in `trim`, which the node calls between log entries, so
  * an item never disappears in the middle of a state transition. Between two calls the cache may therefore exceed its limit.
  */
+import { LRUCache } from 'lru-cache';
 import type { Clock } from '../../env/env.js';
+import type { BucketId } from './bucket.js';
 
 /** Something that a state machine has decoded and can decode again. */
 export interface CacheItem {
@@ -30,6 +32,9 @@ const OUTBOX_FRACTION = 0.25;
  * start of a gateway would fill the cache and evict the runs that are selling.
  */
 const UNUSED_BYTES_MAX = 4 * 2 ** 20;
+
+/** How many evicted runs the cache remembers. They would fit into about 64 MiB more. */
+const RECENTLY_EVICTED_MAX = 2_048;
 
 /** An item's position in the recency order. */
 export class CacheEntry {
@@ -171,6 +176,14 @@ export class CacheOwner {
     return loaded;
   }
 
+  ordersEvicted(bucket: BucketId): void {
+    this.cache.recentlyEvicted.set(bucket, true);
+  }
+
+  ordersLoaded(bucket: BucketId): void {
+    if (this.cache.recentlyEvicted.delete(bucket)) this.cache.refaults += 1;
+  }
+
   evict(entry: CacheEntry): boolean {
     try {
       if (!entry.item.evict()) return false;
@@ -203,6 +216,9 @@ export class RowCache {
   loadMs = 0;
   /** The part of `loadMs` that opened runs without their orders. */
   searchLoadMs = 0;
+  /** The loads of a run's orders that a slightly larger cache would have saved, because they were evicted only recently. */
+  refaults = 0;
+  readonly recentlyEvicted = new LRUCache<BucketId, true>({ max: RECENTLY_EVICTED_MAX });
   #targetBytes = 0;
 
   /** @param bytesMin The size at which the cache starts, and below which `resize` does not take it. */

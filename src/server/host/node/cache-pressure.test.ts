@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { RowCache } from '../../../store/state/row-cache.js';
+import { runBucket } from '../../../store/tickets/buckets.js';
 import { CachePressure } from './cache-pressure.js';
 
 const cacheOf = (bytesMin: number, bytesMax: number): RowCache =>
@@ -70,3 +71,21 @@ it('grows the cache only one step for a flood of searches', () => {
   }
   expect(cache.targetBytes).toBe(96 * 2 ** 20);
 });
+
+it.each([
+  { absentRuns: 1_000, targetBytes: 300 },
+  { absentRuns: 50_000, targetBytes: 100 },
+])(
+  'has the size $targetBytes if quick reloads cycle through $absentRuns runs that do not fit',
+  ({ absentRuns, targetBytes }) => {
+    const cache = cacheOf(100, 300);
+    const [pass, owner] = [node(cache), cache.owner(() => {})];
+    const bucket = (at: number) => runBucket('east', `G${at}`, '2027-01-01');
+    for (let sale = 1; sale <= 60_000; sale += 1) {
+      owner.ordersLoaded(bucket(sale - absentRuns));
+      owner.ordersEvicted(bucket(sale));
+      if (sale % 300 === 0) pass(1, 90, 300);
+    }
+    expect(cache.targetBytes).toBe(targetBytes);
+  },
+);

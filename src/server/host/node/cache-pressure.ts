@@ -9,6 +9,11 @@ import type { RowCache } from '../../../store/state/row-cache.js';
 const WINDOW_MS = 60_000;
 /** The cache grows when reloading takes this part of consecutive samples. One sample may only reflect a pause of the process. */
 const COSTLY = { share: 0.12, samples: 2 } as const;
+/**
+ * A sample is also costly at this rate of refaults. Their load time understates them, because each also costs an early flush and
+ * garbage in the old generation.
+ */
+const COSTLY_REFAULTS_PER_SECOND = 50;
 /** Searches alone grow the cache only while it is below this size, because a flood of them reads every run of every date. */
 const SEARCHED_BYTES_MAX = 96 * 2 ** 20;
 const RESIZE_FACTOR = 1.5;
@@ -20,6 +25,7 @@ export class CachePressure {
   readonly #intervals: { readonly endMs: number; readonly loadMs: number }[] = [];
   #evictions = 0;
   #discards = 0;
+  #refaults = 0;
   #loadMs = 0;
   #searchLoadMs = 0;
   #sampledMs = Number.NEGATIVE_INFINITY;
@@ -31,14 +37,18 @@ export class CachePressure {
 
   /** Records the load time since the last call, if the cache evicted rows in that interval. The node calls it once a second. */
   sample(nowMs: number): void {
-    const { evictions, discards, loadMs, searchLoadMs, targetBytes } = this.cache;
+    const { evictions, discards, refaults, loadMs, searchLoadMs, targetBytes } = this.cache;
     const evicted = evictions - this.#evictions;
     // The loads of a scan or an import are left out in proportion, because a larger cache would not keep their runs either.
     const reloadMs = ((loadMs - this.#loadMs) * evicted) / Math.max(1, evicted + discards - this.#discards);
     if (reloadMs > 0) this.#intervals.push({ endMs: nowMs, loadMs: reloadMs });
     const ignoredMs = targetBytes < SEARCHED_BYTES_MAX ? 0 : searchLoadMs - this.#searchLoadMs;
     const countedMs = Math.min(reloadMs, loadMs - this.#loadMs - ignoredMs);
-    this.#resize(nowMs, countedMs > COSTLY.share * (nowMs - this.#sampledMs));
+    const elapsedMs = nowMs - this.#sampledMs;
+    const isThrashing =
+      Math.min(evicted, refaults - this.#refaults) > (COSTLY_REFAULTS_PER_SECOND * elapsedMs) / 1_000;
+    this.#resize(nowMs, isThrashing || countedMs > COSTLY.share * elapsedMs);
+    this.#refaults = refaults;
     this.#sampledMs = nowMs;
     this.#discards = discards;
     this.#evictions = evictions;

@@ -79,6 +79,7 @@ export class OpenRuns {
       parts.cache.hit();
       return known;
     }
+    if (depth === 'orders') parts.cache.ordersLoaded(bucket);
     return parts.cache.miss(() => {
       if (known !== undefined) known.table = openTable(parts, known);
       const run = known ?? this.#keep(openRun(parts, bucket, depth));
@@ -114,6 +115,7 @@ export class OpenRuns {
     if (run.table !== undefined && run.rows.digest.rows > 0)
       this.#evicted.set(run.bucket, fingerprintOf(run));
     else if (run.table !== undefined) this.#evicted.delete(run.bucket);
+    if (run.table !== undefined) this.parts.cache.ordersEvicted(run.bucket);
     this.#runs.delete(run.bucket);
     return true;
   }
