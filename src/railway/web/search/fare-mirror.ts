@@ -19,6 +19,8 @@ import { editionOf, FareIssuers } from './fare-issuers.js';
 
 const CHECK_MS = 1_000;
 const CHECK_CALL = { timeoutMs: 2_000 } as const;
+/** Services that have just started can miss a few checks, so only this many in a row show that they are away. */
+const FAILED_CHECKS_MAX = 4;
 const LOAD_CALL = { timeoutMs: 8_000 } as const;
 /** A round sends one request at a time, and begins none after this time or this many runs. */
 const ROUND_MS = 1_000;
@@ -59,6 +61,7 @@ export class FareMirror {
   readonly #rechecks = new Map<PricedRun, Promise<unknown>>();
   #rechecksLeft = RECHECKS_PER_CHECK;
   #contact: 'unknown' | 'responding' | 'unreachable' | 'unsupported' = 'unknown';
+  #failedChecks = 0;
   #checkDueMs = -Infinity;
   /** When the runs are walked next. It is -Infinity while work is left, and Infinity if every run has a current table. */
   #walkDueMs = -Infinity;
@@ -74,6 +77,13 @@ export class FareMirror {
   get status(): 'unknown' | 'current' | 'loading' | 'unreachable' | 'unsupported' {
     if (this.#contact !== 'responding') return this.#contact;
     return this.#isLoading || this.#walkDueMs === -Infinity ? 'loading' : 'current';
+  }
+
+  /** Whether more tables are likely to arrive soon. */
+  get isPending(): boolean {
+    const { status } = this;
+    if (status === 'unreachable') return this.#failedChecks < FAILED_CHECKS_MAX;
+    return status === 'unknown' || status === 'loading';
   }
 
   /** The rules for changing trains, as the same object until they change. */
@@ -134,7 +144,9 @@ export class FareMirror {
     try {
       if (this.#issuers.record(await railkv.itineraries.fareTables([], CHECK_CALL))) this.invalidate();
       this.#contact = 'responding';
+      this.#failedChecks = 0;
     } catch (error) {
+      this.#failedChecks += 1;
       // After a response, this error means that only processes without the order service are left.
       this.#contact =
         isUnimplemented(error) && this.transferRules === undefined ? 'unsupported' : 'unreachable';

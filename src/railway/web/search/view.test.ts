@@ -116,6 +116,27 @@ describe('a gateway', () => {
     },
   );
 
+  it('is not ready without fares because two checks of the fares have timed out', async () => {
+    world = await SearchWorld.start(1);
+    const timeout = new RailkvError('SERVICES_AWAY', 'no service responded in time');
+    vi.spyOn(world.sim.gateway.railkv.itineraries, 'fareTables')
+      .mockRejectedValueOnce(timeout)
+      .mockRejectedValueOnce(timeout);
+    await world.restartGateway();
+    expect(world.view.fares.status).toBe('current');
+  });
+
+  it('is ready within seconds if the services stay away', async () => {
+    world = await SearchWorld.start(1);
+    const { railkv, clock } = world.sim.gateway;
+    vi.spyOn(railkv.itineraries, 'fareTables').mockRejectedValue(
+      new RailkvError('SERVICES_AWAY', 'none runs'),
+    );
+    const sinceMs = clock.monotonicMs();
+    await world.restartGateway();
+    expect(clock.monotonicMs() - sinceMs).toBeLessThan(10_000);
+  });
+
   it('keeps its reads within the budget however many searches its view cannot answer', async () => {
     world = await SearchWorld.start(1);
     const catalogue = new Catalogue(world.sim.gateway, world.sim.newView());

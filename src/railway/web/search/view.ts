@@ -205,7 +205,7 @@ export class SearchView {
       ...timetable.lines.filter((line) => seats.groups.of(line).some(({ keepsFailing }) => keepsFailing)),
     ]);
     if (failing.size > FAILING_SHARE_MAX * timetable.lines.length) return false;
-    if (fares.status === 'unknown' || fares.status === 'loading') return false;
+    if (fares.isPending) return false;
     return this.#dates.isFull(seats.bytes) || !this.#dates.all.some((date) => seats.isLoading(date));
   }
 
