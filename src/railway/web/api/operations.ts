@@ -255,7 +255,7 @@ export const OPERATIONS: readonly Operation[] = [
     response: schemas.room,
     refusals: ['ROOM_NOT_FOUND'],
     maxAgeS: OFFERS_MS / 1_000,
-    load: (sales, { id }) => sales.room(id),
+    load: (sales, { id }) => sales.rooms.get(id),
     json: roomJson,
   }),
   buyerCall({
@@ -268,7 +268,7 @@ export const OPERATIONS: readonly Operation[] = [
       'Returns a pass, which is valid only for this buyer. Keep the first one, because joining again never gives a better place. A seller is admitted only if the room lists it.',
     response: schemas.standing,
     refusals: ['ROOM_NOT_FOUND'],
-    run: async (sales, { buyer, id }) => standingJson(await sales.joinRoom(buyer, id)),
+    run: async (sales, { buyer, id }) => standingJson(await sales.rooms.join(buyer, id)),
   }),
   buyerCall({
     operationId: 'getStanding',
@@ -281,7 +281,7 @@ export const OPERATIONS: readonly Operation[] = [
     query: schemas.standingQuery,
     response: schemas.standing,
     refusals: ['ROOM_NOT_FOUND', 'PASS_REQUIRED'],
-    run: async (sales, { id, query }) => standingJson(await sales.standing(id, query.pass)),
+    run: async (sales, { id, query }) => standingJson(await sales.rooms.standing(id, query.pass)),
   }),
   buyerCall({
     operationId: 'listSavedPassengers',

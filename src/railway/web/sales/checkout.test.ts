@@ -96,7 +96,7 @@ describe('the correction of an unpaid order', () => {
     sim.services.rooms.start();
     await sim.cluster.run(5_000);
     const order = async (name: string, suffix = '', replaces?: string) => {
-      const { pass } = await sim.sales.joinRoom({ name }, 'spring');
+      const { pass } = await sim.sales.rooms.join({ name }, 'spring');
       await sim.cluster.run(2_000);
       const passengers = [1, 2, 3, 4, 5].map((at) => ({ id: `${name}${at}${suffix}` }));
       return await place(passengers, { pass, replaces }, { name });

@@ -13,11 +13,9 @@ import {
   type Passenger,
   type PaymentLink,
   type PlacedOrder,
-  passStanding,
   RailkvError,
   type RefundOptions,
   type RefundQuote,
-  type Room,
   type SaleTerms,
   type SavedPassenger,
   type SavedPassengerChanges,
@@ -27,7 +25,6 @@ import {
 } from '../../../client/index.js';
 import { isLoopback } from '../../../edge/address.js';
 import { DOCUMENT_SHAPE } from '../../../proto/passenger-document.js';
-import { parsePass } from '../../../proto/room-pass.js';
 import { readJourney } from '../../sales/booking/journey.js';
 import { orderIdOf, referenceOfOrderId, tripOfOfferId } from '../../sales/ids.js';
 import { awaitsProvider, type ReadOrder, viewOrder } from '../../sales/order-view.js';
@@ -54,12 +51,12 @@ import type {
   OfferQuery,
   OrderPassenger,
   OrderRequest,
-  PassState,
   Ride,
   StationMatches,
   TicketChange,
   WaitlistOrder,
 } from './types.js';
+import { WaitingRooms } from './waiting-rooms.js';
 
 export type * from './types.js';
 
@@ -80,6 +77,7 @@ export class Sales {
   readonly #catalogue: Catalogue;
   readonly #terms: LoadCache<SaleTerms>;
   readonly gates: OrderGates;
+  readonly rooms: WaitingRooms;
 
   constructor(
     private readonly gateway: Gateway,
@@ -87,6 +85,7 @@ export class Sales {
     onRefused: (name: OrderClass) => void = () => {},
   ) {
     this.gates = new OrderGates(gateway.clock, catalogue, onRefused);
+    this.rooms = new WaitingRooms(gateway, catalogue);
     this.#catalogue = catalogue;
     this.#terms = new LoadCache(gateway.clock, { ttlMs: TERMS_MS, bytesMax: 65_536, bytesOf: () => 0 });
   }
@@ -154,33 +153,6 @@ export class Sales {
   }
 
   /**
-   * Returns the state of a waiting room.
-   * @throws RailkvError ROOM_NOT_FOUND, also if the room has ended.
-   */
-  room(id: string): Promise<Room> {
-    return this.#catalogue.room(id);
-  }
-
-  /**
-   * Puts the buyer into the queue of a waiting room.
-   * @throws RailkvError ROOM_NOT_FOUND, or PERMISSION_DENIED for a seller that the room does not list.
-   */
-  async joinRoom({ name, seller }: Buyer, id: string): Promise<PassState> {
-    const { rooms } = this.gateway.railkv;
-    if (seller !== undefined) checkSeller(await rooms.get(id), seller);
-    const { room, pass } = await rooms.join(id, { buyer: name });
-    return this.#stateOf(room, pass);
-  }
-
-  /**
-   * Returns the place of a pass, from the cached state of its room. Only an order checks the signature of a pass.
-   * @throws RailkvError ROOM_NOT_FOUND, or PASS_REQUIRED if the pass is malformed or belongs to another room.
-   */
-  async standing(id: string, pass: string): Promise<PassState> {
-    return this.#stateOf(await this.room(id), pass);
-  }
-
-  /**
    * Places an order. A repeated request returns the order as it is now.
    * @throws RailkvError with the reasons of `orders.place`. UNKNOWN has the order's id in `metadata.orderId`.
    */
@@ -196,7 +168,7 @@ export class Sales {
           price,
           passengers: await this.#identify(request.passengers),
         };
-        const pass = await this.#passOf(buyer, request.pass);
+        const pass = await this.rooms.passOf(buyer, request.pass);
         return await placeOrder(this.gateway.railkv, {
           ...order,
           ...(pass && { pass }),
@@ -435,7 +407,8 @@ export class Sales {
     try {
       const placed = await this.gates.run(name, line, async () => {
         const allowed =
-          passes && (await Promise.all(passes.map(async (pass) => (await this.#passOf(buyer, pass)) ?? '')));
+          passes &&
+          (await Promise.all(passes.map(async (pass) => (await this.rooms.passOf(buyer, pass)) ?? '')));
         // Every attempt counts as a retry, because another gateway may be working on the same key.
         return await place({
           key,
@@ -452,30 +425,6 @@ export class Sales {
       }
       throw withOrderId(error);
     }
-  }
-
-  #stateOf(room: Room, pass: string): PassState {
-    const standing = passStanding(room, pass, this.gateway.clock.wallMs());
-    if (standing.state !== 'invalid') return { room, pass, standing };
-    throw new RailkvError('PASS_REQUIRED', 'the pass is malformed or belongs to another waiting room', {
-      metadata: { room: room.id },
-    });
-  }
-
-  /**
-   * Returns the pass to send with an order. If a seller places the order, this method checks that the pass's room lists that seller,
-   * because the order service sees only the gateway as its caller. If the room cannot be found, the seller's pass is not sent, so
-   * that the service refuses the order if the train is sold in a waiting room.
-   * @throws RailkvError PERMISSION_DENIED
-   */
-  async #passOf({ seller }: Buyer, pass: string | undefined): Promise<string | undefined> {
-    if (seller === undefined || pass === undefined) return pass;
-    const fields = parsePass(pass);
-    const rooms = await this.gateway.railkv.rooms.list();
-    const room = rooms.find(({ id, serial }) => id === fields?.room && serial === fields.serial);
-    if (room === undefined) return undefined;
-    checkSeller(room, seller);
-    return pass;
   }
 
   /** Whether a return URL is on this site or on the visitor's own machine. Any other URL would make the payment link an open redirect. */
@@ -502,13 +451,6 @@ export class Sales {
   #view(placed: ReadOrder): BuyerOrder {
     return { ...viewOrder(placed, this.gateway.clock.wallMs()), id: orderIdOf(placed.order.reference) };
   }
-}
-
-/** A room admits only the sellers that it lists, because a seller can invent buyers, and each buyer is a chance in the lottery. */
-function checkSeller({ id, sellers }: Room, seller: string): void {
-  if (sellers.includes(seller)) return;
-  const message = `the waiting room ${id} does not admit the seller ${seller}: ask the railway to list it`;
-  throw new PublicError('PERMISSION_DENIED', message, { metadata: { room: id } });
 }
 
 /** Adds `metadata.orderId` to an error that is about an order, such as UNKNOWN or the ORDER_LIMIT that names an unpaid order. */

@@ -44,7 +44,7 @@ const keptPass = (view: View, room: string): string | undefined =>
   newPasses.get(view)?.get(room) ?? getCookie(view.context, cookieName(view, room));
 
 async function join(view: View, buyer: Buyer, id: string): Promise<string> {
-  const { room, pass } = await view.shop.sales.joinRoom(buyer, id);
+  const { room, pass } = await view.shop.sales.rooms.join(buyer, id);
   const name = cookieName(view, id);
   const maxAge = Math.ceil(
     Math.min(Math.max(0, room.endsMs - view.nowMs) + COOKIE_GRACE_MS, COOKIE_MS_MAX) / 1_000,
@@ -126,7 +126,7 @@ export async function showStanding(view: View): Promise<Response> {
   const offer = await optional(sales.offer(formOf(view).offer));
   try {
     return await view.context.html(
-      standing(view, await sales.standing(room, keptPass(view, room) ?? ''), offer, 0),
+      standing(view, await sales.rooms.standing(room, keptPass(view, room) ?? ''), offer, 0),
     );
   } catch (error) {
     // If the room has ended or the pass is lost, tell the script to submit the order. The order then either needs no pass or
@@ -174,7 +174,7 @@ async function progress(
   const retryMs = Math.max((pending?.retryAtMs ?? 0) - view.nowMs, RESUBMIT_MS);
   const state =
     pending?.reason === 'NOT_YOUR_TURN' &&
-    (await optional(view.shop.sales.standing(room, keptPass(view, room) ?? '')));
+    (await optional(view.shop.sales.rooms.standing(room, keptPass(view, room) ?? '')));
   if (state) return standing(view, state, offer, RESUBMIT_MS);
   return html`<div data-poll-ms="${retryMs}" data-submit>${notice('warn', view.texts.stillTrying)}</div>`;
 }

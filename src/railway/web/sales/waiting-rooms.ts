@@ -1,0 +1,72 @@
+/** The waiting rooms as the gateway offers them: with cached states, and with the check that a room admits a seller. */
+import { passStanding, RailkvError, type Room } from '../../../client/index.js';
+import { parsePass } from '../../../proto/room-pass.js';
+import { PublicError } from '../../sales/public-error.js';
+import type { Buyer, Gateway } from '../gateway.js';
+import type { Catalogue } from './catalogue.js';
+import type { PassState } from './types.js';
+
+export class WaitingRooms {
+  constructor(
+    private readonly gateway: Pick<Gateway, 'railkv' | 'clock'>,
+    private readonly catalogue: Pick<Catalogue, 'room'>,
+  ) {}
+
+  /**
+   * Returns the state of a waiting room.
+   * @throws RailkvError ROOM_NOT_FOUND, also if the room has ended.
+   */
+  get(id: string): Promise<Room> {
+    return this.catalogue.room(id);
+  }
+
+  /**
+   * Puts the buyer into the queue of a waiting room.
+   * @throws RailkvError ROOM_NOT_FOUND, or PERMISSION_DENIED for a seller that the room does not list.
+   */
+  async join({ name, seller }: Buyer, id: string): Promise<PassState> {
+    const { rooms } = this.gateway.railkv;
+    if (seller !== undefined) checkSeller(await rooms.get(id), seller);
+    const { room, pass } = await rooms.join(id, { buyer: name });
+    return this.#stateOf(room, pass);
+  }
+
+  /**
+   * Returns the place of a pass, from the cached state of its room. Only an order checks the signature of a pass.
+   * @throws RailkvError ROOM_NOT_FOUND, or PASS_REQUIRED if the pass is malformed or belongs to another room.
+   */
+  async standing(id: string, pass: string): Promise<PassState> {
+    return this.#stateOf(await this.get(id), pass);
+  }
+
+  /**
+   * Returns the pass to send with an order. If a seller places the order, this method checks that the pass's room lists that seller,
+   * because the order service sees only the gateway as its caller. If the room cannot be found, the seller's pass is not sent, so
+   * that the service refuses the order if the train is sold in a waiting room.
+   * @throws RailkvError PERMISSION_DENIED
+   */
+  async passOf({ seller }: Buyer, pass: string | undefined): Promise<string | undefined> {
+    if (seller === undefined || pass === undefined) return pass;
+    const fields = parsePass(pass);
+    const rooms = await this.gateway.railkv.rooms.list();
+    const room = rooms.find(({ id, serial }) => id === fields?.room && serial === fields.serial);
+    if (room === undefined) return undefined;
+    checkSeller(room, seller);
+    return pass;
+  }
+
+  #stateOf(room: Room, pass: string): PassState {
+    const standing = passStanding(room, pass, this.gateway.clock.wallMs());
+    if (standing.state !== 'invalid') return { room, pass, standing };
+    throw new RailkvError('PASS_REQUIRED', 'the pass is malformed or belongs to another waiting room', {
+      metadata: { room: room.id },
+    });
+  }
+}
+
+/** A room admits only the sellers that it lists, because a seller can invent buyers, and each buyer is a chance in the lottery. */
+function checkSeller({ id, sellers }: Room, seller: string): void {
+  if (sellers.includes(seller)) return;
+  const message = `the waiting room ${id} does not admit the seller ${seller}: ask the railway to list it`;
+  throw new PublicError('PERMISSION_DENIED', message, { metadata: { room: id } });
+}
