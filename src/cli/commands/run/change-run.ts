@@ -1,21 +1,16 @@
 /** The steps that `railkv run amend` and `railkv run cancel` share: preview the change, ask, apply it, and wait until the orders are adjusted. */
-import { isDeepStrictEqual } from 'node:util';
 import type { Command } from 'commander';
 import {
   type Amended,
   type AmendmentEffects,
   type AmendmentPreview,
   type Cancellation,
-  formatAmount,
-  type OrderCount,
   type RailkvClient,
   RailkvError,
   type RunDetail,
 } from '../../../client/index.js';
 import { progressAt } from '../../../proto/expected-times.js';
-import { affectedBy, type Effect } from '../../../railway/sales/affected.js';
 import { CommandFailed } from '../../../text/command-failed.js';
-import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { confirm } from '../../confirm.js';
 import { checkDate, parseDurationFlag } from '../../dates.js';
@@ -23,6 +18,7 @@ import { findRun } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, parseCount, timezoneOption } from '../../options.js';
 import { noProgress, startProgress } from '../../output/progress.js';
+import { effectLines, effectsJson } from './effects.js';
 import type { RunValues } from './run-options.js';
 
 export interface ChangeValues extends RunValues {
@@ -232,43 +228,3 @@ async function followPass(
 }
 
 const indented = (lines: readonly string[]): string => lines.map((line) => `  ${line}\n`).join('');
-
-/** @param result What the applied change did. Without it, the lines are a forecast. */
-function effectLines(preview: AmendmentPreview, result?: AmendmentEffects): readonly string[] {
-  const groupsOf = (effect: Effect): Readonly<Record<string, OrderCount>> => {
-    // A run stores only totals, so the waiters are known only if the result equals the preview.
-    if (result === undefined || isDeepStrictEqual(result[effect], preview[effect]))
-      return affectedBy(preview, effect);
-    return { [preview.waiting ? 'seated or waiting passenger' : 'passenger']: result[effect] };
-  };
-  const describe = (effect: Effect, predicate: (people: number) => string): string[] =>
-    Object.entries(groupsOf(effect))
-      .filter(([, { orders }]) => orders > 0)
-      .map(
-        ([noun, { orders, passengers }]) =>
-          `${plural(passengers, noun)} in ${plural(orders, 'order')}${predicate(passengers)}`,
-      );
-  const lines = (['retimed', 'reseated', 'withdrawn'] as const).flatMap((effect) =>
-    describe(
-      effect,
-      (people) => ` ${result === undefined ? 'will be' : people === 1 ? 'was' : 'were'} ${effect}`,
-    ),
-  );
-  if (lines.length === 0)
-    return [
-      `no passenger is affected (the train has ${describe('checked', () => '').join(' and ') || 'no orders'})`,
-    ];
-  const { refunds } = result ?? preview;
-  return [
-    ...lines,
-    ...refunds.map(({ amount, currency }) => `${formatAmount(amount, currency)} will be refunded`),
-  ];
-}
-
-const effectsJson = ({ checked, retimed, reseated, withdrawn, refunds }: AmendmentEffects) => ({
-  checked: { ...checked },
-  retimed: { ...retimed },
-  reseated: { ...reseated },
-  withdrawn: { ...withdrawn },
-  refunds: refunds.map((each) => ({ ...each })),
-});

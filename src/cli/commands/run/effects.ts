@@ -1,0 +1,57 @@
+/** Describes what the change of a run does to its orders, as text and as JSON. */
+import { isDeepStrictEqual } from 'node:util';
+import {
+  type AmendmentEffects,
+  type AmendmentPreview,
+  formatAmount,
+  type OrderCount,
+} from '../../../client/index.js';
+import { affectedBy, type Effect } from '../../../railway/sales/affected.js';
+import { plural } from '../../../text/format.js';
+import type { Json } from '../../output/json.js';
+
+/** @param result What the applied change did. Without it, the lines are a forecast. */
+export function effectLines(preview: AmendmentPreview, result?: AmendmentEffects): readonly string[] {
+  const groupsOf = (effect: Effect): Readonly<Record<string, OrderCount>> => {
+    // A run stores only totals, so the waiters are known only if the result equals the preview.
+    if (result === undefined || isDeepStrictEqual(result[effect], preview[effect]))
+      return affectedBy(preview, effect);
+    return { [preview.waiting ? 'seated or waiting passenger' : 'passenger']: result[effect] };
+  };
+  const describe = (effect: Effect, predicate: (people: number) => string): string[] =>
+    Object.entries(groupsOf(effect))
+      .filter(([, { orders }]) => orders > 0)
+      .map(
+        ([noun, { orders, passengers }]) =>
+          `${plural(passengers, noun)} in ${plural(orders, 'order')}${predicate(passengers)}`,
+      );
+  const lines = (['retimed', 'reseated', 'withdrawn'] as const).flatMap((effect) =>
+    describe(
+      effect,
+      (people) => ` ${result === undefined ? 'will be' : people === 1 ? 'was' : 'were'} ${effect}`,
+    ),
+  );
+  if (lines.length === 0)
+    return [
+      `no passenger is affected (the train has ${describe('checked', () => '').join(' and ') || 'no orders'})`,
+    ];
+  const { refunds } = result ?? preview;
+  return [
+    ...lines,
+    ...refunds.map(({ amount, currency }) => `${formatAmount(amount, currency)} will be refunded`),
+  ];
+}
+
+export const effectsJson = ({
+  checked,
+  retimed,
+  reseated,
+  withdrawn,
+  refunds,
+}: AmendmentEffects): Record<keyof AmendmentEffects, Json> => ({
+  checked: { ...checked },
+  retimed: { ...retimed },
+  reseated: { ...reseated },
+  withdrawn: { ...withdrawn },
+  refunds: refunds.map((each) => ({ ...each })),
+});
