@@ -71,6 +71,7 @@ class Upgrade {
   #history: RunHistory | undefined;
   /** Undefined if the older build is from before release 0.4. */
   #shapes: GroupShapes | undefined;
+  #oldLevel = 0;
 
   /**
    * @param old a client of the older SDK
@@ -86,6 +87,7 @@ class Upgrade {
 
   async play(): Promise<boolean> {
     const { level } = await this.#status();
+    this.#oldLevel = level;
     say(`3 nodes and 2 service processes of ${flags.from}, at level ${level}`);
     await Promise.all([this.#keys.seed(), this.#sale('before').run()]);
     if (level >= LEVEL_OF.rooms) this.#history = await RunHistory.write(this.stage, this.old, this.journeys);
@@ -163,11 +165,13 @@ class Upgrade {
   async #checkShapes(shapes: GroupShapes): Promise<void> {
     const { nodes, railkv: client } = this.stage;
     await this.#until(`${LEAVING} is removed`, () => !nodes.running.has(LEAVING));
-    const wrong = await checkShapes(client, shapes);
+    const hasRecordedPurpose = this.#oldLevel >= LEVEL_OF.intents;
+    const wrong = await checkShapes(client, shapes, hasRecordedPurpose);
     const { out } = await this.#cli('status');
     const note = out.split('\n').find((line) => line.includes('learner'));
-    if (note === undefined) wrong.push(`railkv status does not note the learner:\n${out}`);
-    else say(`railkv status: ${note.trim()}`);
+    if ((note === undefined) !== hasRecordedPurpose)
+      wrong.push(`railkv status must note exactly the learners without a recorded purpose:\n${out}`);
+    if (note !== undefined) say(`railkv status: ${note.trim()}`);
     say(
       `the learner, the ack quorum and the moves: ${wrong.length === 0 ? 'all are kept' : wrong.join('; ')}`,
     );

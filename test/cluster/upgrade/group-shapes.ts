@@ -62,10 +62,12 @@ export async function writeShapes(
 /**
  * Returns the differences from what `writeShapes` asked for. `LEAVING` must have been removed.
  * @param client a client of this build
+ * @param hasRecordedPurpose whether the older release records why a learner was added
  */
 export async function checkShapes(
   { cluster, operations }: RailkvClient,
   { learning, moves }: GroupShapes,
+  hasRecordedPurpose = false,
 ): Promise<string[]> {
   const wrong: string[] = [];
   const expect = (what: string, actual: unknown, expected: unknown): void => {
@@ -101,6 +103,10 @@ export async function checkShapes(
   const own = replication?.shapes?.find(({ groups }) => groups?.includes(PLAIN_GROUP));
   expect(`the wanted numbers of group ${PLAIN_GROUP}`, [own?.wantedVoters, own?.wantedAckQuorum], [4, 3]);
   const unexplained = replication?.unexplainedLearners?.map(({ group, nodeId }) => [group, nodeId]);
-  expect('the learners without a recorded purpose', unexplained, [[learning, SPARE]]);
+  expect(
+    'the learners without a recorded purpose',
+    unexplained,
+    hasRecordedPurpose ? [] : [[learning, SPARE]],
+  );
   return wrong;
 }
