@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
 import { projectRoot } from '../test/cluster/project-root.js';
 
-it('no acknowledged sale is lost when the leader of a line is killed', { tags: ['campaign'] }, async () => {
+it('no acknowledged sale is lost when the leader of a line is killed', async () => {
   const short = ['--lines', '2', '--at-once', '16', '--kills', '1', '--seconds', '0.5', '-o', 'json'];
   const main = join(projectRoot, 'dist/bench/main.js');
   const { stdout } = await promisify(execFile)(process.execPath, [main, '--failover', ...short]);

@@ -23,7 +23,7 @@ describe('the sustained benchmark', () => {
     expect(run?.restartMs).toBeGreaterThan(0);
   });
 
-  it('writes plain keys, then reads and swaps them', { tags: ['campaign'] }, async () => {
+  it('writes plain keys, then reads and swaps them', async () => {
     const [run] = await sustained('--keys', '50', '--operations', '400');
     expect(run).toMatchObject({ problems: [], phases: [{ answered: 50 }, { answered: 400 }] });
   });

@@ -22,7 +22,7 @@ it('loses nothing when the power fails on all nodes simultaneously', async () =>
   expect(said.code).toBe(0);
 });
 
-it('fails its audit when the nodes do not sync their writes', { tags: ['campaign'] }, async () => {
+it('fails its audit when the nodes do not sync their writes', async () => {
   const said = await demo('--scenario', 'power-cut', '--unsynced', '--seconds', '6');
   expect(said.code).toBe(1);
   // A separately synced slot file records the last durable batch. The nodes thus detect that LevelDB lost data, and refuse to
