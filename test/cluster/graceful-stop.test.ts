@@ -1,7 +1,4 @@
-/**
- * Tests a graceful stop: the node transfers its leaderships first, so that no election is needed. A second signal ends it
- * immediately.
- */
+/** Tests a graceful stop: the node transfers its leaderships first, so that no election is needed. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { until } from '../until.js';
 import { TicketCluster } from './faults/ticket-cluster.js';
@@ -48,16 +45,14 @@ it('SIGTERM transfers leadership, flushes pending writes, and exits with 0', asy
   expect(audit.out).toContain('no corruption found');
 });
 
-it('a second signal exits immediately and loses nothing', async () => {
+it('a node without its peers counts two simultaneous signals as one, exits with 0, and loses nothing', async () => {
   const orders = await cluster.buyEverywhere();
   const others = ['n2', 'n3'];
-  // Without its peers, the node cannot transfer its leaderships, so it waits after the first signal.
   for (const node of others) await cluster.nodes.end(node, 'SIGKILL');
   const child = cluster.nodes.running.get('n1')!;
   child.kill('SIGTERM');
-  await until(() => cluster.nodes.logTail('n1', 20).includes('the node is stopping'));
-  child.kill('SIGTERM');
-  expect([0, 143]).toContain(await child.ended());
+  child.kill('SIGINT');
+  expect(await child.ended()).toBe(0);
   cluster.nodes.startAll();
   await cluster.nodes.ready();
   for (const { reference } of orders) {
