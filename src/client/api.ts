@@ -375,7 +375,7 @@ export interface ClusterApi {
 
   /**
    * Returns the routes of the given lines, keys or groups in key order, or all routes without a query. `timeoutMs` applies to
-   * each page that is fetched.
+   * each page that is fetched. Any node may respond, so the routes can briefly lack a finished split or move.
    */
   routes(query?: RoutesQuery, options?: CallOptions): Promise<readonly Route[]>;
 

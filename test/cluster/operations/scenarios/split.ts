@@ -61,9 +61,13 @@ async function sumsAddUp(stage: Stage, line: string): Promise<void> {
   );
 }
 
-async function groupsOfLine(stage: Stage, line: string): Promise<number[]> {
-  const routes = await stage.cluster.client.cluster.routes({ lines: [line] }, { timeoutMs: 20_000 });
-  return routes.map(({ group }) => group);
+/** Waits until the line has at least `count` groups, because a node may serve the routes of before a split for a moment. */
+function groupsOfLine({ cluster }: Stage, line: string, count: number, waitMs = 20_000): Promise<number[]> {
+  const read = async (): Promise<number[] | undefined> => {
+    const routes = await cluster.client.cluster.routes({ lines: [line] }, { timeoutMs: 20_000 });
+    return routes.length >= count ? routes.map(({ group }) => group) : undefined;
+  };
+  return cluster.until(`${line} is held by ${count} groups`, read, waitMs);
 }
 
 export const split: Scenario = {
@@ -77,7 +81,7 @@ export const split: Scenario = {
     const line = sale.lines[0]!;
     sale.favour(line, HOT_PART);
     await stage.quiet('before');
-    const [group] = await groupsOfLine(stage, line);
+    const [group] = await groupsOfLine(stage, line, 1);
     const runs = runsOf(stage, line);
     const moving = runs.slice(Math.floor(runs.length / 2));
     const middle = moving[0]!.run.train;
@@ -86,7 +90,7 @@ export const split: Scenario = {
     await stage.phase('split by command', async () => {
       await stage.done('group', 'split', String(group), '--line', line, '--train', middle, '--yes');
     });
-    const groups = await groupsOfLine(stage, line);
+    const groups = await groupsOfLine(stage, line, 2);
     stage.check(`${line} is held by two groups now: ${groups.join(', ')}`, groups.length === 2);
     await buyWithOldRoutes(stage, beforeCommand, moving);
     await sumsAddUp(stage, line);
@@ -95,14 +99,7 @@ export const split: Scenario = {
     await stage.phase('split by load', async () => {
       await cluster.client.operations.setSettings({ splitCommandsPerSecond: 5, splitAfterMs: 5_000 });
       stage.say('a group above 5 commands/s for 5 s is split');
-      const parts = await cluster.until(
-        'a group was split by its load',
-        async () => {
-          const now = await groupsOfLine(stage, line);
-          return now.length > groups.length ? now : undefined;
-        },
-        180_000,
-      );
+      const parts = await groupsOfLine(stage, line, 3, 180_000);
       stage.check(`${line} is held by ${parts.length} groups now: ${parts.join(', ')}`, true);
       await cluster.client.operations.setSettings({ splitCommandsPerSecond: 1_000_000 });
     });
