@@ -96,10 +96,8 @@ export function jobsOf(commit: string, { older, feed, from }: JobOptions): Job[]
       'bench/searches',
       `${BENCH} --peers --systems PostgreSQL --works search --days 1 --seconds 5 ${timetable}`,
     ),
-    job(
-      'bench/sales',
-      `${BENCH} --peers --systems PostgreSQL,etcd --works hot-256,trains,alone,paid-256 --warm 2`,
-    ),
+    job('bench/sales', `${BENCH} --peers --systems PostgreSQL,etcd --works hot-256,alone,paid-256 --warm 2`),
+    job('bench/trains', `${BENCH} --peers --systems PostgreSQL,etcd --works trains --warm 4`),
     job('bench/failover', `${BENCH} --failover --kills 4`),
     job('bench/backup-size', `${BENCH} --backup-size`),
   ];
