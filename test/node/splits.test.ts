@@ -1,7 +1,7 @@
 /**
  * Splits a group during a sale. No purchase may fail, no key may belong to two groups, and the seats of the halves must add up.
  */
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
 import { RailkvError } from '../../src/proto/errors.js';
 import { plainKey, runKey, trainKey } from '../../src/proto/keys.js';
@@ -78,6 +78,25 @@ describe('a split', () => {
       (train) => cluster.nodes[0]!.running.core.view.groupForKey(trainKey(LINE, train))?.group,
     );
     expect(holders).toEqual([group, group, child, child]);
+  });
+
+  it('stays on sale while one replica and the routes of the placement driver lag behind it', async () => {
+    const { group, client } = await selling(0);
+    const read = (train: string) => cluster.finish(client.tickets.run(runOf(train), { read: 'stale' }));
+    await read('G5');
+    const { view } = cluster.nodes[0]!.running.core;
+    const before = view.routes({}, () => 0);
+    const frozen = vi.spyOn(Object.getPrototypeOf(view), 'routes').mockReturnValue(before);
+    onTestFinished(() => frozen.mockRestore());
+    deafen(cluster.nodes.find((node) => node !== cluster.leaderOf(group))!, group);
+    const child = await split(group, at('G5'));
+    const buyers = new Crowd(cluster, [client]);
+    await cluster.run(500);
+    // These reads ask the replicas in turn.
+    for (let turn = 0; turn < 6; turn += 1) await read('G5');
+    expect(carried(child)).toHaveLength(2);
+    await cluster.run(500);
+    await expectBooks(buyers, client);
   });
 
   it('divides a train by date, and can divide a half again', async () => {

@@ -228,3 +228,23 @@ test('a leader that does not answer is not asked again by the next short read', 
   await expect(read()).rejects.toMatchObject({ reason: 'DEADLINE_EXCEEDED' });
   expect(await read()).toBeDefined();
 });
+
+test.each([
+  ['every replica lacks the group', [], 3],
+  ['a node knows newer members', [2], 1],
+])('the route from a split is looked up again once %s', async (_, confVersions, refusals) => {
+  const client = await withKeys();
+  const { cluster, railkv, run } = client;
+  const routeAt = (confVersion: number) =>
+    new pb.Route({ ...cluster.group(1).route, epoch: { confVersion, rangeVersion: 2 } });
+  await run(railkv.kv.get('k', { read: 'stale' }));
+  cluster.group(1).route = routeAt(2);
+  cluster.answer(KV.get, ({ routed }) => {
+    if (routed?.epoch?.rangeVersion === 1)
+      throw new RailkvError('EPOCH_STALE', 'it was split', { routes: [routeAt(1)] });
+    if (routed?.epoch?.confVersion === 2) return { found: false };
+    throw new RailkvError('GROUP_NOT_FOUND', 'it is not here', { routes: confVersions.map(routeAt) });
+  });
+  await run(railkv.kv.get('k', { read: 'stale' }));
+  expect(asked(client).slice(2, -1)).toHaveLength(refusals);
+});

@@ -63,7 +63,7 @@ export class RouteCache {
   }
 }
 
-function isOlder(route: Route, than: Route): boolean {
+export function isOlder(route: Route, than: Route): boolean {
   if (route.epoch.rangeVersion < than.epoch.rangeVersion) return true;
   return route.group === than.group && route.epoch.confVersion < than.epoch.confVersion;
 }

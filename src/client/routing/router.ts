@@ -14,6 +14,7 @@ import { isTransient } from '../retry/retrying.js';
 import { routeFrom } from './cluster-results.js';
 import type { Route } from './cluster-types.js';
 import type { Placement } from './placement.js';
+import { isOlder } from './route-cache.js';
 import type { Session } from './session.js';
 
 const TTL_MS = 600_000;
@@ -55,6 +56,8 @@ export class Router {
   readonly #inProgress = new Map<string, Promise<boolean>>();
   /** The latest leader check of each group. */
   readonly #leaderChecks = new Map<number, LeaderCheck>();
+  /** For each route that came with EPOCH_STALE, the addresses that have reported since then that they lack its group. */
+  readonly #lacking = new WeakMap<Route, Set<string>>();
   #batch: Lookup[] = [];
 
   constructor(
@@ -112,11 +115,12 @@ export class Router {
     const { directory, leaders } = this.context;
     switch (error.reason) {
       case 'EPOCH_STALE':
-        if (error.routes.length > 0) return this.insert(error.routes.map(routeFrom));
+        if (error.routes.length > 0) return this.#insertHalves(error.routes.map(routeFrom));
         this.#invalidate(route);
         return false;
       case 'GROUP_NOT_FOUND':
-        this.#invalidate(route);
+        if (this.#lagsBehindSplit(error, route, address)) leaders.forget(route.group, address);
+        else this.#invalidate(route);
         return false;
       case 'ACK_QUORUM_AWAY':
         return this.isReplaced(route, address);
@@ -129,11 +133,28 @@ export class Router {
     }
   }
 
-  /** Keeps a route with newer members, because each of the many calls that used the old one would otherwise discard it again. */
-  #invalidate({ group, range, epoch }: Route): void {
-    const cached = this.known(range.start);
-    if (cached?.group !== group || cached.epoch.confVersion <= epoch.confVersion)
-      this.context.routes.invalidate(group);
+  #insertHalves(routes: readonly Route[]): boolean {
+    for (const route of routes) this.#lacking.set(route, new Set());
+    return this.insert(routes);
+  }
+
+  /**
+   * Whether a node may lack a group only because it has not applied the split that created it. The route must then be kept for the
+   * other replicas, because a lookup cannot replace it until the placement driver has recorded the split.
+   */
+  #lagsBehindSplit({ routes }: RailkvError, route: Route, address: string): boolean {
+    const { directory } = this.context;
+    const lacking = this.#lacking.get(route)?.add(address);
+    if (lacking === undefined || routes.some((placed) => isOlder(route, routeFrom(placed)))) return false;
+    return directory
+      .addressesOf(route.replicas)
+      .some((each) => !lacking.has(each) && !directory.isUnavailable(each));
+  }
+
+  /** Keeps a newer route, because each of the many calls that used the old one would otherwise discard it again. */
+  #invalidate(route: Route): void {
+    const cached = this.known(route.range.start);
+    if (cached?.group !== route.group || !isOlder(route, cached)) this.context.routes.invalidate(route.group);
   }
 
   /**
