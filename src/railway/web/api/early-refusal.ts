@@ -2,13 +2,18 @@
 import { z } from 'zod';
 import type { Sales } from '../sales/sales.js';
 
-const ORDER = z.object({ offer: z.string(), class: z.string(), passengers: z.array(z.unknown()) });
+const ORDER = z.object({
+  offer: z.string(),
+  class: z.string(),
+  passengers: z.array(z.unknown()),
+  pass: z.string().optional(),
+});
 
 export function refusesOrderEarly(sales: Sales, url: string, body: Buffer): boolean {
   if (url !== '/v1/orders' || !sales.gates.isFlooded) return false;
   try {
-    const order = ORDER.parse(JSON.parse(body.toString()));
-    return sales.gates.refusesEarly(order, order.passengers.length);
+    const { passengers, pass, ...ride } = ORDER.parse(JSON.parse(body.toString()));
+    return sales.gates.refusesEarly({ rides: [ride], seats: passengers.length, passes: pass ? [pass] : [] });
   } catch {
     // The operation explains an invalid request.
     return false;

@@ -1,7 +1,9 @@
 /** The public reads of the gateway. Each reads the view, and uses the budget of direct reads only for data that the view lacks. */
 import {
+  passStanding,
   RailkvError,
   type Room,
+  roomOfRun,
   type SeatMap,
   type Station,
   type StationLines,
@@ -128,6 +130,13 @@ export class Catalogue {
     } catch (error) {
       return ignoreRefusal(error) ?? false;
     }
+  }
+
+  /** True if the offer's waiting room has reached the place of the pass. Only the order service can check its signature. */
+  looksAdmitted(offerId: string, pass: string): boolean {
+    const { rooms, wallMs } = this.view.present;
+    const room = roomOfRun(rooms, tripOfOfferId(offerId).run, wallMs);
+    return room !== undefined && passStanding(room, pass, wallMs).state === 'admitted';
   }
 
   /** Reads the fares of one run again. Other runs keep theirs, because any buyer can cause this call by sending a wrong price. */

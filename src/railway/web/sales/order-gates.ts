@@ -8,12 +8,25 @@ import type { Ride } from './types.js';
 
 export type OrderClass = 'order' | 'sold-out';
 
+/** The facts that decide at which gate an order waits. */
+export interface NewOrder {
+  readonly rides: readonly Ride[];
+  /** The number of free seats without which the order would be refused as sold out. */
+  readonly seats: number;
+  readonly passes: readonly string[];
+}
+
 /** A purchase takes about five requests, each of which an overloaded gateway delays as much as the order, so the target is short. */
 const ORDERS = { floor: 16, targetMs: 100, waitingMax: 512, waitMsMax: 2_000, congestedMs: 1_500 } as const;
+/**
+ * Buyers whom a waiting room has admitted get the limit of the order service. With a tighter one, scripts that call the service
+ * directly would overtake them, and the room would not slow down, because it reacts only to the load that reaches a service.
+ */
+const ADMITTED = { ...ORDERS, floor: 128, targetMs: 800 } as const;
 const SOLD_OUT = { floor: 32, targetMs: 25, waitingMax: 32, waitMsMax: 1_000 } as const;
 
 export class OrderGates {
-  readonly #gates: Record<OrderClass, Gate>;
+  readonly #gates: Record<'order' | 'admitted' | 'soldOut', Gate>;
 
   constructor(
     clock: Clock,
@@ -21,6 +34,7 @@ export class OrderGates {
     onRefused: (name: OrderClass) => void,
   ) {
     const order = new Gate({ ...ORDERS, onRefused: () => onRefused('order') }, clock);
+    const admitted = new Gate({ ...ADMITTED, onRefused: () => onRefused('order') }, clock);
     const soldOut = new Gate(
       {
         ...SOLD_OUT,
@@ -30,29 +44,33 @@ export class OrderGates {
       },
       clock,
     );
-    this.#gates = { order, 'sold-out': soldOut };
+    this.#gates = { order, admitted, soldOut };
   }
 
   /** True if new orders are being refused, so that `refusesEarly` is worth asking. */
   get isFlooded(): boolean {
-    return this.#gates.order.isFlooded || this.#gates['sold-out'].isFlooded;
+    return Object.values(this.#gates).some((gate) => gate.isFlooded);
   }
 
   /** Counts and reports the refusal of an order that has no chance of admission. @throws RailkvError RUN_NOT_FOUND */
-  refusesEarly(ride: Ride, passengers: number): boolean {
-    return this.#gates[this.classOf([ride], passengers)].refusesEarly(tripOfOfferId(ride.offer).run.line);
+  refusesEarly(order: NewOrder): boolean {
+    return this.#gateOf(order).refusesEarly(lineOf(order));
   }
 
-  /** The view only chooses the class, because a refund may have freed a seat, and a repeated request may own the last one. */
-  classOf(rides: readonly Ride[], passengers: number): OrderClass {
-    const looksSoldOut = rides.some((ride) =>
-      this.catalogue.looksSoldOut(ride.offer, ride.class, passengers),
-    );
-    return looksSoldOut ? 'sold-out' : 'order';
+  /** @throws RailkvError SERVER_BUSY if the order is not admitted, or RUN_NOT_FOUND */
+  run<T>(order: NewOrder, place: () => Promise<T>): Promise<T> {
+    return this.#gateOf(order).run(lineOf(order), place);
   }
 
-  /** @throws RailkvError SERVER_BUSY if the order is not admitted */
-  run<T>(name: OrderClass, line: string, place: () => Promise<T>): Promise<T> {
-    return this.#gates[name].run(line, place);
+  /** The view only chooses the gate, because a refund may have freed a seat, and a repeated request may own the last one. */
+  #gateOf({ rides, seats, passes }: NewOrder): Gate {
+    const { catalogue } = this;
+    const { order, admitted, soldOut } = this.#gates;
+    if (rides.some((ride) => catalogue.looksSoldOut(ride.offer, ride.class, seats))) return soldOut;
+    return passes.some((pass) => rides.some(({ offer }) => catalogue.looksAdmitted(offer, pass)))
+      ? admitted
+      : order;
   }
 }
+
+const lineOf = ({ rides: [first] }: NewOrder): string => (first ? tripOfOfferId(first.offer).run.line : '');

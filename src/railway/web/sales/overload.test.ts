@@ -1,5 +1,5 @@
 /** Floods the gateway and the order service of a simulated cluster with orders. */
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import {
   FARE,
   headerIdentity,
@@ -8,6 +8,7 @@ import {
   simGateway,
 } from '../../../../test/web/sim-gateway.js';
 import { RailkvError } from '../../../client/index.js';
+import { pb } from '../../../proto/index.js';
 import { offerIdOf, tripOfOfferId } from '../../sales/ids.js';
 import { apiApp } from '../api/app.js';
 import { refusesOrderEarly } from '../api/early-refusal.js';
@@ -28,8 +29,10 @@ afterEach(() => {
 });
 
 const orderOf = (name: string) => ({ offer, class: 'second', passengers: [{ id: name }], price: FARE });
-const place = (name: string): Promise<BuyerOrder> =>
-  sim.sales.place({ name }, { ...orderOf(name), key: `key-of-${name}` });
+const place = (name: string, pass?: string): Promise<BuyerOrder> =>
+  sim.sales.place({ name }, { ...orderOf(name), key: `key-of-${name}`, pass });
+const isRefused = (order: object) =>
+  refusesOrderEarly(sim.sales, '/v1/orders', Buffer.from(JSON.stringify(order)));
 
 /** Sends the orders of many buyers together, and counts their outcomes. */
 async function crowd(
@@ -102,8 +105,6 @@ it('keeps orders that look sold out apart from the others, and lets the leader d
 });
 
 it('refuses the excess of a flood from its body alone, but no order for another line and no invalid one', async () => {
-  const isRefused = (order: object) =>
-    refusesOrderEarly(sim.sales, '/v1/orders', Buffer.from(JSON.stringify(order)));
   const trip = tripOfOfferId(offer);
   const elsewhere = { ...orderOf('bob'), offer: offerIdOf({ ...trip, run: { ...trip.run, line: 'other' } }) };
   stallCrowd();
@@ -134,4 +135,52 @@ it('refuses nothing because the bank is slow', async () => {
   const payments = crowd(300, () => sim.sales.pay({ name: 'alice' }, id));
   expect(await crowd(20, place)).toEqual({ OK: 20 });
   expect(await payments).toEqual({ OK: 300 });
+});
+
+describe('in a waiting room', () => {
+  const join = async (name: string) => (await sim.sales.rooms.join({ name }, 'spring')).pass;
+  let passes: Map<string, string>;
+  beforeEach(async () => {
+    await sim.railway.operations.setSettings({ sales: pb.SalesMode.SALES_MODE_PAID });
+    const opensMs = sim.gateway.clock.wallMs() + 2_000;
+    await sim.railway.rooms.create({ id: 'spring', date: JOURNEY.date, opensMs, endsMs: opensMs + 600_000 });
+    sim.services.rooms.start();
+    await sim.sleep(3_000);
+    passes = new Map();
+    await crowd(150, async (name) => passes.set(name, await join(name)));
+    await sim.sleep(15_000);
+  });
+
+  it('takes as many orders of admitted buyers as the order service takes from scripts', async () => {
+    stallCrowd();
+    expect(await crowd(150, (name) => place(name, passes.get(name)))).toEqual({
+      SOLD_OUT: 128,
+      SERVER_BUSY: 22,
+    });
+  });
+
+  it('serves an admitted buyer through a flood of orders with a copy of the pass', async () => {
+    const pass = await join('bob');
+    await sim.sleep(3_000);
+    const { rooms } = sim.services;
+    const admit = rooms.admit.bind(rooms);
+    vi.spyOn(rooms, 'admit').mockImplementation(async (...call) => {
+      if (call[1] !== 'bob') await sim.sleep(2_500);
+      return await admit(...call);
+    });
+    const flood = crowd(600, (name) => place(name, pass));
+    await sim.sleep(200);
+    const trip = tripOfOfferId(offer);
+    const otherDay = offerIdOf({ ...trip, run: { ...trip.run, date: '2026-12-03' } });
+    const waiting = pass.split('.').with(2, '99999').join('.');
+    const changes = [{ pass }, {}, { pass: waiting }, { pass, offer: otherDay }];
+    expect(changes.map((each) => isRefused({ ...orderOf('bob'), ...each }))).toEqual([
+      false,
+      true,
+      true,
+      true,
+    ]);
+    expect((await place('bob', pass)).order.state).toBe('held');
+    expect(await flood).toEqual({ PASS_REQUIRED: 16, SERVER_BUSY: 584 });
+  });
 });

@@ -25,6 +25,7 @@ import {
 } from '../../../client/index.js';
 import { isLoopback } from '../../../edge/address.js';
 import { DOCUMENT_SHAPE } from '../../../proto/passenger-document.js';
+import { isPassOf } from '../../../proto/room-pass.js';
 import { readJourney } from '../../sales/booking/journey.js';
 import { orderIdOf, referenceOfOrderId, tripOfOfferId } from '../../sales/ids.js';
 import { awaitsProvider, type ReadOrder, viewOrder } from '../../sales/order-view.js';
@@ -38,7 +39,7 @@ import { type TicketStyle, ticketStyle } from '../../sales/ticket/ticket-documen
 import type { Buyer, Gateway } from '../gateway.js';
 import { type CacheCounters, LoadCache } from '../search/load-cache.js';
 import type { Catalogue } from './catalogue.js';
-import { type OrderClass, OrderGates } from './order-gates.js';
+import { type NewOrder, type OrderClass, OrderGates } from './order-gates.js';
 import type {
   BookingRequest,
   BuyerOrder,
@@ -159,9 +160,9 @@ export class Sales {
   async place(buyer: Buyer, request: OrderRequest): Promise<BuyerOrder> {
     const { price, replaces } = request;
     // A correction may need only the seats that it already holds.
-    const name = replaces ? 'order' : this.gates.classOf([request], request.passengers.length);
+    const seats = replaces ? 0 : request.passengers.length;
     try {
-      return await this.#book(name, buyer, request, [request], async (options) => {
+      return await this.#book(buyer, request, [request], seats, async (options) => {
         const order = {
           ...options,
           ...trainOf(request),
@@ -188,8 +189,7 @@ export class Sales {
   placeItinerary(buyer: Buyer, request: ItineraryOrder): Promise<BuyerOrder> {
     const { legs, returnLegs = [], price } = request;
     const rides = [...legs, ...returnLegs];
-    const name = this.gates.classOf(rides, request.passengers.length);
-    return this.#book(name, buyer, request, rides, async (options) =>
+    return this.#book(buyer, request, rides, request.passengers.length, async (options) =>
       this.gateway.railkv.orders.placeItinerary({
         ...options,
         legs: legs.map(trainOf),
@@ -206,7 +206,7 @@ export class Sales {
    */
   placeWaiting(buyer: Buyer, request: WaitlistOrder): Promise<BuyerOrder> {
     const { choices, price, waitUntilMs } = request;
-    return this.#book('order', buyer, request, choices, async (options) =>
+    return this.#book(buyer, request, choices, 0, async (options) =>
       this.gateway.railkv.orders.placeWaiting({
         ...options,
         choices: choices.map(trainOf),
@@ -233,7 +233,7 @@ export class Sales {
     quote: Pick<ChangeQuote, 'toPay' | 'back'>,
     change: TicketChange & BookingRequest,
   ): Promise<BuyerOrder> {
-    return this.#book('order', buyer, change, [change], (options) => {
+    return this.#book(buyer, change, [change], 0, (options) => {
       const wanted = { ...options, ...trainOf(change), ...selection(buyer, change.passengers) };
       return this.gateway.railkv.orders.change(referenceOfOrderId(id), quote, wanted);
     });
@@ -396,16 +396,17 @@ export class Sales {
 
   /** Admits and runs a call that creates orders on `rides`, and drops the cached prices or seats that its refusal proves wrong. */
   async #book(
-    name: OrderClass,
     buyer: Buyer,
-    { key, passes }: BookingRequest,
+    request: BookingRequest & Pick<OrderRequest, 'pass'>,
     rides: readonly Ride[],
+    seats: NewOrder['seats'],
     place: (options: BookingOptions) => Promise<PlacedOrder>,
   ): Promise<BuyerOrder> {
+    const { key, passes } = request;
     if (!KEY_SHAPE.test(key)) throw invalidField('key', 'the key must be 8 to 64 letters, digits, _ or -');
-    const line = rides[0] ? tripOfOfferId(rides[0].offer).run.line : '';
+    const own = (passes ?? []).concat(request.pass ?? []).filter((pass) => isPassOf(pass, buyer.name));
     try {
-      const placed = await this.gates.run(name, line, async () => {
+      const placed = await this.gates.run({ rides, seats, passes: own }, async () => {
         const allowed =
           passes &&
           (await Promise.all(passes.map(async (pass) => (await this.rooms.passOf(buyer, pass)) ?? '')));
