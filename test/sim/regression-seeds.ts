@@ -325,4 +325,11 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     shared: true,
     found: 'in a checker: it missed a superseded request that left the history while group 0 had no leader',
   },
+  {
+    seed: 201280958,
+    services: true,
+    links: true,
+    found:
+      'in a checker: it forbade a learner from before an upgrade that the child of a split had inherited',
+  },
 ];

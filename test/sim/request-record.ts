@@ -55,6 +55,8 @@ interface Write<Value> {
 /** A request as it concerns one group. */
 interface Entry extends Omit<Write<never>, 'values'> {
   readonly request: Request;
+  /** Whether the request was acknowledged while the group was part of the one that it names. */
+  readonly isRecorded: boolean;
 }
 
 const NEVER = Number.POSITIVE_INFINITY;
@@ -177,9 +179,9 @@ export class RequestRecord implements Checker {
       const splitMs = untilMs.get(request.group ?? group);
       if (splitMs === undefined || beganMs > splitMs) return [];
       const supersededMs = this.#supersededMs(request, [...untilMs.keys()]);
-      const certain =
-        acknowledged && supersededMs === undefined && Math.max(endedMs, carriedOutMs) <= splitMs;
-      return [{ request, certain, beganMs, endedMs: Math.max(endedMs, supersededMs ?? 0) }];
+      const isRecorded = acknowledged && endedMs <= splitMs;
+      const certain = isRecorded && supersededMs === undefined && carriedOutMs <= splitMs;
+      return [{ request, isRecorded, certain, beganMs, endedMs: Math.max(endedMs, supersededMs ?? 0) }];
     });
   }
 
@@ -219,12 +221,12 @@ export class RequestRecord implements Checker {
   /** Whether a data group may end with a learner on the node (true), without one (false), or both. */
   learner(group: number, node: string): boolean[] {
     const writes = this.#entries(group).flatMap((entry): Write<boolean>[] => {
-      const { asked, acknowledged } = entry.request;
+      const { asked } = entry.request;
       if (asked.kind === 'removeReplica' && asked.node === node) return [{ ...entry, values: [false] }];
       if (arrivalOf(asked) !== node) return [];
       if (asked.kind === 'addReplica' && asked.learner === true) return [{ ...entry, values: [true] }];
-      // An unrecorded change that its leader forgets leaves a learner behind.
-      return [{ ...entry, values: acknowledged || !this.mayForget ? [false] : [false, true] }];
+      // An unrecorded change that its leader forgets leaves a learner behind, which the child of a split inherits.
+      return [{ ...entry, values: entry.isRecorded || !this.mayForget ? [false] : [false, true] }];
     });
     return allowed(false, writes);
   }
