@@ -56,3 +56,15 @@ describe('a group with many changed runs', () => {
     expect(encoded()).toEqual([]);
   });
 });
+
+it('counts a refault when a sale reloads the orders of an evicted run, and only then', () => {
+  const { replica, buyAll } = groupOf(3);
+  const { cache } = replica;
+  buyAll();
+  replica.checkpoint();
+  cache.trim(0);
+  expect(cache.refaults).toBe(0);
+  buyAll();
+  buyAll();
+  expect(cache.refaults).toBe(3);
+});
