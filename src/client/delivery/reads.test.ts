@@ -229,22 +229,38 @@ test('a leader that does not answer is not asked again by the next short read', 
   expect(await read()).toBeDefined();
 });
 
-test.each([
-  ['every replica lacks the group', [], 3],
-  ['a node knows newer members', [2], 1],
-])('the route from a split is looked up again once %s', async (_, confVersions, refusals) => {
-  const client = await withKeys();
-  const { cluster, railkv, run } = client;
-  const routeAt = (confVersion: number) =>
-    new pb.Route({ ...cluster.group(1).route, epoch: { confVersion, rangeVersion: 2 } });
-  await run(railkv.kv.get('k', { read: 'stale' }));
-  cluster.group(1).route = routeAt(2);
-  cluster.answer(KV.get, ({ routed }) => {
-    if (routed?.epoch?.rangeVersion === 1)
-      throw new RailkvError('EPOCH_STALE', 'it was split', { routes: [routeAt(1)] });
-    if (routed?.epoch?.confVersion === 2) return { found: false };
-    throw new RailkvError('GROUP_NOT_FOUND', 'it is not here', { routes: confVersions.map(routeAt) });
+describe('the route from a split is looked up again', () => {
+  /** Reads from a group that has moved since its split, and returns the number of refusals by its former replicas. */
+  async function refusals(refuse: (address: string, moved: pb.Route) => RailkvError): Promise<number> {
+    const client = await withKeys();
+    const { cluster, railkv, run } = client;
+    const routeAt = (confVersion: number) =>
+      new pb.Route({ ...cluster.group(1).route, epoch: { confVersion, rangeVersion: 2 } });
+    await run(railkv.kv.get('k', { read: 'stale' }));
+    cluster.group(1).route = routeAt(2);
+    cluster.answer(KV.get, ({ routed }, address) => {
+      if (routed?.epoch?.rangeVersion === 1)
+        throw new RailkvError('EPOCH_STALE', 'it was split', { routes: [routeAt(1)] });
+      if (routed?.epoch?.confVersion === 2) return { found: false };
+      throw refuse(address, routeAt(2));
+    });
+    await run(railkv.kv.get('k', { read: 'stale', timeoutMs: 10_000 }));
+    return asked(client).slice(2, -1).length;
+  }
+  const missing = (...routes: pb.Route[]) => new RailkvError('GROUP_NOT_FOUND', 'it is not here', { routes });
+
+  test('once a node knows newer members', async () => {
+    expect(await refusals((_, moved) => missing(moved))).toBe(1);
   });
-  await run(railkv.kv.get('k', { read: 'stale' }));
-  expect(asked(client).slice(2, -1)).toHaveLength(refusals);
+
+  test('once every replica lacks the group', async () => {
+    expect(await refusals(() => missing())).toBe(3);
+  });
+
+  test('after some seconds if the last replica is corrupt', async () => {
+    const corrupt = new RailkvError('REPLICA_DAMAGED', 'it is corrupt');
+    expect(await refusals((address) => (address === addressOf('n3') ? corrupt : missing()))).toBeGreaterThan(
+      3,
+    );
+  });
 });

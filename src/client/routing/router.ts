@@ -29,6 +29,8 @@ const KEYS_PER_LOOKUP_MAX = 256;
 const LEADER_CHECK_TIMEOUT_MS = 1_000;
 /** How long the result of a leader check is cached, so that all commands that the same leader rejects share one check. */
 const LEADER_CHECK_TTL_MS = 250;
+/** A replica that lacks the child of a split for longer than this may have lost it, so the route is checked with a lookup. */
+const SPLIT_LAG_MS = 5_000;
 
 interface Lookup {
   readonly key: Uint8Array;
@@ -57,7 +59,7 @@ export class Router {
   /** The latest leader check of each group. */
   readonly #leaderChecks = new Map<number, LeaderCheck>();
   /** For each route that came with EPOCH_STALE, the addresses that have reported since then that they lack its group. */
-  readonly #lacking = new WeakMap<Route, Set<string>>();
+  readonly #halves = new WeakMap<Route, { readonly sinceMs: number; readonly lacking: Set<string> }>();
   #batch: Lookup[] = [];
 
   constructor(
@@ -119,8 +121,7 @@ export class Router {
         this.#invalidate(route);
         return false;
       case 'GROUP_NOT_FOUND':
-        if (this.#lagsBehindSplit(error, route, address)) leaders.forget(route.group, address);
-        else this.#invalidate(route);
+        this.#learnMissing(error, route, address);
         return false;
       case 'ACK_QUORUM_AWAY':
         return this.isReplaced(route, address);
@@ -134,21 +135,32 @@ export class Router {
   }
 
   #insertHalves(routes: readonly Route[]): boolean {
-    for (const route of routes) this.#lacking.set(route, new Set());
+    const sinceMs = this.context.env.clock.monotonicMs();
+    for (const route of routes) this.#halves.set(route, { sinceMs, lacking: new Set() });
     return this.insert(routes);
   }
 
   /**
-   * Whether a node may lack a group only because it has not applied the split that created it. The route must then be kept for the
-   * other replicas, because a lookup cannot replace it until the placement driver has recorded the split.
+   * Discards the route, unless the node may just not have applied the split that created the group. The route must then be kept for
+   * the other replicas, because a lookup cannot replace it until the placement driver has recorded the split.
    */
-  #lagsBehindSplit({ routes }: RailkvError, route: Route, address: string): boolean {
-    const { directory } = this.context;
-    const lacking = this.#lacking.get(route)?.add(address);
-    if (lacking === undefined || routes.some((placed) => isOlder(route, routeFrom(placed)))) return false;
-    return directory
-      .addressesOf(route.replicas)
-      .some((each) => !lacking.has(each) && !directory.isUnavailable(each));
+  #learnMissing({ routes }: RailkvError, route: Route, address: string): void {
+    const { directory, leaders, env } = this.context;
+    const half = this.#halves.get(route);
+    half?.lacking.add(address);
+    const isKept =
+      half !== undefined &&
+      !routes.some((placed) => isOlder(route, routeFrom(placed))) &&
+      directory
+        .addressesOf(route.replicas)
+        .some((each) => !half.lacking.has(each) && !directory.isUnavailable(each));
+    if (!isKept) {
+      this.#invalidate(route);
+      return;
+    }
+    leaders.forget(route.group, address);
+    // No call waits for this lookup, and the next refusal repeats it.
+    if (env.clock.monotonicMs() - half.sinceMs > SPLIT_LAG_MS) this.#load(route.range.start).catch(() => {});
   }
 
   /** Keeps a newer route, because each of the many calls that used the old one would otherwise discard it again. */
