@@ -8,6 +8,7 @@
  * requests and unknown outcomes leave several allowed values.
  */
 import type { GroupChange, GroupChangeProgress } from '../../src/client/routing/cluster-types.js';
+import { LEVEL_OF } from '../../src/proto/versions.js';
 import { describeChange } from '../../src/server/host/membership/group-change.js';
 import { hostRowOf } from '../../src/server/host/replica/host-row.js';
 import type { HostedReplica } from '../../src/server/host/replica/hosted-replica.js';
@@ -31,6 +32,8 @@ export interface Request {
   /** The text under which `railkv group show` lists the request. */
   readonly text: string;
   readonly beganMs: number;
+  /** True if a node was below the cluster level that records requests when the request began. */
+  readonly predatesRecords: boolean;
   /** When the administrator got the last response. It is infinite while the request may still be recorded. */
   endedMs: number;
   /** Whether the cluster acknowledged that it has recorded the request. */
@@ -55,7 +58,7 @@ interface Write<Value> {
 /** A request as it concerns one group. */
 interface Entry extends Omit<Write<never>, 'values'> {
   readonly request: Request;
-  /** Whether the request was acknowledged while the group was part of the one that it names. */
+  /** False also if the request began before the upgrade that records requests, and was acknowledged after the group was split off. */
   readonly isRecorded: boolean;
 }
 
@@ -84,6 +87,7 @@ export class RequestRecord implements Checker {
       asked,
       text: textOf(asked),
       beganMs: this.cluster.time.nowMs,
+      predatesRecords: this.cluster.live().some(({ running }) => running.core.view.level < LEVEL_OF.intents),
       endedMs: NEVER,
       acknowledged: false,
       carriedOutMs: NEVER,
@@ -179,8 +183,9 @@ export class RequestRecord implements Checker {
       const splitMs = untilMs.get(request.group ?? group);
       if (splitMs === undefined || beganMs > splitMs) return [];
       const supersededMs = this.#supersededMs(request, [...untilMs.keys()]);
-      const isRecorded = acknowledged && endedMs <= splitMs;
-      const certain = isRecorded && supersededMs === undefined && carriedOutMs <= splitMs;
+      const isRecorded = acknowledged && (!request.predatesRecords || endedMs <= splitMs);
+      const certain =
+        acknowledged && supersededMs === undefined && Math.max(endedMs, carriedOutMs) <= splitMs;
       return [{ request, isRecorded, certain, beganMs, endedMs: Math.max(endedMs, supersededMs ?? 0) }];
     });
   }
