@@ -139,7 +139,7 @@ it('keeps selling while several lines have no quorum', async () => {
 
 it('gives a lower class only its floor while a higher class is congested', async () => {
   const { offer, gate, gateWith } = scene(200);
-  const lower = { perSecond: 400, gate: gateWith({ floor: 4, yieldsTo: gate }) };
+  const lower = { perSecond: 400, gate: gateWith({ floor: 4, yieldsTo: [gate] }) };
   await offer(2, lower);
   await offer(5, lower, { perSecond: 400 });
   const [low, high] = await offer(4, lower, { perSecond: 400 });

@@ -26,8 +26,8 @@ const BUSY = new RailkvError(
 );
 
 export interface GatePolicy extends DelayPolicy, QueueLimits {
-  /** The gate of a higher class. While it is behind, this class gets only its floor. */
-  readonly yieldsTo?: Gate;
+  /** The gates of higher classes. While one is behind, this class gets only its floor. */
+  readonly yieldsTo?: readonly Gate[];
   /** Returns how much work of a higher class is in progress without a gate. It lowers the limit, down to the floor. */
   readonly backlog?: () => number;
   /** Whether an error is the normal result of this work. Other errors are not measured, because they may cost nothing or be timeouts. */
@@ -152,7 +152,7 @@ export class Gate {
   #currentLimit(nowMs: number): number {
     const { floor, yieldsTo, backlog } = this.policy;
     const limit = this.#limit.current(nowMs) - (backlog?.() ?? 0);
-    return yieldsTo?.isBehind ? floor : Math.max(floor, limit);
+    return yieldsTo?.some(({ isBehind }) => isBehind) ? floor : Math.max(floor, limit);
   }
 
   /** Whether the partitions other than the busiest are below the limit together. */

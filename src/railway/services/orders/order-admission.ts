@@ -37,7 +37,7 @@ export class OrderAdmission {
     this.#soldOut = new Gate(
       {
         ...SOLD_OUT,
-        yieldsTo: this.#orders,
+        yieldsTo: [this.#orders],
         isResult: (error) => hasReason(error, 'SOLD_OUT'),
         onRefused: () => this.refused['sold-out']++,
       },

@@ -38,7 +38,7 @@ export class OrderGates {
     const soldOut = new Gate(
       {
         ...SOLD_OUT,
-        yieldsTo: order,
+        yieldsTo: [order, admitted],
         isResult: (error) => hasReason(error, 'SOLD_OUT'),
         onRefused: () => onRefused('sold-out'),
       },
