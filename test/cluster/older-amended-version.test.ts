@@ -42,6 +42,8 @@ async function open(old: OlderFixture, servicesYaml = ''): Promise<Stage> {
   const barcodeKey = `  barcodeKeyFrom: ${join(directory, 'keys', 'barcode.key')}\n`;
   appendFileSync(join(directory, 'services.yaml'), barcodeKey + servicesYaml);
   await start(stage.bank, ...stage.services);
+  // The service may register late, because the node lists its former address until group 0 has recorded the new one.
+  await expect.poll(() => stage.railkv.orders.available(), POLL).toBe(true);
   await expect
     .poll(async () => (await old.run('status')).json, POLL)
     .toMatchObject({ level: VERSIONS.level });

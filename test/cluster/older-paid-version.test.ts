@@ -69,6 +69,7 @@ async function expectWhole(old: OlderFixture): Promise<void> {
   await expectKeys(old, stage);
 
   await start(stage.bank, stage.receivers, stage.services[0]!);
+  await expect.poll(() => stage.railkv.orders.available(), POLL).toBe(true);
   await old.replay(script.reads);
   await expectOrdersGoOn(old);
   await start(stage.services[1]!);
