@@ -72,7 +72,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-it('railkv-client works alone, in under 25 MB and without native code', async () => {
+it('railkv-client sells a ticket alone, in under 25 MB and without native code', async () => {
   const alone = await installed('alone', clientFile);
   const modules = join(alone, 'node_modules');
   const { dependencies } = JSON.parse(readFileSync(join(modules, 'railkv-client/package.json'), 'utf8'));
@@ -82,6 +82,16 @@ it('railkv-client works alone, in under 25 MB and without native code', async ()
   expect(paths.reduce((sum, path) => sum + statSync(join(modules, path)).size, 0)).toBeLessThan(25e6);
   const code = `const { connect, RailkvError } = require('railkv-client'); ${exercise()}.then(console.log)`;
   expect(await run(alone, process.execPath, '-e', code)).toBe(EXPECTED);
+
+  const date = new Date(Date.now() + 4 * 86_400_000).toISOString().slice(0, 10);
+  const feed = [join(projectRoot, 'examples/sample-feed'), '--from', date, '--days', '1'];
+  await run(app, 'npx', 'railkv', 'timetable', 'import', ...feed, '--cluster', cluster.seeds.join());
+  const sale = `require('railkv-client').connect({ seeds: ${JSON.stringify(cluster.seeds)}, caller: 'app' }).then(async (railkv) => {
+    const { offers } = await railkv.tickets.search({ from: 'VNP', to: 'AOH', date: '${date}' });
+    console.log((await railkv.tickets.buy({ offer: offers[0], class: 'second', passengers: ['P1'] })).state);
+    await railkv.close();
+  })`;
+  expect(await run(alone, process.execPath, '-e', sale)).toBe('sold');
 });
 
 describe.each(NAMES)('%s', (name) => {

@@ -19,7 +19,7 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 });
 });
 
-it('is installed from a git address with its command, which starts a cluster in an empty folder', async () => {
+it('is installed from a git address with its command, which starts a cluster in an empty folder and sells a ticket', async () => {
   writeFileSync(join(folder, 'package.json'), '{}');
   const install = ['install', '--no-audit', '--no-fund', '--prefer-offline', `git+file://${projectRoot}`];
   const installed = await watch('npm', install, { cwd: folder }).ended;
@@ -40,6 +40,9 @@ it('is installed from a git address with its command, which starts a cluster in 
   expect(await watch('npx', ['railkv', 'kv', 'put', 'a', 'b'], { cwd: folder }).ended).toMatchObject({
     code: 0,
   });
+  const buy = 'railkv buy --train G105 --from VNP --to AOH --date +4d --class second --passenger P1';
+  const bought = await watch('npx', buy.split(' '), { cwd: folder }).ended;
+  expect(bought.out, bought.err).toMatch(/^sold +CNY 553\.00 +G105/m);
 
   // The shop runs too, with the assets that the build copies and those that come from a dependency.
   const shop = /^ +Shop +(\S+)/m.exec(running.out)?.[1];
