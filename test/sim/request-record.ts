@@ -87,7 +87,9 @@ export class RequestRecord implements Checker {
       asked,
       text: textOf(asked),
       beganMs: this.cluster.time.nowMs,
-      predatesRecords: this.cluster.live().some(({ running }) => running.core.view.level < LEVEL_OF.intents),
+      predatesRecords: this.cluster
+        .live()
+        .some((node) => node.replicas().length > 0 && node.running.core.view.level < LEVEL_OF.intents),
       endedMs: NEVER,
       acknowledged: false,
       carriedOutMs: NEVER,
