@@ -202,6 +202,7 @@ const LEVELS: readonly { readonly entry: number; readonly placement: number }[] 
   { entry: 18, placement: 13 },
   { entry: 18, placement: 13 },
   { entry: 19, placement: 13 },
+  { entry: 19, placement: 13 },
 ];
 
 /** The cluster level that introduced each feature. A feature may be used once the cluster has reached that level. */
