@@ -71,6 +71,7 @@ export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, () 
     leaders: async () => (await import('./commands/leaders.js')).addLeaders,
     operator: async () => (await import('./commands/operator/operator.js')).addOperator,
     maintenance: async () => (await import('./commands/maintenance.js')).addMaintenance,
+    level: async () => (await import('./commands/level.js')).addLevel,
   },
   'Back up, repair': {
     backup: async () => (await import('./commands/backup/backup.js')).addBackup,

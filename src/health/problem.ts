@@ -24,6 +24,7 @@ export const PROBLEM_KINDS = [
   'clock',
   'certificate',
   'versions-differ',
+  'level-held',
   'leaders-outside-zone',
   'no-order-service',
   'no-payment-service',

@@ -17,6 +17,7 @@ import {
 import { nextForDiverged } from './diverged.js';
 import { startNode } from './jobs.js';
 import { leaderZoneProblems } from './leader-zones.js';
+import { levelHoldNotes } from './level-hold.js';
 import { declaredLost, nextForUnreachable } from './lost-nodes.js';
 import { Network, networkProblems } from './network.js';
 import { outboxProblems } from './outbox.js';
@@ -36,6 +37,7 @@ const RELOAD_SHARE_MAX = 0.2;
 
 const NOTES: readonly string[] = [
   'versions-differ',
+  'level-held',
   'leaders-outside-zone',
   'node-overloaded',
   'single-replica',
@@ -66,6 +68,7 @@ export const problemsOf = (view: SalesView, replication?: Replication): Problem[
   ...outboxProblems(view),
   ...backupProblems(view),
   ...overloadNotes(view),
+  ...levelHoldNotes(view),
   ...replicationNotes(view, replication),
   ...unpricedSales(view),
 ];

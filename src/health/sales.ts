@@ -8,6 +8,7 @@ import { shellWord } from '../text/shell-word.js';
 import { ambiguousProblems, findAmbiguous, unamendedProblems } from './ambiguous-trains.js';
 import { type ClusterView, clusterTimeMs, NODE_TIMEOUT_MS } from './cluster-view.js';
 import { findJobs, type JobView, jobProblems, missingProcesses, unstartedBackup } from './jobs.js';
+import { isLevelHeld } from './level-hold.js';
 import { type Blocker, findBlocker } from './on-sale.js';
 import { askGivenUp, type OutboxView, startServices } from './outbox.js';
 import type { Problem } from './problem.js';
@@ -38,6 +39,8 @@ export interface SalesView extends OutboxView {
   readonly suspended?: readonly RunSummary[];
   /** The periodic jobs of the deployment. */
   readonly jobs?: readonly JobView[];
+  /** Whether an operator holds the cluster level. Undefined if that could not be read. */
+  readonly levelHeld?: boolean | undefined;
 }
 
 /** Adds the service processes and the state of the timetable to a view of the nodes. */
@@ -47,14 +50,15 @@ export async function viewSales(
   { timeoutMs = NODE_TIMEOUT_MS }: { readonly timeoutMs?: number },
 ): Promise<SalesView> {
   const call = { timeoutMs };
-  const [listed, disconnected, givenUp, jobs] = await Promise.all([
+  const [listed, disconnected, givenUp, jobs, levelHeld] = await Promise.all([
     askServices(client, view.cluster.services, call),
     askDisconnected(client, view, call),
     askGivenUp(client, view, call),
     findJobs(client, view, call),
+    isLevelHeld(client, call),
   ]);
   const services = [...listed, ...disconnected].map((each) => withoutStoppedNodes(each, view));
-  const known = { ...view, services, givenUp, jobs };
+  const known = { ...view, services, givenUp, jobs, levelHeld };
   let lines: readonly Line[] | undefined;
   try {
     lines = await client.tickets.lines(call);

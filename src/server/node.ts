@@ -13,6 +13,8 @@ import { endProcess } from '../env/end-process.js';
 import type { Env } from '../env/env.js';
 import { RailkvError } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
+import { LEVEL_HOLD_KEY } from '../proto/level-hold.js';
+import { KEYS } from '../proto/services.js';
 import { nodeFromWire, placementGroup } from '../shard/descriptor.js';
 import type { Disk } from '../store/engine.js';
 import type { StoreLimits } from '../store/limits.js';
@@ -143,6 +145,7 @@ export class RailNode implements NodeRef {
       store,
       transport,
       onScrub,
+      readHold: (deadlineMs) => this.#isLevelHeld(deadlineMs),
       memory: memory ?? { known() {}, removed: (why) => endProcess(env, why) },
     });
     this.#core = core;
@@ -151,6 +154,13 @@ export class RailNode implements NodeRef {
     core.neighbours.begin();
     core.start();
     env.log.info({ incarnation: store.incarnation, groups: core.host.size }, 'node started');
+  }
+
+  /** Reads the hold with a typed call, because the group of its key may have no replica on this node. */
+  async #isLevelHeld(deadlineMs: number): Promise<boolean> {
+    const request = { key: LEVEL_HOLD_KEY };
+    const response = await this.services.typed.call(KEYS.get.path, THIS_NODE, '', request, deadlineMs);
+    return (response as pb.GetKeyResponse.$Properties).found === true;
   }
 
   #recover(core: NodeCore): void {

@@ -2,7 +2,9 @@
  * The cluster level: a feature gate that says which behavior of newer versions is enabled. It is part of group 0's state. It is
  * raised by a log entry that shows that every node supports the new level, and it is never lowered.
  */
+
 import type { pb } from '../proto/index.js';
+import { UNLESS_HELD } from '../proto/level-hold.js';
 import { formatsOf, levelFromWire } from '../proto/versions.js';
 import type { PlacedNode } from './descriptor.js';
 import type { PlacementAnswer } from './placement-answer.js';
@@ -76,6 +78,6 @@ export function refusedAt(
   const members = nodes.filter(({ state }) => state !== 'removed').map(({ node }) => node);
   return refuse(
     'VERSION_TOO_OLD',
-    `the cluster is at level ${level}, which does not support this command: it is enabled automatically once each of ${members.join(', ')} runs a version that supports it (railkv status shows which nodes to upgrade)`,
+    `the cluster is at level ${level}, which does not support this command: it is enabled automatically once each of ${members.join(', ')} runs a version that supports it, ${UNLESS_HELD}`,
   );
 }

@@ -116,6 +116,7 @@ export function statusJson(
     replicas: cluster.defaultReplicas,
     ackQuorum: cluster.defaultAckQuorum,
     level: clusterLevel(nodes) ?? null,
+    levelHeld: view.levelHeld ?? null,
     sales: cluster.sales,
     services: [...cluster.services],
     serviceProcesses: view.services.map(({ address, status }) => ({

@@ -56,7 +56,7 @@ export class FakeTerminal implements Terminal {
 export interface FakeApis {
   /** If `lines` is omitted, the fake client reports no lines, and therefore none with fares. The same holds for `stations`. */
   readonly tickets?: Partial<TicketsApi>;
-  /** If `scan` is omitted, the fake client has no keys. */
+  /** If `scan` or `get` is omitted, the fake client has no keys. */
   readonly kv?: Partial<KvApi>;
   readonly cluster?: Partial<ClusterApi>;
   readonly operations?: Partial<OperationsApi>;
@@ -89,7 +89,12 @@ export function fakeClient(apis: FakeApis): RailkvClient & { closed: boolean } {
       { lines: () => Promise.resolve([]), stations: () => Promise.resolve([]), ...apis.tickets },
       'tickets',
     ),
-    kv: strict<KvApi>(apis.kv?.scan ? apis.kv : { scan: () => each([]), ...apis.kv }, 'kv'),
+    kv: strict<KvApi>(
+      apis.kv?.scan && apis.kv.get
+        ? apis.kv
+        : { scan: () => each([]), get: () => Promise.resolve(undefined), ...apis.kv },
+      'kv',
+    ),
     cluster: strict<ClusterApi>(apis.cluster ?? {}, 'cluster'),
     operations: strict<OperationsApi>(apis.operations ?? {}, 'operations'),
     orders: strict<OrdersApi>(

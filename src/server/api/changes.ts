@@ -4,10 +4,12 @@
  * A cursor contains the group's revision at its last page, and a replica responds only once it has reached that revision. No item
  * therefore goes back, whichever replica serves the next page.
  */
+
 import { authoriseRange } from '../../edge/identity/permissions.js';
 import { CHANGES_WAIT_MS_MAX } from '../../proto/changes.js';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
+import { UNLESS_HELD } from '../../proto/level-hold.js';
 import { lineOfKey, lineRange } from '../../proto/line-ranges.js';
 import type { Caller } from '../../proto/principal.js';
 import { LEVEL_OF } from '../../proto/versions.js';
@@ -212,7 +214,7 @@ function whyBehind(
   if (!isCounting && view.revision > 0 && view.level < LEVEL_OF.revisions)
     throw new RailkvError(
       'VERSION_TOO_OLD',
-      `the change feed needs the cluster to be at level ${LEVEL_OF.revisions}, and it is at level ${view.level}. The level rises automatically once every node runs a version that supports it (railkv status shows the nodes that do not)`,
+      `the change feed needs the cluster to be at level ${LEVEL_OF.revisions}, and it is at level ${view.level}. The level rises automatically once every node runs a version that supports it, ${UNLESS_HELD}`,
     );
   if (cursor !== undefined && cursor.recoveryEpoch < meta.recoveryEpoch)
     throw new RailkvError(

@@ -3,6 +3,7 @@
 import { authoriseKey, authoriseRange, mayUseServiceKeys } from '../../edge/identity/permissions.js';
 import { pb } from '../../proto/index.js';
 import { plainKey } from '../../proto/keys.js';
+import { LEVEL_HOLD_KEY } from '../../proto/level-hold.js';
 import type { Caller } from '../../proto/principal.js';
 import { kvScan, missingKvScan } from '../../store/tickets/reads/plain-scan.js';
 import { kvGet, missingKvGet } from '../../store/tickets/reads/reads.js';
@@ -18,7 +19,7 @@ export class NodeKvService implements KvService {
     request: pb.KvGetRequest.$Properties,
     deadlineMs: number,
   ): Promise<pb.KvGetResponse.$Properties> {
-    authoriseKey(caller, request.key ?? '');
+    if (request.key !== LEVEL_HOLD_KEY) authoriseKey(caller, request.key ?? '');
     const { core } = this.node;
     return readResponse(core, request, deadlineMs, ({ machine, group, isLeader }) => ({
       missing: () => missingKvGet(machine, request),

@@ -2,10 +2,12 @@
  * The checks that reject a command before it is proposed, and the errors that explain why and where to retry. They change no
  * state.
  */
+
 import { mayAdmitToRoom } from '../../../edge/identity/permissions.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { pb } from '../../../proto/index.js';
 import { leaderHintMetadata } from '../../../proto/leader-hint.js';
+import { UNLESS_HELD } from '../../../proto/level-hold.js';
 import { usesLinks } from '../../../proto/order-links.js';
 import { passengerIdRefusal } from '../../../proto/passenger-id.js';
 import type { CallerRole } from '../../../proto/principal.js';
@@ -106,7 +108,7 @@ export class Gates {
     if (revision === 0) return this.#placementUnknown('accept this command');
     return new RailkvError(
       'VERSION_TOO_OLD',
-      `${needed.what}: that needs the cluster to be at level ${needed.level}, and it is at level ${level}. The level rises automatically once every node runs a version that supports it (railkv status shows the nodes that do not)`,
+      `${needed.what}: that needs the cluster to be at level ${needed.level}, and it is at level ${level}. The level rises automatically once every node runs a version that supports it, ${UNLESS_HELD}`,
     );
   }
 

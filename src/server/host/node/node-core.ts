@@ -25,6 +25,7 @@ import { OutboxDispatcher } from '../outbox/outbox-dispatcher.js';
 import { Neighbours } from '../peers/neighbours.js';
 import { type NodeCondition, PeerLiveness } from '../peers/peer-liveness.js';
 import { PeerVersions } from '../peers/peer-versions.js';
+import type { ReadHold } from '../placement/level-raiser.js';
 import { NodeReports } from '../placement/node-reports.js';
 import { PlacementAgent } from '../placement/placement-agent.js';
 import { PlacementDriving } from '../placement/placement-driving.js';
@@ -56,6 +57,7 @@ export interface NodeCoreParts {
   readonly store: NodeStore;
   readonly transport: PeerTransport;
   readonly memory: ClusterMemory;
+  readonly readHold: ReadHold;
   readonly onScrub?: ((group: GroupId) => void) | undefined;
 }
 
@@ -119,7 +121,7 @@ export class NodeCore implements NodeComponents {
   readonly #startedMs: number;
   readonly #ticker: NodeTicker;
 
-  constructor({ config, env, store, transport, memory, onScrub }: NodeCoreParts) {
+  constructor({ config, env, store, transport, memory, readHold, onScrub }: NodeCoreParts) {
     this.config = config;
     this.env = env;
     this.store = store;
@@ -155,7 +157,7 @@ export class NodeCore implements NodeComponents {
     this.receivedReports = new ReceivedReports(this);
     this.orders = new StepOrders(this);
     this.reports = new NodeReports(this, this.versions);
-    this.driving = new PlacementDriving(this);
+    this.driving = new PlacementDriving(this, readHold);
 
     this.#ticker = new NodeTicker(this);
   }

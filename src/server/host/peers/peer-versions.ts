@@ -10,6 +10,7 @@
 import { endProcess } from '../../../env/end-process.js';
 import type { Env } from '../../../env/env.js';
 import type { pb } from '../../../proto/index.js';
+import { UNLESS_HELD } from '../../../proto/level-hold.js';
 import { FORWARDING_PROTOCOL, levelFromWire } from '../../../proto/versions.js';
 import type { ReportedVersion } from '../../../shard/cluster-level.js';
 import type { PlacementView } from '../../../shard/placement-view.js';
@@ -129,7 +130,7 @@ export class PeerVersions {
       old.length === 0
         ? 'every node supports it, so it will be enabled in a moment'
         : `upgrade ${old.join(', ')}; it is enabled automatically once every node supports it`;
-    return `${what} needs the cluster to be at level ${level}, and it is at level ${view.level}: ${remedy}`;
+    return `${what} needs the cluster to be at level ${level}, and it is at level ${view.level}: ${remedy}, ${UNLESS_HELD}`;
   }
 
   #of(node: string): ReportedVersion | undefined {

@@ -14,6 +14,7 @@ import type { PlacementAnswer } from '../../../shard/placement-answer.js';
 import type { NodeStore } from '../../../store/node-store.js';
 import { recoveriesOf } from '../peers/lost-nodes.js';
 import type { PeerVersions } from '../peers/peer-versions.js';
+import { LevelRaiser, type ReadHold } from './level-raiser.js';
 import { type PlacementNode, type PlacementReplica, proposePlacement } from './placement-proposals.js';
 
 export interface DrivingNode extends PlacementNode {
@@ -33,11 +34,16 @@ const ENTRY_MS = 5_000;
 
 export class PlacementDriving {
   readonly driver: PlacementDriver;
+  readonly #raiser: LevelRaiser;
   #term: number | undefined;
   #nextMs = 0;
   #writing = false;
 
-  constructor(private readonly node: DrivingNode) {
+  constructor(
+    private readonly node: DrivingNode,
+    readHold: ReadHold,
+  ) {
+    this.#raiser = new LevelRaiser(node.env, readHold);
     this.driver = new PlacementDriver({
       hearing: node.receivedReports,
       facts: () => {
@@ -81,7 +87,7 @@ export class PlacementDriving {
    */
   #turn({ machine, meta }: PlacementReplica, nowMs: number): DriverTurn {
     const { versions, liveness } = this.node;
-    const raise = versions.raise(machine.view, liveness);
+    const raise = this.#raiser.permit(versions.raise(machine.view, liveness));
     if (raise !== undefined) return { commands: [raise], orders: new Map() };
     if (machine.view.level < LEVEL_OF.operators) return { commands: [], orders: new Map() };
     const { commands, orders } = this.driver.turn(nowMs, this.node.env.clock.wallMs());

@@ -1,0 +1,83 @@
+/** `railkv level hold|release`: keeps the cluster level from rising, so that an upgrade can be taken back. */
+import type { Command } from 'commander';
+import { clusterLevel, viewCluster } from '../../health/cluster-view.js';
+import { pendingLevel } from '../../health/level-hold.js';
+import { LEVEL_HOLD_KEY } from '../../proto/level-hold.js';
+import { type Cli, examples } from '../cli.js';
+import { agree } from '../confirm.js';
+import type { Invocation, Result } from '../invocation.js';
+import { clusterOptions } from '../options.js';
+
+interface ReleaseValues {
+  readonly yes?: true;
+}
+
+export function addLevel(parent: Command, cli: Cli): void {
+  const level = parent
+    .command('level')
+    .description('Hold the cluster level during an upgrade, so that a downgrade stays possible.');
+  const hold = level
+    .command('hold')
+    .description('Keep the cluster level from rising, even when every node supports a higher one.');
+  clusterOptions(hold)
+    .addHelpText(
+      'after',
+      examples(
+        ['railkv level hold'],
+        'Run it before the last node is upgraded. It also works while all nodes run release 0.6. A hold never lowers the level, and it\nlasts until railkv level release. Safe to repeat.',
+      ),
+    )
+    .action(() => cli.run(hold, 'changes', holdLevel));
+  const release = level
+    .command('release')
+    .description('Let the cluster level rise again. After it has risen, an older release cannot start.')
+    .option('--yes', 'do not ask');
+  clusterOptions(release)
+    .addHelpText('after', examples(['railkv level release'], 'Safe to repeat.'))
+    .action((values: ReleaseValues) =>
+      cli.run(release, 'changes', (invocation) => releaseLevel(invocation, values)),
+    );
+}
+
+async function holdLevel(invocation: Invocation): Promise<Result> {
+  const { call, colours } = invocation;
+  const client = await invocation.client();
+  const changed = !(await isHeld(invocation));
+  if (changed) await client.kv.put(LEVEL_HOLD_KEY, 'held', call);
+  // The level is read after the write, so that the output includes a rise that came first.
+  const { nodes } = await viewCluster(client, call, { groups: false });
+  const level = clusterLevel(nodes) ?? null;
+  const pending = pendingLevel(nodes);
+  if (changed && pending !== undefined)
+    invocation.note(
+      `warning: every node already supports level ${pending}, so a rise may have begun before the hold. Check the level with railkv status.\n`,
+    );
+  return {
+    human: `${changed ? colours.green('done') : 'nothing to do:'} the cluster level is held at ${level ?? 'its present value'}\n`,
+    next: 'to keep an upgrade and enable its features: railkv level release',
+    json: { levelHeld: true, level, changed },
+  };
+}
+
+async function releaseLevel(invocation: Invocation, values: ReleaseValues): Promise<Result> {
+  const client = await invocation.client();
+  const changed = await isHeld(invocation);
+  const json = { levelHeld: false, changed };
+  if (!changed) return { human: 'nothing to do: the cluster level is not held\n', json };
+  await agree(
+    'The level rises as soon as every node supports a higher one. After that, the nodes cannot be downgraded.',
+    values,
+    invocation,
+  );
+  await client.kv.delete(LEVEL_HOLD_KEY, invocation.call);
+  return {
+    human: `${invocation.colours.green('done')} the cluster level is no longer held\n`,
+    next: 'see the level: railkv status',
+    json,
+  };
+}
+
+async function isHeld(invocation: Invocation): Promise<boolean> {
+  const { kv } = await invocation.client();
+  return (await kv.get(LEVEL_HOLD_KEY, { ...invocation.call, read: 'linearizable' })) !== undefined;
+}

@@ -1,0 +1,12 @@
+/**
+ * An operator holds the cluster level by creating one plain key, so that an upgrade can be taken back. The level does not rise while
+ * the key exists. Its value has no meaning.
+ *
+ * The hold is a plain key because every release stores one. It can therefore be set before the first node is upgraded, it is
+ * replicated and saved in snapshots, and a release that does not know it ignores it. Only operators and services may write the key,
+ * because it is under `railkv/`. Any caller that reads plain keys may read it, because `railkv status` shows it.
+ */
+export const LEVEL_HOLD_KEY = 'railkv/level-hold';
+
+/** The end of the message of every VERSION_TOO_OLD error that is caused by the cluster level. */
+export const UNLESS_HELD = 'unless the level is held (railkv status shows the nodes to upgrade, and a hold)';
