@@ -43,6 +43,8 @@ export interface StreamEvents<Response> {
 export interface ClientTransport {
   /** True if consecutive calls may belong to different callers, because the application supplies a token for each call. */
   readonly callersVary?: boolean;
+  /** If set, a change feed reads at most this many pages of its backlog concurrently, instead of the default. */
+  readonly backlogReadsMax?: number | undefined;
 
   /**
    * @param address The node's client address, as `host:port`.

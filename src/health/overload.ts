@@ -9,7 +9,7 @@ const REQUESTS: Readonly<Record<string, string>> = {
   poll: 'polls of gateways',
   query: 'searches and scans',
   wait: 'reads of the change feed',
-  bulk: 'reads of whole lines',
+  bulk: 'reads of whole lines and first passes of watches',
 };
 
 export const overloadNotes = ({ nodes }: ClusterView): Problem[] =>

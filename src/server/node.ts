@@ -82,7 +82,7 @@ export class RailNode implements NodeRef {
     const answers = new ResponseCache(options.config.limits.answerBytesMax);
     const forwarder = new Forwarder(this);
     const lines = new RegisteredLines(this, forwarder);
-    this.#changes = new NodeChangesService(this, lines);
+    this.#changes = new NodeChangesService(this, lines, options.scheduler);
     const { audit, answered } = options.forwarded ?? { audit: () => {}, answered: () => {} };
     const methods = new Map<string, RelayedMethod>();
     const limitedAudit = rateLimitRefusals(options.env, audit);
@@ -96,7 +96,7 @@ export class RailNode implements NodeRef {
       operations: new NodeOperationsService(this),
       owed: new NodeOutboxService(this),
       forwarding: forwarder,
-      typed: new NodeTypedService({ node: this, here, forwarder }),
+      typed: new NodeTypedService({ node: this, here, forwarder }, options.scheduler),
     };
     // The methods are added last, because the typed calls are among them and also use them.
     for (const [path, method] of methodsOf(this.services, answered)) methods.set(path, method);

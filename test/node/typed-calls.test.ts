@@ -1,5 +1,6 @@
 /** Tests the typed calls at nodes that have to route and forward them. */
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { WorkScheduler } from '../../src/edge/admission/work-scheduler.js';
 import type { AuditLine } from '../../src/edge/identity/audit.js';
 import { WATCH_READS_MAX } from '../../src/proto/changes.js';
 import type { RailkvError } from '../../src/proto/errors.js';
@@ -437,6 +438,39 @@ describe('a watch', () => {
     stop.abort();
     await cluster.run(200);
     expect([(await ended).done, waiting()]).toEqual([true, 0]);
+  });
+
+  it('reads its first pass as bulk work at each node that handles a page, and later changes immediately', async () => {
+    await start({ replicas: 1, ackQuorum: 1, queuesCalls: true });
+    const [leader, node] = [await cluster.waitForLeader(PLAIN_GROUP), await other()];
+    for (let n = 0; n < 15; n += 1) await call(node, KEYS.put, { key: `k${n}`, value: Buffer.alloc(60_000) });
+    const queued = vi.spyOn(WorkScheduler.prototype, 'run');
+    onTestFinished(() => queued.mockRestore());
+    const bulkJobs = (): number => queued.mock.calls.filter(([{ work }]) => work === 'bulk').length;
+    const local = watch(leader, {});
+    await local.until(15);
+    expect(bulkJobs()).toBe(3);
+    const forwarded = watch(node, {});
+    await forwarded.until(15);
+    expect(bulkJobs()).toBe(3 + 2 * 3);
+    await call(node, KEYS.put, { key: 'later' });
+    for (const each of [local, forwarded]) await each.until(16);
+    expect(bulkJobs()).toBe(3 + 2 * 3);
+  });
+
+  it('reads the backlog of only one group at a time while the node has many watches', async () => {
+    await start({ queuesCalls: true });
+    const node = await other();
+    for (const key of 'dcb') await splitKeys(key);
+    await cluster.run(2_000);
+    for (let n = 0; n < 63; n += 1) await watch(node, { key: 'a' }).until(0);
+    const reads = cluster.nodes.map(({ services }) => vi.spyOn(services.changes, 'keys'));
+    await cluster.finish(watch(node, {}).responses.next());
+    await cluster.run(1_000);
+    const served = reads
+      .flatMap(({ mock }) => mock.settledResults)
+      .filter(({ type }) => type === 'fulfilled');
+    expect(served).toHaveLength(1);
   });
 
   it('is counted by its groups, and waits in more forwarded reads than commands may use', async () => {

@@ -144,9 +144,10 @@ export class Subscription<Change> {
     this.#lifetime.throwIfEnded();
     const due = this.#due;
     this.#due = [];
+    const readsMax = Math.min(BACKLOG_READS_MAX, this.context.transport.backlogReadsMax ?? Infinity);
     for (const part of due) {
       if (part.isCurrent && !this.#follows) continue;
-      if (part.isCurrent || this.#backlogReads < BACKLOG_READS_MAX) this.#request(part);
+      if (part.isCurrent || this.#backlogReads < readsMax) this.#request(part);
       else this.#due.push(part);
     }
     if (this.#arrived.length === 0 && this.#failure === undefined)

@@ -167,7 +167,7 @@ export function serverStreamHandler<
           return method.responseSerialize(response);
         };
         if (work === 'wait') guard = guardStream(parts, call);
-        await writeAll(call, run(context, request, call.request, guard?.signal), encode);
+        await writeAll(call, run(context, request, call.request, guard?.signal), encode, AHEAD_BYTES);
         call.end();
       } catch (error) {
         if (error === CALLER_LEFT) return;
@@ -184,6 +184,8 @@ export function serverStreamHandler<
   };
 }
 
+/** A client's stream pauses at this many unsent bytes, so that hundreds of slow watches hold only one page each. */
+const AHEAD_BYTES = 16 * 1_024;
 /** How often a stream that waits for changes is checked. */
 const GUARD_MS = 1_000;
 const CALLER_LEFT = new Error('the caller has cancelled the stream');
@@ -213,25 +215,34 @@ function guardStream(
   return { signal: ended.signal, stop: () => timer.cancel() };
 }
 
-/** Writes messages with backpressure. If the call is cancelled, the iteration ends early, which releases the iterator's resources. */
+/**
+ * Writes messages with backpressure. If the call is cancelled, the iteration ends early, which releases the iterator's resources.
+ * @param aheadBytes The next message is produced only while fewer bytes are unsent. The stream itself buffers 16 messages of any size.
+ */
 export async function writeAll<Response>(
   call: ServerWritableStream<Buffer, Buffer>,
   messages: AsyncIterable<Response> | Iterable<Response>,
   encode: (message: Response) => Buffer,
+  aheadBytes = Infinity,
 ): Promise<void> {
+  let unsentBytes = 0;
+  let unsent = 0;
+  let wake = (): void => {};
+  for (const event of ['close', 'cancelled']) call.once(event, () => wake());
   for await (const message of messages) {
     if (call.cancelled || call.destroyed) return;
-    if (call.write(encode(message))) continue;
+    const bytes = encode(message);
+    const { length } = bytes;
+    unsent += 1;
+    unsentBytes += length;
+    const hasRoom = call.write(bytes, () => {
+      unsent -= 1;
+      unsentBytes -= length;
+      if (unsent === 0) wake();
+    });
+    if (hasRoom && unsentBytes < aheadBytes) continue;
     await new Promise<void>((resolve) => {
-      const settle = (): void => {
-        call.off('drain', settle);
-        call.off('close', settle);
-        call.off('cancelled', settle);
-        resolve();
-      };
-      call.once('drain', settle);
-      call.once('close', settle);
-      call.once('cancelled', settle);
+      wake = resolve;
     });
   }
 }

@@ -3,8 +3,11 @@
  *
  * A cursor contains the group's revision at its last page, and a replica responds only once it has reached that revision. No item
  * therefore goes back, whichever replica serves the next page.
+ *
+ * The pages of a backlog are bulk work, so that many new consumers cannot keep the node from serving writes.
  */
 
+import type { WorkScheduler } from '../../edge/admission/work-scheduler.js';
 import { authoriseRange } from '../../edge/identity/permissions.js';
 import { CHANGES_WAIT_MS_MAX } from '../../proto/changes.js';
 import { RailkvError } from '../../proto/errors.js';
@@ -28,7 +31,7 @@ import type { NodeCore, NodeRef } from '../host/node/node-core.js';
 import type { ChangesService } from '../node-api.js';
 import { monotonicDeadline } from './call-deadline.js';
 import { type Awaited, ChangeWaits } from './change-waits.js';
-import { readTickets } from './reads.js';
+import { type AsRead, type PreparedRead, readTickets } from './reads.js';
 import type { RegisteredLines } from './registered-lines.js';
 
 type Request = pb.ChangesRequest.$Properties;
@@ -44,35 +47,41 @@ const NOTHING = new Uint8Array();
 type Attempt = Awaited &
   ({ readonly response: Response; readonly isQuiet: boolean } | { readonly behind: RailkvError });
 
+type Look = (replica: TicketReplica) => PreparedRead<Attempt>;
+
+const NO_READ: PreparedRead<undefined> = { missing: () => [], read: () => undefined };
+
 export class NodeChangesService implements ChangesService {
   readonly waits: ChangeWaits;
 
   constructor(
     private readonly node: NodeRef,
     private readonly lines: RegisteredLines,
+    private readonly scheduler?: WorkScheduler,
   ) {
     this.waits = new ChangeWaits(node);
   }
 
   async keys(caller: Caller, request: Request, deadlineMs: number, signal?: AbortSignal): Promise<Response> {
     authoriseRange(caller, { start: request.range?.start ?? NOTHING, end: request.range?.end ?? NOTHING });
-    return await this.#serve('keys', request, deadlineMs, signal);
+    return await this.#serve('keys', caller, request, deadlineMs, signal);
   }
 
-  runs(_caller: Caller, request: Request, deadlineMs: number): Promise<Response> {
+  runs(caller: Caller, request: Request, deadlineMs: number): Promise<Response> {
     return this.lines.guard(request, followedLine(request), deadlineMs, () =>
-      this.#serve('runs', request, deadlineMs),
+      this.#serve('runs', caller, request, deadlineMs),
     );
   }
 
-  orders(_caller: Caller, request: Request, deadlineMs: number): Promise<Response> {
+  orders(caller: Caller, request: Request, deadlineMs: number): Promise<Response> {
     return this.lines.guard(request, followedLine(request), deadlineMs, () =>
-      this.#serve('orders', request, deadlineMs),
+      this.#serve('orders', caller, request, deadlineMs),
     );
   }
 
   async #serve(
     kind: FeedKind,
+    caller: Caller,
     request: Request,
     deadlineMs: number,
     signal?: AbortSignal,
@@ -88,13 +97,16 @@ export class NodeChangesService implements ChangesService {
     for (;;) {
       if (core.stopping)
         throw new RailkvError('SHUTTING_DOWN', 'this node is shutting down: try another node');
-      const { value, asOf } = await readTickets(core, request, deadlineMs, (replica) => {
+      const look: Look = (replica) => {
         const read = feedRead(core, kind, replica, request, cursor);
         return {
           missing: () => missingChanges(replica.machine, read),
           read: () => attempt(core, replica, read, request, cursor),
         };
-      });
+      };
+      const { value, asOf } = await (readsBacklog(request, cursor)
+        ? this.#readAsBulk(caller, request, deadlineMs, look)
+        : readTickets(core, request, deadlineMs, look));
       if ('behind' in value) {
         if (clock.monotonicMs() >= catchesUpUntilMs) throw value.behind;
         await this.waits.until(value, catchesUpUntilMs);
@@ -104,6 +116,35 @@ export class NodeChangesService implements ChangesService {
       } else return { ...value.response, asOf };
     }
   }
+
+  /**
+   * Waits for the requested consistency first, and only then for a turn. In the other order, all linearizable reads that share a
+   * ReadIndex round would build their pages together, outside the scheduler's slices.
+   */
+  async #readAsBulk(
+    caller: Caller,
+    request: Request,
+    deadlineMs: number,
+    look: Look,
+  ): Promise<AsRead<Attempt>> {
+    const { core } = this.node;
+    if (this.scheduler === undefined) return await readTickets(core, request, deadlineMs, look);
+    const fresh = (await readTickets(core, request, deadlineMs, () => NO_READ)).asOf;
+    const read = { level: pb.ReadLevel.READ_LEVEL_SESSION, minPosition: fresh.position ?? null };
+    const { value, asOf } = await this.scheduler.run({ work: 'bulk', caller: caller.id, deadlineMs }, () =>
+      readTickets(core, { ...request, read }, deadlineMs, look),
+    );
+    return { value, asOf: { ...asOf, ageMs: fresh.ageMs ?? 0 } };
+  }
+}
+
+/**
+ * Whether a request reads a page of a backlog: the first page of a new feed, or a further page of any pass. A request with a
+ * ticket reads only the locks that it holds.
+ */
+function readsBacklog({ skipExisting, ticket }: Request, cursor: pb.ChangesCursor | undefined): boolean {
+  if (ticket) return false;
+  return cursor === undefined ? !skipExisting : cursor.next.length > 0;
 }
 
 /** Returns the line that a new feed selects, if its range is exactly that of one line. */

@@ -38,7 +38,19 @@ export interface Origin {
   readonly deadlineMs: number;
   /** Aborts when the call ends for any reason. */
   readonly signal: AbortSignal;
+  /** Set if the call is a watch. */
+  readonly pacing?: WatchPacing;
 }
+
+export interface WatchPacing {
+  /** Returns how many pages of its backlog the watch may read or hold now. */
+  backlogPages(): number;
+  /** Resolves at the watch's next turn as bulk work. */
+  turn(): Promise<void>;
+}
+
+/** A watch processes a larger page from another node as bulk work, because it has had a turn only at that node. */
+const SMALL_PAGE_BYTES = 64 * 1_024;
 
 export class NodeTransport implements ClientTransport {
   /** Makes the client send most queries as unary calls, because a client of one call has nothing to batch. */
@@ -50,6 +62,10 @@ export class NodeTransport implements ClientTransport {
     private readonly paths: CallPaths,
     private readonly origin: Origin,
   ) {}
+
+  get backlogReadsMax(): number | undefined {
+    return this.origin.pacing?.backlogPages();
+  }
 
   async unary<Q, DQ extends Q, R, DR extends R>(
     address: string,
@@ -155,12 +171,13 @@ export class NodeTransport implements ClientTransport {
 
   async #send(asked: pb.ForwardRequest.$Properties, deadlineMs: number): Promise<Buffer> {
     const { node, here, forwarder } = this.paths;
-    const { caller, from, signal } = this.origin;
+    const { caller, from, signal, pacing } = this.origin;
     if (signal.aborted) throw abortReason(signal);
     try {
       if (asked.nodeId === node.core.config.nodeId)
         return await here.run(caller, from, asked, deadlineMs, signal);
       const { response } = await forwarder.forward(caller, from, asked, deadlineMs, signal);
+      if ((response?.length ?? 0) > SMALL_PAGE_BYTES) await pacing?.turn();
       return Buffer.from(response ?? []);
     } catch (error) {
       if (error instanceof RailkvError) this.lastError = error;

@@ -7,6 +7,7 @@ import type { RailkvClient } from '../../client/api.js';
 import { connectOver } from '../../client/connect.js';
 import { onAbort } from '../../client/retry/on-abort.js';
 import { RouteCache } from '../../client/routing/route-cache.js';
+import type { WorkScheduler } from '../../edge/admission/work-scheduler.js';
 import { fail } from '../../env/invariant.js';
 import { WATCH_READS_MAX } from '../../proto/changes.js';
 import { RailkvError } from '../../proto/errors.js';
@@ -18,12 +19,14 @@ import { monotonicDeadline } from '../api/call-deadline.js';
 import { isPlacement } from '../host/new-group.js';
 import type { TypedService } from '../node-api.js';
 import { checkedWatchRange, KEY_HANDLERS, watchInterrupted, watchKeys } from './keys.js';
-import { type CallPaths, NodeTransport, OWN_ADDRESS } from './node-transport.js';
+import { type CallPaths, NodeTransport, OWN_ADDRESS, type WatchPacing } from './node-transport.js';
 import { SALES_HANDLERS } from './sales.js';
 import type { TypedCall } from './typed-call.js';
 
 /** The most watches that one node streams. Each can hold unread responses in memory. */
 export const WATCHES_MAX = 500;
+/** The watches share this many pages of backlog, because each would otherwise hold one for several of its groups. Each gets at least one. */
+const BACKLOG_PAGES = 64;
 /** How often a watch checks whether its node is cut off. */
 const CUT_OFF_CHECK_MS = 1_000;
 
@@ -41,7 +44,10 @@ export class NodeTypedService implements TypedService {
   #watches = 0;
   #watchReads = 0;
 
-  constructor(private readonly paths: CallPaths) {}
+  constructor(
+    private readonly paths: CallPaths,
+    private readonly scheduler?: WorkScheduler,
+  ) {}
 
   async call(
     path: string,
@@ -87,7 +93,13 @@ export class NodeTypedService implements TypedService {
     let timer = env.clock.after(CUT_OFF_CHECK_MS, check);
     let client: RailkvClient | undefined;
     try {
-      const origin = { caller, from: '', deadlineMs: Number.POSITIVE_INFINITY, signal };
+      const origin = {
+        caller,
+        from: '',
+        deadlineMs: Number.POSITIVE_INFINITY,
+        signal,
+        pacing: this.#pacing(caller),
+      };
       client = await this.#connect(new NodeTransport(this.paths, origin), caller);
       yield* watchKeys(client, request, signal);
     } catch (error) {
@@ -118,6 +130,14 @@ export class NodeTypedService implements TypedService {
     return () => {
       this.#watches -= 1;
       this.#watchReads -= reads;
+    };
+  }
+
+  #pacing({ id }: Caller): WatchPacing {
+    return {
+      backlogPages: () => Math.max(1, Math.floor(BACKLOG_PAGES / this.#watches)),
+      turn: async () =>
+        await this.scheduler?.run({ work: 'bulk', caller: id, deadlineMs: Infinity }, async () => {}),
     };
   }
 
