@@ -18,6 +18,7 @@ export const PROBLEM_KINDS = [
   'node-overloaded',
   'low-disk',
   'cache-too-small',
+  'open-files-limit',
   'backup-behind',
   'backup-damaged',
   'backup-overdue',

@@ -72,6 +72,15 @@ describe('the status of a cluster', () => {
     expect(stdout).toMatch(/next: raise limits.cache/);
   });
 
+  it('notes a limit of open files that lowers the client connections', async () => {
+    const loweredConnections = { configured: 1_024, allowed: 457, openFilesLimit: 1_024 };
+    const nodes = { ...all, n2: { ...all.n2!, loweredConnections } };
+    expect(await kindsOf(nodes)).toEqual(['open-files-limit n2']);
+    const { stdout, code } = await runWith(['status'], apisOf(nodes));
+    expect(code).toBe(EXIT.ok);
+    expect(stdout).toMatch(/n2 accepts only 457 client connections instead of 1024/);
+  });
+
   it('shows a migration of plain keys without counting it as a problem', async () => {
     const groups = [...all.n1!.groups, sampleGroup(1, 1, 1, { migratingKeys: true })];
     const led = (id: 'n2' | 'n3', at: 2 | 3) => sampleNode(id, [...all[id]!.groups, sampleGroup(1, at, 1)]);

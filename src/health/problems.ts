@@ -14,6 +14,7 @@ import {
   type GroupView,
   type NodeView,
 } from './cluster-view.js';
+import { loweredConnections, NEXT_IF_TURNED_AWAY, wasTurnedAway } from './connections.js';
 import { nextForDiverged } from './diverged.js';
 import { startNode } from './jobs.js';
 import { leaderZoneProblems } from './leader-zones.js';
@@ -40,6 +41,7 @@ const NOTES: readonly string[] = [
   'level-held',
   'leaders-outside-zone',
   'node-overloaded',
+  'open-files-limit',
   'single-replica',
   'learner-unexplained',
   'nothing-on-sale',
@@ -106,6 +108,7 @@ export function nodeProblems(view: ClusterView): Problem[] {
     ...view.nodes.flatMap(lowDisk),
     ...leaderZoneProblems(view),
     ...view.nodes.flatMap(smallCache),
+    ...view.nodes.flatMap(loweredConnections),
     ...view.nodes.flatMap(clocks),
     ...view.nodes.flatMap(certificates),
     ...versions(view.nodes),
@@ -235,7 +238,9 @@ function unreachableNode(
         kind: 'node-silent',
         subject: node.nodeId,
         message: `${node.nodeId} (${node.clientAddress}) does not respond, although ${receivers.join(', ')} receive${receivers.length === 1 ? 's' : ''} its heartbeats: ${cause}`,
-        next: `if it stopped a moment ago, check again; otherwise check the route and the firewall from this machine to ${node.clientAddress}, and that its certificate is valid for that address`,
+        next: wasTurnedAway(silence)
+          ? NEXT_IF_TURNED_AWAY
+          : `if it stopped a moment ago, check again; otherwise check the route and the firewall from this machine to ${node.clientAddress}, and that its certificate is valid for that address`,
       },
     ];
   return [

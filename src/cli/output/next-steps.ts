@@ -3,6 +3,7 @@
  * type ensures that every reason has an entry.
  */
 
+import { NEXT_IF_TURNED_AWAY, wasTurnedAway } from '../../health/connections.js';
 import { tryServices } from '../../health/outbox.js';
 import type { RailkvError, Reason } from '../../proto/errors.js';
 
@@ -148,11 +149,12 @@ export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
 };
 
 /** Returns the next step for an error's reason, with the cluster id filled in if the error provides it. */
-export function nextStepOf({ reason, metadata }: RailkvError): string {
+export function nextStepOf({ reason, metadata, message }: RailkvError): string {
   const { clusterId, suspended, cause } = metadata;
   if (cause === 'restore') return 'see the restore procedure in docs/backup.md#restoring';
   if (suspended !== undefined)
     return 'choose another train; if this one does run, staff can resume it: railkv run resume --train TRAIN --date DATE';
+  if (reason === 'UNREACHABLE' && wasTurnedAway({ message })) return NEXT_IF_TURNED_AWAY;
   if (reason !== 'SERVICES_AWAY' || clusterId === undefined) return NEXT_STEPS[reason];
   return `check the log of the services for connection errors; or start them with a test bank: ${tryServices(clusterId)}`;
 }

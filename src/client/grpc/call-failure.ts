@@ -22,6 +22,8 @@ const CONNECTION: readonly (readonly [RegExp, string])[] = [
   [/EACCES|EPERM/, 'this machine does not allow the connection'],
   [/ECONNRESET|EPIPE|dropped|socket|GOAWAY|RST_STREAM|disconnect|closed|gone/i, 'the connection was lost'],
   [/certificate|altname|SSL|TLS|wrong version number|alert|handshake/i, 'the TLS handshake failed'],
+  // grpc-js reports this if the server accepts the connection and closes it without an error.
+  [/Failed to connect/, 'the connection was lost'],
 ];
 
 /**

@@ -135,6 +135,13 @@ export function nodeStatusFrom(status: pb.NodeStatusResponse): NodeStatus {
       followers: status.owed?.followers ?? 0,
     },
     ...(status.backup && { backup: backupFrom(status.backup) }),
+    ...(status.loweredConnections && {
+      loweredConnections: {
+        configured: status.loweredConnections.configured,
+        allowed: status.loweredConnections.allowed,
+        openFilesLimit: status.loweredConnections.openFilesLimit,
+      },
+    }),
     ...(status.overload && {
       overload: { refused: [...status.overload.refused], busiestCaller: status.overload.busiestCaller },
     }),

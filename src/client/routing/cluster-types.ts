@@ -281,6 +281,15 @@ export interface NodeStatus {
   readonly cache?: CacheStatus;
   /** Absent unless the cluster expects a continuous backup. */
   readonly backup?: BackupStatus;
+  /** Absent unless the node's limit of open files has lowered `limits.clientConnections`. */
+  readonly loweredConnections?: {
+    /** The value of `limits.clientConnections`. */
+    readonly configured: number;
+    /** The number of client connections that the node accepts. */
+    readonly allowed: number;
+    /** The limit of the node's process. */
+    readonly openFilesLimit: number;
+  };
   /** Absent unless the node has refused requests as busy within the last 10 seconds. */
   readonly overload?: {
     /** The admission classes of the refused requests, such as `query` or `sale`. */

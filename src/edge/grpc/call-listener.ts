@@ -87,6 +87,7 @@ export class CallListener {
         silentMs: limits.requestRead,
         distrustedMs: DISTRUSTED_MS,
       },
+      { env, next: 'close unused clients, or raise limits.clientConnections and the limit of open files' },
       {
         interceptors: [rejectOversized(limits.clientMessage), this.#reading.interceptor],
         'grpc.keepalive_time_ms': limits.clientPing,

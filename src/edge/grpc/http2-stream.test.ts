@@ -6,6 +6,7 @@ import { PEER } from '../../proto/services.js';
 import { releaseWhenClosed, widenWindow } from './http2-stream.js';
 import { GrpcListener } from './listener.js';
 import { asBytes } from './method-handlers.js';
+import { testEnv } from './testing.js';
 
 const WINDOW_BYTES = 2 ** 21;
 const LIMITS = {
@@ -18,7 +19,7 @@ const LIMITS = {
 };
 
 it('widening the window applies to both the stream and the connection', async () => {
-  const listener = new GrpcListener(LIMITS);
+  const listener = new GrpcListener(LIMITS, { env: testEnv, next: '' });
   onTestFinished(() => listener.close(0));
   listener.addService(
     { exchange: asBytes(PEER.exchange) },
@@ -32,7 +33,7 @@ it('widening the window applies to both the stream and the connection', async ()
 });
 
 it('a closed stream keeps no reference to its completed call', async () => {
-  const listener = new GrpcListener(LIMITS);
+  const listener = new GrpcListener(LIMITS, { env: testEnv, next: '' });
   onTestFinished(() => listener.close(0));
   let stream: Http2Stream | undefined;
   const pullPlacement = (call: ServerUnaryCall<Buffer, Buffer>, respond: sendUnaryData<Buffer>): void => {

@@ -11,6 +11,7 @@ import {
   type ServiceDefinition,
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
+import type { Env } from '../../env/env.js';
 import { formatAddress, parseAddress } from '../address.js';
 import { RefusingServer } from './refusing-server.js';
 import { formatPeer, type GatePolicy, type PresentedCertificate, TlsGate } from './tls-gate.js';
@@ -27,6 +28,16 @@ export interface ListenerLimits {
   /** A connection is closed this long after the CA of its certificate is removed. */
   readonly distrustedMs: number;
 }
+
+/** Where a listener logs that all its connections are in use. */
+export interface FullWarning {
+  readonly env: Pick<Env, 'clock' | 'log'>;
+  /** The operator's next step. */
+  readonly next: string;
+}
+
+/** A listener logs at most one such warning in this time. */
+export const FULL_WARNING_MS = 60_000;
 
 /** The server cannot listen on an address. The message names the address and the next step. */
 export class ListenError extends Error {
@@ -60,9 +71,11 @@ export class GrpcListener {
   #onEmpty: (() => void) | undefined;
   /** The number of connections that were closed immediately because the connection limit was reached. */
   turnedAway = 0;
+  #warnedMs = -Infinity;
 
   constructor(
     private readonly limits: ListenerLimits,
+    private readonly whenFull: FullWarning,
     options: ServerOptions = {},
     policy?: GatePolicy,
   ) {
@@ -159,8 +172,7 @@ export class GrpcListener {
 
   #accept(socket: Socket): void {
     if (this.#sockets.size >= this.limits.connections) {
-      this.turnedAway += 1;
-      socket.destroy();
+      this.#turnAway(socket);
       return;
     }
     this.#sockets.add(socket);
@@ -175,6 +187,20 @@ export class GrpcListener {
     });
     if (this.#tls === undefined) this.#injector.injectConnection(socket);
     else this.#tls.gate.accept(socket);
+  }
+
+  #turnAway(socket: Socket): void {
+    const { env, next } = this.whenFull;
+    const nowMs = env.clock.monotonicMs();
+    this.turnedAway += 1;
+    if (nowMs - this.#warnedMs >= FULL_WARNING_MS) {
+      this.#warnedMs = nowMs;
+      env.log.warn(
+        { port: socket.localPort, limit: this.limits.connections, refused: this.turnedAway, next },
+        'connection limit reached: new connections are closed',
+      );
+    }
+    socket.destroy();
   }
 
   async #emptied(graceMs: number): Promise<void> {

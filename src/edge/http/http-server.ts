@@ -53,12 +53,12 @@ export interface PostResponse {
 /** The maximum number of POSTs in progress. Further ones get status 503 with Retry-After. */
 export const POSTS_MAX = 256;
 const RETRY_AFTER_S = 1;
-const CONNECTIONS_MAX = 64;
+export const HTTP_CONNECTIONS_MAX = 64;
 /**
  * The connection limit of a listener that accepts POSTs. It exceeds POSTS_MAX, so that there is always a connection without a
  * POST in progress that can be closed to make room for a new connection.
  */
-const CONNECTIONS_WITH_POSTS_MAX = 2 * POSTS_MAX;
+export const CONNECTIONS_WITH_POSTS_MAX = 2 * POSTS_MAX;
 const REQUEST_MS_MAX = 5_000;
 /** The maximum size of a POST body. */
 const BODY_BYTES_MAX = 2 ** 20;
@@ -129,7 +129,8 @@ export class HttpServer {
   }
 
   #admit(socket: Socket): void {
-    const connectionsMax = this.parts.posted === undefined ? CONNECTIONS_MAX : CONNECTIONS_WITH_POSTS_MAX;
+    const connectionsMax =
+      this.parts.posted === undefined ? HTTP_CONNECTIONS_MAX : CONNECTIONS_WITH_POSTS_MAX;
     if (this.#connections.size >= connectionsMax) this.#closeLeastRecentlyUsed();
     const peer = peerOf(socket);
     this.#connections.get(peer)?.destroy();

@@ -1473,6 +1473,9 @@ export namespace railkv {
             /** NodeStatusResponse overload. */
             overload?: (railkv.v1.OverloadStatus|null);
 
+            /** NodeStatusResponse loweredConnections. */
+            loweredConnections?: (railkv.v1.LoweredConnections|null);
+
             /**
              * Creates a new NodeStatusResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -1601,12 +1604,92 @@ export namespace railkv {
                 /** NodeStatusResponse overload */
                 overload?: (railkv.v1.OverloadStatus.$Properties|null);
 
+                /** NodeStatusResponse loweredConnections */
+                loweredConnections?: (railkv.v1.LoweredConnections.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a NodeStatusResponse. */
             type $Shape = railkv.v1.NodeStatusResponse.$Properties;
+        }
+
+        /**
+         * Properties of a LoweredConnections.
+         * @deprecated Use railkv.v1.LoweredConnections.$Properties instead.
+         */
+        interface ILoweredConnections extends railkv.v1.LoweredConnections.$Properties {
+        }
+
+        /** Represents a LoweredConnections. */
+        class LoweredConnections {
+
+            /**
+             * Constructs a new LoweredConnections.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.LoweredConnections.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LoweredConnections configured. */
+            configured: number;
+
+            /** LoweredConnections allowed. */
+            allowed: number;
+
+            /** LoweredConnections openFilesLimit. */
+            openFilesLimit: number;
+
+            /**
+             * Creates a new LoweredConnections instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns LoweredConnections instance
+             */
+            static create(properties: railkv.v1.LoweredConnections.$Shape): railkv.v1.LoweredConnections & railkv.v1.LoweredConnections.$Shape;
+            static create(properties?: railkv.v1.LoweredConnections.$Properties): railkv.v1.LoweredConnections;
+
+            /**
+             * Encodes the specified LoweredConnections message. Does not implicitly {@link railkv.v1.LoweredConnections.verify|verify} messages.
+             * @param message LoweredConnections message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.LoweredConnections.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LoweredConnections message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.LoweredConnections & railkv.v1.LoweredConnections.$Shape} LoweredConnections
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.LoweredConnections & railkv.v1.LoweredConnections.$Shape;
+        }
+
+        namespace LoweredConnections {
+
+            /** Properties of a LoweredConnections. */
+            interface $Properties {
+
+                /** LoweredConnections configured */
+                configured?: (number|null);
+
+                /** LoweredConnections allowed */
+                allowed?: (number|null);
+
+                /** LoweredConnections openFilesLimit */
+                openFilesLimit?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LoweredConnections. */
+            type $Shape = railkv.v1.LoweredConnections.$Properties;
         }
 
         /**

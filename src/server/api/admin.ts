@@ -53,7 +53,8 @@ export class NodeAdminService implements AdminService {
     const core = this.node.core;
     if (request.groups === true) for (const replica of core.host.replicas()) replica.catchUp();
     const replicas = [...core.host.replicas()].sort((a, b) => a.group - b.group);
-    const { rssBytes, cpuSeconds, certificateUntilMs = 0, deployed = null, overload = null } = this.vitals();
+    const vitals = this.vitals();
+    const { rssBytes, cpuSeconds, certificateUntilMs = 0, deployed = null, overload = null } = vitals;
     const own = core.view.node(core.config.nodeId);
     const { recoveries } = core.store;
     return {
@@ -93,6 +94,7 @@ export class NodeAdminService implements AdminService {
       certificateUntilMs,
       deployed,
       overload,
+      loweredConnections: vitals.loweredConnections ?? null,
       owed: owedStatus(core),
       disconnectedServices: core.outbox.consumers.disconnected(core.env.clock.wallMs()),
       backup: core.logReaders.status() ?? null,

@@ -5,6 +5,7 @@
 
 import { dirname, join } from 'node:path';
 import { WorkScheduler } from '../../edge/admission/work-scheduler.js';
+import { descriptorLimit, loweredWarning } from '../../edge/grpc/descriptors.js';
 import { HttpServer } from '../../edge/http/http-server.js';
 import type { Audit } from '../../edge/identity/audit.js';
 import type { Env, Timer } from '../../env/env.js';
@@ -27,6 +28,7 @@ import type { OrderCounts } from '../traffic/order-counts.js';
 import type { Latencies } from '../traffic/traffic.js';
 import { GrpcPeerTransport } from '../transport/grpc-peer-transport.js';
 import { AuditLog } from './audit-log.js';
+import { type ConnectionLimits, connectionLimits } from './connection-limits.js';
 import { CredentialFiles, credentialsOfNode } from './credential-files.js';
 import { readIfThere } from './durable-file.js';
 import { hostLimits } from './host-limits.js';
@@ -165,14 +167,16 @@ class NodeRun {
     this.#scrubNote = new ScrubNote(options.directory);
     const credentials = this.#credentials;
     const peerTls = credentials && { source: credentials.peer, cluster: cluster.name };
+    this.#remembered = readKnownCluster(options.directory, options.clusterId);
+    const { clients, peers, lowered } = this.#fitConnections();
     this.#transport = new GrpcPeerTransport({
       env,
       address: listenAddress(own, 'peer'),
       limits,
+      connectionsMax: peers,
       tls: peerTls,
     });
     const disk = new LevelDisk(options.directory);
-    this.#remembered = readKnownCluster(options.directory, options.clusterId);
     const audit: Audit = (line) => this.#auditLog.record(line);
     const answered: Answered = (outcomes) => this.#metrics.outcomes(outcomes);
     const overload = new OverloadRecord(env.clock);
@@ -192,6 +196,7 @@ class NodeRun {
         ...certificateEnd(credentials),
         ...this.#deployed(),
         ...overload.vitals(),
+        ...(lowered && { loweredConnections: lowered }),
       }),
       memory: {
         known: (nodes, revision) => {
@@ -209,7 +214,7 @@ class NodeRun {
       program: options.listenerProgram ?? LISTENER_PROGRAM,
       clusterId: options.clusterId,
       clusterName: cluster.name,
-      limits,
+      limits: { ...limits, clientConnections: clients },
       methods: methodsOf(this.#node.services, answered, scheduler),
       scheduler,
       load: overload.report,
@@ -250,6 +255,17 @@ class NodeRun {
       listenerHost: this.#clients.host,
       stop: () => this.stop(),
     };
+  }
+
+  /** Returns the connection limits that fit into the process's file descriptors, and warns if the clients get fewer than configured. */
+  #fitConnections(): ConnectionLimits & { readonly lowered: Vitals['loweredConnections'] } {
+    const { limits, nodes } = this.options.config;
+    const [configured, openFilesLimit] = [limits.clientConnections, descriptorLimit()];
+    const size = Math.max(nodes.length, this.#remembered?.nodes.length ?? 0);
+    const fitted = connectionLimits(configured, size, openFilesLimit);
+    const allowed = fitted.clients;
+    this.#warn(loweredWarning('limits.clientConnections', configured, allowed, openFilesLimit));
+    return { ...fitted, lowered: allowed < configured ? { configured, allowed, openFilesLimit } : undefined };
   }
 
   /** Reads the file for each status, so that an installation needs no restart. */

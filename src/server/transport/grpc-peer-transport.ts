@@ -19,6 +19,8 @@ export interface GrpcPeerTransportParts {
   /** host:port to listen on. */
   readonly address: string;
   readonly limits: { readonly peerMessage: number; readonly peerQueue: number };
+  /** The most connections that the peer listener accepts, if the default is too many. */
+  readonly connectionsMax?: number;
   /** Undefined for plaintext. */
   readonly tls?: PeerTls | undefined;
 }
@@ -62,7 +64,8 @@ export class GrpcPeerTransport implements PeerTransport {
 
   /** @throws ListenError */
   async start(handlers: PeerHandlers): Promise<void> {
-    const server = new PeerServer(handlers, this.parts.env, this.parts.limits.peerMessage, this.parts.tls);
+    const { env, limits, tls, connectionsMax } = this.parts;
+    const server = new PeerServer(handlers, env, limits.peerMessage, tls, connectionsMax);
     this.#boundAddress = await server.listen(this.parts.address);
     this.#running = { handlers, server };
     this.setPeers(this.#wanted);

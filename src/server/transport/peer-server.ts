@@ -17,7 +17,7 @@ import { errorFromRefusal, helloOf, protocolError } from './handshake.js';
 import { PEER_KEEPALIVE, WINDOW_BYTES } from './peer-channel.js';
 import { checkShown, type PeerTls, peerGate } from './peer-tls.js';
 
-const CONNECTIONS_MAX = 1_024; // each peer opens two
+export const PEER_CONNECTIONS_MAX = 1_024; // each peer opens two
 const STREAMS_MAX = 256;
 const IDLE_MS = 24 * 3_600_000; // effectively unlimited, because the dialling side closes idle connections
 const SILENT_MS = 10_000;
@@ -44,15 +44,20 @@ export class PeerServer {
     private readonly env: Env,
     messageBytesMax: number,
     private readonly tls?: PeerTls,
+    connectionsMax = PEER_CONNECTIONS_MAX,
   ) {
     this.#listener = new GrpcListener(
       {
-        connections: CONNECTIONS_MAX,
+        connections: connectionsMax,
         streams: STREAMS_MAX,
         messageBytes: messageBytesMax,
         idleMs: IDLE_MS,
         silentMs: SILENT_MS,
         distrustedMs: DISTRUSTED_MS,
+      },
+      {
+        env,
+        next: 'check that no client uses the peer address, or raise the limit of open files',
       },
       PEER_KEEPALIVE,
       tls &&

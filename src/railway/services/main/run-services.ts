@@ -8,7 +8,8 @@ import type { RailkvClient, Subscription } from '../../../client/index.js';
 import { formatAddress, isLoopback, isWildcardHost, parseAddress } from '../../../edge/address.js';
 import { Admission, type AdmissionLimits } from '../../../edge/admission/admission.js';
 import type { ClientSecurity } from '../../../edge/grpc/call-listener.js';
-import { HttpServer, type Post } from '../../../edge/http/http-server.js';
+import { descriptorLimit, fitConnections, loweredWarning } from '../../../edge/grpc/descriptors.js';
+import { CONNECTIONS_WITH_POSTS_MAX, HttpServer, type Post } from '../../../edge/http/http-server.js';
 import type { Env, Timer } from '../../../env/env.js';
 import { fail } from '../../../env/invariant.js';
 import { ORDERS } from '../../../proto/services.js';
@@ -187,6 +188,16 @@ class ServicesRun {
     });
   }
 
+  /** Returns how many callers may connect. It keeps descriptors for webhooks, and a quarter for the nodes, the provider and the receivers. */
+  #fitConnections(): number {
+    const [wanted, limit] = [this.options.limits.clientConnections, descriptorLimit()];
+    const listeners = this.#webhooks === undefined ? 1 : 2;
+    const allowed = fitConnections(wanted, limit, listeners * CONNECTIONS_WITH_POSTS_MAX + limit / 4);
+    const warning = loweredWarning('limits.clientConnections', wanted, allowed, limit);
+    if (warning !== undefined) this.env.log.warn({}, warning);
+    return allowed;
+  }
+
   /**
    * Starts the health and metrics endpoints first, then the gRPC server, then the workers. The process registers last, because
    * the nodes then start directing buyers to it.
@@ -222,7 +233,7 @@ class ServicesRun {
         env,
         clusterId,
         admission: this.#admission,
-        limits: options.limits,
+        limits: { ...options.limits, clientConnections: this.#fitConnections() },
         ended: (path, reason, elapsedMs) => {
           this.#metrics.callEnded(path, reason, elapsedMs);
           if (path === ORDERS.place.path) rooms?.placeEnded(reason);

@@ -5,6 +5,7 @@
 import { randomBytes, X509Certificate } from 'node:crypto';
 import { ClusterWatch } from '../../../client/admin/cluster-watch.js';
 import type { BarcodeVerifier, RailkvClient } from '../../../client/index.js';
+import { descriptorLimit, loweredWarning } from '../../../edge/grpc/descriptors.js';
 import { HttpServer, type ServerCertificate } from '../../../edge/http/http-server.js';
 import { describe } from '../../../env/describe.js';
 import type { Env } from '../../../env/env.js';
@@ -30,6 +31,7 @@ import { shopApp } from '../shop/app.js';
 import { refusalPage } from '../shop/pages/errors.js';
 import { staffApp } from '../staff/app.js';
 import { readAssets } from './asset-files.js';
+import { siteConnections } from './connection-limits.js';
 import { metricsAt } from './metrics-source.js';
 import { registerViewMetrics } from './view-metrics.js';
 import { type ListenerLimits, type Mount, WebListener } from './web-listener.js';
@@ -178,7 +180,8 @@ class GatewayRun {
     site: SiteOptions,
     mountsOf: (gateway: Gateway, watch: ClusterWatch) => readonly Mount[],
   ): Promise<WebListener> {
-    const { trustedProxies, limits } = this.options;
+    const { trustedProxies } = this.options;
+    const limits = { ...this.options.limits, connections: this.#fitConnections(site) };
     const { clock, log } = this.env;
     const railkv = await site.connect();
     this.#clients.push(railkv);
@@ -192,6 +195,19 @@ class GatewayRun {
     const newKey = (): string => randomBytes(12).toString('hex');
     listener.mount([this.#assets, ...mountsOf({ railkv, clock, log, publicUrl, basePath, newKey }, watch)]);
     return listener;
+  }
+
+  /** Returns how many connections the site's listener may have, and warns if that is fewer than configured. */
+  #fitConnections(site: SiteOptions): number {
+    const { limits, shop, console, staff } = this.options;
+    const limit = descriptorLimit();
+    const sites = [shop, staff, console].filter((each) => each !== undefined);
+    const allowed = siteConnections(limits.connections, sites.length, limit)[
+      site === sites[0] ? 'first' : 'other'
+    ];
+    const warning = loweredWarning('web.limits.connections', limits.connections, allowed, limit);
+    if (warning !== undefined) this.env.log.warn({ address: site.address }, warning);
+    return allowed;
   }
 
   #shop(gateway: Gateway, watch: ClusterWatch): Mount[] {
