@@ -23,6 +23,8 @@ interface Scene {
   /** The directions in which nothing arrives, as `FROM>TO`. */
   readonly drops?: readonly string[];
   readonly silentMs?: number;
+  /** Nodes whose disks are full. With two or more, the leader refuses new data. */
+  readonly full?: readonly string[];
   readonly stopped?: readonly string[];
   /** Nodes that run, but that the caller cannot reach. */
   readonly hidden?: readonly string[];
@@ -42,9 +44,16 @@ function clusterOf(scene: Scene) {
       const heard = !stopped.includes(nodeId) && !drops.includes(`${nodeId}>${id}`);
       return { nodeId, heard, silentMs: heard ? 50 : silentMs, clockOffsetMs: 0 };
     });
-    const groups = [sampleGroup(0, replica, 1), sampleGroup(2, replica, 1, { range })];
+    const { full = [] } = scene;
+    const refusal = full.length > 1 && replica === 1 && { spaceRefusal: 'the disks are full' };
+    const disk = full.includes(id) && {
+      lowOnDisk: true,
+      diskFreeBytes: 2 ** 28,
+      diskFull: { neededBytes: 2 ** 29, exhausted: id === 'n3' },
+    };
+    const groups = [sampleGroup(0, replica, 1), sampleGroup(2, replica, 1, { range, ...refusal })];
     return Promise.resolve(
-      sampleNode(id, groups, { peers, disconnectedServices: Object.keys(disconnected) }),
+      sampleNode(id, groups, { peers, disconnectedServices: Object.keys(disconnected), ...disk }),
     );
   };
   return {
@@ -83,6 +92,23 @@ async function statusIn(scene: Scene) {
   const found = json.problems.map(({ kind, subject }) => `${kind} ${subject}`);
   return { stdout, code, found, json, first: stdout.split('\n')[0] };
 }
+
+describe('status with full disks', () => {
+  it('counts a full node as no spare for a sale', async () => {
+    const { found, json, stdout } = await statusIn({ full: ['n3'] });
+    expect(found).toEqual(['disk-full n3', 'low-disk n3']);
+    expect(json.availability).toMatchObject({ canBuy: 'yes', singlePointsOfFailure: ['n1', 'n2'] });
+    expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(/stopped appending.* 256 MiB free, and needs 512 MiB/);
+  });
+
+  it('says that passengers cannot buy if the leaders refuse new data', async () => {
+    const { found, json, first, code } = await statusIn({ full: ['n1', 'n2'] });
+    expect(found[0]).toBe('writes-refused cluster');
+    expect(json.availability).toMatchObject({ canBuy: 'no' });
+    expect(first).toMatch(/passengers cannot buy.*disks are full/);
+    expect(code).toBe(EXIT.attention);
+  });
+});
 
 describe('status on a network with faults', () => {
   it.each([

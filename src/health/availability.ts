@@ -2,6 +2,7 @@
 import { PLACEMENT_GROUP } from '../proto/keys.js';
 import { plural } from '../text/format.js';
 import type { GroupView } from './cluster-view.js';
+import { lacksSpace } from './disk-space.js';
 import { Network } from './network.js';
 import type { Problem } from './problem.js';
 import { needsServices, type SalesView } from './sales.js';
@@ -42,13 +43,15 @@ export function availabilityOf(view: SalesView, problems: readonly Problem[]): A
   // Sales continue without the placement driver.
   const groups = view.groups.filter(({ group }) => group !== PLACEMENT_GROUP);
   const selling = groups.filter((group) => isSelling(group, network));
+  const fullNodes = view.nodes.filter(({ status }) => status?.diskFull).map(({ node }) => node.nodeId);
+  const cause = groups.some(lacksSpace) ? ' (disks are full)' : '';
   const pools = servicePools(view, network);
   const textFor = (texts: Readonly<Record<string, string>>): string | undefined =>
     problems.map(({ kind }) => texts[kind]).find((text) => text !== undefined);
 
   const stopped =
     groups.length > 0 && selling.length === 0
-      ? 'no group can acknowledge a sale'
+      ? `no group can acknowledge a sale${cause}`
       : (textFor(STOPPING) ??
         (pools.some((pool) => pool.length === 0) ? 'no service process can complete an order' : undefined));
   if (stopped !== undefined) {
@@ -63,7 +66,7 @@ export function availabilityOf(view: SalesView, problems: readonly Problem[]): A
 
   const nodes = view.nodes
     .map(({ node }) => node.nodeId)
-    .filter((nodeId) => selling.some((group) => !survives(group, network, nodeId)));
+    .filter((nodeId) => selling.some((group) => !survives(group, network, nodeId, fullNodes)));
   const processes = [...new Set(pools.filter((pool) => pool.length === 1).flat())];
   const named = [...nodes, ...processes.map((address) => `services at ${address}`)];
   const shown = named.length > NAMED_MAX ? [...named.slice(0, NAMED_MAX), 'others'] : named;
@@ -74,7 +77,7 @@ export function availabilityOf(view: SalesView, problems: readonly Problem[]): A
   const down = groups.length - selling.length;
   const state =
     down > 0
-      ? `passengers can buy only in part, because ${down} of ${plural(groups.length, 'group')} cannot acknowledge a sale`
+      ? `passengers can buy only in part, because ${down} of ${plural(groups.length, 'group')} cannot acknowledge a sale${cause}`
       : `passengers can buy${textFor(LIMITING) ?? ''}`;
   return {
     canBuy: down > 0 ? 'partly' : 'yes',
@@ -117,6 +120,7 @@ export function leaderNodeOf({ leader, replicas }: GroupView, network: Network):
 interface Quorums {
   /** The nodes of the voters, except those whose replica is corrupt. */
   readonly voters: readonly string[];
+  readonly ackQuorum: number;
   /** How many voters a leader must reach to keep selling, itself included. */
   readonly toLead: number;
   /** How many voters a candidate must reach to be elected and then to sell. */
@@ -133,6 +137,7 @@ function quorumsOf({ leader, replicas }: GroupView): Quorums {
     voters: (status?.replicas ?? [])
       .filter(({ replicaId, nodeId }) => voters.includes(replicaId) && !corrupt.includes(nodeId))
       .map(({ nodeId }) => nodeId),
+    ackQuorum,
     toLead: Math.max(ackQuorum, voters.length - elect + 1),
     toTakeOver: Math.max(ackQuorum, elect),
   };
@@ -144,14 +149,17 @@ const reachedBy = (nodeId: string, voters: readonly string[], network: Network):
 function isSelling(group: GroupView, network: Network): boolean {
   const leader = leaderNodeOf(group, network);
   if (leader === undefined || group.replicas.some(({ status }) => status.dispute !== '')) return false;
+  if (lacksSpace(group)) return false;
   const { voters, toLead } = quorumsOf(group);
   return reachedBy(leader, voters, network) >= toLead;
 }
 
 /** Whether the group would still sell, under its leader or a new one, if a node failed. */
-function survives(group: GroupView, network: Network, failed: string): boolean {
+function survives(group: GroupView, network: Network, failed: string, fullNodes: readonly string[]): boolean {
   const leader = leaderNodeOf(group, network);
-  const { voters, toLead, toTakeOver } = quorumsOf(group);
+  const { voters, ackQuorum, toLead, toTakeOver } = quorumsOf(group);
   const left = voters.filter((voter) => voter !== failed);
+  // A node with a full disk still votes, but a sale needs an ack quorum of nodes that have space.
+  if (left.filter((voter) => !fullNodes.includes(voter)).length < ackQuorum) return false;
   return left.some((voter) => reachedBy(voter, left, network) >= (voter === leader ? toLead : toTakeOver));
 }

@@ -17,6 +17,8 @@ export const PROBLEM_KINDS = [
   'network-partition',
   'node-overloaded',
   'low-disk',
+  'disk-full',
+  'writes-refused',
   'cache-too-small',
   'open-files-limit',
   'backup-behind',

@@ -15,6 +15,7 @@ import {
   type NodeView,
 } from './cluster-view.js';
 import { loweredConnections, NEXT_IF_TURNED_AWAY, wasTurnedAway } from './connections.js';
+import { diskSpaceProblems } from './disk-space.js';
 import { nextForDiverged } from './diverged.js';
 import { startNode } from './jobs.js';
 import { leaderZoneProblems } from './leader-zones.js';
@@ -105,7 +106,7 @@ export function nodeProblems(view: ClusterView): Problem[] {
     ...view.groups.flatMap((group) => withoutAckQuorum(group, unreachable, lost)),
     ...view.nodes.flatMap((node) => unreachableNode(node, lost, network, view.nodes)),
     ...networkProblems(view),
-    ...view.nodes.flatMap(lowDisk),
+    ...diskSpaceProblems(view),
     ...leaderZoneProblems(view),
     ...view.nodes.flatMap(smallCache),
     ...view.nodes.flatMap(loweredConnections),
@@ -251,18 +252,6 @@ function unreachableNode(
       next: isCallerRefused(silence)
         ? 'give it the same CAs and token key as the other nodes: docs/security.md'
         : `start it: ${startNode(node.nodeId, nodes)}; if it is running, read the end of its log; if its disk is permanently lost: railkv node decommission ${shellWord(node.nodeId)} --lost`,
-    },
-  ];
-}
-
-function lowDisk({ node, status }: NodeView): Problem[] {
-  if (status?.lowOnDisk !== true) return [];
-  return [
-    {
-      kind: 'low-disk',
-      subject: node.nodeId,
-      message: `${node.nodeId} is low on disk space: it gets no new replicas, and transfers its leaderships if a better node can take them`,
-      next: `free some space on the disk of ${status.dataDirectory}`,
     },
   ];
 }

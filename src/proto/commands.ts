@@ -5,6 +5,7 @@
  */
 
 import type { pb } from './index.js';
+import { isServiceKey, JOB_KEYS } from './keys.js';
 import { txnKeys } from './kv-txn.js';
 import {
   CLERKS,
@@ -62,7 +63,16 @@ interface Subject<Body> {
   readonly keys?: (body: Body) => readonly string[];
 }
 
+interface Growth<Body> {
+  /**
+   * Whether the command stores new data, so that a group without disk space refuses it. Commands that complete, undo or administer
+   * what is already stored have no such rule, although they take a little space too.
+   */
+  readonly addsData?: (body: Body) => boolean;
+}
+
 export type CommandRow<Body> = CommandRules &
+  Growth<Body> &
   Subject<Body> &
   (Required<Pick<Subject<Body>, 'run'>> | Required<Pick<Subject<Body>, 'key'>>);
 
@@ -90,6 +100,17 @@ const WRITES_KEY = {
   key: ({ key }: { readonly key?: string | null }) => key,
 } as const;
 
+/** The keys of the services and jobs are exempt, because payments, refunds, archiving and backups write them. */
+const setsValue = ({ key }: { readonly key?: string | null }): boolean =>
+  !isServiceKey(key ?? '') && !key?.startsWith(JOB_KEYS.from);
+
+/** A waiter renews its place by acquiring the lock again, so an acquire counts as new data only if its value is larger than this. */
+const LOCK_VALUE_BYTES = 1_024;
+
+const operationAddsData = (operation: pb.KvOperation.$Properties): boolean =>
+  Boolean(operation.put ?? operation.add ?? (operation.acquire?.value?.length ?? 0) > LOCK_VALUE_BYTES) &&
+  setsValue(operation);
+
 /** The frequent commands come first, because `kindOf` tries the rows in this order. */
 export const COMMANDS: { readonly [Kind in CommandKind]: CommandRow<Bodies[Kind]> } = {
   purchase: {
@@ -100,14 +121,21 @@ export const COMMANDS: { readonly [Kind in CommandKind]: CommandRow<Bodies[Kind]
     retry: 'recorded',
     forOthers: true,
     run: ofRun,
+    addsData: () => true,
   },
-  kvPut: WRITES_KEY,
-  kvCompareAndSet: WRITES_KEY,
+  kvPut: { ...WRITES_KEY, addsData: setsValue },
+  kvCompareAndSet: { ...WRITES_KEY, addsData: (swap) => !swap.remove && setsValue(swap) },
   told: { ...BY_SERVICE, does: 'record notifications' },
   paid: { ...BY_SERVICE, does: 'record payments' },
   openPayment: { ...BY_SERVICE, does: 'open payments' },
   confirm: { ...BY_BUYER, does: 'confirm holds' },
-  kvTxn: { ...WRITES_KEY, level: LEVEL_OF.revisions, key: (txn) => txnKeys(txn)[0], keys: txnKeys },
+  kvTxn: {
+    ...WRITES_KEY,
+    level: LEVEL_OF.revisions,
+    key: (txn) => txnKeys(txn)[0],
+    keys: txnKeys,
+    addsData: ({ success, failure }) => [...(success ?? []), ...(failure ?? [])].some(operationAddsData),
+  },
   kvDecrement: WRITES_KEY,
   kvDelete: WRITES_KEY,
   cancel: { ...BY_BUYER, does: 'cancel holds' },
@@ -128,7 +156,13 @@ export const COMMANDS: { readonly [Kind in CommandKind]: CommandRow<Bodies[Kind]
     id: ({ askedRequestId }) => askedRequestId,
     key: ({ key }) => key,
   },
-  publish: { ...BY_RAILWAY, does: 'publish trains', level: FIRST_LEVEL, retry: 'harmless' },
+  publish: {
+    ...BY_RAILWAY,
+    does: 'publish trains',
+    level: FIRST_LEVEL,
+    retry: 'harmless',
+    addsData: () => true,
+  },
   setSale: { ...BY_RAILWAY, does: 'open and close sales', level: FIRST_LEVEL },
   amend: { ...BY_RAILWAY, does: 'amend and cancel trains', level: LEVEL_OF.lifeCycle, retry: 'idempotent' },
   setRunning: { ...BY_RAILWAY, does: 'report delays', level: LEVEL_OF.lifeCycle },
@@ -167,7 +201,10 @@ export const bodyOf = <Kind extends CommandKind>(command: Command, kind: Kind): 
 
 /** Makes a function that reads one part of the subject of any command. */
 function subjectPart<Part>(
-  read: <Kind extends CommandKind>(row: Subject<Bodies[Kind]>, body: Bodies[Kind]) => Maybe<Part>,
+  read: <Kind extends CommandKind>(
+    row: Subject<Bodies[Kind]> & Growth<Bodies[Kind]>,
+    body: Bodies[Kind],
+  ) => Maybe<Part>,
 ): (command: Command) => Part | undefined {
   const readKind = <Kind extends CommandKind>(command: Command, kind: Kind): Maybe<Part> =>
     read<Kind>(COMMANDS[kind], bodyOf(command, kind));
@@ -188,6 +225,9 @@ export const commandPlainKey = subjectPart((row, body) => row.key?.(body));
 
 /** All plain keys of a command that can name several. For other commands it is undefined. */
 export const commandKeyList = subjectPart((row, body) => row.keys?.(body));
+
+/** True if a group without disk space refuses the command. */
+export const addsData = subjectPart((row, body) => row.addsData?.(body));
 
 /** The id of the order or request that a command concerns, if it names one. */
 export const commandSubjectId = subjectPart((row, body) => row.id?.(body));

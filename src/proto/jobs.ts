@@ -20,8 +20,6 @@ export type Deployed = z.output<typeof deployedSchema>;
 export const JOB_EVERY_MS = { timetable: 3_600_000, snapshot: 86_400_000, archive: 86_400_000 } as const;
 export type PeriodicJob = keyof typeof JOB_EVERY_MS;
 
-export const JOB_KEYS = { from: 'railkv-jobs/', to: 'railkv-jobs0' } as const;
-
 const successSchema = z.object({ atMs: z.int().min(0).max(8e15), everyMs: z.number() });
 export type JobSuccess = z.output<typeof successSchema>;
 

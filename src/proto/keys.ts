@@ -17,6 +17,9 @@ export const SPACE_PLAIN = 0x20;
 export const SERVICE_KEYS = { from: 'railkv/', to: 'railkv0' } as const;
 export const isServiceKey = (key: string): boolean => key.startsWith(SERVICE_KEYS.from);
 
+/** The keys in which a deployment's periodic jobs record their last success: see jobs.ts. */
+export const JOB_KEYS = { from: 'railkv-jobs/', to: 'railkv-jobs0' } as const;
+
 /** The id of the placement driver's group, which stores cluster metadata and owns no key range. */
 export const PLACEMENT_GROUP = 0;
 

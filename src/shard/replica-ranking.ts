@@ -14,12 +14,13 @@ export const RANK = {
   healthy: 0,
   behind: 1,
   lowOnDisk: 2,
-  draining: 3,
-  decommissioning: 4,
-  impaired: 5,
-  stopping: 6,
-  unreachable: 7,
-  lost: 8,
+  diskFull: 3,
+  draining: 4,
+  decommissioning: 5,
+  impaired: 6,
+  stopping: 7,
+  unreachable: 8,
+  lost: 9,
 } as const;
 export type Rank = (typeof RANK)[keyof typeof RANK];
 
@@ -33,6 +34,9 @@ export interface ReplicaFacts {
   /** The node's disk has stalled, its clock is wrong, or it is the only slow node. Only group leaders know this. */
   readonly impaired?: boolean;
   readonly lowOnDisk: boolean;
+  /** The node has no space for new data, or has even stopped appending. Only group leaders know this. */
+  readonly diskFull?: boolean;
+  readonly diskExhausted?: boolean;
   /** The replica lags behind its leader, or responds slowly. */
   readonly behind: boolean;
 }
@@ -41,8 +45,9 @@ export function rankOf(facts: ReplicaFacts): Rank {
   if (facts.lost || facts.state === 'removed') return RANK.lost;
   if (facts.unreachable) return RANK.unreachable;
   if (facts.stopping) return RANK.stopping;
-  if (facts.impaired) return RANK.impaired;
+  if (facts.impaired || facts.diskExhausted) return RANK.impaired;
   if (facts.state !== 'active') return RANK[facts.state];
+  if (facts.diskFull) return RANK.diskFull;
   if (facts.lowOnDisk) return RANK.lowOnDisk;
   return facts.behind ? RANK.behind : RANK.healthy;
 }

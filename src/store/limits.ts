@@ -1,4 +1,5 @@
 /** The size limits of the store. */
+import { RESERVE_BYTES_MAX } from './space-budget.js';
 
 export interface StoreLimits {
   /** The most memory that the log entries of all groups together may take. Older entries are fetched from disk. */
@@ -14,13 +15,15 @@ export interface StoreLimits {
   readonly chunkBytes: number;
   /** The bytes of snapshot rows written in one synced batch. Syncing every chunk would take minutes per GiB on a disk with slow syncs. */
   readonly installBytes: number;
-  /** The size of the reserve file, which lets a node start again after its disk filled up. 0 disables it. */
+  /** The largest size of the reserve file, which lets a node start again after its disk filled up. 0 disables it. */
   readonly reserveBytes: number;
   /**
    * The disk space of deleted rows is reclaimed once they take this many bytes in total, and more space than the live rows of
    * their range.
    */
   readonly reclaimBytes: number;
+  /** Scales the thresholds of `space-budget.ts` for an engine that needs less free space than LevelDB. 0 disables them. */
+  readonly spaceScale: number;
 }
 
 export const STORE_LIMITS: StoreLimits = {
@@ -29,6 +32,7 @@ export const STORE_LIMITS: StoreLimits = {
   batchBytesMax: 4 << 20,
   chunkBytes: 256 << 10,
   installBytes: 2 << 20,
-  reserveBytes: 32 << 20,
+  reserveBytes: RESERVE_BYTES_MAX,
   reclaimBytes: 32 << 20,
+  spaceScale: 1,
 };

@@ -74,7 +74,7 @@ export async function openParts(disk: Disk, options: OpenOptions, limits: StoreL
     const raised = new OpenIdentity(file, await raiseIncarnation(file, identity, life), options.env);
     const recovery = new Recovery(logEngine, withFormatUpgrade(stateEngine, raised), slots, options, limits);
     const recovered = await recovery.run();
-    await keepReserve(disk, limits.reserveBytes);
+    await keepReserve(disk, limits);
     return {
       disk,
       env: options.env,

@@ -237,6 +237,19 @@ describe('the identity of a directory', () => {
     expect(disk.usedBytes).toBeGreaterThan(100_000);
   });
 
+  test('a reserve of another size is given up too, and is resized at the next start', async () => {
+    const disk = new MemoryDisk();
+    await NodeStore.create(disk, IDENTITY, { ...TEST_LIMITS, reserveBytes: 2_000_000 });
+    const usedWith = async (reserveBytes: number): Promise<number> => {
+      const limits = { ...TEST_LIMITS, reserveBytes };
+      await (await NodeStore.open(disk, { ...IDENTITY, env: testEnv(), limits })).close();
+      return Math.floor(disk.usedBytes / 1_000_000);
+    };
+    expect([await usedWith(1_000_000), await usedWith(3_000_000)]).toEqual([1, 3]);
+    disk.capacityBytes = disk.usedBytes;
+    expect(await usedWith(4_000_000)).toBe(0);
+  });
+
   test('ENOSPC ends the process, and what was acknowledged before is there afterwards', async () => {
     const disk = await newDisk();
     const env = testEnv();

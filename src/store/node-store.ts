@@ -26,6 +26,7 @@ import { Reclaimer } from './reclaimer.js';
 import { encodeDamage, encodeTombstone, type RecoveryRecord } from './replica-records.js';
 import { encodeIntent, installRows, metaOfHeader } from './snapshot/snapshot-install.js';
 import type { Staged } from './snapshot/staging.js';
+import { type SpaceThresholds, spaceThresholds } from './space-budget.js';
 import { ZERO_DIGEST } from './state/digest.js';
 import type { GroupMeta, GroupSeed } from './state/group-meta.js';
 import { type SplitRequest, split } from './state/group-split.js';
@@ -83,7 +84,7 @@ export class NodeStore {
     await log.close();
     await (await SlotFile.create(disk, SLOTS_FILE, encodeHead(head))).close();
     await PeerBootIds.create(disk);
-    await keepReserve(disk, { ...STORE_LIMITS, ...limits }.reserveBytes);
+    await keepReserve(disk, { ...STORE_LIMITS, ...limits });
     await createIdentity(disk, identity.cluster, identity.node); // written last, because it marks the store as complete
   }
 
@@ -361,6 +362,14 @@ export class NodeStore {
     for (const reclaimer of this.#reclaimers) reclaimer.sweep(nowMs);
   }
 
+  /**
+   * Frees all the space that can be freed, however little. Call it periodically instead of `reclaim` while the disk is full.
+   * @param writes a number that changes whenever something is written
+   */
+  reclaimAll(nowMs: number, writes: number): void {
+    for (const reclaimer of this.#reclaimers) reclaimer.sweepAll(nowMs, writes);
+  }
+
   /** The disk usage as of the reclaimers' last check. */
   get diskUse(): { readonly logBytes: number; readonly stateBytes: number; readonly reclaimedBytes: number } {
     const [log, state] = this.#reclaimers;
@@ -377,6 +386,10 @@ export class NodeStore {
 
   totalBytes(): Promise<number | undefined> {
     return this.parts.disk.totalBytes();
+  }
+
+  spaceThresholds(totalBytes: number): SpaceThresholds {
+    return spaceThresholds(totalBytes, this.parts.limits.spaceScale);
   }
 
   /** Makes all submitted writes durable and closes the directory. All checkpoints must have finished. */

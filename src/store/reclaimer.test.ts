@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { BoundedRange, Engine } from './engine.js';
 import { LevelDisk } from './level/level-disk.js';
 import { piecesOf } from './range-pieces.js';
@@ -99,4 +99,23 @@ describe('disk space', () => {
       if (at > 0) expect(gte).toEqual(pieces[at - 1]?.lt);
     }
   });
+});
+
+test('a full disk gets back the space of a few deleted rows, and an idle one is left alone', async () => {
+  await fill('jinghu', 10 * MIB);
+  const before = onDisk();
+  await engine.clear({ gte: Buffer.from('jinghu/G000100'), lt: Buffer.from('jinghu/G000164') });
+  const reclaimer = new Reclaimer({ env: testEnv(), engine, holdings: () => [], worthBytes: 32 * MIB });
+  const compact = vi.spyOn(engine, 'compact');
+  let nowMs = 0;
+  const compacts = async (writes: number): Promise<boolean> => {
+    compact.mockClear();
+    nowMs += 1e9;
+    reclaimer.sweepAll(nowMs, writes);
+    await reclaimer.settled();
+    return compact.mock.calls.length > 0;
+  };
+  expect(await compacts(1)).toBe(true);
+  expect(onDisk()).toBeLessThan(before - 0.9 * MIB);
+  expect([await compacts(1), await compacts(1), await compacts(2)]).toEqual([true, false, true]);
 });

@@ -4,7 +4,7 @@
  * LevelDB's compaction is driven by writes and not by deletions. The rows of a replica that moved away, removed orders and old
  * log entries therefore stay on disk while little is written near them. The reclaimer periodically compares each range's size on
  * disk with its live data, and compacts ranges that are mostly deleted. It works in pieces with long pauses, because sales use
- * the same disk.
+ * the same disk. While the disk is full, it instead compacts the whole database without measuring or pausing.
  */
 import type { Env } from '../env/env.js';
 import type { BoundedRange, Engine } from './engine.js';
@@ -33,6 +33,13 @@ const PIECE_BYTES = 16 << 20;
 const AGAIN_MS = 15 * 60_000;
 /** The pause after each step, as a multiple of the time that the step took. */
 const REST = 4;
+/** The pause between two passes over a full disk. It doubles up to the maximum while the passes free nothing. */
+const FULL_PAUSE_MS = 2_000;
+const FULL_PAUSE_MS_MAX = 16_000;
+/** A pass over a full disk has about this many steps at most, because each one flushes the write buffer. */
+const FULL_PIECES_MAX = 16;
+/** Two passes follow the last write, because old log entries are deleted in the background, perhaps behind the first pass. */
+const FULL_PASSES = 2;
 
 export class Reclaimer {
   /** The bytes freed since the process started. */
@@ -43,6 +50,8 @@ export class Reclaimer {
   #running: Promise<void> | undefined;
   #stopped = false;
   #endRest: (() => void) | undefined;
+  /** The schedule of the passes while the disk is full. */
+  #full: { writes: number; passesLeft: number; pauseMs: number; nextMs: number } | undefined;
   /**
    * The size of each owner's deleted rows as last measured. It is kept because many small amounts together can justify a
    * compaction.
@@ -58,11 +67,33 @@ export class Reclaimer {
 
   /** Starts a check if one is due. Call it periodically. */
   sweep(nowMs: number): void {
+    this.#full = undefined;
     if (this.#running !== undefined || this.#stopped || nowMs < this.#nextCheckMs) return;
     this.#running = this.#check().finally(() => {
       this.#running = undefined;
       this.#nextCheckMs = this.parts.env.clock.monotonicMs() + CHECK_INTERVAL_MS;
     });
+  }
+
+  /**
+   * Starts a pass over the whole database if one is due. Call it instead of `sweep` while the disk is full. Only the first pass is
+   * expensive, because LevelDB rewrites only the files that newer writes overlap.
+   * @param writes a number that changes whenever something is written. An idle node makes no passes, because they write too.
+   */
+  sweepAll(nowMs: number, writes: number): void {
+    this.#full ??= { writes, passesLeft: FULL_PASSES, pauseMs: FULL_PAUSE_MS, nextMs: nowMs };
+    const full = this.#full;
+    if (writes !== full.writes) Object.assign(full, { writes, passesLeft: FULL_PASSES });
+    if (this.#running !== undefined || this.#stopped || full.passesLeft === 0 || nowMs < full.nextMs) return;
+    full.passesLeft -= 1;
+    this.#running = this.#compactAll()
+      .then((freedBytes) => {
+        full.pauseMs = freedBytes > 0 ? FULL_PAUSE_MS : Math.min(2 * full.pauseMs, FULL_PAUSE_MS_MAX);
+        full.nextMs = this.parts.env.clock.monotonicMs() + full.pauseMs;
+      })
+      .finally(() => {
+        this.#running = undefined;
+      });
   }
 
   /** Resolves once the check in progress, if any, has finished. */
@@ -97,12 +128,34 @@ export class Reclaimer {
     const atMs = this.parts.env.clock.monotonicMs();
     for (const [owner, { ranges }] of found)
       this.#left.set(owner, { bytes: await this.#sizeOf(ranges), atMs });
+    const freedBytes = await this.#measureFreed();
+    this.parts.env.log.info({ freedBytes }, 'disk space of deleted rows reclaimed');
+  }
+
+  /** @returns the freed bytes */
+  async #compactAll(): Promise<number> {
+    const { engine } = this.parts;
+    // Compacting an empty range only flushes the write buffer, whose rows `sizeOf` does not count.
+    await engine.compact({ gte: ALL.lt, lt: ALL.lt });
+    this.diskBytes = await engine.sizeOf(ALL);
+    for await (const piece of piecesOf(
+      engine,
+      ALL,
+      Math.max(PIECE_BYTES, this.diskBytes / FULL_PIECES_MAX),
+    )) {
+      if (this.#stopped) break;
+      await this.#compact(piece);
+    }
+    return await this.#measureFreed();
+  }
+
+  /** Measures the whole database, because compacting a piece also compacts neighbouring keys in the same files. */
+  async #measureFreed(): Promise<number> {
     const before = this.diskBytes;
     this.diskBytes = await this.parts.engine.sizeOf(ALL);
-    // Measure the whole database, because compacting a piece also compacts neighbouring keys in the same files.
     const freedBytes = Math.max(0, before - this.diskBytes);
     this.reclaimedBytes += freedBytes;
-    this.parts.env.log.info({ freedBytes }, 'disk space of deleted rows reclaimed');
+    return freedBytes;
   }
 
   #leftOf(owner: string): number {
@@ -124,7 +177,7 @@ export class Reclaimer {
   }
 
   #rest(forMs: number): Promise<void> {
-    if (this.#stopped) return Promise.resolve();
+    if (this.#stopped || this.#full !== undefined) return Promise.resolve();
     return new Promise((resolve) => {
       const timer = this.parts.env.clock.after(forMs, resolve);
       this.#endRest = () => {

@@ -1,28 +1,15 @@
 /** A disk that fills up under one node: a small tmpfs, mounted for the test. Mounting takes root. Where it is not permitted,
  *  the test fails in CI (CI=true), and elsewhere it is reported as not run, with the reason. */
-import { execFileSync } from 'node:child_process';
-import { closeSync, fsyncSync, mkdirSync, openSync, rmSync, statfsSync, writeSync } from 'node:fs';
+import { closeSync, fsyncSync, openSync, rmSync, statfsSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { lacks } from '../prerequisites.js';
 import { until } from '../until.js';
+import { mountSmallDisk, unmountDisk } from './faults/small-disk.js';
 import { TicketCluster } from './faults/ticket-cluster.js';
 
 const MIB = 1 << 20;
 const DISK_MIB = 128;
-
-/** Mounts a small tmpfs. Returns the reason if that failed, and otherwise undefined. */
-function mountSmallDisk(directory: string): string | undefined {
-  mkdirSync(directory, { recursive: true });
-  try {
-    execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${DISK_MIB}m`, 'railkv-test', directory], {
-      stdio: 'pipe',
-    });
-    return undefined;
-  } catch (error) {
-    return `a tmpfs cannot be mounted here, which takes root: ${String(error)}`;
-  }
-}
 
 /** Fills the disk until only `leaveBytes` are free. */
 function fill(directory: string, leaveBytes: number): void {
@@ -50,7 +37,7 @@ describe('a disk that fills up', () => {
       yaml: 'limits:\n  lowSpace: 48MiB',
       beforeInit: (directoryOf) => {
         disk = directoryOf('n2');
-        problem = mountSmallDisk(disk);
+        problem = mountSmallDisk(disk, DISK_MIB);
       },
     });
     try {
@@ -72,11 +59,17 @@ describe('a disk that fills up', () => {
       expect(out).toMatch(/problem: n2 .*disk/);
       expect(out).toMatch(/next: .*(free|room|space)/);
 
-      // On a full disk, the node exits at its first failed write.
+      // The node has stopped appending. If another program takes the rest, it exits at its first failed write, which is for group 0.
+      expect((await cluster.status('n2'))?.diskFull?.exhausted).toBe(true);
       const child = cluster.nodes.running.get('n2')!;
       fill(disk, 0);
+      let lines = 0;
       await until(async () => {
-        await cluster.buyEverywhere().catch(() => undefined);
+        lines += 1;
+        const stations = ['A', 'B'].map((code) => ({ code, name: code }));
+        await cluster.client.tickets.registerLines([
+          { line: `more-${lines}`, name: 'x'.repeat(60), stations },
+        ]);
         return !cluster.nodes.running.has('n2');
       });
       expect(await child.ended()).toBe(70);
@@ -105,7 +98,7 @@ describe('a disk that fills up', () => {
     } finally {
       if (problem === undefined && disk !== '') {
         await cluster.nodes.endAll('SIGKILL');
-        execFileSync('umount', [disk]);
+        unmountDisk(disk);
       }
       await cluster.end();
     }

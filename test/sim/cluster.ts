@@ -40,9 +40,9 @@ export interface ClusterOptions {
 
 /**
  * `installBytes: 1` writes each chunk of a snapshot separately, which gives more points at which a crash can interrupt an
- * install.
+ * install. Without space thresholds a node writes until its disk is full, so that the faults reach failed writes.
  */
-const SIM_STORE_LIMITS: Partial<StoreLimits> = { reserveBytes: 0, installBytes: 1 };
+const SIM_STORE_LIMITS: Partial<StoreLimits> = { reserveBytes: 0, installBytes: 1, spaceScale: 0 };
 
 export class Cluster {
   readonly time = new VirtualTime();

@@ -19,7 +19,7 @@ export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
   REPLICA_REMOVED: "list the group's replicas: railkv group show GROUP",
   PEER_REFUSED: 'read the log of both nodes, and compare their certificates: railkv cert show FILE',
   // --- availability ---
-  ACK_QUORUM_AWAY: 'check which nodes are down: railkv status; then try again',
+  ACK_QUORUM_AWAY: 'check which nodes are down or full: railkv status; then try again',
   NO_LEADER: 'check which nodes are down: railkv status; then try again',
   SERVER_BUSY: 'try again a little later',
   RATE_LIMITED: 'try again a little later, or send fewer requests',

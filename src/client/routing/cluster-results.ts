@@ -121,6 +121,9 @@ export function nodeStatusFrom(status: pb.NodeStatusResponse): NodeStatus {
     cpuSeconds: status.cpuSeconds,
     lowOnDisk: status.lowOnDisk,
     diskFreeBytes: status.diskFreeBytes,
+    ...(status.diskFull && {
+      diskFull: { neededBytes: status.diskNeededBytes, exhausted: status.diskExhausted },
+    }),
     wallClockMs: status.wallClockMs,
     certificateUntilMs: status.certificateUntilMs,
     ...(status.deployed && { deployed: deployedOf(status.deployed) }),
@@ -186,6 +189,7 @@ function groupFrom(group: pb.GroupStatus): GroupStatus {
     nextDeadlineMs: group.nextDeadlineMs,
     timeMs: group.timeMs,
     ...(group.migratingKeys && { migratingKeys: true }),
+    ...(group.spaceRefusal && { spaceRefusal: group.spaceRefusal }),
   };
 }
 

@@ -199,6 +199,8 @@ export interface GroupStatus {
    * meanwhile, but cannot be split.
    */
   readonly migratingKeys?: boolean;
+  /** Why the leader refuses commands that add data: too few replicas have disk space. Absent if it accepts them, and on other replicas. */
+  readonly spaceRefusal?: string;
 }
 
 /** One node's view of another node. */
@@ -251,6 +253,13 @@ export interface NodeStatus {
   readonly lowOnDisk: boolean;
   /** The free disk space, in bytes. */
   readonly diskFreeBytes: number;
+  /** Present while the node has no disk space for new data. */
+  readonly diskFull?: {
+    /** The free space, in bytes, at which the node accepts new data again. */
+    readonly neededBytes: number;
+    /** True if the node has also stopped appending to its logs, so that it stores no payments, refunds or deletions either. */
+    readonly exhausted: boolean;
+  };
   /** The node's wall clock when it responded, in milliseconds since the epoch. */
   readonly wallClockMs: number;
   /**

@@ -1166,6 +1166,9 @@ export namespace railkv {
             /** GroupStatus migratingKeys. */
             migratingKeys: boolean;
 
+            /** GroupStatus spaceRefusal. */
+            spaceRefusal: string;
+
             /**
              * Creates a new GroupStatus instance using the specified properties.
              * @param [properties] Properties to set
@@ -1266,6 +1269,9 @@ export namespace railkv {
 
                 /** GroupStatus migratingKeys */
                 migratingKeys?: (boolean|null);
+
+                /** GroupStatus spaceRefusal */
+                spaceRefusal?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -1428,6 +1434,15 @@ export namespace railkv {
             /** NodeStatusResponse diskFreeBytes. */
             diskFreeBytes: number;
 
+            /** NodeStatusResponse diskFull. */
+            diskFull: boolean;
+
+            /** NodeStatusResponse diskExhausted. */
+            diskExhausted: boolean;
+
+            /** NodeStatusResponse diskNeededBytes. */
+            diskNeededBytes: number;
+
             /** NodeStatusResponse wallClockMs. */
             wallClockMs: number;
 
@@ -1558,6 +1573,15 @@ export namespace railkv {
 
                 /** NodeStatusResponse diskFreeBytes */
                 diskFreeBytes?: (number|null);
+
+                /** NodeStatusResponse diskFull */
+                diskFull?: (boolean|null);
+
+                /** NodeStatusResponse diskExhausted */
+                diskExhausted?: (boolean|null);
+
+                /** NodeStatusResponse diskNeededBytes */
+                diskNeededBytes?: (number|null);
 
                 /** NodeStatusResponse wallClockMs */
                 wallClockMs?: (number|null);
@@ -5060,6 +5084,12 @@ export namespace railkv {
             /** NodeHeartbeat leadsPlacement. */
             leadsPlacement: boolean;
 
+            /** NodeHeartbeat diskFull. */
+            diskFull: boolean;
+
+            /** NodeHeartbeat diskExhausted. */
+            diskExhausted: boolean;
+
             /**
              * Creates a new NodeHeartbeat instance using the specified properties.
              * @param [properties] Properties to set
@@ -5130,6 +5160,12 @@ export namespace railkv {
 
                 /** NodeHeartbeat leadsPlacement */
                 leadsPlacement?: (boolean|null);
+
+                /** NodeHeartbeat diskFull */
+                diskFull?: (boolean|null);
+
+                /** NodeHeartbeat diskExhausted */
+                diskExhausted?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

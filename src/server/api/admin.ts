@@ -81,6 +81,9 @@ export class NodeAdminService implements AdminService {
       rssBytes,
       cpuSeconds,
       lowOnDisk: core.disk.low,
+      diskFull: core.disk.full,
+      diskExhausted: core.disk.exhausted,
+      diskNeededBytes: core.disk.neededBytes,
       descriptor: own === undefined ? null : nodeToWire(own),
       diskFreeBytes: core.disk.freeBytes ?? 0,
       wallClockMs: core.env.clock.wallMs(),
@@ -227,6 +230,8 @@ function groupStatus(core: NodeCore, replica: HostedReplica): pb.GroupStatus.$Pr
     replicas: encodeMembers(meta.members),
     asleep: replica.asleep,
     dispute: replica.divergence ?? '',
+    spaceRefusal:
+      (replica.isLeader && replica.group !== 0 && core.gates.spaceBlocker(replica)?.message) || '',
     nextDeadlineMs: replica.machine.nextDeadlineMs() ?? 0,
     timeMs: replica.machine.timeMs,
     migratingKeys:

@@ -111,8 +111,10 @@ export class NodeTicketsService implements TicketsService {
   }
 
   /**
-   * Refuses a purchase that bypasses a waiting room, or whose passenger id contains leftovers from pasting, such as invisible
-   * characters. It first checks whether the order is already stored, because the purchase may be the retry of an order that was
+   * Refuses a purchase for which there is no disk space, that bypasses a waiting room, or whose passenger id contains leftovers
+   * from pasting, such as invisible characters.
+   *
+   * It first checks whether the order is already stored, because the purchase may be the retry of an order that was
    * accepted before the rule applied. Such a retry must get the stored result, because its caller would otherwise conclude that
    * the order does not exist.
    */

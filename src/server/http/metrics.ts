@@ -64,7 +64,10 @@ const FIGURES: { readonly [name in keyof Required<ScrapedFigures>]: MetricDefini
     'The fraction of the last minute spent loading rows while others were evicted',
   ],
   diskFreeBytes: ['railkv_disk_free_bytes', 'Free bytes of the disk with the data directory'],
-  lowOnDisk: ['railkv_disk_low', '1 while free disk space is below limits.lowSpace'],
+  lowOnDisk: [
+    'railkv_disk_low',
+    '1 while free disk space is below limits.lowSpace, or close to what the databases need',
+  ],
   logDiskBytes: ['railkv_log_disk_bytes', 'Size of the log database on disk, measured every minute'],
   stateDiskBytes: ['railkv_state_disk_bytes', 'Size of the state database on disk, measured every minute'],
   reclaimedBytes: [

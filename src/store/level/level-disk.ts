@@ -2,6 +2,7 @@
 import { mkdir, open, readdir, rm, statfs } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import type { Disk, Engine, SyncedFile } from '../engine.js';
+import { writeBufferBytes } from '../space-budget.js';
 import { type LevelEngine, openLevelEngine, requireUnlocked } from './level-engine.js';
 import { type LocalFile, openLocalFile } from './local-file.js';
 import { damagedTables } from './table-check.js';
@@ -20,6 +21,7 @@ export class LevelDisk implements Disk {
     const engine = await openLevelEngine(join(this.directory, name), {
       create: options.create,
       compress: name === 'state', // log entries are short-lived and mostly incompressible
+      writeBufferBytes: writeBufferBytes(await this.totalBytes()),
     });
     if (options.create) await syncDirectory(this.directory);
     this.#opened.push(engine);

@@ -9,6 +9,7 @@ import { type FileHandle, open as openFolder, readdir } from 'node:fs/promises';
 import { Level } from 'level';
 import type { BoundedRange, Engine, EngineSnapshot, Op, Pair, Range, SnapshotOptions } from '../engine.js';
 import { costOf, WRITE_SLICE } from '../slices.js';
+import { WRITE_BUFFER_BYTES_MAX } from '../space-budget.js';
 import { StoreError } from '../store-error.js';
 import { requireReadable } from './database-files.js';
 import { type Database, isIoError, isRefusedRead, readRange } from './level-range.js';
@@ -16,8 +17,6 @@ import { LevelView } from './level-view.js';
 import { lostFrom } from './opened-path.js';
 import { isCausedBy, refusal, unusable } from './unusable.js';
 
-/** A large write buffer produces fewer level-0 files. That matters because LevelDB stalls all writes once it has twelve of them. */
-const WRITE_BUFFER_BYTES = 32 << 20;
 const CACHE_BYTES = 16 << 20;
 const CLEAR_KEYS = 1000;
 
@@ -26,7 +25,7 @@ const LEVELS = 7;
 
 export async function openLevelEngine(
   location: string,
-  options: { readonly create: boolean; readonly compress: boolean },
+  options: { readonly create: boolean; readonly compress: boolean; readonly writeBufferBytes?: number },
 ): Promise<LevelEngine> {
   if (!options.create) await requireReadable(location);
   // The `Level` constructor starts opening the database in the background.
@@ -35,7 +34,7 @@ export async function openLevelEngine(
     valueEncoding: 'view',
     createIfMissing: options.create,
     compression: options.compress,
-    writeBufferSize: WRITE_BUFFER_BYTES,
+    writeBufferSize: options.writeBufferBytes ?? WRITE_BUFFER_BYTES_MAX,
     cacheSize: CACHE_BYTES,
   }) as unknown as Database;
   try {

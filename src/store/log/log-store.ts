@@ -96,6 +96,9 @@ export class LogStore {
    */
   readonly #removing = new Set<GroupId>();
   #cleaning: Promise<void> = Promise.resolve();
+  /** The approximate size of all writes that were submitted since the start, and of those among them that are on disk. */
+  submittedBytes = 0;
+  writtenBytes = 0;
 
   constructor(private readonly parts: LogStoreParts) {
     this.#seq = parts.seq;
@@ -231,7 +234,9 @@ export class LogStore {
 
   #enqueue(item: Item): void {
     if (this.#closed) fail('the log store is closed');
-    this.#queue.push({ item, bytes: bytesOf(item) });
+    const bytes = bytesOf(item);
+    this.#queue.push({ item, bytes });
+    this.submittedBytes += bytes;
     if (this.#running) return;
     this.#running = true;
     this.parts.env.clock.soon(() => {
@@ -242,17 +247,18 @@ export class LogStore {
   /** Writes one batch after another until the queue is empty. */
   async #run(): Promise<void> {
     while (this.#queue.length > 0) {
-      const items = this.#gather();
+      const { items, bytes } = this.#gather();
       this.#batchSince = this.parts.env.clock.monotonicMs();
       await this.#writeBatch(items);
       this.#batchSince = undefined;
+      this.writtenBytes += bytes;
       for (const item of items) item.done?.();
       if (this.#queue.length === 0) this.#recordSlot();
     }
     this.#running = false;
   }
 
-  #gather(): Item[] {
+  #gather(): { readonly items: Item[]; readonly bytes: number } {
     let count = 0;
     let bytes = 0;
     while (count < this.#queue.length) {
@@ -263,7 +269,7 @@ export class LogStore {
     }
     const taken = this.#queue.slice(0, count);
     this.#queue = this.#queue.slice(count);
-    return taken.map(({ item }) => item);
+    return { items: taken.map(({ item }) => item), bytes };
   }
 
   async #writeBatch(items: readonly Item[]): Promise<void> {

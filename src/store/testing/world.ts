@@ -43,6 +43,7 @@ export const TEST_LIMITS: StoreLimits = {
   chunkBytes: 512,
   installBytes: 1, // each chunk is a separate write, at which a test can cut the power
   reserveBytes: 0,
+  spaceScale: 0,
   reclaimBytes: 32 << 20,
 };
 

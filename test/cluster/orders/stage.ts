@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect, type RailkvClient, type TlsOptions, type Trip } from '../../../src/client/index.js';
 import { pb } from '../../../src/proto/index.js';
-import { freePorts, mainOf, NodeProcesses } from '../node-processes.js';
+import { type ClusterOptions, freePorts, mainOf, NodeProcesses } from '../node-processes.js';
 import { certificatesFor, operatorTls } from '../operations/certificates.js';
 import { projectRoot } from '../project-root.js';
 import { ServerProcess } from '../server-process.js';
@@ -42,6 +42,7 @@ export interface NewStageOptions extends StageOptions {
   readonly days: number;
   /** `limits.cache` of the nodes. */
   readonly cache?: string | undefined;
+  readonly beforeInit?: ClusterOptions['beforeInit'];
 }
 
 const LEADER_MS_MAX = 120_000;
@@ -62,7 +63,7 @@ export class Stage {
   ) {}
 
   static async start(options: NewStageOptions): Promise<Stage> {
-    const { directory, dist, cache } = options;
+    const { directory, dist, cache, beforeInit } = options;
     const certificates = options.secure ? certificatesFor(directory, 3, () => '127.0.0.1') : undefined;
     const security = certificates && {
       security: certificates.section,
@@ -76,6 +77,7 @@ export class Stage {
       dist,
       cache,
       ...security,
+      ...(beforeInit && { beforeInit }),
     });
     nodes.startAll();
     if (options.secure)

@@ -20,10 +20,12 @@ import { levelNeeded } from '../../../store/tickets/commands/command-levels.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { siblingRoutes } from '../replica/siblings.js';
+import { appendRefusal, newDataRefusal, type SpaceView } from './space-gate.js';
 
 export class Gates {
   constructor(
     private readonly node: NodeView & {
+      readonly disk: SpaceView['disk'];
       readonly installs: { isInstalling(group: GroupId): boolean };
       /** The services that subscribe to the outbox. Errors use their addresses to redirect buyers. */
       readonly outbox: {
@@ -59,7 +61,15 @@ export class Gates {
         `the clock of node ${config.nodeId} differs too much from its peers' clocks: nothing was done`,
         { retryAfterMs: 1_000 },
       );
-    return undefined;
+    return appendRefusal(this.node, replica);
+  }
+
+  /**
+   * Returns the reason why a leader must not propose commands that add data, or undefined if it may.
+   * @param queuedBytes the size of the commands that it has accepted but not proposed yet
+   */
+  spaceBlocker(replica: HostedReplica, queuedBytes = 0): RailkvError | undefined {
+    return newDataRefusal(this.node, replica, queuedBytes);
   }
 
   notLeader(replica: HostedReplica): RailkvError {

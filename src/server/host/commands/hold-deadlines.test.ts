@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
-import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
-import { HoldDeadlines } from './hold-deadlines.js';
+import { type ExpiringNode, HoldDeadlines } from './hold-deadlines.js';
 
 /** A group led here with a hold that is due at 10 s of the wall clock, which may be wrong. */
 function group() {
@@ -10,6 +9,7 @@ function group() {
   const replica = {
     group: 3,
     isLeader: true,
+    raft: { configuration: { voters: [] } },
     inFlight: { unapplied: 0 },
     machine: { nextDeadlineMs: () => 10_000, expireEntry: (wallMs: number) => wallMs },
     propose: (wallMs: number) => {
@@ -19,10 +19,11 @@ function group() {
   } as unknown as HostedReplica;
   const node = {
     env: { clock: { monotonicMs: () => clock.nowMs, wallMs: () => clock.nowMs + clock.aheadMs } },
+    disk: { exhausted: false },
     host: { get: () => replica },
     liveness: { clockSuspect: () => clock.aheadMs > 0 },
   };
-  const deadlines = new HoldDeadlines(node as unknown as NodeView);
+  const deadlines = new HoldDeadlines(node as unknown as ExpiringNode);
   deadlines.tick([replica]);
   const run = (untilMs: number): void => {
     for (; clock.nowMs <= untilMs; clock.nowMs += 500) deadlines.tick([]);

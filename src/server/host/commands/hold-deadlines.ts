@@ -8,20 +8,23 @@ import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { DeadlineHeap } from './deadline-heap.js';
 import { NO_WAITER } from './entry-waiter.js';
+import { appendRefusal, type SpaceView } from './space-gate.js';
 
 /**
- * The delay before another attempt to propose an expiry entry. An attempt fails if the group cannot accept an entry, or if this
+ * The delay before another attempt to propose an expiry entry. An attempt fails if the group cannot accept or store an entry, or if this
  * node's wall clock is suspect (too far from the peers' clocks). The delay is measured on the monotonic clock, because a suspect
  * wall clock could be an hour ahead.
  */
 const RETRY_MS = 1_000;
+
+export type ExpiringNode = Pick<NodeView, 'env' | 'host'> & SpaceView;
 
 export class HoldDeadlines {
   readonly #due = new DeadlineHeap();
   /** The groups that get an expiry entry even if no hold is known to be due, with the monotonic time at which to propose it. */
   readonly #ordered = new Map<GroupId, number>();
 
-  constructor(private readonly node: Pick<NodeView, 'env' | 'host' | 'liveness'>) {}
+  constructor(private readonly node: ExpiringNode) {}
 
   /**
    * Requests an entry that expires the group's holds, even if none is known to be due. It is proposed at the next tick at which
@@ -56,7 +59,10 @@ export class HoldDeadlines {
   #expire(group: GroupId, wallMs: number, nowMs: number): void {
     const replica = this.node.host.get(group);
     if (replica === undefined || !replica.isLeader) return;
-    const wait = this.node.liveness.clockSuspect() || replica.inFlight.unapplied > 0;
+    const wait =
+      this.node.liveness.clockSuspect() ||
+      replica.inFlight.unapplied > 0 ||
+      appendRefusal(this.node, replica) !== undefined;
     const proposed = !wait && replica.propose(replica.machine.expireEntry(wallMs), NO_WAITER) === 'ok';
     if (!proposed) this.#ordered.set(group, nowMs + RETRY_MS);
   }

@@ -51,6 +51,7 @@ function soldOut(queuedCommandsMax: number) {
   };
   const gates = {
     blocker: () => undefined,
+    spaceBlocker: () => undefined,
     notLeader: () => new RailkvError('NOT_LEADER', 'another leads'),
     epochStale: () => new RailkvError('EPOCH_STALE', 'it is elsewhere'),
     outcomeBlocker: () => undefined,
@@ -162,6 +163,7 @@ describe('a GetOutcome command', () => {
     };
     const gates = {
       blocker: () => undefined,
+      spaceBlocker: () => undefined,
       outcomeBlocker: () => blocker,
       levelBlocker: () => undefined,
       paymentBlocker: () => undefined,
@@ -237,6 +239,7 @@ describe('an entry', () => {
     };
     const gates = {
       blocker: () => undefined,
+      spaceBlocker: () => undefined,
       outcomeBlocker: () => undefined,
       levelBlocker: () => undefined,
       paymentBlocker: () => undefined,

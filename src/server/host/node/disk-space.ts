@@ -1,27 +1,89 @@
 /**
- * Polls the free space on the data directory's disk. Below `lowDiskBytes`, `node-ticker.ts` transfers the node's leaderships
- * to nodes that have more.
+ * Tracks the free space on the data directory's disk, in three stages.
+ * - `low`: the node transfers its leaderships to nodes that have more space.
+ * - `full`: it has no space for new data (see `commands/space-gate.ts`), and it frees all the space that it can.
+ * - `exhausted`: it stops appending entries, because LevelDB needs the rest to compact and to start.
+ *
+ * A node can write more between two polls than separates these stages. The last two therefore depend on an estimate: the result of the
+ * last poll, less the bytes that have been logged since and the rows that checkpoints have yet to write.
  */
 
 import { describe } from '../../../env/describe.js';
+import type { GroupId } from '../../../raft/ids.js';
 import type { NodeStore } from '../../../store/node-store.js';
+import type { SpaceThresholds } from '../../../store/space-budget.js';
+import { isPlacement } from '../new-group.js';
 import type { NodeView } from '../node-view.js';
 
 const POLL_MS = 5_000;
+/** The interval while the disk is low, because compactions change the free space without any write of this node. */
+const LOW_POLL_MS = 250;
+/** A logged byte is written twice: to the log, and later to the rows. */
+const WRITES_PER_BYTE = 2;
+/** The disk is low from this multiple of `fullBytes` on, whatever `lowDiskBytes` is, so that a warning precedes the refusals. */
+const LOW_FACTOR = 1.5;
+
+const NO_THRESHOLDS: SpaceThresholds = { exhaustedBytes: 0, fullBytes: 0, resumeBytes: 0 };
+
+type Stage = 'sufficient' | 'low' | 'full' | 'exhausted';
+
+const MESSAGES: Readonly<Record<Stage, string>> = {
+  sufficient: 'disk space is sufficient again',
+  low: 'low on disk space: transferring leaderships away',
+  full: 'the disk is full: no space for new data',
+  exhausted: 'the disk is full: stopped appending to the logs',
+};
 
 export class DiskSpace {
-  #nextPollMs = 0;
-  #low = false;
+  #polledMs = Number.NEGATIVE_INFINITY;
+  #isPolling = false;
   #freeBytes: number | undefined;
   #totalBytes: number | undefined;
+  #thresholds = NO_THRESHOLDS;
+  /** The log's `writtenBytes` when the last poll began, and the size of the rows that were not on disk then. */
+  #atPoll = { loggedBytes: 0, unwrittenBytes: 0 };
+  /** The stage as of the last tick or poll. */
+  #stage: Stage = 'sufficient';
 
   constructor(
-    private readonly node: Pick<NodeView, 'config' | 'env'>,
-    private readonly store: Pick<NodeStore, 'freeBytes' | 'totalBytes'>,
+    private readonly node: Pick<NodeView, 'config' | 'env' | 'host'>,
+    private readonly store: Pick<NodeStore, 'freeBytes' | 'totalBytes' | 'spaceThresholds'> & {
+      readonly log: Pick<NodeStore['log'], 'submittedBytes' | 'writtenBytes'>;
+    },
   ) {}
 
   get low(): boolean {
-    return this.#low;
+    return this.#stage !== 'sufficient' || this.full;
+  }
+
+  get full(): boolean {
+    return this.isFullAfter(0);
+  }
+
+  /** Whether the disk is full once commands of this size have been logged too. */
+  isFullAfter(queuedBytes: number): boolean {
+    const { fullBytes, resumeBytes } = this.#thresholds;
+    const wasFull = this.#stage === 'full' || this.#stage === 'exhausted';
+    return this.#estimate(queuedBytes) < (wasFull ? resumeBytes : fullBytes);
+  }
+
+  get exhausted(): boolean {
+    return this.#estimate(0) < this.#thresholds.exhaustedBytes;
+  }
+
+  /** False if something else has taken so much space that a checkpoint or a compaction could fail, which would end the process. */
+  get mayCompact(): boolean {
+    return (this.#freeBytes ?? Number.POSITIVE_INFINITY) >= this.#thresholds.exhaustedBytes / 2;
+  }
+
+  /** The free space at which a full disk accepts new data again. */
+  get neededBytes(): number {
+    return this.#thresholds.resumeBytes;
+  }
+
+  /** How much all logs together may keep for lagging replicas while the disk is full. */
+  get logBytesWhenFull(): number {
+    return (this.#thresholds.fullBytes - this.#thresholds.exhaustedBytes) / 8;
   }
 
   /** The result of the last poll. */
@@ -33,28 +95,71 @@ export class DiskSpace {
     return this.#totalBytes;
   }
 
-  /** Polls the disk if a poll is due. @param nowMs the monotonic time */
-  sweep(nowMs: number): void {
-    if (nowMs < this.#nextPollMs) return;
-    this.#nextPollMs = nowMs + POLL_MS;
-    Promise.all([this.store.freeBytes(), this.store.totalBytes()]).then(
-      ([free, total]) => {
-        this.#totalBytes = total;
-        this.#note(free);
-      },
-      (error: unknown) =>
-        this.node.env.log.warn({ error: describe(error) }, 'failed to read the free disk space'),
-    );
+  /**
+   * Whether a follower may append these entries. Even an exhausted node appends those of group 0, which administration needs, and the
+   * empty entry of a new leader, without which the group would serve no linearizable read.
+   */
+  mayAppend(group: GroupId, entries: readonly { readonly data: Uint8Array }[]): boolean {
+    return !this.exhausted || isPlacement(group) || entries.every(({ data }) => data.length === 0);
   }
 
-  #note(free: number | undefined): void {
+  /** Polls the disk if a poll is due. @param nowMs the monotonic time */
+  tick(nowMs: number): void {
+    this.#noteStage();
+    // Poll early after many writes, because the estimate knows nothing of the space that was freed or that compactions took.
+    const isOutdated = this.#loggedBytes > this.logBytesWhenFull && this.logBytesWhenFull > 0;
+    const intervalMs = this.#stage === 'sufficient' ? POLL_MS : LOW_POLL_MS;
+    if (this.#isPolling || (!isOutdated && nowMs < this.#polledMs + intervalMs)) return;
+    this.#polledMs = nowMs;
+    this.#isPolling = true;
+    this.#poll()
+      .catch((error: unknown) =>
+        this.node.env.log.warn({ error: describe(error) }, 'failed to read the free disk space'),
+      )
+      .finally(() => {
+        this.#isPolling = false;
+      });
+  }
+
+  async #poll(): Promise<void> {
+    const loggedBytes = this.store.log.writtenBytes;
+    let unwrittenBytes = 0;
+    for (const { state, logBytesSinceCheckpoint } of this.node.host.replicas())
+      unwrittenBytes += Math.max(state.dirtyBytes, logBytesSinceCheckpoint);
+    const [free, total] = await Promise.all([this.store.freeBytes(), this.store.totalBytes()]);
+    this.#atPoll = { loggedBytes, unwrittenBytes };
     this.#freeBytes = free;
-    if (free === undefined) return;
-    const low = free < this.node.config.limits.lowDiskBytes;
-    if (low !== this.#low) {
-      if (low) this.node.env.log.warn({ free }, 'low on disk space: transferring leaderships away');
-      else this.node.env.log.info({ free }, 'disk space is sufficient again');
-    }
-    this.#low = low;
+    this.#totalBytes = total;
+    this.#thresholds = total === undefined ? NO_THRESHOLDS : this.store.spaceThresholds(total);
+    this.#noteStage();
+  }
+
+  /** The bytes that the last poll may have missed. */
+  get #loggedBytes(): number {
+    return this.store.log.submittedBytes - this.#atPoll.loggedBytes;
+  }
+
+  #estimate(queuedBytes: number): number {
+    if (this.#freeBytes === undefined) return Number.POSITIVE_INFINITY;
+    const dueBytes = this.#atPoll.unwrittenBytes + WRITES_PER_BYTE * (this.#loggedBytes + queuedBytes);
+    return Math.max(0, this.#freeBytes - dueBytes);
+  }
+
+  #noteStage(): void {
+    const stage = this.#currentStage();
+    if (stage === this.#stage) return;
+    const { log } = this.node.env;
+    const fields = { free: this.#freeBytes, needed: this.neededBytes };
+    if (stage === 'sufficient') log.info(fields, MESSAGES[stage]);
+    else if (stage !== 'low' || this.#stage === 'sufficient') log.warn(fields, MESSAGES[stage]);
+    else log.info(fields, 'the disk has space for new data again');
+    this.#stage = stage;
+  }
+
+  #currentStage(): Stage {
+    if (this.exhausted) return 'exhausted';
+    if (this.full) return 'full';
+    const lowBytes = Math.max(this.node.config.limits.lowDiskBytes, LOW_FACTOR * this.#thresholds.fullBytes);
+    return (this.#freeBytes ?? lowBytes) < lowBytes ? 'low' : 'sufficient';
   }
 }

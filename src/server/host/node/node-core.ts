@@ -178,7 +178,7 @@ export class NodeCore implements NodeComponents {
   get condition(): NodeCondition {
     const { disk, store, liveness, stopping } = this;
     const impaired = store.log.stalledMs > STALL_MS || liveness.isSlowAlone() || liveness.clockSuspect();
-    return { lowOnDisk: disk.low, impaired, stopping };
+    return { lowOnDisk: disk.low, diskFull: disk.full, diskExhausted: disk.exhausted, impaired, stopping };
   }
 
   figures(): NodeStats {

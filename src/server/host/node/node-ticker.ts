@@ -60,6 +60,7 @@ export class NodeTicker {
     // Ticks that were missed are not made up. A burst of ticks would time out peers whose messages have not been read yet.
     this.#nextTickMs = Math.max(this.#nextTickMs + tickMs, nowMs + tickMs / 2);
     this.#timer = env.clock.after(this.#nextTickMs - nowMs, () => this.#tick());
+    this.core.disk.tick(nowMs);
     if (nowMs >= this.#nextHeartbeatMs) this.#heartbeat(nowMs);
     for (const node of liveness.sweep()) {
       env.log.warn({ peer: node }, 'peer is silent');
@@ -117,16 +118,17 @@ export class NodeTicker {
     this.core.requests.sweep();
     this.core.keyMigration.sweep();
     this.core.logReaders.sweep(nowMs);
-    checkpoints.sweep();
+    if (disk.mayCompact) checkpoints.sweep();
     this.#sweeps += 1;
-    if (!this.core.background.isBusy || this.#sweeps % BUSY_SLOWDOWN === 0) checkpoints.scrubStep();
+    if (disk.full) checkpoints.abandonScrub();
+    else if (!this.core.background.isBusy || this.#sweeps % BUSY_SLOWDOWN === 0) checkpoints.scrubStep();
     if (condition.lowOnDisk || condition.impaired) leadership.shed();
     else if (nowMs >= this.#nextSpreadMs) {
       const isUrgent = leadership.spread() && this.core.view.leaderZones.size > 0;
       this.#nextSpreadMs = nowMs + (isUrgent ? SPREAD_TO_ZONE_MS : SPREAD_MS);
     }
     this.core.cachePressure.sample(nowMs);
-    disk.sweep(nowMs);
-    store.reclaim(nowMs);
+    if (!disk.full) store.reclaim(nowMs);
+    else if (disk.mayCompact) store.reclaimAll(nowMs, store.log.submittedBytes + checkpoints.made);
   }
 }

@@ -101,6 +101,8 @@ function takeFrame(
           quick: heartbeat.quick ?? false,
           condition: {
             lowOnDisk: heartbeat.lowOnDisk ?? false,
+            diskFull: heartbeat.diskFull ?? false,
+            diskExhausted: heartbeat.diskExhausted ?? false,
             impaired: heartbeat.impaired ?? false,
             stopping: heartbeat.stopping ?? false,
           },
@@ -168,6 +170,8 @@ function takeMessage(
     membership.notifyRemoved(replica, message.from, fromNode);
   } else if (message.type === 'snap') {
     if (!core.installs.offered(replica, message, fromNode)) replica.receive(message, sentMs);
+  } else if (!core.disk.mayAppend(group, message.entries)) {
+    // The append is dropped like a lost message. The leader sends it again, and its heartbeats keep this replica a follower.
   } else if (sender === fromNode) {
     replica.backlogs.reported.set(message.from, wire.unapplied ?? 0);
     replica.receive(message, sentMs);

@@ -49,12 +49,22 @@ interface Peer {
 /** What a node reports about its own fitness to lead. A node of an older version reports nothing, and counts as fit. */
 export interface NodeCondition {
   readonly lowOnDisk: boolean;
+  /** The node has no space for new data, but it still appends entries. */
+  readonly diskFull: boolean;
+  /** The node has stopped appending entries for lack of space, so it cannot acknowledge any. */
+  readonly diskExhausted: boolean;
   /** The node's disk has stalled, its clock is suspect, or it is the only slow node. */
   readonly impaired: boolean;
   readonly stopping: boolean;
 }
 
-const FIT: NodeCondition = { lowOnDisk: false, impaired: false, stopping: false };
+const FIT: NodeCondition = {
+  lowOnDisk: false,
+  diskFull: false,
+  diskExhausted: false,
+  impaired: false,
+  stopping: false,
+};
 
 export interface PeerView {
   readonly nodeId: string;

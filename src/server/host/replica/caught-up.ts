@@ -43,4 +43,9 @@ export class Backlogs {
   isLate(follower: Follower): boolean {
     return this.appliedBy(follower) < this.#dueIndex;
   }
+
+  /** True if the follower has not even acknowledged an entry that was committed one to two seconds ago. */
+  acknowledgesLate({ match }: Follower): boolean {
+    return match < this.#dueIndex;
+  }
 }

@@ -68,6 +68,8 @@ export class Checkpoints {
   constructor(
     private readonly node: Pick<NodeView, 'env' | 'config' | 'host' | 'condition'> & {
       readonly logReaders: LogReaders;
+      readonly liveness: Pick<NodeView['liveness'], 'isReachable' | 'conditionOf'>;
+      readonly disk: { readonly full: boolean; readonly logBytesWhenFull: number };
     },
     private readonly onScrub?: (group: GroupId) => void,
   ) {}
@@ -89,6 +91,30 @@ export class Checkpoints {
     this.#due = due.reverse();
     this.#startDue();
     this.#truncatePinned();
+    if (this.node.disk.full) this.#truncateForSpace();
+  }
+
+  /**
+   * Truncates each log that exceeds its share of the space up to its checkpoint. A leader keeps only the entries that a follower can
+   * append now. Smaller logs are left alone, because a lagging replica would otherwise need a snapshot, for which it may have no space.
+   */
+  #truncateForSpace(): void {
+    const { host, liveness, disk, config } = this.node;
+    const replicas = [...host.replicas()].filter(({ closed }) => !closed);
+    for (const replica of replicas) {
+      const { log, members } = replica;
+      const checkpoint = log.snapshot();
+      if (log.bytes <= disk.logBytesWhenFull / replicas.length) continue;
+      if (checkpoint === 'unavailable' || replica.divergence !== undefined) continue;
+      let to = Math.min(checkpoint.index, this.#neededAfter(replica));
+      for (const { id, match, state } of replica.isLeader ? replica.raft.progress : []) {
+        const node = members.get(id)?.node ?? '';
+        const appends = liveness.isReachable(node) && !liveness.conditionOf(node).diskExhausted;
+        if (appends && state !== 'snapshot' && node !== config.nodeId && match + 1 >= log.firstIndex())
+          to = Math.min(to, match);
+      }
+      if (to >= log.firstIndex()) replica.compactTo(to);
+    }
   }
 
   /** The approximate size of the entries that are kept only for a backup or a snapshot. */
@@ -164,6 +190,7 @@ export class Checkpoints {
 
   #isDue(replica: HostedReplica, nowMs: number): boolean {
     if (replica.dirtySinceMs === undefined || this.#running.has(replica)) return false;
+    if (this.node.disk.full) return true; // A deletion frees space only after its checkpoint.
     const periodMs = Math.min(this.node.config.limits.checkpointAgeMs, LOG_AGE_MS);
     return (
       nowMs >= checkpointDueMs(replica.group, replica.dirtySinceMs, periodMs) ||
@@ -279,8 +306,7 @@ export class Checkpoints {
   scrubStep(): void {
     if (this.#scrubbing) return;
     if (this.#scrub === undefined || this.#scrub.replica.closed) {
-      // An unfinished pass has a view of the database, which keeps deleted tables on disk.
-      this.#scrub?.steps.return().catch(() => undefined);
+      this.abandonScrub();
       const next = this.#nextToScrub();
       if (next === undefined) return;
       this.onScrub?.(next.group);
@@ -299,6 +325,13 @@ export class Checkpoints {
         replica.halt(`the scrubber found damage: ${describe(error)}`);
       },
     );
+  }
+
+  /** Ends the scrubber's pass, because its view of the database keeps deleted tables on disk. */
+  abandonScrub(): void {
+    if (this.#scrubbing) return;
+    this.#scrub?.steps.return().catch(() => undefined);
+    this.#scrub = undefined;
   }
 
   #nextToScrub(): HostedReplica | undefined {

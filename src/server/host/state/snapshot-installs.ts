@@ -336,7 +336,9 @@ export class SnapshotInstalls {
     onHeader: (header: Chunk) => void,
   ): AsyncGenerator<Chunk, void> {
     const { env, config } = this.node;
-    const { lowDiskBytes } = config.limits;
+    const total = await this.store.totalBytes();
+    const neededBytes = total === undefined ? 0 : this.store.spaceThresholds(total).resumeBytes;
+    const leftBytes = Math.max(config.limits.lowDiskBytes, neededBytes);
     let bytes = 0;
     let nextCheckBytes = 0;
     for (;;) {
@@ -348,9 +350,9 @@ export class SnapshotInstalls {
       if (bytes >= nextCheckBytes || chunk.footer) {
         nextCheckBytes = bytes + SPACE_CHECK_BYTES;
         const free = await this.store.freeBytes();
-        if (free !== undefined && free < lowDiskBytes + bytes) {
+        if (free !== undefined && free < leftBytes + bytes) {
           this.#update(group, { noSpaceUntilMs: env.clock.monotonicMs() + NO_SPACE_MS });
-          throw new NoSpaceError(free, lowDiskBytes + bytes);
+          throw new NoSpaceError(free, leftBytes + bytes);
         }
       }
       yield chunk;

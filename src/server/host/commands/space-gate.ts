@@ -1,0 +1,66 @@
+/**
+ * Decides whether a group has the disk space for a command.
+ *
+ * The leader and an ack quorum of voters must have the space. A leader without space transfers its leadership if another voter has
+ * some, and the client's retry then succeeds. The errors have the reason ACK_QUORUM_AWAY, because every released client knows that it
+ * means "nothing was done, try again later".
+ */
+import { RailkvError } from '../../../proto/errors.js';
+import type { NodeView } from '../node-view.js';
+import type { HostedReplica } from '../replica/hosted-replica.js';
+
+export interface SpaceView extends Pick<NodeView, 'config' | 'liveness'> {
+  readonly disk: { readonly exhausted: boolean; isFullAfter(queuedBytes: number): boolean };
+}
+
+/** Returns the refusal of a command that adds data, or undefined if the group has space for it. */
+export function newDataRefusal(
+  node: SpaceView,
+  replica: HostedReplica,
+  queuedBytes: number,
+): RailkvError | undefined {
+  const nodes = blockingNodes(node, replica, 'diskFull', node.disk.isFullAfter(queuedBytes));
+  return nodes && refusal(`group ${replica.group} accepts no new data`, nodes.sort());
+}
+
+/** Returns the refusal of any command, or undefined if enough replicas still append entries. */
+export function appendRefusal(node: SpaceView, replica: HostedReplica): RailkvError | undefined {
+  const nodes = blockingNodes(node, replica, 'diskExhausted', node.disk.exhausted);
+  return nodes && refusal(`group ${replica.group} accepts no commands`, nodes.sort());
+}
+
+/** Returns the voters' nodes that lack space, if the group cannot do without them. */
+function blockingNodes(
+  { config, liveness }: SpaceView,
+  { group, members, raft, backlogs }: HostedReplica,
+  lack: 'diskFull' | 'diskExhausted',
+  leaderLacks: boolean,
+): string[] | undefined {
+  const { voters, ackQuorum } = raft.configuration;
+  let lacking: string[] | undefined;
+  for (const voter of voters) {
+    const node = members.get(voter)?.node ?? '';
+    if (!(node === config.nodeId ? leaderLacks : liveness.conditionOf(node)[lack])) continue;
+    lacking ??= [];
+    lacking.push(node);
+  }
+  if (lacking === undefined || leaderLacks) return lacking;
+  // A voter that lags does not count, because the acknowledgements would come from the full ones until they stop appending.
+  const able = raft.progress.filter((progress) => {
+    const node = members.get(progress.id)?.node ?? '';
+    if (!voters.includes(progress.id) || lacking.includes(node)) return false;
+    if (node === config.nodeId) return true;
+    return (
+      liveness.responds(node, group) && progress.state === 'replicate' && !backlogs.acknowledgesLate(progress)
+    );
+  });
+  return able.length < ackQuorum ? lacking : undefined;
+}
+
+function refusal(what: string, nodes: readonly string[]): RailkvError {
+  const disks = nodes.length === 1 ? `the disk of ${nodes[0]} is` : `the disks of ${nodes.join(', ')} are`;
+  return new RailkvError('ACK_QUORUM_AWAY', `${what}, because ${disks} full: nothing was done`, {
+    metadata: { fullDisks: nodes.join(',') },
+    retryAfterMs: 1_000,
+  });
+}

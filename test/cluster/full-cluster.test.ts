@@ -1,0 +1,129 @@
+/**
+ * Three nodes on small file systems fill up during paid sales, while one of them lags. The test then follows "A full cluster" in
+ * docs/operations.md. It needs root to mount the file systems, or `unshare -rm npx vitest run ...`.
+ */
+import { randomBytes } from 'node:crypto';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { RailkvError } from '../../src/client/index.js';
+import { lacks } from '../prerequisites.js';
+import { until } from '../until.js';
+import { railkvInProcess } from './faults/in-process.js';
+import { mountSmallDisk, resizeDisk, unmountDisk } from './faults/small-disk.js';
+import { Sale } from './orders/sale.js';
+import { Stage } from './orders/stage.js';
+
+const NODES = ['n1', 'n2', 'n3'];
+const DISK_MIB = 200;
+const VALUE_BYTES = 60_000;
+const WRITERS = 8;
+/** The third node misses the writes from this key on, which are too many for the other nodes' logs. */
+const LAG_FROM = 1_200;
+
+/** Writes values under ten prefixes. */
+class Filler {
+  stored = 0;
+  #next = 0;
+
+  constructor(private readonly stage: Stage) {}
+
+  /** Writes until `keys` have been tried, or every writer has been refused for several seconds. */
+  async fill(keys = Number.POSITIVE_INFINITY): Promise<void> {
+    const write = async (): Promise<void> => {
+      while (this.#next < keys) {
+        const at = this.#next++;
+        try {
+          await this.stage.railkv.kv.put(`blob/${at % 10}/${at}`, randomBytes(VALUE_BYTES), {
+            timeoutMs: 12_000,
+          });
+          this.stored += 1;
+        } catch (error) {
+          if (error instanceof RailkvError && error.metadata['fullDisks'] !== undefined) return;
+          throw error;
+        }
+      }
+    };
+    await Promise.all(Array.from({ length: WRITERS }, write));
+  }
+}
+
+async function play(stage: Stage): Promise<void> {
+  const { nodes, options } = stage;
+  const cli = (...args: string[]) =>
+    railkvInProcess(args, { cwd: options.directory, env: { RAILKV_CLUSTER: nodes.seeds.join(',') } });
+  const status = async (): Promise<string> => (await cli('status')).out.replaceAll(/\s+/g, ' ');
+  const sale = new Sale(stage, { orders: 30, atOnce: 4, kills: false, fates: 'quick', say: console.log });
+  const filler = new Filler(stage);
+
+  await sale.during(async () => {
+    await filler.fill(LAG_FROM);
+    await nodes.end('n3', 'SIGTERM');
+    await filler.fill(LAG_FROM + 600);
+    nodes.start('n3');
+    await nodes.ready(['n3']);
+    await filler.fill();
+    const full = await status();
+    console.log(`${filler.stored} values are stored, and ${sale.done} passengers were served: ${full}`);
+    expect(sale.done).toBeGreaterThan(0);
+    expect(full).toMatch(/passengers (cannot buy|can buy only in part).*\(disks are full\)/i);
+    expect(full).toMatch(/the disk of n1 is full: it has no space for new data/);
+
+    expect(await cli('kv', 'del', 'blob/0/', '--prefix')).toMatchObject({ code: 0 });
+    await until(async () => !(await status()).includes('disks are full'));
+    const served = sale.done;
+    await until(() => sale.done > served + 10);
+    console.log(`a tenth is deleted: ${await status()}`);
+  });
+  await stage.railkv.kv.put('blob/again', randomBytes(VALUE_BYTES));
+
+  // The lagging node needs a snapshot, and twice the group's size for it.
+  resizeDisk(nodes.dataDirectory('n3'), 3 * DISK_MIB);
+  const applied = async (node: string): Promise<number> =>
+    (await stage.railkv.cluster.nodeStatus(node, { groups: true })).groups.find(({ group }) => group === 1)
+      ?.applied ?? 0;
+  const target = await applied('n1');
+  await until(async () => (await applied('n3')) >= target);
+  expect(await sale.settle()).toBeUndefined();
+  expect(await sale.audit()).toBe(true);
+  expect([...nodes.running.keys()].sort()).toEqual(NODES);
+  await nodes.endAll('SIGTERM');
+  for (const node of NODES)
+    expect((await cli('store', 'audit', nodes.dataDirectory(node))).out).toContain('no corruption found');
+}
+
+it('ends no node when all disks fill up during paid sales, and sells again after a tenth of the data is deleted', {
+  tags: ['campaign'],
+  timeout: 600_000,
+}, async (context) => {
+  const directory = mkdtempSync(join(tmpdir(), 'railkv-full-'));
+  const mounted: string[] = [];
+  let stage: Stage | undefined;
+  let problem: string | undefined;
+  try {
+    stage = await Stage.start({
+      directory,
+      services: ['orders,payments,notifications'],
+      trouble: 0,
+      queue: false,
+      days: 2,
+      beforeInit(directoryOf) {
+        for (const disk of NODES.map(directoryOf)) {
+          problem ??= mountSmallDisk(disk, DISK_MIB);
+          if (problem === undefined) mounted.push(disk);
+        }
+      },
+    });
+    context.skip(
+      lacks(() => problem === undefined),
+      problem,
+    );
+    expect(problem).toBeUndefined();
+    await play(stage);
+  } finally {
+    await stage?.end();
+    for (const disk of mounted) unmountDisk(disk);
+    rmSync(directory, { recursive: true });
+  }
+});

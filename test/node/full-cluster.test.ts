@@ -1,0 +1,189 @@
+/** Tests groups whose disks run out of space. They refuse new data, finish what they have begun, and resume by themselves. */
+
+import { afterEach, describe, expect, it } from 'vitest';
+import type { pb } from '../../src/proto/index.js';
+import { spaceThresholds } from '../../src/store/space-budget.js';
+import type { Cluster, SimNode } from '../sim/cluster.js';
+import { notAfter, publish, purchase, RUN } from '../sim/sample-commands.js';
+import { trainOnSale } from '../sim/train-on-sale.js';
+
+/** The disks of these tests are all small enough for the smallest write buffer, so they have the same thresholds. */
+const SCALE = 1 / 64;
+const { exhaustedBytes, fullBytes, resumeBytes } = spaceThresholds(0, SCALE);
+const FULL = (exhaustedBytes + fullBytes) / 2;
+const EXHAUSTED = 0.75 * exhaustedBytes;
+const PLENTY = 4 * resumeBytes;
+/** The group of the plain keys. */
+const KEYS = 1;
+
+let cluster: Cluster;
+let group: number;
+let requests = 0;
+
+async function start(): Promise<void> {
+  ({ cluster, group } = await trainOnSale(
+    { storeLimits: { spaceScale: SCALE }, limits: { lowDiskBytes: 0 } },
+    40,
+  ));
+}
+
+/** Leaves this much free space on each of the nodes, and waits until all nodes have noticed. */
+async function leave(freeBytes: number, nodes: readonly SimNode[] = cluster.nodes): Promise<void> {
+  for (const { disk } of nodes) disk.capacityBytes = disk.usedBytes + freeBytes;
+  await cluster.run(8_000);
+}
+
+/** @returns the reason of the failure or refusal, or 'ok' */
+async function send(body: pb.Command.$Properties, to = group): Promise<string> {
+  requests += 1;
+  const command = { requestId: `request-${requests}`, notAfterMs: notAfter(cluster.time.nowMs), ...body };
+  const { failure, answer } = await cluster.execute(to, command);
+  return failure?.reason ?? answer?.refusal?.reason ?? 'ok';
+}
+
+const buy = (id = `order-${requests}`, holdMs = 0): Promise<string> =>
+  send(purchase(cluster.time.nowMs, id, { holdMs }));
+const put = (key: string, bytes = 1): Promise<string> =>
+  send({ kvPut: { key, value: Buffer.alloc(bytes, 1) } }, KEYS);
+const followers = (): SimNode[] => cluster.live().filter((node) => node !== cluster.leaderOf(group));
+const lastIndex = (node: SimNode): number => node.replica(group)?.raft.lastIndex ?? 0;
+
+afterEach(() => cluster.shutDown());
+
+describe('a group whose disks are all full', () => {
+  it('refuses sales without a log entry, says why, and resumes once there is space', async () => {
+    await start();
+    await leave(FULL);
+    const leader = await cluster.waitForLeader(group);
+    const before = lastIndex(leader);
+    const { failure } = await cluster.execute(group, purchase(cluster.time.nowMs, 'new'));
+    expect(failure).toMatchObject({ reason: 'ACK_QUORUM_AWAY', metadata: { fullDisks: 'n1,n2,n3' } });
+    expect(failure?.message).toMatch(/are full: nothing was done$/);
+    expect(await send(publish(cluster.time.nowMs, { ...RUN, train: 'G2' }))).toBe('ACK_QUORUM_AWAY');
+    expect(lastIndex(leader)).toBe(before);
+    const status = await leader.running.status(true);
+    expect(status).toMatchObject({ diskFull: true, diskExhausted: false, diskNeededBytes: resumeBytes });
+    expect(status.groups?.find((each) => each.group === group)?.spaceRefusal).toBe(failure?.message);
+
+    await leave((fullBytes + resumeBytes) / 2);
+    expect(await buy('new')).toBe('ACK_QUORUM_AWAY');
+    await leave(PLENTY);
+    expect(await buy('new')).toBe('ok');
+  });
+
+  it('still confirms holds, refunds, answers retries of stored orders, and closes sales', async () => {
+    await start();
+    expect([await buy('held', 600_000), await buy('sold')]).toEqual(['ok', 'ok']);
+    await leave(FULL);
+    expect(await buy('sold')).toBe('ok');
+    expect(await send({ confirm: { order: { run: RUN, orderId: 'held' } } })).toBe('ok');
+    expect(await send({ refund: { order: { run: RUN, orderId: 'sold' } } })).toBe('ok');
+    expect(await send({ setSale: { run: RUN, open: false } })).toBe('ok');
+  });
+
+  it('refuses new values, but deletes keys, renews locks and writes the keys of the services', async () => {
+    await start();
+    const value = Buffer.from('1');
+    const txn = (operation: pb.KvOperation.$Properties) => send({ kvTxn: { success: [operation] } }, KEYS);
+    expect([await put('a'), await put('b'), await put('lock')]).toEqual(['ok', 'ok', 'ok']);
+    await leave(FULL);
+    for (const refused of [
+      await put('a'),
+      await send({ kvCompareAndSet: { key: 'c', expectAbsent: true, value } }, KEYS),
+      await txn({ key: 'c', put: { value } }),
+      await txn({ key: 'c', add: { by: 1 } }),
+      await txn({ key: 'c', acquire: { ticket: 'large', ttlMs: 60_000, value: Buffer.alloc(2_000) } }),
+      await send(
+        { kvTxn: { success: [{ key: 'c', get: {} }], failure: [{ key: 'c', put: { value } }] } },
+        KEYS,
+      ),
+    ])
+      expect(refused).toBe('ACK_QUORUM_AWAY');
+    for (const done of [
+      await send({ kvDelete: { key: 'a' } }, KEYS),
+      await send({ kvCompareAndSet: { key: 'b', expected: Buffer.of(1), remove: true } }, KEYS),
+      await txn({ key: 'lock', renew: { ttlMs: 60_000 } }),
+      await txn({ key: 'lock', acquire: { ticket: 'waiter', ttlMs: 60_000, value, wait: true } }),
+      await put('railkv/orders/someone'),
+      await put('railkv-jobs/archive'),
+    ])
+      expect(done).toBe('ok');
+  });
+
+  it('fills up between two polls without ending a node, and resumes after deletions', async () => {
+    await start();
+    await leave(PLENTY);
+    let stored = 0;
+    while (stored < 1_000 && (await put(`blob/${stored}`, 60_000)) === 'ok') stored += 1;
+    expect(cluster.live().filter((node) => !node.running.core.disk.exhausted)).toHaveLength(3);
+    // The nodes truncate their logs, which makes space for more.
+    for (let refusals = 0; refusals < 5; )
+      if ((await put(`blob/${stored}`, 60_000)) === 'ok') [stored, refusals] = [stored + 1, 0];
+      else refusals += await cluster.run(2_000).then(() => 1);
+    expect(stored * 60_000).toBeGreaterThan(0.8 * (PLENTY - resumeBytes));
+    for (let at = 0; at < stored / 10; at += 1)
+      expect(await send({ kvDelete: { key: `blob/${at}` } }, KEYS)).toBe('ok');
+    await cluster.run(5_000);
+    expect([await buy(), cluster.live().length]).toEqual(['ok', 3]);
+  });
+});
+
+describe('a group with one full disk', () => {
+  it('sells through another leader', async () => {
+    await start();
+    const full = await cluster.waitForLeader(group);
+    await leave(1.2 * resumeBytes, followers()); // low, like the leader
+    await leave(FULL, [full]);
+    expect(await buy()).toBe('ok');
+    expect(cluster.leaderOf(group)).not.toBe(full);
+  });
+
+  it('refuses sales while a node with space is down', async () => {
+    await start();
+    const [full, down] = followers();
+    await leave(FULL, [full!]);
+    down!.kill();
+    await cluster.run(3_000);
+    expect(await buy()).toBe('ACK_QUORUM_AWAY');
+  });
+
+  it('does not count a voter that has space but acknowledges nothing', async () => {
+    await start();
+    const [full, stalled] = followers();
+    await leave(FULL, [full!]);
+    stalled!.store.stalledUntilMs = cluster.time.nowMs + 60_000;
+    expect(await buy()).toBe('ok');
+    await cluster.run(2_500);
+    expect(await buy()).toBe('ACK_QUORUM_AWAY');
+  });
+});
+
+describe('a node at its last reserve', () => {
+  it('stops appending, stays up, and catches up once there is space', async () => {
+    await start();
+    const [node] = followers();
+    await leave(EXHAUSTED, [node!]);
+    const before = lastIndex(node!);
+    for (let sales = 0; sales < 5; sales += 1) expect(await buy()).toBe('ok');
+    expect([node!.up, lastIndex(node!)]).toEqual([true, before]);
+    await leave(PLENTY, [node!]);
+    expect(lastIndex(node!)).toBe(lastIndex(cluster.leaderOf(group)!));
+  });
+
+  it('makes a group that needs it refuse every command, but still elect a leader and serve reads', async () => {
+    await start();
+    expect(await buy('held', 10_000)).toBe('ok');
+    await leave(EXHAUSTED);
+    expect(await send({ cancel: { order: { run: RUN, orderId: 'held' } } })).toBe('ACK_QUORUM_AWAY');
+    await cluster.run(10_000); // The hold is due now.
+    const old = await cluster.waitForLeader(group);
+    old.kill();
+    await cluster.until(
+      () => cluster.leaderOf(group)?.replica(group)?.isCurrentLeader === true,
+      'a new leader',
+    );
+    const request = { routed: { group }, run: RUN, read: { level: 2 } };
+    expect((await cluster.readRun(cluster.leaderOf(group)!, request)).run).toBeTruthy();
+    expect(cluster.live()).toHaveLength(2);
+  });
+});
