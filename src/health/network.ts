@@ -35,6 +35,11 @@ export class Network {
     return this.isRunning(a) && this.isRunning(b) && !this.drops(a, b) && !this.drops(b, a);
   }
 
+  /** Whether two nodes refuse each other because of a reverted disk, which is no fault of the network. */
+  staysApart(a: string, b: string): boolean {
+    return (this.#peer(a, b)?.revertedNode ?? this.#peer(b, a)?.revertedNode) !== undefined;
+  }
+
   #peer(from: string, to: string) {
     return this.#nodes.get(to)?.status?.peers.find(({ nodeId }) => nodeId === from);
   }
@@ -45,9 +50,10 @@ export function networkProblems(view: ClusterView): Problem[] {
   const network = new Network(view);
   const running = view.nodes.map(({ node }) => node).filter(({ nodeId }) => network.isRunning(nodeId));
   const othersOf = (id: string) => running.map(({ nodeId }) => nodeId).filter((other) => other !== id);
+  const isBroken = (a: string, b: string): boolean => !network.connects(a, b) && !network.staysApart(a, b);
   // If only two nodes are running, neither is more isolated than the other, so their link is reported instead.
   const isolated = running.filter(
-    ({ nodeId }) => running.length > 2 && othersOf(nodeId).every((other) => !network.connects(nodeId, other)),
+    ({ nodeId }) => running.length > 2 && othersOf(nodeId).every((other) => isBroken(nodeId, other)),
   );
   const rest = running.filter((node) => !isolated.includes(node));
   const pairs = rest.flatMap((a, at) => rest.slice(at + 1).map((b) => [a, b] as const));
@@ -61,7 +67,7 @@ export function networkProblems(view: ClusterView): Problem[] {
       }),
     ),
     ...pairs
-      .filter(([a, b]) => !network.connects(a.nodeId, b.nodeId))
+      .filter(([a, b]) => isBroken(a.nodeId, b.nodeId))
       .map(
         ([a, b]): Problem => ({
           kind: 'network-partition',

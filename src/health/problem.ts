@@ -12,6 +12,7 @@ export const PROBLEM_KINDS = [
   'group-stalled',
   'single-replica',
   'learner-unexplained',
+  'node-stands-aside',
   'node-silent',
   'node-isolated',
   'network-partition',

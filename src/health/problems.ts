@@ -22,6 +22,7 @@ import { leaderZoneProblems } from './leader-zones.js';
 import { levelHoldNotes } from './level-hold.js';
 import { declaredLost, nextForUnreachable } from './lost-nodes.js';
 import { Network, networkProblems } from './network.js';
+import { oldCopyProblems } from './old-copies.js';
 import { outboxProblems } from './outbox.js';
 import { overloadNotes } from './overload.js';
 import type { Problem } from './problem.js';
@@ -98,6 +99,7 @@ export function nodeProblems(view: ClusterView): Problem[] {
   const lost = declaredLost(view);
   const network = new Network(view);
   return [
+    ...oldCopyProblems(view),
     ...view.groups
       .filter((group) => leaderNodeOf(group, network) === undefined)
       .map((group) => leaderless(group, unreachable, lost, view.nodes)),

@@ -148,6 +148,7 @@ export class RailNode implements NodeRef {
       readHold: (deadlineMs) => this.#isLevelHeld(deadlineMs),
       memory: memory ?? { known() {}, removed: (why) => endProcess(env, why) },
     });
+    core.oldCopies.refuseStart();
     this.#core = core;
     this.#recover(core);
     await transport.start(peerHandlers(core, this.#forwarding));

@@ -18,6 +18,7 @@ export interface HelloRefusal {
   readonly reason:
     | 'WRONG_CLUSTER'
     | 'OLD_COPY'
+    | 'OTHER_COPY'
     | 'UNKNOWN_NODE'
     | 'PROTOCOL'
     | 'NODE_LOST'

@@ -36,7 +36,7 @@ import {
 
 export interface DumpedRow {
   readonly database: 'log' | 'state';
-  readonly table: 'head' | 'record' | 'entry' | 'meta' | 'digest' | 'row' | 'staged';
+  readonly table: 'head' | 'record' | 'entry' | 'meta' | 'digest' | 'row' | 'staged' | 'order';
   /** Undefined where the key does not name a group, as for rows and digests. */
   readonly group: GroupId | undefined;
   readonly key: string;
@@ -45,6 +45,10 @@ export interface DumpedRow {
   readonly whole: boolean;
   /** The raw payload of an entry or row, for a caller that can decode it. */
   readonly bytes: Uint8Array;
+  /** The index of an entry, or the applied index in a group's `meta`. */
+  readonly index?: number | undefined;
+  /** The decoded key of a row of the table `row`. */
+  readonly at?: { readonly bucket: string; readonly row: string } | undefined;
 }
 
 const CHUNK_BYTES = 1 << 20;
@@ -117,6 +121,7 @@ export async function* dumpLog(disk: Disk, group?: GroupId): AsyncGenerator<Dump
               ? 'does not follow the entry before it'
               : `term ${found.entry.term} ${found.entry.type} ${shown(found.entry.data)}`,
           whole: found !== undefined,
+          index: at.index,
           bytes: found?.entry.data ?? new Uint8Array(0),
         };
       }
@@ -162,6 +167,7 @@ export async function* dumpState(disk: Disk, group?: GroupId): AsyncGenerator<Du
           key: `group ${of}`,
           value: named === undefined ? 'damaged' : JSON.stringify({ ...named, host: shown(named.host) }),
           whole: named !== undefined,
+          index: meta?.applied.index,
           bytes: new Uint8Array(0),
         };
       }
@@ -205,6 +211,7 @@ function plainRow(key: Uint8Array, bytes: Uint8Array | undefined): DumpedRow {
     key: printable(name),
     value: bytes === undefined ? 'damaged' : shown(bytes),
     whole: bytes !== undefined && at !== undefined,
+    at,
     bytes: bytes ?? new Uint8Array(0),
   };
 }
@@ -218,6 +225,7 @@ function stagedRow(key: Uint8Array, bytes: Uint8Array | undefined): DumpedRow {
   return {
     ...row,
     table: 'staged',
+    at: undefined,
     group,
     key: `group ${group ?? '?'}: ${whole ? 'it is whole' : row.key}`,
     whole: whole ? bytes !== undefined : row.whole,

@@ -71,9 +71,11 @@ export async function openParts(disk: Disk, options: OpenOptions, limits: StoreL
     const peerBootIds = await PeerBootIds.open(disk, options.env);
     files.push(peerBootIds);
     const life = 1 + Math.floor(options.env.random.next() * 2 ** 32);
-    const raised = new OpenIdentity(file, await raiseIncarnation(file, identity, life), options.env);
+    const records = await recoverRecords(logEngine, slots.payload, limits.chunkBytes);
+    const booted = await raiseIncarnation(file, identity, life, records.head.seq);
+    const raised = new OpenIdentity(file, booted, options.env);
     const recovery = new Recovery(logEngine, withFormatUpgrade(stateEngine, raised), slots, options, limits);
-    const recovered = await recovery.run();
+    const recovered = await recovery.run(records);
     await keepReserve(disk, limits);
     return {
       disk,
@@ -157,9 +159,8 @@ class Recovery {
     this.#staging = new Staging({ engine: stateEngine, env: options.env, limits });
   }
 
-  async run(): Promise<Recovered> {
-    const { limits, slots } = this;
-    const records = await recoverRecords(this.logEngine, slots.payload, limits.chunkBytes);
+  async run(records: RecoveredRecords): Promise<Recovered> {
+    const { limits } = this;
     for (const other of records.others) {
       if (other.kind === 'tombstone') this.#tombstones.set(other.group, decodeTombstone(other.value));
       else if (other.kind === 'intent') this.#intents.set(other.group, decodeIntent(other.value));

@@ -112,7 +112,7 @@ export class NodeStore {
     return this.identity.incarnation;
   }
 
-  /** The boot ids of the other nodes. */
+  /** The boot records of the cluster's nodes. */
   get peerBootIds(): PeerBootIds {
     return this.parts.peerBootIds;
   }

@@ -70,6 +70,11 @@ export class Keeper {
     this.startIn(node, 1);
   }
 
+  /** Whether the node has no data directory yet, or is permanently gone. */
+  rests(node: SimNode): boolean {
+    return this.#of(node).rests;
+  }
+
   /** Ensures that the node is never started again. */
   bury(node: SimNode): void {
     this.#of(node).rests = true;

@@ -115,6 +115,7 @@ export function nodeStatusFrom(status: pb.NodeStatusResponse): NodeStatus {
       heard: peer.heard,
       silentMs: peer.silentMs,
       clockOffsetMs: peer.clockOffsetMs,
+      ...(peer.revertedNode !== '' && { revertedNode: peer.revertedNode }),
     })),
     dataDirectory: status.dataDirectory,
     rssBytes: status.rssBytes,

@@ -213,6 +213,8 @@ export interface PeerStatus {
   readonly silentMs: number;
   /** The difference between the two nodes' wall clocks, in milliseconds. */
   readonly clockOffsetMs: number;
+  /** Set if the two nodes refuse each other, because they have worked with different copies of the data directory of this node. */
+  readonly revertedNode?: string;
 }
 
 /** The status that a node reports about itself. */

@@ -6,6 +6,7 @@ import { realEnv } from '../../server/main/real-env.js';
 import { type AuditedGroup, type AuditFinding, audit } from '../../store/audit.js';
 import { IDENTITY_FILE } from '../../store/directory/identity.js';
 import { type DumpedRow, dumpLog, dumpState } from '../../store/dump.js';
+import { dumpOrders } from '../../store/dump-orders.js';
 import { LevelDisk } from '../../store/level/level-disk.js';
 import { NodeStore } from '../../store/node-store.js';
 import { StoreError } from '../../store/store-error.js';
@@ -31,16 +32,17 @@ export async function auditNode(directory: string): Promise<AuditedNode> {
   return { directory, findings };
 }
 
-/** Lists the rows of the log database, the state database or both. */
+/** Lists the rows of the log database, the state database or both, or else the orders. */
 export async function* dumpNode(
   directory: string,
-  only: { readonly log?: true; readonly state?: true },
+  only: { readonly log?: true; readonly state?: true; readonly orders?: true },
   group: number | undefined,
 ): AsyncGenerator<DumpedRow> {
   await requireNode(directory);
   const disk = new LevelDisk(directory);
   const both = only.log === only.state;
   try {
+    if (only.orders === true) return yield* dumpOrders(disk, group);
     if (both || only.log === true) yield* dumpLog(disk, group);
     if (both || only.state === true) yield* dumpState(disk, group);
   } catch (error) {

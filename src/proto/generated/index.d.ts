@@ -1312,6 +1312,9 @@ export namespace railkv {
             /** PeerStatus clockOffsetMs. */
             clockOffsetMs: number;
 
+            /** PeerStatus revertedNode. */
+            revertedNode: string;
+
             /**
              * Creates a new PeerStatus instance using the specified properties.
              * @param [properties] Properties to set
@@ -1355,6 +1358,9 @@ export namespace railkv {
 
                 /** PeerStatus clockOffsetMs */
                 clockOffsetMs?: (number|null);
+
+                /** PeerStatus revertedNode */
+                revertedNode?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -4950,6 +4956,18 @@ export namespace railkv {
             /** Hello peerAddress. */
             peerAddress: string;
 
+            /** Hello starts. */
+            starts: number[];
+
+            /** Hello batch. */
+            batch: number;
+
+            /** Hello joined. */
+            joined: number;
+
+            /** Hello witnessed. */
+            witnessed: railkv.v1.BootRecord[];
+
             /**
              * Creates a new Hello instance using the specified properties.
              * @param [properties] Properties to set
@@ -5018,12 +5036,119 @@ export namespace railkv {
                 /** Hello peerAddress */
                 peerAddress?: (string|null);
 
+                /** Hello starts */
+                starts?: (number[]|null);
+
+                /** Hello batch */
+                batch?: (number|null);
+
+                /** Hello joined */
+                joined?: (number|null);
+
+                /** Hello witnessed */
+                witnessed?: (railkv.v1.BootRecord.$Properties[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Hello. */
             type $Shape = railkv.v1.Hello.$Properties;
+        }
+
+        /**
+         * Properties of a BootRecord.
+         * @deprecated Use railkv.v1.BootRecord.$Properties instead.
+         */
+        interface IBootRecord extends railkv.v1.BootRecord.$Properties {
+        }
+
+        /** Represents a BootRecord. */
+        class BootRecord {
+
+            /**
+             * Constructs a new BootRecord.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.BootRecord.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BootRecord nodeId. */
+            nodeId: string;
+
+            /** BootRecord incarnation. */
+            incarnation: number;
+
+            /** BootRecord lives. */
+            lives: number[];
+
+            /** BootRecord starts. */
+            starts: number[];
+
+            /** BootRecord batch. */
+            batch: number;
+
+            /** BootRecord joined. */
+            joined: number;
+
+            /**
+             * Creates a new BootRecord instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BootRecord instance
+             */
+            static create(properties: railkv.v1.BootRecord.$Shape): railkv.v1.BootRecord & railkv.v1.BootRecord.$Shape;
+            static create(properties?: railkv.v1.BootRecord.$Properties): railkv.v1.BootRecord;
+
+            /**
+             * Encodes the specified BootRecord message. Does not implicitly {@link railkv.v1.BootRecord.verify|verify} messages.
+             * @param message BootRecord message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.BootRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BootRecord message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.BootRecord & railkv.v1.BootRecord.$Shape} BootRecord
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.BootRecord & railkv.v1.BootRecord.$Shape;
+        }
+
+        namespace BootRecord {
+
+            /** Properties of a BootRecord. */
+            interface $Properties {
+
+                /** BootRecord nodeId */
+                nodeId?: (string|null);
+
+                /** BootRecord incarnation */
+                incarnation?: (number|null);
+
+                /** BootRecord lives */
+                lives?: (number[]|null);
+
+                /** BootRecord starts */
+                starts?: (number[]|null);
+
+                /** BootRecord batch */
+                batch?: (number|null);
+
+                /** BootRecord joined */
+                joined?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BootRecord. */
+            type $Shape = railkv.v1.BootRecord.$Properties;
         }
 
         /**
@@ -5089,6 +5214,21 @@ export namespace railkv {
 
             /** NodeHeartbeat diskExhausted. */
             diskExhausted: boolean;
+
+            /** NodeHeartbeat batch. */
+            batch: number;
+
+            /** NodeHeartbeat joined. */
+            joined: number;
+
+            /** NodeHeartbeat heardBatch. */
+            heardBatch: number;
+
+            /** NodeHeartbeat heardLife. */
+            heardLife: number;
+
+            /** NodeHeartbeat refused. */
+            refused: railkv.v1.BootRecord[];
 
             /**
              * Creates a new NodeHeartbeat instance using the specified properties.
@@ -5166,6 +5306,21 @@ export namespace railkv {
 
                 /** NodeHeartbeat diskExhausted */
                 diskExhausted?: (boolean|null);
+
+                /** NodeHeartbeat batch */
+                batch?: (number|null);
+
+                /** NodeHeartbeat joined */
+                joined?: (number|null);
+
+                /** NodeHeartbeat heardBatch */
+                heardBatch?: (number|null);
+
+                /** NodeHeartbeat heardLife */
+                heardLife?: (number|null);
+
+                /** NodeHeartbeat refused */
+                refused?: (railkv.v1.BootRecord.$Properties[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

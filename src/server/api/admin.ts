@@ -76,6 +76,7 @@ export class NodeAdminService implements AdminService {
         silentMs: peer.silentMs,
         heard: peer.heard,
         clockOffsetMs: peer.clockOffsetMs,
+        revertedNode: core.oldCopies.apartFrom(peer.nodeId) ?? '',
       })),
       dataDirectory: core.config.dataDirectory,
       rssBytes,

@@ -87,7 +87,7 @@ export async function readLog(
   for (const range of request.ranges ?? []) {
     if (bytes >= RESPONSE_BYTES) return { logs, truncated, more: true };
     const replica = core.host.get(range.group ?? 0);
-    if (replica === undefined) continue;
+    if (replica === undefined || core.oldCopies.standsAside(replica)) continue;
     const until = range.until ?? 0;
     // A follower that waited beyond its commit index would ask its leader, and so wake the group.
     const awaited = Math.min(until, replica.isLeader ? replica.raft.lastIndex : replica.raft.commit);

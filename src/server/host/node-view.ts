@@ -22,7 +22,7 @@ export interface NodeView {
   /** Reports which nodes are reachable, whether their replicas respond, and whose clocks agree with this node's. */
   readonly liveness: Omit<
     PeerLiveness,
-    'expect' | 'greet' | 'heard' | 'ended' | 'sweep' | 'lasting' | 'notePlacementLeader'
+    'expect' | 'forget' | 'heard' | 'ended' | 'sweep' | 'lasting' | 'notePlacementLeader'
   >;
   /** This node's copy of the state of group 0. It may be out of date. */
   readonly view: PlacementView;

@@ -13,6 +13,7 @@ const REFUSAL = 'refusal';
 const REASONS: readonly HelloRefusal['reason'][] = [
   'WRONG_CLUSTER',
   'OLD_COPY',
+  'OTHER_COPY',
   'UNKNOWN_NODE',
   'PROTOCOL',
   'NODE_LOST',

@@ -1,8 +1,8 @@
 /**
  * The identity file, which names the cluster and node that own a data directory. Only `init` and joins create it.
  *
- * The file also holds the incarnation, a counter that every start increments. Peers reject a restarted node whose incarnation is
- * not above the last one that they saw. A node restored from an old disk image therefore never votes.
+ * The file also holds the directory's recent boots, which peers compare with their own records (boot-record.ts) in order to reject
+ * a node that was reverted to an old disk image.
  */
 import { die } from '../../env/end-process.js';
 import type { Env } from '../../env/env.js';
@@ -22,6 +22,8 @@ export interface NodeIdentity {
   readonly incarnation: number;
   /** The random boot ids of the most recent starts, newest first. */
   readonly lives: readonly number[];
+  /** For each of those starts, the number of the log's last batch at that time. */
+  readonly starts: readonly number[];
 }
 
 /** How many boot ids are kept. */
@@ -33,13 +35,15 @@ const encode = (identity: NodeIdentity): Uint8Array => Buffer.from(JSON.stringif
 function decode(payload: Uint8Array): NodeIdentity {
   const read: unknown = JSON.parse(Buffer.from(payload).toString('utf8'));
   if (typeof read !== 'object' || read === null) throw unreadable();
-  const { cluster, node, format, incarnation, lives } = read as Record<string, unknown>;
+  const { cluster, node, format, incarnation, lives, starts } = read as Record<string, unknown>;
   if (typeof cluster !== 'string' || typeof node !== 'string') throw unreadable();
   if (typeof format !== 'number' || typeof incarnation !== 'number') throw unreadable();
-  // An older binary drops `lives` (the boot ids) when it rewrites the file, so the field may be missing.
-  const known: readonly unknown[] = Array.isArray(lives) ? lives : [];
-  return { cluster, node, format, incarnation, lives: known.filter((life) => typeof life === 'number') };
+  return { cluster, node, format, incarnation, lives: numbersOf(lives), starts: numbersOf(starts) };
 }
+
+/** An older binary drops the lists that it does not know when it rewrites the file, so a list may be missing. */
+const numbersOf = (list: unknown): number[] =>
+  Array.isArray(list) ? list.filter((each) => typeof each === 'number') : [];
 
 const unreadable = (cause?: unknown): StoreError =>
   new StoreError(
@@ -50,7 +54,14 @@ const unreadable = (cause?: unknown): StoreError =>
   );
 
 export async function createIdentity(disk: Disk, cluster: string, node: string): Promise<void> {
-  const payload = encode({ cluster, node, format: FIRST_DIRECTORY_FORMAT, incarnation: 0, lives: [] });
+  const payload = encode({
+    cluster,
+    node,
+    format: FIRST_DIRECTORY_FORMAT,
+    incarnation: 0,
+    lives: [],
+    starts: [],
+  });
   const file = await SlotFile.create(disk, IDENTITY_FILE, payload);
   await file.close();
 }
@@ -101,14 +112,17 @@ export function checkIdentity(
 /**
  * Increments the start counter and records the boot id. Await it before this process writes anything else.
  * @param life the new boot id: a random number above 0
+ * @param batch the number of the log's last batch, at which the previous boot ended
  */
 export async function raiseIncarnation(
   file: SlotFile,
   identity: NodeIdentity,
   life: number,
+  batch: number,
 ): Promise<NodeIdentity> {
   const lives = [life, ...identity.lives].slice(0, LIVES_MAX);
-  const raised = { ...identity, incarnation: identity.incarnation + 1, lives };
+  const starts = [batch, ...identity.starts].slice(0, LIVES_MAX);
+  const raised = { ...identity, incarnation: identity.incarnation + 1, lives, starts };
   await file.write(encode(raised));
   return raised;
 }

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { SlotFile } from '../log/slot-file.js';
 import { DiskError } from '../memory/faults.js';
 import { MemoryDisk } from '../memory/memory-disk.js';
 import { newDisk, openNode, testEnv } from '../testing/world.js';
@@ -8,30 +9,69 @@ const turns = async (): Promise<void> => {
   for (let turn = 0; turn < 20; turn += 1) await Promise.resolve();
 };
 
+const boot = (incarnation: number, life: number) => ({
+  incarnation,
+  lives: [life],
+  starts: [],
+  batch: 0,
+  joined: 0,
+});
+
 const FILE_BYTES = 2 * 64 * 1024;
 
 describe('the boot ids of peers', () => {
   test('are persisted in batches, and survive a power cut', async () => {
     const disk = new MemoryDisk();
     const lives = await PeerBootIds.open(disk, testEnv());
-    lives.record('n2', { incarnation: 5, life: 77 });
+    lives.record('n2', boot(5, 77));
     expect(lives.isDurable('n2', 5)).toBe(false);
-    lives.record('n3', { incarnation: 2, life: 33 });
-    lives.record('n2', { incarnation: 6, life: 78 });
+    lives.record('n3', boot(2, 33));
+    lives.record('n2', boot(6, 78));
     await turns();
     expect([5, 6, 7].map((incarnation) => lives.isDurable('n2', incarnation))).toEqual([true, true, false]);
     disk.crash();
     const again = await PeerBootIds.open(disk, testEnv());
-    expect(again.of('n2')).toEqual({ incarnation: 6, life: 78 });
-    expect(again.of('n3')).toEqual({ incarnation: 2, life: 33 });
+    expect(again.of('n2')).toEqual(boot(6, 78));
+    expect(again.of('n3')).toEqual(boot(2, 33));
     expect(again.isDurable('n3', 2)).toBe(true);
     expect(again.of('n4')).toBeUndefined();
+  });
+
+  test('are written for a new batch only by a flush or at the close, and never if nothing has changed', async () => {
+    const disk = new MemoryDisk();
+    const lives = await PeerBootIds.open(disk, testEnv());
+    const first = boot(5, 77);
+    lives.record('n2', first);
+    await lives.flush();
+    let writes = 0;
+    disk.hooks = {
+      ...disk.hooks,
+      fail: ({ kind }) => {
+        if (kind === 'fileWrite') writes += 1;
+        return undefined;
+      },
+    };
+    await lives.flush();
+    lives.record('n2', { ...first, batch: 8 });
+    await turns();
+    expect(writes).toBe(0);
+    await lives.flush();
+    expect(writes).toBe(1);
+    lives.record('n2', { ...first, batch: 9 });
+    await lives.close();
+    expect((await PeerBootIds.open(disk, testEnv())).of('n2')?.batch).toBe(9);
+  });
+
+  test('are read from the three columns of an older version', async () => {
+    const disk = new MemoryDisk();
+    await SlotFile.create(disk, PEERS_FILE, Buffer.from('[["n2",5,77]]'), FILE_BYTES / 2);
+    expect((await PeerBootIds.open(disk, testEnv())).of('n2')).toEqual({ ...boot(5, 77), joined: 5 });
   });
 
   test('are not accepted before they are durable', async () => {
     const disk = new MemoryDisk();
     const lives = await PeerBootIds.open(disk, testEnv());
-    lives.record('n2', { incarnation: 5, life: 77 });
+    lives.record('n2', boot(5, 77));
     disk.crash();
     await turns();
     expect(lives.isDurable('n2', 5)).toBe(false);
@@ -66,7 +106,7 @@ describe('the boot ids of peers', () => {
       ...disk.hooks,
       fail: ({ kind }) => (kind === 'fileWrite' ? new DiskError('EIO', 'a write failed') : undefined),
     };
-    lives.record('n2', { incarnation: 5, life: 77 });
+    lives.record('n2', boot(5, 77));
     await turns();
     expect(env.fatals).toHaveLength(1);
     expect(lives.isDurable('n2', 5)).toBe(false);
@@ -75,11 +115,11 @@ describe('the boot ids of peers', () => {
   test('the oldest peers are dropped when the file is full', async () => {
     const lives = await PeerBootIds.open(new MemoryDisk(), testEnv());
     const name = (at: number): string => `node-${'x'.repeat(100)}-${at}`;
-    for (let at = 0; at < 1_000; at += 1) lives.record(name(at), { incarnation: 1, life: at + 1 });
+    for (let at = 0; at < 1_000; at += 1) lives.record(name(at), boot(1, at + 1));
     await turns();
     expect(lives.of(name(0))).toBeUndefined();
     expect(lives.isDurable(name(999), 1)).toBe(true);
-    lives.record(name(0), { incarnation: 1, life: 1 });
+    lives.record(name(0), boot(1, 1));
     await turns();
     expect(lives.isDurable(name(0), 1)).toBe(true);
   });

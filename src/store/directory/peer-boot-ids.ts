@@ -1,10 +1,9 @@
 /**
- * Persists the last incarnation (start counter) and boot id (`life`) seen from each peer. A boot id is a random number drawn at
- * each process start.
+ * Persists the latest boot record (boot-record.ts) that this node knows of each node, including itself. The records let it detect a
+ * peer that was reverted to an old disk image, even if all nodes have restarted in the meantime.
  *
- * A peer's boot id is made durable before any frame from that process is accepted. When the peer reconnects, it lists the boot
- * ids that its data directory has had. If the stored id is not among them, the peer was restored from an old disk image and is
- * rejected. Because the id is on disk, this works even if all other nodes have restarted in the meantime.
+ * A peer's boot id is made durable before any frame from that process is accepted. The progress of its log is written in the
+ * background, so no sale waits for it.
  */
 
 import { die } from '../../env/end-process.js';
@@ -12,23 +11,28 @@ import type { Env } from '../../env/env.js';
 import type { Disk } from '../engine.js';
 import { SlotFile } from '../log/slot-file.js';
 import { StoreError } from '../store-error.js';
-
-export interface PeerBootId {
-  readonly incarnation: number;
-  /** The boot id, or 0 if the peer sent none. */
-  readonly life: number;
-}
+import { type BootRecord, lifeAt } from './boot-record.js';
 
 export const PEERS_FILE = 'peers';
 
-/** The size of each of the file's two slots, which is enough for hundreds of nodes. */
+/** The size of each of the file's two slots, which is enough for more than a hundred nodes. */
 const SLOT_BYTES = 64 * 1024;
 
-/** The boot id of each peer, ordered by last handshake, oldest first. The table is stored as JSON so that a person can read it. */
-type Table = Map<string, PeerBootId>;
+export interface StoredBoot extends BootRecord {
+  /** Only in this node's own record: why a peer has refused this directory as an old copy. */
+  readonly refusal?: string;
+}
 
+/** The record of each node, ordered by last handshake, oldest first. */
+type Table = Map<string, StoredBoot>;
+
+/** The table is stored as JSON so that a person can read it. Releases up to 0.6 read and keep only the first three columns. */
 const encode = (table: Table): Uint8Array =>
-  Buffer.from(JSON.stringify([...table].map(([node, { incarnation, life }]) => [node, incarnation, life])));
+  Buffer.from(
+    JSON.stringify(
+      [...table].map(([node, { incarnation, ...more }]) => [node, incarnation, more.lives[0] ?? 0, more]),
+    ),
+  );
 
 function decode(payload: Uint8Array): Table {
   const read: unknown = JSON.parse(Buffer.from(payload).toString('utf8'));
@@ -36,10 +40,11 @@ function decode(payload: Uint8Array): Table {
   const table: Table = new Map();
   for (const row of read as readonly unknown[]) {
     if (!Array.isArray(row)) throw unreadable();
-    const [node, incarnation, life] = row as readonly unknown[];
+    const [node, incarnation, life, more] = row as readonly unknown[];
     if (typeof node !== 'string' || typeof incarnation !== 'number' || typeof life !== 'number')
       throw unreadable();
-    table.set(node, { incarnation, life });
+    const short: BootRecord = { incarnation, lives: [life], starts: [], batch: 0, joined: incarnation };
+    table.set(node, { ...short, ...(more as Partial<StoredBoot> | undefined) });
   }
   return table;
 }
@@ -55,7 +60,9 @@ const unreadable = (cause?: unknown): StoreError =>
 export class PeerBootIds {
   #durable: Table;
   #heard: Table;
-  #writing = false;
+  /** The latest write, and the write that has not begun yet, of which there is at most one. */
+  #writing: Promise<void> = Promise.resolve();
+  #queued: Promise<void> | undefined;
 
   private constructor(
     private readonly env: Env,
@@ -78,18 +85,27 @@ export class PeerBootIds {
     await (await createFile(disk)).close();
   }
 
-  /** The latest incarnation and boot id seen from the node, which may not be durable yet. */
-  of(node: string): PeerBootId | undefined {
+  /** The latest record of the node, which may not be durable yet. */
+  of(node: string): StoredBoot | undefined {
     return this.#heard.get(node);
   }
 
-  /** Records a handshake. A new boot id is persisted in the background. */
-  record(node: string, heard: PeerBootId): void {
+  /** All records, ordered by last handshake, oldest first. */
+  all(): ReadonlyMap<string, StoredBoot> {
+    return this.#heard;
+  }
+
+  /** Replaces a node's record. It is written immediately, unless only the number of its batch has changed, which `flush` writes. */
+  record(node: string, heard: StoredBoot): void {
     const known = this.#heard.get(node);
-    const same = known?.incarnation === heard.incarnation && known.life === heard.life;
-    this.#heard.delete(node);
-    this.#heard.set(node, same ? known : heard);
-    if (!same && !this.#writing) void this.#write();
+    this.#heard.set(node, heard);
+    if (known?.lives !== heard.lives || known.joined !== heard.joined) void this.flush();
+  }
+
+  /** Notes a handshake with the node, which makes its record the last one to be dropped from a full file. */
+  touch(node: string): void {
+    const known = this.#heard.get(node);
+    if (known !== undefined && this.#heard.delete(node)) this.#heard.set(node, known);
   }
 
   /**
@@ -97,23 +113,32 @@ export class PeerBootIds {
    * this node could otherwise restart and forget that it had seen it.
    */
   isDurable(node: string, incarnation: number): boolean {
-    return (this.#durable.get(node)?.incarnation ?? 0) >= incarnation;
+    const durable = this.#durable.get(node);
+    if (durable === undefined || durable.incarnation < incarnation) return false;
+    return lifeAt(durable, incarnation) === lifeAt(this.#heard.get(node) ?? durable, incarnation);
+  }
+
+  /** Resolves once every record that was known at the call is durable. It writes nothing if no record has changed. */
+  flush(): Promise<void> {
+    this.#queued ??= this.#writing.then(() => {
+      this.#queued = undefined;
+      return this.#write();
+    });
+    this.#writing = this.#queued;
+    return this.#queued;
   }
 
   async #write(): Promise<void> {
-    this.#writing = true;
-    while (this.#isBehind()) {
-      let payload = encode(this.#heard);
-      while (payload.length > this.file.payloadBytesMax) payload = this.#forgetOldest();
-      const written = new Map(this.#heard);
-      try {
-        await this.file.write(payload);
-      } catch (error) {
-        return die(this.env, `the file "${PEERS_FILE}" could not be written`, error);
-      }
-      this.#durable = written;
+    if (!this.#isBehind()) return;
+    let payload = encode(this.#heard);
+    while (payload.length > this.file.payloadBytesMax) payload = this.#forgetOldest();
+    const written = new Map(this.#heard);
+    try {
+      await this.file.write(payload);
+    } catch (error) {
+      return die(this.env, `the file "${PEERS_FILE}" could not be written`, error);
     }
-    this.#writing = false;
+    this.#durable = written;
   }
 
   #isBehind(): boolean {
@@ -132,9 +157,10 @@ export class PeerBootIds {
     return encode(this.#heard);
   }
 
-  /** Do not call `record` afterwards. */
-  close(): Promise<void> {
-    return this.file.close();
+  /** Writes the latest records. Do not call `record` afterwards. */
+  async close(): Promise<void> {
+    await this.flush();
+    await this.file.close();
   }
 }
 

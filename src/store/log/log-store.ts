@@ -123,6 +123,11 @@ export class LogStore {
     return this.#logs.has(group);
   }
 
+  /** The sequence number of the newest batch that is synced. */
+  get syncedBatch(): number {
+    return this.#durable.seq;
+  }
+
   /**
    * How long the current batch has been running, in milliseconds, or 0 if there is none. A node whose disk has stalled transfers its
    * leaderships to other nodes.

@@ -383,8 +383,8 @@ export const moveDirectory: Begin = (context) => {
 };
 
 /**
- * Restores a node's disk from an old image. The image is restored after the node has run again and a peer has stored its new boot
- * id. All other nodes may have restarted by then.
+ * Restores a node's disk from an old image. The image is restored after the node has run again and every peer has stored its new
+ * boot id. All other nodes may have restarted by then. `test/sim/reverts/` has the cases in which some peers know nothing.
  */
 export const oldCopy: Begin = (context) => {
   const { keeper, cluster, forMs, random } = context;
@@ -400,10 +400,8 @@ export const oldCopy: Begin = (context) => {
   keeper.startIn(node, 100);
   const putBack = (): void => {
     if (keeper.over) return;
-    const heardBy = cluster
-      .live()
-      .filter((other) => other !== node && !other.lost && heard(other, node.id, lives));
-    if (heardBy.length === 0) {
+    const heardBy = cluster.nodes.filter((other) => other !== node && !other.lost && !keeper.rests(other));
+    if (!heardBy.every((other) => heard(other, node.id, lives))) {
       // Another fault may have stopped the node, and the keeper does not restart a node whose disk counts as lost.
       if (!node.up) keeper.startIn(node, 100);
       cluster.time.at(cluster.time.nowMs + HEARD_AGAIN_MS, putBack);
@@ -441,7 +439,9 @@ function heard(by: SimNode, of: string, lives: readonly number[] | undefined): b
   if (lives === undefined || by.transport?.live !== true) return false;
   const { peerBootIds: peerLives } = by.running.core.store;
   const known = peerLives.of(of);
-  return known !== undefined && !lives.includes(known.life) && peerLives.isDurable(of, known.incarnation);
+  return (
+    known !== undefined && !lives.includes(known.lives[0] ?? 0) && peerLives.isDurable(of, known.incarnation)
+  );
 }
 
 const hexOf = (key: string): string => hex(Buffer.from(key, 'latin1'));

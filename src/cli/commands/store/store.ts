@@ -149,6 +149,7 @@ function renderGroups(groups: readonly AuditedGroup[], colours: Colours): string
 interface DumpValues {
   readonly log?: true;
   readonly state?: true;
+  readonly orders?: true;
   readonly group?: string;
   readonly output: 'table' | 'json';
 }
@@ -162,6 +163,10 @@ function addDump(store: Command, cli: Cli): void {
     .argument('<directory>', "a node's directory")
     .option('--log', 'only the log database (Raft entries and hard states)')
     .option('--state', 'only the state database (applied rows)')
+    .option(
+      '--orders',
+      'only the orders with their buyers and seats, and the purchases that are not applied yet',
+    )
     .option('--group <n>', 'only this group');
   outputOption(command)
     .addHelpText(
@@ -170,6 +175,7 @@ function addDump(store: Command, cli: Cli): void {
         [
           'railkv store dump .railkv/data/n1 --log --group 2',
           'railkv store dump .railkv/data/n1 -o json | head',
+          'railkv store dump .railkv/data/n1 --orders | sort > n1.orders',
         ],
         IN_USE,
       ),
@@ -212,6 +218,6 @@ function rowLine(row: DumpedRow, colours: Colours): string {
 }
 
 function rowJson(row: DumpedRow) {
-  const { bytes, group, ...shown } = row;
+  const { bytes, group, at: _at, index: _index, ...shown } = row;
   return { ...shown, group: group ?? null, base64: Buffer.from(bytes).toString('base64') };
 }

@@ -15,6 +15,7 @@ import type { Membership } from '../membership/membership.js';
 import type { NodeConfig } from '../node-config.js';
 import type { OutboxDispatcher } from '../outbox/outbox-dispatcher.js';
 import type { Neighbours } from '../peers/neighbours.js';
+import type { OldCopies } from '../peers/old-copies.js';
 import type { NodeCondition, PeerLiveness } from '../peers/peer-liveness.js';
 import type { PeerVersions } from '../peers/peer-versions.js';
 import type { NodeReports } from '../placement/node-reports.js';
@@ -41,6 +42,7 @@ export interface NodeComponents {
   readonly host: GroupHost;
   readonly versions: PeerVersions;
   readonly liveness: PeerLiveness;
+  readonly oldCopies: OldCopies;
   readonly neighbours: Neighbours;
   readonly gates: Gates;
   readonly deadlines: HoldDeadlines;

@@ -23,6 +23,7 @@ import { Splits } from '../membership/splits.js';
 import type { NodeConfig } from '../node-config.js';
 import { OutboxDispatcher } from '../outbox/outbox-dispatcher.js';
 import { Neighbours } from '../peers/neighbours.js';
+import { OldCopies } from '../peers/old-copies.js';
 import { type NodeCondition, PeerLiveness } from '../peers/peer-liveness.js';
 import { PeerVersions } from '../peers/peer-versions.js';
 import type { ReadHold } from '../placement/level-raiser.js';
@@ -87,6 +88,7 @@ export class NodeCore implements NodeComponents {
 
   readonly versions: PeerVersions;
   readonly liveness: PeerLiveness;
+  readonly oldCopies: OldCopies;
   readonly neighbours: Neighbours;
   readonly isolation: Isolation = new Isolation(this);
 
@@ -131,7 +133,8 @@ export class NodeCore implements NodeComponents {
     this.#startedMs = env.clock.monotonicMs();
 
     this.versions = new PeerVersions(config, env, transport);
-    this.liveness = new PeerLiveness(config, env.clock, store.peerBootIds);
+    this.liveness = new PeerLiveness(config, env.clock);
+    this.oldCopies = new OldCopies(this, transport);
     this.neighbours = new Neighbours(this, transport, memory);
     this.host = new GroupHost(this, store.log, this.versions);
 

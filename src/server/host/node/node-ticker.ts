@@ -106,11 +106,14 @@ export class NodeTicker {
       leadsPlacement,
     };
     for (const node of neighbours.peers)
-      versions.send(node, { heartbeat: { ...heartbeat, ...liveness.echoTo(node) } });
+      versions.send(node, {
+        heartbeat: { ...heartbeat, ...liveness.echoTo(node), ...this.core.oldCopies.heartbeatTo(node) },
+      });
   }
 
   #sweep(nowMs: number): void {
     const { store, condition, digests, membership, checkpoints, leadership, disk, outbox } = this.core;
+    void store.peerBootIds.flush();
     digests.sweep();
     outbox.sweep();
     membership.queryMembership(nowMs);

@@ -25,17 +25,14 @@ export interface Forwarding {
 }
 
 export function peerHandlers(core: NodeCore, forwarding: Forwarding): PeerHandlers {
-  const { config, store, neighbours } = core;
-  const [life, ...pastLives] = store.identity.lives;
+  const { config, neighbours } = core;
   /** The message with which each peer last rejected this node's Hello. */
   const refusals = new Map<string, string>();
   return {
     hello: (toNode) => ({
       clusterId: config.clusterId,
       nodeId: config.nodeId,
-      incarnation: store.incarnation,
-      life: life ?? 0,
-      pastLives,
+      ...core.oldCopies.helloFields(),
       ...core.versions.helloFields(),
       recoveries: recoveriesToWire(neighbours.recoveries.map((each) => ({ ...each, lostNodes: [] }))),
       toNodeId: toNode,
@@ -55,14 +52,14 @@ export function peerHandlers(core: NodeCore, forwarding: Forwarding): PeerHandle
 }
 
 /**
- * Handles a peer's rejection of this node's Hello (the handshake message). The process exits if the peer has seen a later start
- * of this node, which means that this disk is an old image. It also exits if the cluster was recovered without this node. In both
+ * Handles a peer's rejection of this node's Hello (the handshake message). The process exits if the peer has seen more of this
+ * node than its disk has, which means that this disk is an old image. It also exits if the cluster was recovered without this node. In both
  * cases the disk may lack votes and acknowledgements that the node has given, so continuing would be unsafe.
  * @param isNews true if the rejection differs from the previous one. Only then is it logged, because the Hello is retried every
  *   few seconds.
  */
 function wasRefused(
-  { env, neighbours }: NodeCore,
+  { env, neighbours, oldCopies }: NodeCore,
   byNode: string,
   { reason, message }: HelloRefusal,
   isNews: boolean,
@@ -71,8 +68,8 @@ function wasRefused(
   const known = neighbours.peers.includes(byNode);
   if (isNews) env.log.warn({ byNode, known, reason, why: message }, 'a peer rejected this node');
   if (!known) return;
-  if (reason === 'OLD_COPY' || reason === 'NODE_LOST')
-    endProcess(env, `node ${byNode} refuses this node: ${message}`);
+  if (reason === 'OLD_COPY') oldCopies.stop(`node ${byNode} refuses this node: ${message}`);
+  if (reason === 'NODE_LOST') endProcess(env, `node ${byNode} refuses this node: ${message}`);
   if (reason === 'TOO_OLD') endProcess(env, message);
   if (reason === 'REMOVED') neighbours.wasRemoved(message);
 }
@@ -85,9 +82,10 @@ function takeFrame(
   incarnation: number,
   frame: pb.PeerFrame.$Properties,
 ): void {
-  const { liveness, host, agent, digests, membership } = core;
-  if (!acceptsFramesFrom(core, fromNode) || !liveness.admits(fromNode, incarnation)) return;
+  const { liveness, oldCopies, host, agent, digests, membership } = core;
+  if (!acceptsFramesFrom(core, fromNode) || !oldCopies.admits(fromNode, incarnation)) return;
   const { heartbeat, messages, amIMember, removed } = frame;
+  if (heartbeat && !oldCopies.takeHeartbeat(fromNode, incarnation, heartbeat)) return;
   const isKnown = liveness.incarnation(fromNode) > 0;
   const news = liveness.heard(
     fromNode,
@@ -159,6 +157,7 @@ function takeMessage(
     env.log.warn({ group, fromNode, error: describe(error) }, 'dropped an invalid Raft message');
     return;
   }
+  if (message.type !== 'preVote' && message.type !== 'preVoteResp') core.oldCopies.joinedWith(fromNode);
   const replica = host.get(group);
   if (replica === undefined || replica.closed || replica.id !== message.to) {
     if (!isPlacement(group)) core.agent.nudge();

@@ -16,13 +16,15 @@ import { nodesHosting } from '../hosting-nodes.js';
 import type { NodeAddress } from '../node-config.js';
 import type { NodeView } from '../node-view.js';
 import { recoveriesOf, refuseApart, refuseLost } from './lost-nodes.js';
+import type { OldCopies } from './old-copies.js';
 import { listensAt, PeerAddresses } from './peer-addresses.js';
-import type { BootHistory, PeerLiveness } from './peer-liveness.js';
+import type { PeerLiveness } from './peer-liveness.js';
 import type { PeerVersions } from './peer-versions.js';
 
 export interface NeighbouringNode extends NodeView {
   readonly liveness: PeerLiveness;
   readonly versions: PeerVersions;
+  readonly oldCopies: Pick<OldCopies, 'greet'>;
   readonly store: Pick<NodeStore, 'recoveries'>;
   /** Pulls the state of group 0 from the nodes that host it. */
   readonly agent: { readonly asks: boolean; nudge(first?: string): void };
@@ -158,7 +160,7 @@ export class Neighbours {
     return (
       versions.check(hello, view) ??
       this.#addresses.checkDuplicate(hello, liveness.isReachable(nodeId)) ??
-      liveness.greet(nodeId, livesOf(hello)) ??
+      this.node.oldCopies.greet(hello) ??
       this.#welcome(hello)
     );
   }
@@ -197,12 +199,6 @@ export class Neighbours {
     this.transport.setPeers([...this.#peers, ...strangers]);
   }
 }
-
-const livesOf = ({ incarnation, life, pastLives }: pb.Hello.$Properties): BootHistory => ({
-  incarnation: incarnation ?? 0,
-  life: life ?? 0,
-  past: pastLives ?? [],
-});
 
 function refusalOf({ node }: PlacedNode): HelloRefusal {
   return {

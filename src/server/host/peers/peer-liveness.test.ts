@@ -1,40 +1,21 @@
 import { describe, expect, it } from 'vitest';
-import type { PeerBootId } from '../../../store/directory/peer-boot-ids.js';
 import { HOST_LIMITS } from '../node-config.js';
 import { PeerLiveness } from './peer-liveness.js';
 
 const beat = (wallMs = 0) => ({ wallMs });
 
-/** A store of boot ids whose writes are durable immediately. */
-function memory() {
-  const lives = new Map<string, PeerBootId>();
-  const durable = new Set<string>();
-  return {
-    of: (node: string) => lives.get(node),
-    record: (node: string, life: PeerBootId) => {
-      lives.set(node, life);
-      durable.add(`${node} ${life.incarnation}`);
-    },
-    isDurable: (node: string, incarnation: number) => durable.has(`${node} ${incarnation}`),
-    durable,
-  };
-}
-
 /** What node n1 knows of its peers, asked at a moment of its monotonic clock; its wall clock reads the same unless it has stepped. */
-function watching(tickMs = 100, lives = memory()) {
+function watching(tickMs = 100) {
   const clock = { nowMs: 0, stepMs: 0 };
   const peers = new PeerLiveness(
     { nodeId: 'n1', limits: { ...HOST_LIMITS, tickMs } },
     { monotonicMs: () => clock.nowMs, wallMs: () => clock.nowMs + clock.stepMs },
-    lives,
   );
   return (nowMs = 0, stepMs = 0): PeerLiveness => {
     Object.assign(clock, { nowMs, stepMs });
     return peers;
   };
 }
-
-const hello = (incarnation: number, life: number, ...past: number[]) => ({ incarnation, life, past });
 
 describe('peer liveness', () => {
   it('reports once that a peer is unresponsive, and once that it is reachable again', () => {
@@ -124,59 +105,6 @@ describe('peer liveness', () => {
     const peers = watching();
     peers(0).heard('n2', 4, beat());
     expect(peers(100).heard('n2', 5, beat())).toBe('newIncarnation');
-  });
-
-  it('rejects an older incarnation with the remedy, and does not count it as reachable', () => {
-    const peers = watching();
-    expect(peers().greet('n2', hello(5, 77))).toBeUndefined();
-    peers(0).heard('n2', 5, beat());
-    const refusal = peers().greet('n2', hello(4, 76));
-    expect(refusal?.reason).toBe('OLD_COPY');
-    expect(refusal?.message).toContain('newest data directory');
-    expect([4, 5, 6].map((incarnation) => peers().admits('n2', incarnation))).toEqual([false, true, false]);
-    peers(5_000).heard('n2', 4, beat());
-    expect(peers(5_000).isReachable('n2')).toBe(false);
-  });
-
-  it('refuses another process with an incarnation that it has seen: a copy made while the node was stopped', () => {
-    const peers = watching();
-    expect(peers().greet('n2', hello(5, 77))).toBeUndefined();
-    expect(peers().greet('n2', hello(5, 77))).toBeUndefined(); // the same one, dialling again
-    expect(peers().greet('n2', hello(5, 78))?.reason).toBe('OLD_COPY');
-    expect(peers().greet('n2', hello(6, 79, 77))).toBeUndefined();
-    expect(peers().greet('n2', hello(5, 77))?.reason).toBe('OLD_COPY');
-  });
-
-  it('refuses an old copy that was started so often that its incarnation is higher', () => {
-    const peers = watching();
-    peers().greet('n2', hello(5, 77, 76));
-    expect(peers().greet('n2', hello(7, 91, 90, 89, 76))?.reason).toBe('OLD_COPY');
-    expect(peers().greet('n2', hello(7, 91, 90, 77, 76))).toBeUndefined();
-  });
-
-  it('accepts a Hello without comparable boot ids, from an older version or after many boots', () => {
-    const peers = watching();
-    peers().greet('n2', hello(5, 77));
-    expect(peers().greet('n2', hello(6, 78))).toBeUndefined();
-    expect(peers().greet('n2', hello(100, 500, 499, 498))).toBeUndefined();
-  });
-
-  it('rejects an old disk image even after this node has restarted', () => {
-    const lives = memory();
-    watching(100, lives)().greet('n2', hello(5, 77));
-    const peers = watching(100, lives);
-    expect(peers().greet('n2', hello(5, 78))?.reason).toBe('OLD_COPY');
-    expect(peers().greet('n2', hello(5, 77))).toBeUndefined();
-  });
-
-  it('accepts no frame until the boot id of its sender is durable', () => {
-    const lives = memory();
-    const peers = watching(100, lives);
-    peers().greet('n2', hello(5, 77));
-    lives.durable.clear();
-    expect(peers().admits('n2', 5)).toBe(false);
-    lives.durable.add('n2 5');
-    expect(peers().admits('n2', 5)).toBe(true);
   });
 
   it('suspects our clock if it differs from more than half of the reachable peers', () => {

@@ -3,13 +3,10 @@
  * counter that increases at each start of the peer).
  *
  * Every pair of nodes exchanges heartbeats continuously, so quiesced groups need no heartbeats of their own. Those groups are
- * woken when a peer becomes unresponsive or restarts. The detector also rejects a peer that was restored from an old disk image,
- * because that peer has forgotten votes that it cast and entries that it acknowledged.
+ * woken when a peer becomes unresponsive or restarts.
  */
 import type { Clock } from '../../../env/env.js';
 import type { GroupId } from '../../../raft/ids.js';
-import type { PeerBootId, PeerBootIds } from '../../../store/directory/peer-boot-ids.js';
-import type { HelloRefusal } from '../../peer-transport.js';
 import type { NodeConfig } from '../node-config.js';
 import { AdaptiveTimeout } from './adaptive-timeout.js';
 
@@ -88,11 +85,6 @@ export interface Heartbeat {
 
 export type PeerEvent = 'heardAgain' | 'newIncarnation' | undefined;
 
-/** The identity in a Hello: the sender's incarnation and boot id, and the earlier boot ids of its data directory, newest first. */
-export interface BootHistory extends PeerBootId {
-  readonly past: readonly number[];
-}
-
 const SAMPLES = 8;
 /**
  * A peer counts as slow once its adaptive timeout factor reaches this value. Above this value, the peer may also stay silent for
@@ -135,44 +127,12 @@ export class PeerLiveness {
   constructor(
     { nodeId, limits }: Pick<NodeConfig, 'nodeId' | 'limits'>,
     private readonly clock: Pick<Clock, 'monotonicMs' | 'wallMs'>,
-    /** The durable record of the last accepted boot id of each peer. */
-    private readonly lives: Pick<PeerBootIds, 'of' | 'record' | 'isDurable'>,
   ) {
     this.#nodeId = nodeId;
     this.#placementLeaderMs = clock.monotonicMs();
     this.#silenceMs = limits.tickMs * limits.electionTicks;
     this.#echoHeldMs = limits.peerHeartbeatMs + limits.tickMs;
     this.#clockOffsetMsMax = limits.clockOffsetMsMax;
-  }
-
-  /**
-   * Decides whether to accept a frame. It is rejected if a newer process (a higher incarnation) of the same peer has already sent
-   * a frame. It is also rejected until the sender's boot id, the random id of its process, is on our disk. Otherwise we could
-   * forget that boot id in a restart and then accept an old image of the peer's disk, which lacks the votes and acknowledgements
-   * in this frame.
-   */
-  admits(nodeId: string, incarnation: number): boolean {
-    return incarnation >= this.#peer(nodeId).incarnation && this.lives.isDurable(nodeId, incarnation);
-  }
-
-  /**
-   * Checks and records the identity in a Hello. The peer's history of boot ids must contain the last one that we accepted.
-   * Comparing incarnations is not enough, because an old disk image reaches a higher incarnation if it is started often enough.
-   * @returns a refusal if the peer's data directory is an old copy
-   */
-  greet(nodeId: string, lives: BootHistory): HelloRefusal | undefined {
-    const { incarnation, life } = lives;
-    const known = this.lives.of(nodeId);
-    const why = known && whyOld(known, lives);
-    if (why !== undefined)
-      return {
-        reason: 'OLD_COPY',
-        message:
-          `node ${nodeId} presents incarnation ${incarnation}, ${why}: its data directory is an ` +
-          'old copy and has forgotten votes and sales. Restore the newest data directory, or remove the node and join it as a new one',
-      };
-    this.lives.record(nodeId, { incarnation, life });
-    return undefined;
   }
 
   /** Records that a frame arrived from a peer. @returns whether the peer has restarted or has become reachable again */
@@ -447,6 +407,11 @@ export class PeerLiveness {
       .sort((a, b) => (a.nodeId < b.nodeId ? -1 : a.nodeId > b.nodeId ? 1 : 0));
   }
 
+  /** Forgets a peer's processes, so that another copy of its data directory may come with a lower incarnation. */
+  forget(nodeId: string): void {
+    this.#peer(nodeId).incarnation = 0;
+  }
+
   /** Registers a peer, so that it appears in `view` before any frame has arrived from it. */
   expect(nodeId: string): void {
     this.#peer(nodeId);
@@ -474,18 +439,6 @@ export class PeerLiveness {
     }
     return peer;
   }
-}
-
-function whyOld(known: PeerBootId, { incarnation, life, past }: BootHistory): string | undefined {
-  const { incarnation: heard } = known;
-  if (incarnation < heard) return `but ${heard} was already seen`;
-  if (incarnation === heard) return life === known.life ? undefined : 'which another process had before';
-  // A boot id of 0 means "unknown", and the peer is then accepted. Either an older version did not record the id, or that start
-  // is too long ago to be in the peer's list.
-  const then = past[incarnation - heard - 1] ?? 0;
-  return then === 0 || known.life === 0 || then === known.life
-    ? undefined
-    : `but its incarnation ${heard} was not the one that this node saw`;
 }
 
 /** Returns the peer's wall clock minus ours. */

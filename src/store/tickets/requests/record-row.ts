@@ -40,6 +40,21 @@ export function textsOf(record: RequestRecord): string[] {
   return texts;
 }
 
+/** @throws StoreError DAMAGED */
+export function decodeRecords(key: RowKey, value: Uint8Array): { given: number; records: RequestRecord[] } {
+  if (!isOrdersRow(key)) {
+    const [caller = '', requestId = ''] = rowComponents(key);
+    return { given: 0, records: [recordOf(key, caller, requestId, pb.RequestRow.decode(value))] };
+  }
+  const { given, orders } = pb.OrdersRow.decode(value);
+  if (orders.length > given || given > ORDERS_PER_ROW) throw damage('a shared row has too many orders');
+  const records = orders.map((bytes) => {
+    const order = pb.SharedOrder.decode(bytes);
+    return recordOf(requestRow(order.caller, order.requestId), order.caller, order.requestId, order);
+  });
+  return { given, records };
+}
+
 export class RecordRow {
   readonly records: RequestRecord[] = [];
   /** How many orders a shared row has ever had. Deleting an expired order does not make room for another. */
@@ -52,21 +67,9 @@ export class RecordRow {
   /** @throws StoreError DAMAGED */
   static decode(indexed: IndexedRow, value: Uint8Array): RecordRow {
     const row = new RecordRow(indexed);
-    const { key } = indexed;
-    if (!isOrdersRow(key)) {
-      const [caller = '', requestId = ''] = rowComponents(key);
-      row.records.push(recordOf(key, caller, requestId, pb.RequestRow.decode(value)));
-      return row;
-    }
-    const { given, orders } = pb.OrdersRow.decode(value);
-    if (orders.length > given || given > ORDERS_PER_ROW) throw damage('a shared row has too many orders');
+    const { given, records } = decodeRecords(indexed.key, value);
     row.given = given;
-    for (const bytes of orders) {
-      const order = pb.SharedOrder.decode(bytes);
-      row.records.push(
-        recordOf(requestRow(order.caller, order.requestId), order.caller, order.requestId, order),
-      );
-    }
+    row.records.push(...records);
     return row;
   }
 

@@ -1,0 +1,283 @@
+/**
+ * Detects a node whose data directory was reverted to an old disk image. Such a node has forgotten votes that it cast and entries
+ * that it acknowledged, so a quorum that includes it can lose sales and sell their seats again.
+ *
+ * Every node keeps a boot record of every other node, and passes its records on in each handshake. A node that knows more of a peer
+ * than the peer's directory has is a *witness*.
+ * - A witness refuses the old copy, which then stops permanently.
+ * - If the old copy has already voted or stored entries, the nodes on each side may hold sales that the other side lacks. The two
+ *   sides then refuse each other, which acts like a network partition: the side with a quorum sells, and no log is overwritten.
+ *   Witnesses that are a majority of the nodes stop the old copy all the same.
+ */
+import { endProcess } from '../../../env/end-process.js';
+import type { pb } from '../../../proto/index.js';
+import { advance, type BootRecord, forkOf, hasOwnWork } from '../../../store/directory/boot-record.js';
+import { PEERS_FILE, type PeerBootIds } from '../../../store/directory/peer-boot-ids.js';
+import type { NodeIdentity } from '../../../store/node-store.js';
+import type { HelloRefusal, PeerTransport } from '../../peer-transport.js';
+import type { NodeView } from '../node-view.js';
+import type { HostedReplica } from '../replica/hosted-replica.js';
+import type { PeerLiveness } from './peer-liveness.js';
+
+export interface WitnessingNode extends Pick<NodeView, 'env'> {
+  readonly liveness: Pick<PeerLiveness, 'forget' | 'incarnation' | 'isReachable'>;
+  readonly neighbours: { readonly peers: readonly string[] };
+  readonly store: {
+    readonly identity: NodeIdentity;
+    readonly log: { readonly syncedBatch: number };
+    readonly peerBootIds: PeerBootIds;
+  };
+}
+
+/** A stored record lists this many boots, and a Hello has this many records, because a Hello must fit into the headers of a call. */
+const BOOTS_MAX = 16;
+const WITNESSED_MAX = 64;
+
+const REMEDY = 'Restore the newest data directory, or remove the node and join it as a new one';
+
+export class OldCopies {
+  readonly #records: PeerBootIds;
+  readonly #self: string;
+  /** The peers that this node refuses because they have worked with another copy of some directory, with that directory's node. */
+  readonly #apart = new Map<string, string>();
+  /** The nodes that this process has refused as old copies. */
+  readonly #refused = new Set<string>();
+  /** The nodes whose accepted process has turned out to run on an old copy. Their frames are dropped until the next handshake. */
+  readonly #superseded = new Set<string>();
+  #joined: number;
+  #stopping = false;
+
+  constructor(
+    private readonly node: WitnessingNode,
+    private readonly transport: Pick<PeerTransport, 'refuse'>,
+  ) {
+    this.#records = node.store.peerBootIds;
+    this.#self = node.store.identity.node;
+    this.#joined = this.#records.of(this.#self)?.joined ?? 0;
+  }
+
+  get #own(): BootRecord {
+    const { identity, log } = this.node.store;
+    const { incarnation, lives, starts } = identity;
+    return { incarnation, lives, starts, batch: log.syncedBatch, joined: this.#joined };
+  }
+
+  /** Ends the process if a peer has ever refused this directory, because that peer may be absent now. */
+  refuseStart(): void {
+    const refusal = this.#records.of(this.#self)?.refusal;
+    if (refusal === undefined) return;
+    const override = `If no newer data of its groups is left on any node, delete the file "${PEERS_FILE}" in the directory to start it`;
+    this.node.env.fatal(`at an earlier start, ${refusal}. ${override}`);
+  }
+
+  /** Records that this directory is an old copy, and then ends the process. */
+  stop(refusal: string): void {
+    if (this.#stopping) return;
+    this.#stopping = true;
+    this.#records.record(this.#self, { ...shortened(this.#own), refusal });
+    void this.#records.flush().then(() => endProcess(this.node.env, refusal));
+  }
+
+  helloFields(): pb.Hello.$Properties {
+    const { incarnation, lives, starts, batch, joined } = this.#own;
+    const others = [...this.#records.all()].filter(([node]) => node !== this.#self).slice(-WITNESSED_MAX);
+    return {
+      incarnation,
+      life: lives[0] ?? 0,
+      pastLives: lives.slice(1),
+      starts: [...starts],
+      batch,
+      joined,
+      witnessed: others.map(([node, record]) => toWire(node, record)),
+    };
+  }
+
+  /** Compares the records in a Hello with this node's, and learns from them if the sender is accepted. */
+  greet(hello: pb.Hello.$Properties): HelloRefusal | undefined {
+    const peer = hello.nodeId ?? '';
+    const presented = fromWire({ ...hello, lives: [hello.life ?? 0, ...(hello.pastLives ?? [])] });
+    const witnessed = new Map((hello.witnessed ?? []).map((wire) => [wire.nodeId ?? '', fromWire(wire)]));
+    const ofSelf = witnessed.get(this.#self);
+    if (ofSelf !== undefined) this.#checkEcho(peer, ofSelf.lives[0] ?? 0, ofSelf.batch);
+    witnessed.delete(this.#self);
+    const refusal = this.#checkSender(peer, presented) ?? this.#checkWitnessed(peer, witnessed);
+    if (refusal !== undefined) return refusal;
+    for (const [node, record] of [...witnessed, [peer, presented] as const]) this.#learn(node, record);
+    this.#records.touch(peer);
+    this.#apart.delete(peer);
+    this.#refused.delete(peer);
+    this.#superseded.delete(peer);
+    return undefined;
+  }
+
+  #checkSender(peer: string, presented: BootRecord): HelloRefusal | undefined {
+    const known = this.#records.of(peer);
+    if (known === undefined) return undefined;
+    const fork = forkOf(known, presented);
+    const isBehind = presented.incarnation < known.incarnation;
+    if (fork === undefined && !isBehind) return undefined;
+    if (fork !== undefined && hasOwnWork(presented, known)) {
+      // The copy that this node saw did nothing, as when an image was started by mistake and the newest directory is back.
+      if (!hasOwnWork(known, presented)) return undefined;
+      if (!this.#reachesMajorityWithout(peer)) return this.#keepApart(peer, peer, fork);
+    }
+    this.#refused.add(peer);
+    const why = fork ?? `boot ${known.incarnation} was already seen`;
+    return {
+      reason: 'OLD_COPY',
+      message: `node ${peer} presents boot ${presented.incarnation}, and ${why}: its data directory is an old copy and has forgotten votes and sales. ${REMEDY}`,
+    };
+  }
+
+  #checkWitnessed(peer: string, witnessed: ReadonlyMap<string, BootRecord>): HelloRefusal | undefined {
+    for (const [node, theirs] of witnessed) {
+      const ours = this.#records.of(node);
+      const fork = ours && forkOf(ours, theirs);
+      if (ours && fork !== undefined && hasOwnWork(ours, theirs) && hasOwnWork(theirs, ours))
+        return this.#keepApart(peer, node, fork);
+    }
+    return undefined;
+  }
+
+  #reachesMajorityWithout(excluded: string): boolean {
+    const { liveness, neighbours } = this.node;
+    const reached = neighbours.peers.filter((peer) => peer !== excluded && liveness.isReachable(peer));
+    return 2 * (reached.length + 1) > neighbours.peers.length + 1;
+  }
+
+  #keepApart(peer: string, reverted: string, fork: string): HelloRefusal {
+    if (!this.#apart.has(peer))
+      this.node.env.log.error(
+        { peer, reverted, why: fork },
+        'a peer has worked with another copy of a data directory, so acknowledged sales may be lost',
+      );
+    this.#apart.set(peer, reverted);
+    return {
+      reason: 'OTHER_COPY',
+      message: `the data directory of node ${reverted} was reverted to an old image (${fork}), and nodes ${this.#self} and ${peer} know different copies of it. They stay apart, because each may have sales that the other lacks: run railkv status`,
+    };
+  }
+
+  /** Of two copies, the one that has worked counts. If neither has, each node keeps the one that it knows. */
+  #learn(node: string, heard: BootRecord): void {
+    const known = this.#records.of(node);
+    if (known === undefined) this.#records.record(node, shortened(heard));
+    else if (forkOf(known, heard) === undefined) this.#records.record(node, advance(known, shortened(heard)));
+    else if (hasOwnWork(heard, known)) this.#supersede(node, heard);
+  }
+
+  #supersede(node: string, record: BootRecord): void {
+    this.#records.record(node, shortened(record));
+    this.#superseded.add(node);
+    this.#refused.delete(node);
+    this.node.liveness.forget(node);
+    const message = `a peer of node ${this.#self} knows another copy of the data directory of node ${node}`;
+    this.transport.refuse(node, { reason: 'OTHER_COPY', message });
+  }
+
+  /**
+   * Decides whether to accept a frame. It is rejected if a newer process of the same peer has already sent one. It is also rejected
+   * until the sender's boot id is on our disk. Otherwise we could forget that boot in a restart and then accept an old image of the
+   * peer's disk, which lacks the votes and acknowledgements in this frame.
+   */
+  admits(peer: string, incarnation: number): boolean {
+    return (
+      !this.#stopping &&
+      !this.#superseded.has(peer) &&
+      incarnation >= this.node.liveness.incarnation(peer) &&
+      this.#records.isDurable(peer, incarnation)
+    );
+  }
+
+  heartbeatTo(peer: string): pb.NodeHeartbeat.$Properties {
+    const known = this.#records.of(peer);
+    const refused = [...this.#refused].filter((node) => this.node.neighbours.peers.includes(node));
+    return {
+      batch: this.node.store.log.syncedBatch,
+      joined: this.#joined,
+      heardBatch: known?.batch ?? 0,
+      heardLife: known?.lives[0] ?? 0,
+      refused: refused.flatMap((node) => {
+        const record = this.#records.of(node);
+        return record === undefined ? [] : [toWire(node, record)];
+      }),
+    };
+  }
+
+  /** @returns false if the heartbeat shows that this node runs on an old copy */
+  takeHeartbeat(peer: string, incarnation: number, heartbeat: pb.NodeHeartbeat.$Properties): boolean {
+    this.#checkEcho(peer, heartbeat.heardLife ?? 0, heartbeat.heardBatch ?? 0);
+    const known = this.#records.of(peer);
+    if (known?.incarnation === incarnation) {
+      const heard = { ...known, batch: heartbeat.batch ?? 0, joined: heartbeat.joined ?? 0 };
+      this.#records.record(peer, advance(known, heard));
+    }
+    // This node and the sender already share their logs, so staying apart after the next handshake would protect nothing.
+    for (const wire of heartbeat.refused ?? []) {
+      const [node, theirs] = [wire.nodeId ?? '', fromWire(wire)];
+      const ours = node === this.#self ? undefined : this.#records.of(node);
+      if (ours !== undefined && forkOf(ours, theirs) !== undefined) this.#supersede(node, theirs);
+    }
+    return !this.#stopping;
+  }
+
+  /** A snapshot of a virtual machine that includes its memory keeps the boot id, so only the number of the batch shows the revert. */
+  #checkEcho(peer: string, life: number, batch: number): void {
+    const { identity, log } = this.node.store;
+    if (life !== identity.lives[0] || batch <= log.syncedBatch) return;
+    this.stop(
+      `node ${peer} has seen this process sync batch ${batch} of its log, which now ends at batch ${log.syncedBatch}: the machine was reverted to a snapshot, so its data directory is an old copy and has forgotten votes and sales. ${REMEDY}`,
+    );
+  }
+
+  /** Records that this process and the peer's have exchanged a Raft message that can change a log or a vote. */
+  joinedWith(peer: string): void {
+    const { liveness, store } = this.node;
+    if (this.#joined !== store.identity.incarnation) {
+      this.#joined = store.identity.incarnation;
+      this.#records.record(this.#self, shortened(this.#own));
+    }
+    const known = this.#records.of(peer);
+    const joined = liveness.incarnation(peer);
+    if (known !== undefined && known.joined < joined) this.#records.record(peer, { ...known, joined });
+  }
+
+  /** Returns the reverted node because of which this node and a peer refuse each other, or undefined if they do not. */
+  apartFrom(peer: string): string | undefined {
+    const reverted = this.#apart.get(peer);
+    return reverted === undefined || this.node.liveness.isReachable(peer) ? undefined : reverted;
+  }
+
+  /** Whether a replica stays apart from its group. It may then have other entries than the group at the same positions. */
+  standsAside({ meta, leaderNode }: HostedReplica): boolean {
+    if (this.#apart.size === 0 || (leaderNode !== undefined && this.node.liveness.isReachable(leaderNode)))
+      return false;
+    return meta.members.some(({ node }) => this.apartFrom(node) !== undefined);
+  }
+}
+
+const shortened = (record: BootRecord): BootRecord => ({
+  ...record,
+  lives: record.lives.slice(0, BOOTS_MAX),
+  starts: record.starts.slice(0, BOOTS_MAX),
+});
+
+const toWire = (
+  nodeId: string,
+  { incarnation, lives, starts, batch, joined }: BootRecord,
+): pb.BootRecord.$Properties => ({
+  nodeId,
+  incarnation,
+  lives: [...lives],
+  starts: [...starts],
+  batch,
+  joined,
+});
+
+const fromWire = ({ incarnation, lives, starts, batch, joined }: pb.BootRecord.$Properties): BootRecord => ({
+  incarnation: incarnation ?? 0,
+  lives: lives ?? [],
+  starts: starts ?? [],
+  batch: batch ?? 0,
+  joined: joined ?? 0,
+});
