@@ -57,6 +57,7 @@ const SLOW = [
   'test/security/**/*.test.ts',
   'test/web/**/*.test.ts',
   'test/sim/regressions.test.ts',
+  'test/sim/reverts/reverts.test.ts',
   'bench/failover.test.ts',
   'examples/**/*.test.ts',
 ];

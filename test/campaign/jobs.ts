@@ -74,6 +74,7 @@ export function jobsOf(commit: string, { older, feed, from }: JobOptions): Job[]
       job(`sim/nodes/${at + 1}`, `${SIM} ${seeds(SEEDS_PER_JOB, at * SEEDS_PER_JOB)}`),
     ),
     job('sim/railway', `${SIM} --railway ${seeds(50)}`),
+    job('sim/reverts', `${SIM} --reverts ${seeds(300)}`),
     job('sim/overload', `${SIM} --overload ${seeds(50)}`),
     job('sim/target', `SIM_SEED=${first} SIM_SEEDS=20 npx vitest run test/sim/target`),
     job('sim/planted', `${SIM} --planted`),

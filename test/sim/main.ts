@@ -9,6 +9,7 @@ import {
   printFigures,
   printOverloadFigures,
   printRailwayFigures,
+  printSceneFigures,
   type RunFlags,
 } from './cli/report.js';
 import { shrink } from './cli/shrink.js';
@@ -37,6 +38,7 @@ interface Flags {
   readonly menu?: true;
   readonly core?: true;
   readonly overload?: true;
+  readonly reverts?: true;
   readonly railway?: true;
   readonly diary?: true;
   /** The names of the planted bugs to look for, or parts of their names. `true` selects all of them. */
@@ -99,6 +101,7 @@ const program = developmentCommand('sim')
     'three weeks of a railway: changing feeds, late trains, refunds, archives and restores',
   )
   .option('--overload', 'the admission control of one node, with more work than it has time for')
+  .option('--reverts', 'a node is reverted to an image of its running disk, while its peers stop and start')
   .option('--diary', 'with --railway, print every event')
   .option('--menu', 'print every kind of fault and how often it is drawn, as test/sim/FAULTS.md has it')
   .option(
@@ -132,6 +135,7 @@ async function main(flags: Flags): Promise<number> {
     ...(flags.duration !== undefined && { durationMs: flags.duration }),
     ...(flags.core && { core: true as const }),
     ...(flags.overload && { overload: true as const }),
+    ...(flags.reverts && { reverts: true as const }),
     ...(flags.railway && { railway: true as const, diary: flags.diary === true }),
   };
   const progress = new Progress(count, flags.minutes);
@@ -153,6 +157,7 @@ async function main(flags: Flags): Promise<number> {
   const [failure] = result.failures;
   if (flags.railway) return printRailwayFigures(result, first) && failure === undefined ? 0 : 1;
   if (flags.overload) printOverloadFigures(result, first);
+  else if (flags.reverts) printSceneFigures(result, first);
   else if (flags.core) printCoreFigures(result, first);
   else {
     if (flags.shrink === true && failure !== undefined) await shrink(failure, run);

@@ -12,6 +12,8 @@ export interface RunFlags extends PlanOptions {
   readonly core?: true;
   /** Simulates a flood at one node. See `test/sim/overload/`. */
   readonly overload?: true;
+  /** Reverts a node to an image of its disk. See `test/sim/reverts/`. */
+  readonly reverts?: true;
   /** Simulates weeks of a railway. See `test/sim/railway/`. */
   readonly railway?: true;
   /** Prints every event of the railway. */
@@ -21,6 +23,7 @@ export interface RunFlags extends PlanOptions {
 /** Returns the shell command that replays the seed with the same options. */
 export function replayCommand(seed: number, run: RunFlags): string {
   if (run.overload) return `npm run sim -- --overload --seed ${seed}`;
+  if (run.reverts) return `npm run sim -- --reverts --seed ${seed}`;
   if (run.railway) return `npm run sim -- --railway --seed ${seed} --diary`;
   const parts = [`npm run sim -- ${run.core ? '--core ' : ''}--seed ${seed}`];
   if (run.durationMs !== undefined) parts.push(`--duration ${run.durationMs}`);
@@ -68,6 +71,14 @@ export function printOverloadFigures({ figures, failures }: PoolResult, first: n
   console.log(
     `\n${count(seeds)} seeds from ${first}: ${count(messages)} requests, ${count(dropped)} refused`,
   );
+  printVerdict(failures);
+}
+
+/** Prints how often each event and outcome of a scene occurred. */
+export function printSceneFigures({ figures, failures, tookMs }: PoolResult, first: number): void {
+  console.log(`\n${count(figures.seeds)} seeds from ${first} in ${(tookMs / 1_000).toFixed(1)} s\n`);
+  for (const [event, times] of Object.entries(figures.happened).sort(([a], [b]) => compareText(a, b)))
+    console.log(`${count(times ?? 0).padStart(8)}  ${event}`);
   printVerdict(failures);
 }
 

@@ -3,6 +3,7 @@
 import { simulateCore } from '../core/core-simulation.js';
 import type { Figures } from '../figures.js';
 import { simulateOverload } from '../overload/overload.js';
+import { simulateRevert } from '../reverts/reverts.js';
 import { type Failure, simulate } from '../simulation.js';
 import type { RunFlags } from './report.js';
 
@@ -39,6 +40,7 @@ async function runOnce(seed: number, run: RunFlags): Promise<Ran> {
     return { ...ran, faults: [] };
   }
   if (run.overload) return { ...(await simulateOverload(seed)), faults: [] };
+  if (run.reverts) return { ...(await simulateRevert(seed)), faults: [] };
   if (run.core) {
     const { schedule, hash, figures, failure } = simulateCore(seed);
     const shape = `${schedule.voters} cores, ack quorum ${schedule.ackQuorum}, ${schedule.steps} steps`;

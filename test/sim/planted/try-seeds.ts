@@ -1,10 +1,11 @@
 /**
  * The child process of a workshop. It runs seeds in sequence and prints a line of JSON for each. Its arguments are the stage
- * (`nodes`, `core`, `overload`, `target` or `railway`), the first seed, the number of seeds, the kinds of fault (`all`, or a list that may be empty), and the kind of cluster.
+ * (see catalogue.ts), the first seed, the number of seeds, the kinds of fault (`all`, or a list that may be empty), and the kind of cluster.
  */
 import { drawSchedule, simulateCore } from '../core/core-simulation.js';
 import { simulateOverload } from '../overload/overload.js';
 import { drawPlan, FAULT_KINDS } from '../plan.js';
+import { simulateRevert } from '../reverts/reverts.js';
 import { type Failure, type SimulationOptions, simulate } from '../simulation.js';
 import { simulateTarget } from '../target/target-simulation.js';
 
@@ -45,6 +46,7 @@ function isThere(seed: number): boolean {
 
 async function run(seed: number): Promise<{ readonly failure: Failure | undefined }> {
   if (stage === 'overload') return await simulateOverload(seed);
+  if (stage === 'reverts') return await simulateRevert(seed);
   if (stage === 'target') return await simulateTarget(seed);
   if (stage === 'railway') return await (await import('../railway/railway.js')).simulateRailway(seed);
   return stage === 'core' ? simulateCore(seed) : await simulate(seed, options);

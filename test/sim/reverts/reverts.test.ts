@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest';
+import { simulateRevert } from './reverts.js';
+
+it('refuses or reports a node that was reverted to an image of its running disk, and refuses no other node', async () => {
+  const outcomes = new Set<string>();
+  for (let seed = 1; seed <= 12; seed += 1) {
+    const { failure, figures } = await simulateRevert(seed);
+    expect(failure, `npm run sim -- --reverts --seed ${seed}`).toBeUndefined();
+    for (const outcome of Object.keys(figures.happened)) outcomes.add(outcome);
+  }
+  expect([...outcomes]).toEqual(
+    expect.arrayContaining([
+      'met a witness first: refused, nothing lost',
+      'joined before a witness came: a witness stands aside, sales lost',
+    ]),
+  );
+});
