@@ -80,7 +80,10 @@ const MENU: Readonly<Record<string, readonly Row[]>> = {
       kinds: ['upgrade'],
       note: 'the old nodes run this code, limited to the older cluster level',
     },
-    { fault: 'a rollback', note: 'no: `test/node/versions.test.ts` covers its refusal' },
+    {
+      fault: 'a rollback',
+      note: 'no: `test/node/level-hold.test.ts` covers it under a held level, and `versions.test.ts` its refusal',
+    },
   ],
   Clock: [
     { fault: 'steps up to an hour, forwards and backwards, of the leader too', kinds: ['clockStep'] },

@@ -1,0 +1,52 @@
+/** Opens what commit ba68ff37 wrote: three killed nodes that know each other's boot ids, a held cluster level, and a continuous backup. */
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { VERSIONS } from '../../src/proto/versions.js';
+import { OlderFixture, PASSING, type Step, scriptOf, setClock, useRealClock } from './older-fixture.js';
+import { START_MS_MAX } from './server-process.js';
+
+const COMMIT = 'ba68ff37';
+const LEVEL = 28;
+const script = scriptOf(COMMIT) as Record<'writes' | 'reads', readonly Step[]> & { readonly endedMs: number };
+const POLL = { timeout: START_MS_MAX, interval: 250 };
+
+beforeEach(() => setClock(script.endedMs));
+afterEach(useRealClock);
+
+async function expectWhole(old: OlderFixture): Promise<void> {
+  const status = async (): Promise<unknown> => (await old.run('status')).json;
+  // Any replica may respond to a read.
+  const read = (): Promise<void> => old.replay(script.reads, [...PASSING, 'nodeId']);
+  const nodes = old.cluster.nodes.map(() => ({ up: true }));
+  await old.serve();
+  await expect.poll(status, POLL).toMatchObject({ levelHeld: true, nodes });
+  await read();
+  expect(await status()).toMatchObject({ level: LEVEL });
+  await old.done('level release');
+  await expect.poll(status, POLL).toMatchObject({ level: VERSIONS.level, levelHeld: false });
+  await read();
+  // A repeated request id must return its order and sell no other seat.
+  await old.replay(script.writes.filter(({ command }) => command.endsWith('--request-id last')));
+  await old.done(
+    'buy --train G3 --date 2090-05-01 --from 济南西 --to 上海虹桥 --class second --passenger N1',
+  );
+  expect(await old.done('kv decr seats')).toMatchObject({ value: 97 });
+  await old.stopAndAudit();
+}
+
+describe('of commit ba68ff37', () => {
+  it('the directories of killed nodes open with all their data, and keep the level until it is released', async () => {
+    await expectWhole(await OlderFixture.unpackFor(3, COMMIT, ['data']));
+  });
+
+  it('a snapshot is restored with all its data and the hold', async () => {
+    const old = await OlderFixture.unpack(COMMIT, 'snapshot');
+    await old.restoreSnapshot();
+    await expectWhole(old);
+  });
+
+  it('a continuous backup is restored with the changes that followed its base', async () => {
+    const old = await OlderFixture.unpack(COMMIT, 'backup', 'keys');
+    await old.done('backup restore --target ./backup --key-from ./keys/backup.key --config cluster.yaml');
+    await expectWhole(old);
+  });
+});
