@@ -86,6 +86,7 @@ export function jobsOf(commit: string, { older, feed, from }: JobOptions): Job[]
       mustReport: /but batch \d+ was durable/,
     }),
     job('upgrade', `${DEMO} upgrade --from ${olderPath}`, needsOlder),
+    job('downgrade', `${DEMO} downgrade --from ${olderPath}`, needsOlder),
     job('hosts', `node dist/test/hosts/main.js --older ${olderPath}`, needsOlder),
     job('history/keys', HISTORY),
     job('history/stale-control', `${HISTORY} --stale-read --operations 5000`, {

@@ -50,7 +50,11 @@ const program = developmentCommand('npm run campaign --')
   .addOption(
     new Option('--status [commit]', 'only print the table of a commit').preset('HEAD').conflicts('again'),
   )
-  .option('--older <checkout>', 'the built previous release, which upgrade and hosts need', builtCheckout)
+  .option(
+    '--older <checkout>',
+    'the built previous release, which upgrade, downgrade and hosts need',
+    builtCheckout,
+  )
   .option('--feed <path>', 'a national GTFS feed for the benchmarks (default: a generated one)')
   .option('--from <date>', 'the first service date in that feed')
   .option('--again', 'also repeat the jobs that have passed')

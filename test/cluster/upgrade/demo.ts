@@ -5,23 +5,21 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { RailkvClient } from '../../../src/client/index.js';
 import { inRange, plainKey } from '../../../src/proto/keys.js';
 import { LEVEL_OF, VERSIONS } from '../../../src/proto/versions.js';
 import { count, developmentCommand } from '../../command-line.js';
 import { cacheOption, describeCaches } from '../cache-option.js';
-import { railkv } from '../faults/command-line.js';
 import { mainOf } from '../node-processes.js';
 import { readSeen } from '../orders/received.js';
 import { Sale } from '../orders/sale.js';
 import { Stage } from '../orders/stage.js';
 import type { SoldJourney } from '../orders/wishes.js';
 import { sdkOf } from '../sdk-of-build.js';
-import { START_MS_MAX } from '../server-process.js';
 import { checkBuyers } from './buyer-lists.js';
 import { ARRIVING, checkShapes, type GroupShapes, LEAVING, writeShapes } from './group-shapes.js';
 import { KeyWriters, keyAt } from './key-writers.js';
+import { OperatorCli } from './operator-cli.js';
 import { RunHistory } from './run-history.js';
 
 interface Flags {
@@ -57,14 +55,8 @@ const say = (text: string): void => {
 };
 const secondsSince = (startMs: number): string => `${((Date.now() - startMs) / 1_000).toFixed(1)} s`;
 
-/** The fields that this demo reads from the output of `railkv status -o json`. */
-interface Status {
-  readonly level: number;
-  readonly problems: readonly { readonly kind: string; readonly subject?: string }[];
-  readonly migratingGroups: readonly number[];
-}
-
 class Upgrade {
+  readonly #cli: OperatorCli;
   readonly #keys: KeyWriters;
   readonly #wrong: string[] = [];
   /** Undefined if the older build has no amendments, archive and waiting rooms. */
@@ -82,11 +74,12 @@ class Upgrade {
     private readonly old: RailkvClient,
     private readonly journeys: readonly SoldJourney[],
   ) {
+    this.#cli = new OperatorCli(stage);
     this.#keys = new KeyWriters(old.kv, flags.keys);
   }
 
   async play(): Promise<boolean> {
-    const { level } = await this.#status();
+    const { level } = await this.#cli.status();
     this.#oldLevel = level;
     say(`3 nodes and 2 service processes of ${flags.from}, at level ${level}`);
     await Promise.all([this.#keys.seed(), this.#sale('before').run()]);
@@ -144,7 +137,7 @@ class Upgrade {
       nodes.upgraded.add(id);
       nodes.start(id);
       await nodes.ready([id]);
-      await this.#until(`${id} is healthy`, ({ problems }) =>
+      await this.#cli.until(`${id} is healthy`, ({ problems }) =>
         problems.every(
           ({ kind, subject }) =>
             ['versions-differ', 'cache-too-small'].includes(kind) || subject === ARRIVING,
@@ -154,7 +147,7 @@ class Upgrade {
       await this.#history?.changeTrain();
     }
     const startMs = Date.now();
-    await this.#until(
+    await this.#cli.until(
       'the level has risen and the plain keys are migrated',
       ({ level, migratingGroups }) => level === VERSIONS.level && migratingGroups.length === 0,
     );
@@ -164,10 +157,10 @@ class Upgrade {
 
   async #checkShapes(shapes: GroupShapes): Promise<void> {
     const { nodes, railkv: client } = this.stage;
-    await this.#until(`${LEAVING} is removed`, () => !nodes.running.has(LEAVING));
+    await this.#cli.until(`${LEAVING} is removed`, () => !nodes.running.has(LEAVING));
     const hasRecordedPurpose = this.#oldLevel >= LEVEL_OF.intents;
     const wrong = await checkShapes(client, shapes, hasRecordedPurpose);
-    const { out } = await this.#cli('status');
+    const { out } = await this.#cli.run('status');
     const note = out.split('\n').find((line) => line.includes('learner'));
     if ((note === undefined) !== hasRecordedPurpose)
       wrong.push(`railkv status must note exactly the learners without a recorded purpose:\n${out}`);
@@ -200,10 +193,20 @@ class Upgrade {
     for (const cut of cuts) {
       const parent = await this.#groupOf(cut);
       const inFlight = await sale.inFlight();
-      const { code, err } = await this.#cli('group', 'split', String(parent), '--plain-key', cut, '--yes');
+      const { code, err } = await this.#cli.run(
+        'group',
+        'split',
+        String(parent),
+        '--plain-key',
+        cut,
+        '--yes',
+      );
       if (code !== 0) throw new Error(`the split at ${cut} exited with code ${code}: ${err}`);
       // Routes show a split only some time after it is done.
-      await this.#until(`routes show the split at ${cut}`, async () => (await this.#groupOf(cut)) !== parent);
+      await this.#cli.until(
+        `routes show the split at ${cut}`,
+        async () => (await this.#groupOf(cut)) !== parent,
+      );
       say(`split group ${parent} at ${cut}, with ${inFlight} passengers in flight`);
     }
   }
@@ -224,27 +227,6 @@ class Upgrade {
     say(`${when}: order, list and contact of ${seen.length} passengers read, ${summary}: ${verdict}`);
     for (const line of wrong.slice(0, 20)) say(`WRONG: ${line}`);
     this.#wrong.push(...wrong);
-  }
-
-  /** Runs the `railkv` command of this build. */
-  #cli(...args: string[]) {
-    const { directory } = this.stage.options;
-    return railkv(args, { cwd: directory, env: { RAILKV_CLUSTER: this.stage.nodes.seeds.join() } }).ended;
-  }
-
-  async #status(): Promise<Status> {
-    const { code, out, err } = await this.#cli('status', '-o', 'json');
-    if (code !== 0 && code !== 5) throw new Error(`railkv status exited with code ${code}: ${out}${err}`);
-    return JSON.parse(out) as Status;
-  }
-
-  async #until(what: string, holds: (status: Status) => boolean | Promise<boolean>): Promise<void> {
-    const deadlineMs = Date.now() + START_MS_MAX;
-    for (let status = await this.#status(); !(await holds(status)); status = await this.#status()) {
-      if (Date.now() > deadlineMs)
-        throw new Error(`timed out waiting until ${what}: ${JSON.stringify(status)}`);
-      await sleep(250);
-    }
   }
 }
 

@@ -1,0 +1,50 @@
+/** Runs the `railkv` command of one build against a stage, as the operator of an upgrade does. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type Said, watch } from '../faults/command-line.js';
+import { mainOf } from '../node-processes.js';
+import type { Stage } from '../orders/stage.js';
+import { START_MS_MAX } from '../server-process.js';
+
+/** The fields that the upgrade demos read from the output of `railkv status -o json`. */
+export interface Status {
+  readonly level: number;
+  readonly levelHeld: boolean | null;
+  readonly problems: readonly { readonly kind: string; readonly subject?: string }[];
+  readonly migratingGroups: readonly number[];
+}
+
+export class OperatorCli {
+  /** @param dist The build. Absent: the project's own. */
+  constructor(
+    private readonly stage: Stage,
+    private readonly dist?: string,
+  ) {}
+
+  run(...args: string[]): Promise<Said> {
+    const { nodes, options } = this.stage;
+    const where = { cwd: options.directory, env: { RAILKV_CLUSTER: nodes.seeds.join() } };
+    return watch(process.execPath, [mainOf(this.dist), ...args], where).ended;
+  }
+
+  /** Runs a command that must succeed, and returns its output. */
+  async done(...args: string[]): Promise<string> {
+    const { code, out, err } = await this.run(...args);
+    if (code !== 0) throw new Error(`railkv ${args.join(' ')} exited with code ${code}: ${out}${err}`);
+    return out;
+  }
+
+  async status(): Promise<Status> {
+    const { code, out, err } = await this.run('status', '-o', 'json');
+    if (code !== 0 && code !== 5) throw new Error(`railkv status exited with code ${code}: ${out}${err}`);
+    return JSON.parse(out) as Status;
+  }
+
+  async until(what: string, holds: (status: Status) => boolean | Promise<boolean>): Promise<void> {
+    const deadlineMs = Date.now() + START_MS_MAX;
+    for (let status = await this.status(); !(await holds(status)); status = await this.status()) {
+      if (Date.now() > deadlineMs)
+        throw new Error(`timed out waiting until ${what}: ${JSON.stringify(status)}`);
+      await sleep(250);
+    }
+  }
+}
