@@ -2,7 +2,7 @@
  * How much free disk space the two LevelDB databases need.
  *
  * LevelDB writes new files before it deletes the old ones. It flushes a write buffer while the buffer's write-ahead log still exists, and
- * it compacts four flushed buffers at a time. At the deeper levels it merges one table with about ten others of 2 MiB each. Nearly all of
+ * it compacts four flushed buffers at a time. At the deeper levels it merges one table with about ten others of 1 or 2 MiB each. Nearly all of
  * that scales with the write buffer, so a small file system gets small buffers.
  */
 

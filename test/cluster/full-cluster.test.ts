@@ -16,11 +16,11 @@ import { Sale } from './orders/sale.js';
 import { Stage } from './orders/stage.js';
 
 const NODES = ['n1', 'n2', 'n3'];
-const DISK_MIB = 200;
+const DISK_MIB = 128;
 const VALUE_BYTES = 60_000;
 const WRITERS = 8;
 /** The third node misses the writes from this key on, which are too many for the other nodes' logs. */
-const LAG_FROM = 1_200;
+const LAG_FROM = 400;
 
 /** Writes values under ten prefixes. */
 class Filler {
@@ -60,7 +60,7 @@ async function play(stage: Stage): Promise<void> {
   await sale.during(async () => {
     await filler.fill(LAG_FROM);
     await nodes.end('n3', 'SIGTERM');
-    await filler.fill(LAG_FROM + 600);
+    await filler.fill(LAG_FROM + 200);
     nodes.start('n3');
     await nodes.ready(['n3']);
     await filler.fill();
@@ -79,7 +79,7 @@ async function play(stage: Stage): Promise<void> {
   await stage.railkv.kv.put('blob/again', randomBytes(VALUE_BYTES));
 
   // The lagging node needs a snapshot, and twice the group's size for it.
-  resizeDisk(nodes.dataDirectory('n3'), 3 * DISK_MIB);
+  resizeDisk(nodes.dataDirectory('n3'), 8 * DISK_MIB);
   const applied = async (node: string): Promise<number> =>
     (await stage.railkv.cluster.nodeStatus(node, { groups: true })).groups.find(({ group }) => group === 1)
       ?.applied ?? 0;

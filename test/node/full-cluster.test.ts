@@ -11,7 +11,7 @@ import { trainOnSale } from '../sim/train-on-sale.js';
 const SCALE = 1 / 64;
 const { exhaustedBytes, fullBytes, resumeBytes } = spaceThresholds(0, SCALE);
 const FULL = (exhaustedBytes + fullBytes) / 2;
-const EXHAUSTED = 0.75 * exhaustedBytes;
+const EXHAUSTED = 0.9 * exhaustedBytes;
 const PLENTY = 4 * resumeBytes;
 /** The group of the plain keys. */
 const KEYS = 1;

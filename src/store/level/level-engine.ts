@@ -17,6 +17,8 @@ import { LevelView } from './level-view.js';
 import { lostFrom } from './opened-path.js';
 import { isCausedBy, refusal, unusable } from './unusable.js';
 
+/** LevelDB's default. It raises a size below 1 MiB to that. */
+const TABLE_BYTES_MAX = 2 << 20;
 const CACHE_BYTES = 16 << 20;
 const CLEAR_KEYS = 1000;
 
@@ -28,13 +30,16 @@ export async function openLevelEngine(
   options: { readonly create: boolean; readonly compress: boolean; readonly writeBufferBytes?: number },
 ): Promise<LevelEngine> {
   if (!options.create) await requireReadable(location);
+  const writeBufferSize = options.writeBufferBytes ?? WRITE_BUFFER_BYTES_MAX;
   // The `Level` constructor starts opening the database in the background.
   const database = new Level<Uint8Array, Uint8Array>(location, {
     keyEncoding: 'view',
     valueEncoding: 'view',
     createIfMissing: options.create,
     compression: options.compress,
-    writeBufferSize: options.writeBufferBytes ?? WRITE_BUFFER_BYTES_MAX,
+    writeBufferSize,
+    // A compaction rewrites up to 25 tables before it deletes any, so a small file system needs small tables too.
+    maxFileSize: Math.min(TABLE_BYTES_MAX, Math.floor(writeBufferSize / 2)),
     cacheSize: CACHE_BYTES,
   }) as unknown as Database;
   try {

@@ -22,6 +22,8 @@ const LOW_POLL_MS = 250;
 const WRITES_PER_BYTE = 2;
 /** The disk is low from this multiple of `fullBytes` on, whatever `lowDiskBytes` is, so that a warning precedes the refusals. */
 const LOW_FACTOR = 1.5;
+/** Below this multiple of `exhaustedBytes`, the output of one compaction may not fit. */
+const COMPACT_FACTOR = 0.75;
 
 const NO_THRESHOLDS: SpaceThresholds = { exhaustedBytes: 0, fullBytes: 0, resumeBytes: 0 };
 
@@ -73,7 +75,7 @@ export class DiskSpace {
 
   /** False if something else has taken so much space that a checkpoint or a compaction could fail, which would end the process. */
   get mayCompact(): boolean {
-    return (this.#freeBytes ?? Number.POSITIVE_INFINITY) >= this.#thresholds.exhaustedBytes / 2;
+    return (this.#freeBytes ?? Number.POSITIVE_INFINITY) >= COMPACT_FACTOR * this.#thresholds.exhaustedBytes;
   }
 
   /** The free space at which a full disk accepts new data again. */
