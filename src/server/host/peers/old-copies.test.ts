@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { pb } from '../../../proto/index.js';
-import { PeerBootIds } from '../../../store/directory/peer-boot-ids.js';
+import { PEERS_FILE, PeerBootIds } from '../../../store/directory/peer-boot-ids.js';
+import { SlotFile } from '../../../store/log/slot-file.js';
 import { MemoryDisk } from '../../../store/memory/memory-disk.js';
 import { testEnv } from '../../../store/testing/world.js';
 import { OldCopies } from './old-copies.js';
@@ -162,6 +163,29 @@ describe('a witness of an old copy that has already voted', () => {
     expect(other.copies.admits('n2', 6)).toBe(false);
     expect(other.copies.helloFields().witnessed).toMatchObject([{ incarnation: 5, batch: 40 }]);
   });
+});
+
+describe('an old copy that has already voted', () => {
+  const knowsBatch = (batch: number) =>
+    hello(5, [77], { witnessed: [{ nodeId: 'n1', incarnation: 2, lives: [20], batch, joined: 2 }] });
+
+  it('refuses its witness too, which could otherwise pull state and snapshots from it', async () => {
+    const { copies } = await witness();
+    copies.joinedWith('n3');
+    expect(copies.greet(knowsBatch(90))).toBeUndefined();
+    expect(copies.greet(knowsBatch(91))?.reason).toBe('OTHER_COPY');
+    expect(copies.apartFrom('n2')).toBe('n1');
+  });
+});
+
+it('stays with a peer that saw another process of a former node while both ran release 0.6', async () => {
+  const upgraded = async (life: number) => {
+    const disk = new MemoryDisk();
+    await SlotFile.create(disk, PEERS_FILE, Buffer.from(JSON.stringify([['n9', 5, life]])), 64 * 1024);
+    return (await witness(disk)).copies;
+  };
+  const [one, other] = [await upgraded(77), await upgraded(78)];
+  expect(one.greet({ ...other.helloFields(), nodeId: 'n3' })).toBeUndefined();
 });
 
 describe('an old copy that has not voted', () => {

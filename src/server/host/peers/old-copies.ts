@@ -80,7 +80,11 @@ export class OldCopies {
 
   helloFields(): pb.Hello.$Properties {
     const { incarnation, lives, starts, batch, joined } = this.#own;
-    const others = [...this.#records.all()].filter(([node]) => node !== this.#self).slice(-WITNESSED_MAX);
+    // Release 0.6 recorded neither batches nor whether a boot had worked. Its records of a node that was replaced long ago may
+    // differ, and must not keep the upgraded nodes apart.
+    const others = [...this.#records.all()]
+      .filter(([node, record]) => node !== this.#self && record.batch > 0)
+      .slice(-WITNESSED_MAX);
     return {
       incarnation,
       life: lives[0] ?? 0,
@@ -99,9 +103,9 @@ export class OldCopies {
     const witnessed = new Map((hello.witnessed ?? []).map((wire) => [wire.nodeId ?? '', fromWire(wire)]));
     const ofSelf = witnessed.get(this.#self);
     if (ofSelf !== undefined) this.#checkEcho(peer, ofSelf.lives[0] ?? 0, ofSelf.batch);
-    witnessed.delete(this.#self);
     const refusal = this.#checkSender(peer, presented) ?? this.#checkWitnessed(peer, witnessed);
     if (refusal !== undefined) return refusal;
+    witnessed.delete(this.#self);
     for (const [node, record] of [...witnessed, [peer, presented] as const]) this.#learn(node, record);
     this.#records.touch(peer);
     this.#apart.delete(peer);
@@ -129,9 +133,10 @@ export class OldCopies {
     };
   }
 
+  /** The sender's record of this node counts too, because only the called node checks a Hello when a peer pulls data. */
   #checkWitnessed(peer: string, witnessed: ReadonlyMap<string, BootRecord>): HelloRefusal | undefined {
     for (const [node, theirs] of witnessed) {
-      const ours = this.#records.of(node);
+      const ours = node === this.#self ? this.#own : this.#records.of(node);
       const fork = ours && forkOf(ours, theirs);
       if (ours && fork !== undefined && hasOwnWork(ours, theirs) && hasOwnWork(theirs, ours))
         return this.#keepApart(peer, node, fork);
