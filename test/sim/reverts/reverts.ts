@@ -3,7 +3,8 @@
  *
  * - WitnessRefuses: if the old copy meets a witness before it joins a group, it stops, no sale is lost, and no node stands aside.
  * - LossIsReported: if sales are lost and a witness exists, the old copy has stopped or the status names a node that stands aside.
- * - EvidenceIsKept: a witness that was absent when the old copy joined keeps every entry that it knew to be committed.
+ * - EvidenceIsKept: a witness that was absent when the old copy joined keeps its log unchanged if sales are lost.
+ * - SalesGoOn: a witness that returns stops no group that sells, unless it is part of a majority that stops the old copy.
  * - NoFalseRefusal: no node is refused whose disk was not reverted, and without a revert no node stands aside.
  *
  * If no node has durable evidence, nothing can be promised, and the outcome is only counted.
@@ -44,6 +45,7 @@ class RevertScene extends Scene {
   #group = 0;
   #witnesses: Witnesses | undefined;
   readonly #sold: Order[] = [];
+  #soldBeforeStarts = 0;
   #selling = true;
 
   protected async play(): Promise<void> {
@@ -63,7 +65,7 @@ class RevertScene extends Scene {
     const client = await connect(cluster, 'buyer');
     const buying = this.#buy(client);
     for (let turns = random.between(0, 3); turns > 0; turns -= 1) await this.#disturb();
-    const logs = random.chance(0.9) ? await this.#revert() : new Map<SimNode, readonly number[]>();
+    const logs = random.chance(0.9) ? await this.#revert() : new Map<SimNode, string>();
     await cluster.run(SETTLE_MS);
     this.#selling = false;
     await cluster.finish(buying);
@@ -113,8 +115,8 @@ class RevertScene extends Scene {
     else await this.#cluster.finish(node.stop());
   }
 
-  /** @returns for each node, the hashes of the entries that it knew to be committed at the time of the revert */
-  async #revert(): Promise<Map<SimNode, readonly number[]>> {
+  /** @returns for each node, the hashes of its entries at the time of the revert */
+  async #revert(): Promise<Map<SimNode, string>> {
     const { random } = this;
     const cluster = this.#cluster;
     await cluster.run(random.between(500, 2_000));
@@ -148,9 +150,17 @@ class RevertScene extends Scene {
     this.note(
       `${imaged.id} is reverted; sure witnesses: ${[...witnesses.sure].map(({ id }) => id).join(', ')}`,
     );
-    const logs = new Map(others.map((node) => [node, this.#committedAt(node)]));
+    const logs = new Map(others.map((node) => [node, this.#entriesAt(node)]));
     if (random.chance(0.1)) await this.#startAlone(imaged, 100);
-    await this.#startAll(imaged, isDangerous ? new Set([imaged, ...early]) : new Set());
+    const [witness] = witnesses.sure;
+    if (isDangerous && witness !== undefined && random.chance(0.3)) {
+      // The witness is gone again when the service manager restarts the old copy.
+      for (const node of [witness, imaged]) await cluster.finish(node.start());
+      await cluster.run(500);
+      await this.#stop(witness);
+    }
+    this.#soldBeforeStarts = this.#sold.length;
+    await this.#startAll(isDangerous ? new Set([imaged, ...early]) : new Set());
     return logs;
   }
 
@@ -168,33 +178,27 @@ class RevertScene extends Scene {
     this.happened('the image was started 100 times');
   }
 
-  async #startAll(imaged: SimNode, first: ReadonlySet<SimNode>): Promise<void> {
+  async #startAll(first: ReadonlySet<SimNode>): Promise<void> {
     const { random } = this;
     const cluster = this.#cluster;
     const rank = (node: SimNode): number => random.next() + (first.has(node) ? 0 : 1);
     const order = cluster.nodes.map((node) => ({ node, rank: rank(node) })).sort((a, b) => a.rank - b.rank);
-    for (const { node } of order) {
+    for (const [at, { node }] of order.entries()) {
+      if (at > 0 && at === first.size && random.chance(0.8)) {
+        const sells = (): boolean => this.#sold.length > this.#soldBeforeStarts;
+        await cluster.time.runUntil(cluster.time.nowMs + 8_000, sells);
+      }
       if (!node.up) await cluster.finish(node.start());
       await cluster.run(first.has(node) ? random.between(1_000, 4_000) : random.pick([0, 100, 1_000, 4_000]));
-      // A witness may be gone again when the service manager restarts the old copy.
-      const [witness] = [...(this.#witnesses?.sure ?? [])].filter(({ up }) => up);
-      if (witness === undefined || imaged.up || imaged.exitReason === undefined || random.chance(0.5))
-        continue;
-      await this.#stop(witness);
-      await cluster.finish(imaged.start());
-      await cluster.run(3_000);
-      await cluster.finish(witness.start());
     }
   }
 
-  #committedAt({ store }: SimNode): readonly number[] {
+  #entriesAt({ store }: SimNode): string {
     const log = store.logs().find(({ group }) => group === this.#group);
-    return (log?.entries ?? [])
-      .filter(({ index }) => index <= (log?.hardState.commit ?? 0))
-      .map(({ hash }) => hash);
+    return (log?.entries ?? []).map(({ hash }) => hash).join();
   }
 
-  async #judge(client: RailkvClient, logs: ReadonlyMap<SimNode, readonly number[]>): Promise<void> {
+  async #judge(client: RailkvClient, logs: ReadonlyMap<SimNode, string>): Promise<void> {
     const cluster = this.#cluster;
     const witnesses = this.#witnesses;
     const isRefused = ({ exitReason }: SimNode): boolean => exitReason?.includes('old copy') === true;
@@ -218,11 +222,11 @@ class RevertScene extends Scene {
         );
       return this.happened('met a witness first: refused, nothing lost');
     }
-    for (const node of witnesses.absent) {
-      const now = this.#committedAt(node);
-      if (logs.get(node)?.some((hash, at) => now[at] !== hash) || node.damaged().size > 0 || !node.up)
+    for (const node of lost === 0 ? [] : witnesses.absent)
+      if (logs.get(node) !== this.#entriesAt(node) || node.damaged().size > 0 || !node.up)
         this.fail('EvidenceIsKept', `${node.id} returned as a witness, and did not keep its log; ${found}`);
-    }
+    if (lost === undefined && !stopped && this.#sold.length > this.#soldBeforeStarts)
+      this.fail('SalesGoOn', `the group sold after the revert, and has no quorum now; ${found}`);
     const isReported = stopped || aside.length > 0;
     if (witnesses.sure.size > 0 && !isReported)
       this.fail('LossIsReported', `a witness has returned, and nothing reports the old copy; ${found}`);
