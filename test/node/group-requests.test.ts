@@ -206,6 +206,7 @@ describe('while group 0 has no leader', () => {
     expect(request).toMatchObject({ direct: true, kind: 'resize' });
     await admin.restart(admin.leader());
     await cluster.until(() => admin.voters().length === 4, 'the next leader adds the voter');
+    await cluster.run(1_000); // the group leaves its joint configuration
     await admin.change({ kind: 'setAckQuorum', ackQuorum: 3 });
     const [next = ''] = admin.followers();
     await admin.change({ kind: 'transferLeader', node: next });

@@ -76,7 +76,10 @@ export class SearchWorld {
     for (let turn = 0; turn < 40; turn += 1) {
       await this.sleep(300);
       const found = [await findTrains(this.view, query), await this.#connections.find(query)];
-      if (found.every((each) => each?.isPartial === false)) return;
+      if (!found.every((each) => each?.isPartial === false)) continue;
+      // A date that has just loaded can show a new run, and the timetable follows one poll later.
+      if (turn > 0) await this.sleep(600);
+      return;
     }
     throw new Error(`the view never answers ${JSON.stringify(query)}`);
   }
