@@ -17,11 +17,11 @@ function route(group: number, start: number, end: number, rangeVersion: number):
 
 it('restores the ranges from before a split, and accepts the later ones again', () => {
   const routes = new RememberingRoutes();
-  for (const each of [route(2, 1, 9, 1), route(2, 1, 5, 2), route(3, 5, 9, 2)]) routes.insert(each, 100);
+  for (const each of [route(2, 1, 9, 1), route(2, 1, 5, 2), route(3, 5, 9, 2)]) routes.insert(each, 0, 100);
   expect(routes.lookup(key(7), 0)?.group).toBe(3);
   routes.goBack();
   expect(routes.lookup(key(7), 0)).toEqual(route(2, 1, 9, 1));
-  routes.insert(route(3, 5, 9, 2), 100);
+  routes.insert(route(3, 5, 9, 2), 0, 100);
   expect(routes.lookup(key(7), 0)?.group).toBe(3);
   routes.forget();
   expect(routes.size).toBe(0);

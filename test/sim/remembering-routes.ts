@@ -9,11 +9,11 @@ export class RememberingRoutes extends RouteCache {
   /** Every route that was ever inserted, oldest first, with one entry for each epoch of a group. */
   readonly #past = new Map<string, { readonly route: Route; readonly expiresMs: number }>();
 
-  override insert(route: Route, expiresMs: number): Insertion {
+  override insert(route: Route, nowMs: number, expiresMs: number): Insertion {
     const { group, epoch } = route;
     const name = `${group} ${epoch.confVersion} ${epoch.rangeVersion}`;
     if (!this.#past.has(name)) this.#past.set(name, { route, expiresMs });
-    return super.insert(route, expiresMs);
+    return super.insert(route, nowMs, expiresMs);
   }
 
   /** Clears the cache. */
@@ -25,6 +25,6 @@ export class RememberingRoutes extends RouteCache {
   goBack(): void {
     this.forget();
     for (const { route, expiresMs } of this.#past.values())
-      if (this.lookup(route.range.start, 0) === undefined) super.insert(route, expiresMs);
+      if (this.lookup(route.range.start, 0) === undefined) super.insert(route, 0, expiresMs);
   }
 }

@@ -1,6 +1,6 @@
 /**
  * Caches which group holds which keys, and which node leads it. It follows the region cache of TiKV's client-go: an older epoch
- * never replaces a newer one, and a newer route evicts every route that it overlaps.
+ * never replaces a newer one that has not expired, and an accepted route evicts every route that it overlaps.
  */
 import { compareEpochs } from '../../proto/epoch.js';
 import { RangeMap } from '../../proto/range-map.js';
@@ -13,7 +13,7 @@ interface CachedRoute {
 }
 
 export interface Insertion {
-  /** True if the route was new to the cache. */
+  /** True if the route was new to the cache, or had expired. */
   readonly changed: boolean;
   /** The other groups whose ranges the new route took over, in whole or in part. */
   readonly tookFrom: readonly number[];
@@ -32,17 +32,24 @@ export class RouteCache {
     return cached !== undefined && nowMs < cached.expiresMs ? cached.route : undefined;
   }
 
-  /** Inserts a route, unless it overlaps a cached route with a newer epoch. */
-  insert(route: Route, expiresMs: number): Insertion {
+  /**
+   * Inserts a route, unless it overlaps an unexpired route with a newer epoch. An expired route rejects nothing, because the nodes
+   * may return only an older route for as long as the placement driver has no quorum.
+   */
+  insert(route: Route, nowMs: number, expiresMs: number): Insertion {
     const overlapped = this.#routes.within(route.range);
-    if (overlapped.some((cached) => isOlder(route, cached.route))) return UNCHANGED;
-    const same = overlapped.find((cached) => cached.route.group === route.group);
+    const unexpired = overlapped.filter((cached) => nowMs < cached.expiresMs);
+    if (unexpired.some((cached) => isOlder(route, cached.route))) return UNCHANGED;
+    const same = unexpired.find((cached) => cached.route.group === route.group);
     for (const cached of overlapped) this.#routes.delete(cached.route.range.start);
     this.#routes.add(route.range, { route, expiresMs });
     this.learnLeader(route);
     if (same !== undefined && compareEpochs(same.route.epoch, route.epoch) === 'same') return UNCHANGED;
-    const others = overlapped.map((cached) => cached.route.group).filter((group) => group !== route.group);
-    return { changed: true, tookFrom: others };
+    // A route from before a split takes nothing over from the child, whose log indexes mean nothing in the parent's log.
+    const parents = overlapped.filter(
+      (cached) => cached.route.group !== route.group && !isOlder(route, cached.route),
+    );
+    return { changed: true, tookFrom: parents.map((cached) => cached.route.group) };
   }
 
   /** Forgets a group's route and leader. */

@@ -34,8 +34,8 @@ const SPLIT_LAG_MS = 5_000;
 
 interface Lookup {
   readonly key: Uint8Array;
-  /** Called with true if some range contains the key. */
-  readonly resolve: (found: boolean) => void;
+  /** Called with the route whose range contains the key, if there is one. */
+  readonly resolve: (found: Route | undefined) => void;
   readonly reject: (error: unknown) => void;
 }
 
@@ -55,7 +55,7 @@ export interface Located {
 }
 
 export class Router {
-  readonly #inProgress = new Map<string, Promise<boolean>>();
+  readonly #inProgress = new Map<string, Promise<Route | undefined>>();
   /** The latest leader check of each group. */
   readonly #leaderChecks = new Map<number, LeaderCheck>();
   /** For each route that came with EPOCH_STALE, the addresses that have reported since then that they lack its group. */
@@ -69,7 +69,9 @@ export class Router {
   ) {}
 
   /**
-   * Returns the route of a key.
+   * Returns the route of a key. It may be a route that the cache has rejected: a lookup returns the route from before a split until
+   * the placement driver has recorded the split, and the cache may hold only the other half. The old route is still useful, because
+   * its replicas respond with EPOCH_STALE and the routes of both halves.
    * @throws RailkvError LINE_NOT_FOUND if no range contains the key, or the error with which the deadline ends the call.
    */
   async routeFor(key: Uint8Array, deadline: Deadline): Promise<Route> {
@@ -80,13 +82,13 @@ export class Router {
       if (route !== undefined) return route;
       try {
         const found = await deadline.wait(this.#load(key));
-        if (!found) throw notFound(key);
+        if (found === undefined) throw notFound(key);
+        return this.known(key) ?? found;
       } catch (error) {
         if (deadline.remainingMs <= 0 && last !== undefined) throw last;
         if (!isTransient(error, deadline)) throw error;
         last = error;
       }
-      // The cache may have rejected the response, because it has meanwhile learned a newer route from an error.
       backoff ??= new Backoff(this.context.env.random);
       if (this.known(key) === undefined) await deadline.sleep(backoff.next());
     }
@@ -103,7 +105,7 @@ export class Router {
       const route = await this.routeFor(key, deadline);
       const addresses = await this.placement.addressesOf(route, deadline);
       if (addresses.length > 0) return { route, addresses };
-      this.context.routes.invalidate(route.group);
+      this.#invalidate(route);
       backoff ??= new Backoff(this.context.env.random);
       const waitMs = backoff.next();
       if (waitMs >= deadline.remainingMs)
@@ -200,9 +202,10 @@ export class Router {
     const { env, routes: cache } = this.context;
     let changed = false;
     for (const route of routes) {
-      const expiresMs = env.clock.monotonicMs() + TTL_MS + env.random.next() * TTL_JITTER_MS;
+      const nowMs = env.clock.monotonicMs();
+      const expiresMs = nowMs + TTL_MS + env.random.next() * TTL_JITTER_MS;
       this.session.recordRoute(route);
-      const insertion = cache.insert(route, expiresMs);
+      const insertion = cache.insert(route, nowMs, expiresMs);
       changed ||= insertion.changed;
       for (const parent of insertion.tookFrom) this.session.inherit(parent, route.group);
     }
@@ -214,12 +217,12 @@ export class Router {
     return this.context.routes.lookup(key, this.context.env.clock.monotonicMs());
   }
 
-  /** Resolves to true if some range contains the key. Its route is then cached, unless the cache has a newer one. */
-  #load(key: Uint8Array): Promise<boolean> {
+  /** Looks up the route of a key, if it has one. The route is also cached, unless it overlaps a newer one. */
+  #load(key: Uint8Array): Promise<Route | undefined> {
     const name = Buffer.from(key).toString('latin1');
     const inProgress = this.#inProgress.get(name);
     if (inProgress !== undefined) return inProgress;
-    const load = new Promise<boolean>((resolve, reject) => {
+    const load = new Promise<Route | undefined>((resolve, reject) => {
       this.#batch.push({ key, resolve, reject });
       if (this.#batch.length === 1) this.context.env.clock.soon(() => this.#loadBatch());
     }).finally(() => this.#inProgress.delete(name));
@@ -250,7 +253,7 @@ export class Router {
       if (unknown.length === missing.length) break;
       missing = unknown;
     }
-    for (const lookup of missing) lookup.resolve(false);
+    for (const lookup of missing) lookup.resolve(undefined);
   }
 
   /** Resolves the lookups for which a route is found, and returns the others. */
@@ -261,8 +264,9 @@ export class Router {
     const routes = await this.#fetchRoutes({ keys, confirmMissing }, deadline, among);
     const missing: Lookup[] = [];
     for (const lookup of lookups) {
-      if (routes.some(({ range }) => inRange(lookup.key, range.start, range.end))) lookup.resolve(true);
-      else missing.push(lookup);
+      const route = routes.find(({ range }) => inRange(lookup.key, range.start, range.end));
+      if (route === undefined) missing.push(lookup);
+      else lookup.resolve(route);
     }
     return missing;
   }
