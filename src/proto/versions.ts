@@ -48,6 +48,8 @@ export const CANCELLATION_PROTOCOL = 5;
  * - 18: recorded facts: every order with a price has a history, refund records have their tickets, and tickets have waivers.
  *   Runs with orders gain stops, checks can be undone, a change on one run is an exchange, and paid waiters go first.
  * - 19: change fees can be refunded, a forced change is recorded, a wait follows new times, and a waitlist request outlives its dearest choice.
+ * - 20: keys and waiters store their TTL, which restarts when the group's time is set back. This needs no new directory or
+ *   manifest format, because a version that ignores the TTL still expires a key at its stored time.
  */
 export const ENTRY_FORMAT = 1;
 export const SPLIT_ENTRY_FORMAT = 2;
@@ -67,8 +69,9 @@ export const LINKS_ENTRY_FORMAT = 15;
 export const SHARED_GROUPS_ENTRY_FORMAT = 17;
 export const FACTS_ENTRY_FORMAT = 18;
 export const DISRUPTIONS_ENTRY_FORMAT = 19;
+export const TTL_ENTRY_FORMAT = 20;
 /** The newest entry format that this program can apply. */
-export const ENTRY_FORMAT_MAX = 19;
+export const ENTRY_FORMAT_MAX = 20;
 
 /**
  * The newest entry format of group 0 (PlacementEntry.format).
@@ -202,7 +205,7 @@ const LEVELS: readonly { readonly entry: number; readonly placement: number }[] 
   { entry: 18, placement: 13 },
   { entry: 18, placement: 13 },
   { entry: 19, placement: 13 },
-  { entry: 19, placement: 13 },
+  { entry: 20, placement: 13 },
 ];
 
 /** The cluster level that introduced each feature. A feature may be used once the cluster has reached that level. */

@@ -36043,6 +36043,12 @@ export namespace railkv {
             /** GroupKeysRow nextBucket. */
             nextBucket: number;
 
+            /** GroupKeysRow storesTtls. */
+            storesTtls: boolean;
+
+            /** GroupKeysRow restartFrom. */
+            restartFrom: Uint8Array;
+
             /**
              * Creates a new GroupKeysRow instance using the specified properties.
              * @param [properties] Properties to set
@@ -36077,6 +36083,12 @@ export namespace railkv {
 
                 /** GroupKeysRow nextBucket */
                 nextBucket?: (number|null);
+
+                /** GroupKeysRow storesTtls */
+                storesTtls?: (boolean|null);
+
+                /** GroupKeysRow restartFrom */
+                restartFrom?: (Uint8Array|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -38571,6 +38583,9 @@ export namespace railkv {
             /** KeyNodeRow locks. */
             locks: Uint8Array[];
 
+            /** KeyNodeRow ttlMs. */
+            ttlMs: number[];
+
             /**
              * Creates a new KeyNodeRow instance using the specified properties.
              * @param [properties] Properties to set
@@ -38626,6 +38641,9 @@ export namespace railkv {
 
                 /** KeyNodeRow locks */
                 locks?: (Uint8Array[]|null);
+
+                /** KeyNodeRow ttlMs */
+                ttlMs?: (number[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -38733,6 +38751,9 @@ export namespace railkv {
                 /** Waiter expiresMs. */
                 expiresMs: number;
 
+                /** Waiter ttlMs. */
+                ttlMs: number;
+
                 /**
                  * Creates a new Waiter instance using the specified properties.
                  * @param [properties] Properties to set
@@ -38773,6 +38794,9 @@ export namespace railkv {
 
                     /** Waiter expiresMs */
                     expiresMs?: (number|null);
+
+                    /** Waiter ttlMs */
+                    ttlMs?: (number|null);
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];

@@ -66,7 +66,7 @@ export const SEAT_POSITIONS_MAX = 2 * RUN_SEATS_MAX;
 // --- work for each entry (format) ---
 /** The most holds that one entry expires. */
 export const ENTRY_EXPIRES_MAX = 256;
-/** The most plain keys that one entry expires, besides those that its commands name. */
+/** The most plain keys that one entry expires, besides those that its commands name. It also restarts at most this many TTLs. */
 export const ENTRY_KEY_EXPIRES_MAX = 256;
 /** The most orders that one log entry examines to adjust them to amendments (see `commands/amendment-pass.ts`). */
 export const ENTRY_ADJUSTS_MAX = 256;

@@ -25,6 +25,7 @@ import {
   SHARED_ROWS_ENTRY_FORMAT,
   TERMS_ENTRY_FORMAT,
   TIME_ENTRY_FORMAT,
+  TTL_ENTRY_FORMAT,
 } from '../../proto/versions.js';
 import type { GroupId, LogIndex } from '../../raft/ids.js';
 import type { BucketId, Rows } from '../state/bucket.js';
@@ -148,6 +149,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
       state.runs.updateLineIndexes(); // Every replica must add the earlier removals to the group's own mark.
       state.markers.add(ROW_SHARED);
     }
+    if (entry.format >= TTL_ENTRY_FORMAT) state.keys.beginStoringTtls();
     if (entry.format >= TIME_ENTRY_FORMAT) state.countForgotten();
     if (ahead) state.setBack(entry.timeMs);
     const at: Applying = {
@@ -209,7 +211,8 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
    * work, or until the group's rows and line indexes are loaded.
    */
   nextDeadlineMs(): number | undefined {
-    const { dueRuns, keys } = this.state;
+    const { dueRuns, keys, timeMs } = this.state;
+    if (keys.isRestartingTtls) return timeMs;
     const deadlineMs = Math.min(dueRuns.first()?.atMs ?? Infinity, keys.nextExpiryMs ?? Infinity);
     return deadlineMs === Infinity ? undefined : deadlineMs;
   }

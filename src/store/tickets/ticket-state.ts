@@ -427,7 +427,8 @@ export class TicketState {
 
   /**
    * Moves the group's time backwards. Holds that have expired stay expired. Every run with holds is marked as due, so that
-   * `doDueWork` visits it and restarts the holds that now lie in the future with their original duration.
+   * `doDueWork` visits it and restarts the holds that now lie in the future with their original duration. The TTLs of plain keys
+   * restart likewise.
    */
   setBack(timeMs: number): void {
     this.timeMs = timeMs;
@@ -435,6 +436,7 @@ export class TicketState {
     // ahead would make the group reject every request for a year.
     this.forgottenMs = Math.min(this.forgottenMs, timeMs + NOT_AFTER_AHEAD_MS_MAX);
     this.#clockDirty = true;
+    this.keys.beginRestartingTtls(timeMs);
     for (const index of this.#lines.values()) {
       for (const { bucket, train, date, deadlineMs } of [...index.due.values()]) {
         if (deadlineMs <= timeMs) continue;

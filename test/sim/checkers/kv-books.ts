@@ -4,13 +4,23 @@
  * RevisionsRise: each write of a key has a higher revision than the one before. KeysExpireOnTime: a key has the expiry that its last
  * put or renewal gave it. The model deletes the key in the first entry from that time on, so any other expiry changes a later answer.
  * LocksPassInOrder: a key that is deleted or expires passes to its first live waiter, with the expiry of that waiter's ticket.
+ * From entry format 20, the TTLs of keys and tickets that began after the time to which a group is set back begin again.
  */
 import type { pb } from '../../../src/proto/index.js';
+import { TTL_ENTRY_FORMAT } from '../../../src/proto/versions.js';
 import type { Fail } from './books.js';
 import type { CanonCommand, CanonEntry, CanonListener } from './canon.js';
 import { signature } from './request-ids.js';
 import { startsAt } from './scopes.js';
-import { describePlaces, describeTxn, liveWaiters, type ModelKey, modelTxn, text } from './txn-model.js';
+import {
+  describePlaces,
+  describeTxn,
+  expiryAt,
+  liveWaiters,
+  type ModelKey,
+  modelTxn,
+  text,
+} from './txn-model.js';
 
 interface Version extends ModelKey {
   readonly index: number;
@@ -43,6 +53,8 @@ export class KvBooks implements CanonListener {
   readonly #requests = new Map<string, Recorded>();
   /** The group of each key that has an expiry. */
   readonly #expiring = new Map<string, number>();
+  /** The time of each group that stores TTLs. */
+  readonly #ttlGroups = new Map<number, number>();
 
   constructor(private readonly fail: Fail) {}
 
@@ -70,6 +82,9 @@ export class KvBooks implements CanonListener {
   }
 
   entry(entry: CanonEntry): void {
+    if (entry.nowMs < (this.#ttlGroups.get(entry.group) ?? 0)) this.#restartTtls(entry);
+    if (entry.format >= TTL_ENTRY_FORMAT || this.#ttlGroups.has(entry.group))
+      this.#ttlGroups.set(entry.group, entry.nowMs);
     for (const [key, group] of this.#expiring) {
       const { revision, expiresMs, waiters } = this.#latest(key);
       if (group === entry.group && expiresMs <= entry.nowMs)
@@ -83,8 +98,18 @@ export class KvBooks implements CanonListener {
     }
     const { split } = entry;
     if (split === undefined) return;
+    if (this.#ttlGroups.has(entry.group)) this.#ttlGroups.set(split.child, entry.nowMs);
     for (const [key, group] of this.#expiring)
       if (group === entry.group && startsAt(split.key, `key ${key}`)) this.#expiring.set(key, split.child);
+  }
+
+  #restartTtls({ group, index, nowMs }: CanonEntry): void {
+    for (const [key, home] of this.#expiring) {
+      if (home !== group) continue;
+      const known = this.#latest(key);
+      const restarted = { expiresMs: expiryAt(known, nowMs), waiters: liveWaiters(known, nowMs) };
+      this.#past.get(key)?.push({ ...known, ...restarted, index });
+    }
   }
 
   #asked({ nowMs }: CanonEntry, asked: pb.GetOutcome.$Properties, { caller, answer }: CanonCommand): void {
@@ -130,6 +155,7 @@ export class KvBooks implements CanonListener {
       (key) => this.#latest(key),
       entry.nowMs,
       kv?.revision ?? 0,
+      this.#ttlGroups.has(entry.group),
     );
     const gotPlaces = describePlaces(kv?.txn?.results ?? []);
     if (txn.success?.some(({ acquire }) => acquire) && gotPlaces !== places)
@@ -173,7 +199,8 @@ export class KvBooks implements CanonListener {
     command: pb.Command.$Properties,
     { refusal, kv }: pb.Answer.$Properties,
   ): void {
-    const { value: present, expiresMs, waiters } = this.#latest(key);
+    const { value: present, expiresMs } = this.#latest(key);
+    const waiters = liveWaiters(this.#latest(key), entry.nowMs);
     const { kvPut, kvDelete, kvCompareAndSet: cas, kvDecrement } = command;
     const expect = (reason: string, value: string | undefined, next: string | undefined): void => {
       const got = `${refusal?.reason ?? ''}/${kv?.value ? text(kv.value) : ''}`;
@@ -236,7 +263,10 @@ export class KvBooks implements CanonListener {
     if (next.expiresMs > 0) this.#expiring.set(key, group);
     else this.#expiring.delete(key);
     const past = this.#past.get(key) ?? [];
-    past.push({ ...next, index });
+    const before = this.#latest(key);
+    const fresh = this.#ttlGroups.has(group) && next.expiresMs > 0 ? next.expiresMs - nowMs : undefined;
+    const own = next.expiresMs === before.expiresMs ? before.ttlMs : fresh;
+    past.push({ ...next, ttlMs: first ? first.ttlMs : own, index });
     this.#past.set(key, past);
   }
 }

@@ -7,6 +7,8 @@ export interface ModelKey {
   /** The revision of the last write, also if that was a deletion. */
   readonly revision: number;
   readonly expiresMs: number;
+  /** The TTL that restarts if the group's time is set back, if the group stored one. */
+  readonly ttlMs?: number | undefined;
   /** The ticket that holds the key as a lock. */
   readonly holder?: string | undefined;
   readonly waiters?: readonly ModelWaiter[] | undefined;
@@ -16,10 +18,19 @@ interface ModelWaiter {
   readonly ticket: string;
   readonly value: string;
   readonly expiresMs: number;
+  readonly ttlMs: number | undefined;
 }
 
+/** Returns the expiry of a key or ticket, which is never more than its TTL away. */
+export const expiryAt = (
+  { expiresMs, ttlMs }: Pick<ModelKey, 'expiresMs' | 'ttlMs'>,
+  nowMs: number,
+): number => (ttlMs !== undefined && expiresMs - ttlMs > nowMs ? nowMs + ttlMs : expiresMs);
+
 export const liveWaiters = ({ waiters = [] }: ModelKey, nowMs: number): readonly ModelWaiter[] =>
-  waiters.filter(({ expiresMs }) => nowMs < expiresMs);
+  waiters
+    .filter(({ expiresMs }) => nowMs < expiresMs)
+    .map((each) => ({ ...each, expiresMs: expiryAt(each, nowMs) }));
 
 /** Formats whether each operation holds its lock, and its place in the queue. */
 export const describePlaces = (results: readonly pb.KvOperationResult.$Properties[]): string =>
@@ -79,6 +90,7 @@ export function modelTxn(
   read: (key: string) => ModelKey,
   nowMs: number,
   revision: number,
+  storesTtls: boolean,
 ): ModelResult {
   const succeeded = (txn.conditions ?? []).every((each) => holds(each, read(each.key ?? '')));
   const changes = new Map<string, ModelKey & { readonly isWritten: boolean }>();
@@ -118,7 +130,11 @@ export function modelTxn(
     if (acquire) {
       const [ticket, value] = [acquire.ticket ?? '', text(acquire.value)];
       key = existed
-        ? afterAcquire(key, { ticket, value, expiresMs }, acquire.wait ?? false)
+        ? afterAcquire(
+            key,
+            { ticket, value, expiresMs, ttlMs: (storesTtls && ttlMs) || undefined },
+            acquire.wait ?? false,
+          )
         : { value, revision, expiresMs, holder: ticket, waiters, isWritten: true };
     }
     changes.set(name ?? '', key);

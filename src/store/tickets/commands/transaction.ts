@@ -136,6 +136,7 @@ function runOperation(
       ticket: acquire.ticket ?? '',
       value: acquire.value ?? EMPTY,
       expiresMs: expiryOf(acquire.ttlMs),
+      ttlMs: at.state.keys.storesTtls ? (acquire.ttlMs ?? 0) : 0,
     };
     if (!existed) {
       set(waiter.value, waiter.expiresMs);

@@ -13,7 +13,7 @@ const BRANCH_ENTRIES_MAX = 32;
 
 /** The memory overhead of a node and of each of its entries, without their keys and values. */
 const NODE_BYTES = 600;
-const ENTRY_BYTES = 134;
+const ENTRY_BYTES = 142;
 
 /** An entry of a leaf: a plain key with its value, the tombstone of a deleted key, or a request record. */
 export interface TreeEntry {
@@ -26,6 +26,8 @@ export interface TreeEntry {
   readonly expiresMs: number;
   /** The encoded holder and queue of a lock (see `lock-queue.ts`), or empty. */
   readonly lock: string;
+  /** The TTL from which `expiresMs` was calculated, or 0 if the group did not store TTLs then. */
+  readonly ttlMs: number;
 }
 
 export const isTombstone = ({ revision, sweepMs }: TreeEntry): boolean => revision > 0 && sweepMs > 0;
@@ -53,6 +55,8 @@ export class KeyNode {
   expiresMs: number[] = [];
   /** In a leaf, the holder and queue of each entry that is a lock. */
   locks: string[] = [];
+  /** In a leaf, the TTL of each entry. */
+  ttlMs: number[] = [];
   /** In a branch, whether each child has tombstones below it but no existing key, so that a scan can skip it. */
   hollow: boolean[] = [];
   /** The children that are in memory. */
@@ -92,6 +96,7 @@ export class KeyNode {
       revision: this.revisions[at]!,
       expiresMs: this.expiresMs[at]!,
       lock: this.locks[at]!,
+      ttlMs: this.ttlMs[at]!,
     };
   }
 
@@ -104,6 +109,7 @@ export class KeyNode {
     this.expiresMs.splice(at, 0, 0);
     if (this.level === 0) {
       this.locks.splice(at, 0, '');
+      this.ttlMs.splice(at, 0, 0);
       return;
     }
     this.hollow.splice(at, 0, false);
@@ -112,8 +118,8 @@ export class KeyNode {
   }
 
   remove(at: number): void {
-    const { keys, values, sweepMs, revisions, expiresMs, locks, hollow, children } = this;
-    for (const column of [keys, values, sweepMs, revisions, expiresMs, locks, hollow, children])
+    const { keys, values, sweepMs, revisions, expiresMs, locks, ttlMs, hollow, children } = this;
+    for (const column of [keys, values, sweepMs, revisions, expiresMs, locks, ttlMs, hollow, children])
       column.splice(at, 1);
   }
 
@@ -137,6 +143,7 @@ export class KeyNode {
     right.revisions = this.revisions.splice(at);
     right.expiresMs = this.expiresMs.splice(at);
     right.locks = this.locks.splice(at);
+    right.ttlMs = this.ttlMs.splice(at);
     right.hollow = this.hollow.splice(at);
     right.children = this.children.splice(at);
     for (const child of right.children) if (child !== undefined) child.parent = right;
@@ -196,6 +203,7 @@ export class KeyNode {
       sweepMs: this.sweepMs,
       revisions: unlessEmpty(this.revisions),
       expiresMs: unlessEmpty(this.expiresMs),
+      ttlMs: unlessEmpty(this.ttlMs),
       hollow: unlessEmpty(this.hollow),
       locks: unlessEmpty(this.locks)?.map((lock) => Buffer.from(lock, 'latin1')) ?? null,
     }).finish();
@@ -217,6 +225,7 @@ export class KeyNode {
       if (node.level === 0) {
         const lock = row.locks[at >> 1];
         node.locks.push(lock === undefined ? '' : toLatin1(lock));
+        node.ttlMs.push(row.ttlMs[at >> 1] ?? 0);
         continue;
       }
       node.hollow.push(row.hollow[at >> 1] ?? false);

@@ -9,7 +9,7 @@ import type { Revisions } from '../revisions.js';
 import { decodeKeyRecord, type HashBucket } from './hash-bucket.js';
 import { isTombstone, type TreeEntry } from './key-node.js';
 import type { KeyTree, Swept } from './key-tree.js';
-import { decodeQueue, encodeQueue, type LockQueue, withoutHolder } from './lock-queue.js';
+import { decodeQueue, encodeQueue, type LockQueue, restartedExpiry, withoutHolder } from './lock-queue.js';
 
 export interface KeyStore extends RequestLog {
   /** The revision of the command's writes. It is 0 or absent if there were none, or if the group does not count revisions. */
@@ -50,9 +50,20 @@ export function deleteKey(
       revision,
       next.expiresMs,
       encodeQueue({ holder: next.ticket, waiters }),
+      next.ttlMs,
     );
   else if (revision === 0 || key.startsWith(SERVICE_KEYS.from)) tree.delete(key);
   else tree.set(key, '', nowMs + TOMBSTONE_KEPT_MS, revision);
+}
+
+/** Restarts the TTLs of a key and its waiters that began at a time which now lies in the future. It takes no revision, like a renewal. */
+export function restartTtls(tree: KeyTree, entry: TreeEntry, nowMs: number): TreeEntry {
+  const { key, value, revision, ttlMs } = entry;
+  const expiresMs = restartedExpiry(entry.expiresMs, ttlMs, nowMs);
+  const lock = encodeQueue(decodeQueue(entry.lock, nowMs));
+  if (expiresMs !== entry.expiresMs || lock !== entry.lock)
+    tree.set(key, value, 0, revision, expiresMs, lock, ttlMs);
+  return { ...entry, expiresMs, lock };
 }
 
 /** Raises the removal mark for the tombstones that a sweep has deleted. @returns the latest expiry time of the deleted requests */
@@ -73,6 +84,7 @@ export class TreeStore implements KeyStore {
     private readonly revisions: Revisions,
     private readonly nowMs: number,
     private readonly unmigrated?: HashBucket,
+    private readonly storesTtls = false,
   ) {}
 
   /** Moves a row into the tree if the hash bucket has it. @returns the size of its value */
@@ -93,6 +105,8 @@ export class TreeStore implements KeyStore {
     this.migrate(row);
     const entry = this.tree.get(treeKeyOf(row));
     if (entry === undefined || isTombstone(entry)) return undefined;
+    if (restartedExpiry(entry.expiresMs, entry.ttlMs, this.nowMs) < entry.expiresMs)
+      return restartTtls(this.tree, entry, this.nowMs);
     if (entry.expiresMs === 0 || entry.expiresMs > this.nowMs) return entry;
     deleteKey(this.tree, entry.key, this.revisions.next(this.nowMs), this.nowMs);
     return this.entry(row); // The key may have passed to a waiter.
@@ -116,12 +130,28 @@ export class TreeStore implements KeyStore {
     const key = treeKeyOf(row);
     const left = queue ?? withoutHolder(decodeQueue(this.tree.get(key)?.lock, this.nowMs));
     if (value === undefined) deleteKey(this.tree, key, this.takeRevision(), this.nowMs, left);
-    else this.tree.set(key, toLatin1(value), 0, this.takeRevision(), expiresMs, encodeQueue(left));
+    else
+      this.tree.set(
+        key,
+        toLatin1(value),
+        0,
+        this.takeRevision(),
+        expiresMs,
+        encodeQueue(left),
+        this.#ttlOf(key, expiresMs),
+      );
   }
 
   /** Changes only the expiry and the queue of an existing key. */
   renew({ key, value, revision }: TreeEntry, expiresMs: number, queue: LockQueue): void {
-    this.tree.set(key, value, 0, revision, expiresMs, encodeQueue(queue));
+    this.tree.set(key, value, 0, revision, expiresMs, encodeQueue(queue), this.#ttlOf(key, expiresMs));
+  }
+
+  /** Returns the TTL to store with an expiry. An unchanged expiry keeps its TTL. */
+  #ttlOf(key: string, expiresMs: number): number {
+    if (!this.storesTtls || expiresMs === 0) return 0;
+    const stored = this.tree.get(key);
+    return stored?.expiresMs === expiresMs ? stored.ttlMs : expiresMs - this.nowMs;
   }
 
   get(row: RowKey): RequestRecord | undefined {

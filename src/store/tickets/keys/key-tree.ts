@@ -126,10 +126,22 @@ export class KeyTree {
     }
   }
 
+  /** The first plain key with an expiry that is not lower than `from`. */
+  firstWithExpiry(from: string, node = this.#root): TreeEntry | undefined {
+    const isLeaf = node.level === 0;
+    if (isLeaf) this.#use(node);
+    for (let at = isLeaf ? node.positionOf(from) : node.childFor(from); at < node.keys.length; at += 1) {
+      if (node.expiresMs[at] === 0) continue;
+      const found = isLeaf ? node.entry(at) : this.firstWithExpiry(from, this.#child(node, at));
+      if (found !== undefined) return found;
+    }
+    return undefined;
+  }
+
   // --- changes ---
 
   /** See `TreeEntry` for the parameters. */
-  set(key: string, value: string, sweepMs = 0, revision = 0, expiresMs = 0, lock = ''): void {
+  set(key: string, value: string, sweepMs = 0, revision = 0, expiresMs = 0, lock = '', ttlMs = 0): void {
     this.#edit(key, (leaf) => {
       const at = leaf.positionOf(key);
       if (leaf.keys[at] === key) leaf.values[at] = value;
@@ -138,6 +150,7 @@ export class KeyTree {
       leaf.revisions[at] = revision;
       leaf.expiresMs[at] = expiresMs;
       leaf.locks[at] = lock;
+      leaf.ttlMs[at] = ttlMs;
     });
   }
 

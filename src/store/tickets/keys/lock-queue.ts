@@ -13,6 +13,8 @@ export interface Waiter {
   readonly ticket: string;
   readonly value: Uint8Array;
   readonly expiresMs: number;
+  /** 0 if the group did not store TTLs when the ticket was last renewed. */
+  readonly ttlMs: number;
 }
 
 export interface LockQueue {
@@ -24,14 +26,22 @@ export interface LockQueue {
 
 const NO_QUEUE: LockQueue = { holder: '', waiters: [] };
 
-/** Decodes `TreeEntry.lock`, without the tickets that have expired by `nowMs`. */
+/**
+ * Limits an expiry to one TTL from now. It is later than that only if the group's time was set back. Subtracting the step instead
+ * would be wrong, because it would shorten a TTL that began before the clocks went ahead.
+ */
+export const restartedExpiry = (expiresMs: number, ttlMs: number, nowMs: number): number =>
+  ttlMs === 0 ? expiresMs : Math.min(expiresMs, nowMs + ttlMs);
+
+/** Decodes `TreeEntry.lock`, without the tickets that have expired by `nowMs`. The others expire at most one TTL later. */
 export function decodeQueue(lock: string | undefined, nowMs: number): LockQueue {
   if (!lock) return NO_QUEUE;
   const row = pb.LockRow.decode(Buffer.from(lock, 'latin1'));
-  const waiters = row.waiters.map(({ ticket, value, expiresMs }) => ({
+  const waiters = row.waiters.map(({ ticket, value, expiresMs, ttlMs }) => ({
     ticket: ticket ?? '',
     value: value ?? new Uint8Array(),
-    expiresMs: expiresMs ?? 0,
+    expiresMs: restartedExpiry(expiresMs ?? 0, ttlMs ?? 0, nowMs),
+    ttlMs: ttlMs ?? 0,
   }));
   return { holder: row.holder, waiters: waiters.filter(({ expiresMs }) => expiresMs > nowMs) };
 }

@@ -10,6 +10,7 @@
 import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
 import { SPACE_PLAIN } from '../../../proto/keys.js';
+import { toLatin1 } from '../../latin1.js';
 import type { BucketId, PagedStore, Rows } from '../../state/bucket.js';
 import type { CutDigests } from '../../state/bucket-digest.js';
 import type { CacheEntry, CacheOwner } from '../../state/row-cache.js';
@@ -23,7 +24,15 @@ import {
 import type { Revisions } from '../revisions.js';
 import { HashBucket } from './hash-bucket.js';
 import { isTombstone, type TreeEntry } from './key-node.js';
-import { bytesOf, deleteKey, type KeyStore, noteSwept, TreeStore, treeKeyOf } from './key-store.js';
+import {
+  bytesOf,
+  deleteKey,
+  type KeyStore,
+  noteSwept,
+  restartTtls,
+  TreeStore,
+  treeKeyOf,
+} from './key-store.js';
 import { KeyTree, NOTHING_SWEPT } from './key-tree.js';
 
 /** The tree is flushed early if it has more dirty nodes than this, because encoding this many already takes tens of milliseconds. */
@@ -47,6 +56,9 @@ export interface StoredKey {
 export class PlainKeys {
   /** The hash buckets below this number are migrated. Undefined until the migration begins. */
   #nextBucket: number | undefined;
+  #storesTtls = false;
+  /** After the group's time was set back, the tree key from which TTLs still have to restart. Otherwise it is empty. */
+  #restartFrom = '';
   #isRowDirty = false;
   #tree: KeyTree | undefined;
   readonly #low: string;
@@ -122,7 +134,7 @@ export class PlainKeys {
     if (tree === undefined) return this.#changing(plainBucket(key));
     const bucket = this.bucketOf(key);
     const unmigrated = bucket === undefined ? undefined : this.#changing(bucket);
-    return new TreeStore(tree, this.parts.revisions, nowMs, unmigrated);
+    return new TreeStore(tree, this.parts.revisions, nowMs, unmigrated, this.#storesTtls);
   }
 
   // --- expiry ---
@@ -137,8 +149,41 @@ export class PlainKeys {
     return this.#tree?.firstExpiryMs || undefined;
   }
 
+  /** Whether the group has applied an entry of `TTL_ENTRY_FORMAT`. Until then, it must write the rows of older formats. */
+  get storesTtls(): boolean {
+    return this.#storesTtls;
+  }
+
+  beginStoringTtls(): void {
+    if (this.#storesTtls || this.#nextBucket === undefined) return;
+    this.#storesTtls = true;
+    this.#isRowDirty = true;
+  }
+
+  get isRestartingTtls(): boolean {
+    return this.#restartFrom !== '';
+  }
+
+  /** Begins a pass over all keys with an expiry. Call it when the group's time is set back. `expireDue` continues the pass. */
+  beginRestartingTtls(nowMs: number): void {
+    if (!this.#storesTtls) return;
+    this.#restartFrom = '\0';
+    this.#restartNextTtls(nowMs);
+  }
+
+  #restartNextTtls(nowMs: number): void {
+    const tree = this.tree ?? fail('a group stores TTLs but has no key tree');
+    this.#isRowDirty = true;
+    for (let left = ENTRY_KEY_EXPIRES_MAX; left > 0 && this.isRestartingTtls; left -= 1) {
+      const entry = tree.firstWithExpiry(this.#restartFrom);
+      if (entry !== undefined) restartTtls(tree, entry, nowMs);
+      this.#restartFrom = entry === undefined ? '' : `${entry.key}\0`;
+    }
+  }
+
   /** Deletes the keys that are due, earliest first. If some are left, `nextExpiryMs` stays in the past. */
   expireDue(nowMs: number): void {
+    if (this.isRestartingTtls) this.#restartNextTtls(nowMs);
     const { revisions } = this.parts;
     const tree = revisions.isCounting ? this.tree : undefined;
     for (let left = ENTRY_KEY_EXPIRES_MAX; tree !== undefined && left > 0; left -= 1) {
@@ -210,17 +255,22 @@ export class PlainKeys {
 
   // --- rows ---
 
-  /** Encodes the row that stores the progress of the migration. Returns undefined until the migration begins. */
+  /** Encodes the row that stores the progress of the migration and of restarting TTLs. Returns undefined until the migration begins. */
   encodeRow(): Uint8Array | undefined {
     const nextBucket = this.#nextBucket;
-    return nextBucket === undefined ? undefined : pb.GroupKeysRow.encode({ nextBucket }).finish();
+    if (nextBucket === undefined) return undefined;
+    const restartFrom = this.isRestartingTtls ? bytesOf(this.#restartFrom) : null;
+    return pb.GroupKeysRow.encode({ nextBucket, storesTtls: this.#storesTtls || null, restartFrom }).finish();
   }
 
   adoptRow(value: Uint8Array): void {
-    this.#nextBucket = pb.GroupKeysRow.decode(value).nextBucket;
+    const { nextBucket, storesTtls, restartFrom } = pb.GroupKeysRow.decode(value);
+    this.#nextBucket = nextBucket;
+    this.#storesTtls = storesTtls;
+    this.#restartFrom = restartFrom.length === 0 ? '' : toLatin1(restartFrom);
   }
 
-  /** @returns the row that stores the progress of the migration, if it has changed since the last call */
+  /** @returns the row of `encodeRow`, if it has changed since the last call */
   takeChangedRow(): Uint8Array | undefined {
     const row = this.#isRowDirty ? this.encodeRow() : undefined;
     this.#isRowDirty = false;
