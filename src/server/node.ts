@@ -195,6 +195,10 @@ export class RailNode implements NodeRef {
     return this.#core === undefined ? 'the node is starting' : this.#core.notReady();
   }
 
+  peersWallMs(): number {
+    return this.core.liveness.peersWallMs();
+  }
+
   isCutOff(): boolean {
     return this.core.isolation.isCutOff();
   }

@@ -6,10 +6,11 @@ import { createPublicKey, type KeyObject, verify } from 'node:crypto';
 import { RailkvError } from '../../proto/errors.js';
 import { type Caller, describePrincipal } from '../../proto/principal.js';
 import { TOKEN_METADATA } from '../../proto/services.js';
+import { timeInDoubt } from '../identity/peer-time.js';
 import type { TlsSource } from '../identity/tls-source.js';
 import { expired, readToken, type TokenClaims } from '../identity/token.js';
 import type { CallerIdentity, IncomingCall } from './call-context.js';
-import type { GatePolicy, PresentedCertificate } from './tls-gate.js';
+import { type GatePolicy, isDateFault, type PresentedCertificate } from './tls-gate.js';
 
 export interface SecureIdentityParts {
   /** The name of this cluster. */
@@ -18,6 +19,8 @@ export interface SecureIdentityParts {
   readonly tokenKeys: () => readonly KeyObject[];
   /** The wall clock. */
   readonly nowMs: () => number;
+  /** Returns the peers' time if it contradicts the wall clock. A credential must then be valid at both times. */
+  readonly dissentingMs?: (() => number | undefined) | undefined;
 }
 
 /** The scheme name is case-insensitive (RFC 9110, section 11.1). */
@@ -49,7 +52,7 @@ export class SecureIdentity {
     return { id: caller, role, prefixes };
   }
 
-  /** @throws RailkvError UNAUTHENTICATED or TOKEN_EXPIRED */
+  /** @throws RailkvError UNAUTHENTICATED, TOKEN_EXPIRED, or UNREACHABLE if the result depends on which clock is right */
   claimsOf(token: string): TokenClaims {
     const keys = this.parts.tokenKeys();
     if (keys.length === 0)
@@ -62,15 +65,22 @@ export class SecureIdentity {
       this.#verifiedBy = keys;
     }
     const nowMs = this.parts.nowMs();
+    const readAt = (timeMs: number): TokenClaims =>
+      readToken(token, this.parts.cluster, timeMs, (signed, signature) =>
+        keys.some((key) => verify(null, Buffer.from(signed), key, signature)),
+      );
+    const peersMs = this.parts.dissentingMs?.();
+    if (peersMs !== undefined) {
+      if (succeeds(() => readAt(nowMs)) !== succeeds(() => readAt(peersMs))) throw timeInDoubt('token');
+      return readAt(peersMs);
+    }
     const known = this.#verified.get(token);
     if (known !== undefined) {
       if (known.expiresMs > nowMs) return known;
       this.#verified.delete(token);
       throw expired(known);
     }
-    const claims = readToken(token, this.parts.cluster, nowMs, (signed, signature) =>
-      keys.some((key) => verify(null, Buffer.from(signed), key, signature)),
-    );
+    const claims = readAt(nowMs);
     if (this.#verified.size >= REMEMBERED_MAX) this.#verified.clear();
     this.#verified.set(token, claims);
     return claims;
@@ -88,7 +98,11 @@ export class SecureIdentity {
         'UNAUTHENTICATED',
         `the certificate of ${principal.caller} was signed by a CA that has been removed from this cluster: create a new certificate with railkv cert client`,
       );
-    if (shown.expiresMs <= this.parts.nowMs())
+    const nowMs = this.parts.nowMs();
+    const peersMs = this.parts.dissentingMs?.();
+    const isValidAt = (timeMs: number): boolean => shown.startsMs <= timeMs && timeMs < shown.expiresMs;
+    if (peersMs !== undefined && isValidAt(nowMs) !== isValidAt(peersMs)) throw timeInDoubt('certificate');
+    if (shown.expiresMs <= Math.max(nowMs, peersMs ?? nowMs))
       throw new RailkvError(
         'UNAUTHENTICATED',
         `the certificate of ${principal.caller} has expired since this connection was opened: reconnect with a new certificate`,
@@ -97,8 +111,23 @@ export class SecureIdentity {
   }
 }
 
+function succeeds(check: () => unknown): boolean {
+  try {
+    check();
+    return true;
+  } catch (error) {
+    if (error instanceof RailkvError) return false;
+    throw error;
+  }
+}
+
 /** The TLS policy of the client listener. It accepts a caller certificate of this cluster from any trusted CA, or no certificate. */
-export function clientGate(source: TlsSource, cluster: string, failed: GatePolicy['failed']): GatePolicy {
+export function clientGate(
+  source: TlsSource,
+  cluster: string,
+  failed: GatePolicy['failed'],
+  dissentingMs?: SecureIdentityParts['dissentingMs'],
+): GatePolicy {
   return {
     source,
     minVersion: 'TLSv1.2',
@@ -115,10 +144,12 @@ export function clientGate(source: TlsSource, cluster: string, failed: GatePolic
       );
     },
     unaccepted: (why) =>
-      new RailkvError(
-        'UNAUTHENTICATED',
-        `the client's certificate ${why}: create one with railkv cert client, using the CA of cluster ${cluster}`,
-      ),
+      isDateFault(why) && dissentingMs?.() !== undefined
+        ? timeInDoubt('certificate')
+        : new RailkvError(
+            'UNAUTHENTICATED',
+            `the client's certificate ${why}: create one with railkv cert client, using the CA of cluster ${cluster}`,
+          ),
   };
 }
 

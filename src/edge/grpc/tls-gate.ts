@@ -17,6 +17,8 @@ export interface PresentedCertificate {
   readonly principal: Principal | undefined;
   /** The expiry time in milliseconds since the epoch. */
   readonly expiresMs: number;
+  /** When the certificate becomes valid. */
+  readonly startsMs: number;
   /** Set if the certificate's CA was removed after the handshake. */
   readonly distrusted?: true;
 }
@@ -100,6 +102,7 @@ export class TlsGate {
     const shown = isShown
       ? {
           principal: principalOfNames(certificate.subjectaltname),
+          startsMs: Date.parse(certificate.valid_from),
           expiresMs: Date.parse(certificate.valid_to),
         }
       : undefined;
@@ -158,12 +161,18 @@ export function formatPeer(socket: Pick<Socket, 'remoteAddress' | 'remotePort'>)
   return `${socket.remoteAddress ?? ''}:${socket.remotePort ?? ''}`;
 }
 
+const EXPIRED = 'has expired';
+const NOT_YET_VALID = 'is not valid yet';
+
+/** Whether the reason that `GatePolicy.unaccepted` receives depends on this machine's clock. */
+export const isDateFault = (reason: string): boolean => reason === EXPIRED || reason === NOT_YET_VALID;
+
 function why(code: unknown): string {
   switch (String(code)) {
     case 'CERT_HAS_EXPIRED':
-      return 'has expired';
+      return EXPIRED;
     case 'CERT_NOT_YET_VALID':
-      return 'is not valid yet';
+      return NOT_YET_VALID;
     case 'INVALID_PURPOSE':
       return 'is not valid for client authentication';
     default:

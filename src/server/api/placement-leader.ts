@@ -52,7 +52,14 @@ export async function changePlacement<K extends Kind>(
 ): Promise<Of<K>> {
   const { env } = core;
   const deadline = monotonicDeadline(env.clock, deadlineMs);
-  const answer = await proposePlacement(placementLeader(core), env, caller.id, command, deadline);
+  const answer = await proposePlacement(
+    placementLeader(core),
+    env,
+    caller.id,
+    command,
+    deadline,
+    core.liveness.clusterWallMs(),
+  );
   if (isOf(answer, kind)) return answer;
   if (answer.kind !== 'refused')
     throw new RailkvError(

@@ -231,7 +231,7 @@ export class NodeTicketsService implements TicketsService {
       readResponse(core, request, deadlineMs, ({ machine }) => ({
         missing: () => missingPreview(machine, amend),
         read: () => ({
-          ...previewAmend(machine, amend, core.env.clock.wallMs(), core.view.level),
+          ...previewAmend(machine, amend, core.liveness.clusterWallMs(), core.view.level),
           notifies: core.gates.recordsOrderChanges,
         }),
       })),

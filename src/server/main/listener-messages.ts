@@ -33,6 +33,7 @@ export interface ListenerReport {
 
 export interface ToListener {
   listen(address: string): void;
+  peerTime(wallMs: number): void;
   serving(isServing: boolean, isCutOff: boolean): void;
   tls(material: TlsMaterial): void;
   tokenKeys(keys: readonly KeyObject[]): void;

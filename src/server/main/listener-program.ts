@@ -9,6 +9,7 @@ import { Admission } from '../../edge/admission/admission.js';
 import type { ClientSecurity } from '../../edge/grpc/call-listener.js';
 import { ListenError } from '../../edge/grpc/listener.js';
 import { rateLimitRefusals } from '../../edge/identity/audit-rate-limit.js';
+import { PeerTime } from '../../edge/identity/peer-time.js';
 import type { Env, Logger } from '../../env/env.js';
 import { fail } from '../../env/invariant.js';
 import { ClientServer } from '../grpc/client-server.js';
@@ -43,6 +44,7 @@ function logger(own: object): Logger {
 }
 
 const env: Omit<Env, 'fatal'> = { clock: realClock, random: cryptoRandom(), log: logger({}) };
+const peerTime = new PeerTime(env.clock);
 
 /** Builds the listener's security from credentials that the node's thread sends whenever the files change. */
 function securityOf(first: NonNullable<ListenerSetup['credentials']>): ClientSecurity {
@@ -58,7 +60,7 @@ function securityOf(first: NonNullable<ListenerSetup['credentials']>): ClientSec
       tokenKeys = keys;
     },
   });
-  return clientSecurity({ client, tokenKeys: () => tokenKeys }, clusterName, env);
+  return clientSecurity({ client, tokenKeys: () => tokenKeys }, clusterName, env, peerTime);
 }
 
 const calls = new CallMetrics();
@@ -111,6 +113,7 @@ async function listen(address: string): Promise<void> {
 mailbox.read<Omit<ToListener, 'tls' | 'tokenKeys'>>({
   listen: (address) => void listen(address),
   serving: (isServing, isCutOff) => server.setServing(isServing, isCutOff),
+  peerTime: (wallMs) => peerTime.report(wallMs),
   report: () => void report().then((made) => write('reported', made)),
   drain: () => void server.stop().then(() => write('drained')),
   // Wait one turn of the event loop, because calls that the node has just ended send their audit lines during this turn.

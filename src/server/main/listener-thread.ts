@@ -121,6 +121,11 @@ export class ListenerThread {
     );
   }
 
+  /** Reports the peers' time, by which the listener also checks tokens and certificates. */
+  setPeerTime(wallMs: number): void {
+    this.#write('peerTime', wallMs);
+  }
+
   /** Sets the status that grpc.health.v1 reports for the node and each of its services. */
   setServing(isServing: boolean, isCutOff: boolean): void {
     if (isServing !== this.#isServing || isCutOff !== this.#isCutOff)

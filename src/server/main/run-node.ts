@@ -76,6 +76,8 @@ export interface ServedNode {
   notReady(): string | undefined;
   /** Whether the running node can neither commit nor forward a command. */
   isCutOff?(): boolean;
+  /** The time by this node's clock or, if that is suspect, by its peers' clocks. */
+  peersWallMs?(): number;
   figures?(): ScrapedFigures | undefined;
 }
 
@@ -323,6 +325,7 @@ class NodeRun {
   #watchReadiness(): void {
     if (this.#phase !== 'running') return;
     this.#clients.setServing(this.#notReady() === undefined, this.#node.isCutOff?.() ?? false);
+    this.#clients.setPeerTime(this.#node.peersWallMs?.() ?? this.env.clock.wallMs());
     this.#readinessTimer = this.env.clock.after(READINESS_MS, () => this.#watchReadiness());
   }
 

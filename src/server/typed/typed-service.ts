@@ -8,6 +8,7 @@ import { connectOver } from '../../client/connect.js';
 import { onAbort } from '../../client/retry/on-abort.js';
 import { RouteCache } from '../../client/routing/route-cache.js';
 import type { WorkScheduler } from '../../edge/admission/work-scheduler.js';
+import type { Clock } from '../../env/env.js';
 import { fail } from '../../env/invariant.js';
 import { WATCH_READS_MAX } from '../../proto/changes.js';
 import { RailkvError } from '../../proto/errors.js';
@@ -142,7 +143,15 @@ export class NodeTypedService implements TypedService {
   }
 
   #connect(transport: NodeTransport, { id }: Caller): Promise<RailkvClient> {
-    const { clock, random, log } = this.paths.node.core.env;
+    const { env, liveness } = this.paths.node.core;
+    const { random, log } = env;
+    // The client derives each command's expiry from the wall clock, and the leader rejects an expiry that is far from its own time.
+    const clock: Clock = {
+      monotonicMs: () => env.clock.monotonicMs(),
+      wallMs: () => liveness.clusterWallMs(),
+      after: (delayMs, run) => env.clock.after(delayMs, run),
+      soon: (run) => env.clock.soon(run),
+    };
     return connectOver(transport, { clock, random, log }, { seeds: [OWN_ADDRESS], caller: id }, this.#routes);
   }
 }
@@ -185,6 +194,18 @@ function forCaller(error: unknown, requestId = ''): unknown {
       reason,
       `the request ${requestId} never ran, and can no longer run: repeat it with a new request_id`,
       { metadata: { ...metadata } },
+    );
+  if (reason === 'REQUEST_EXPIRED' && metadata['laterThanMs'] !== undefined)
+    return new RailkvError(
+      reason,
+      `the cluster clock was set back, so until ${new Date(Number(metadata['laterThanMs'])).toISOString()} the cluster cannot tell whether a request_id was used before: if this request is new, repeat it after that time or without a request_id, and otherwise check whether it took effect`,
+      { metadata: { ...metadata } },
+    );
+  // This node chose the expiry, so the caller can do nothing about it except call another node.
+  if (reason === 'REQUEST_EXPIRED' || reason === 'NOT_AFTER_TOO_FAR')
+    return new RailkvError(
+      'UNREACHABLE',
+      `the clock of this node differs too much from the leader's clock (${reason}): repeat the call with the same request_id at another node`,
     );
   if (reason === 'ABANDONED' || reason === 'DEADLINE_EXCEEDED')
     return new RailkvError('NO_LEADER', 'no replica served the call in time, and it changed nothing: retry');

@@ -40,7 +40,7 @@ export class Gates {
 
   /** Returns the reason why a leader must not propose commands now, or undefined if it may. */
   blocker(replica: HostedReplica): RailkvError | undefined {
-    const { stopping, liveness, config } = this.node;
+    const { stopping, liveness } = this.node;
     if (stopping) return new RailkvError('SHUTTING_DOWN', 'this node is shutting down: try another node');
     if (replica.divergence !== undefined)
       return new RailkvError('REPLICA_DAMAGED', `${replica.divergence}: nothing was done`);
@@ -55,13 +55,24 @@ export class Gates {
         `${responding} of ${configuration.voters.length} replicas of group ${group} respond, but a sale needs ${configuration.ackQuorum}: nothing was done`,
         { retryAfterMs: 1_000 },
       );
-    if (liveness.clockSuspect())
-      return new RailkvError(
-        'CLOCK_SUSPECT',
-        `the clock of node ${config.nodeId} differs too much from its peers' clocks: nothing was done`,
-        { retryAfterMs: 1_000 },
-      );
+    if (liveness.clockSuspect()) return this.#clockRefusal(replica);
     return appendRefusal(this.node, replica);
+  }
+
+  /**
+   * Returns NOT_LEADER if a voter with a good clock can take over, because that reason sends every released client to another node.
+   * With CLOCK_SUSPECT, a client waits and calls this node again.
+   */
+  #clockRefusal({ group, members, raft }: HostedReplica): RailkvError {
+    const { liveness, config } = this.node;
+    const fault = `the clock of node ${config.nodeId} differs too much from its peers' clocks`;
+    const hasSuccessor = raft.configuration.voters.some((voter) => {
+      const node = members.get(voter)?.node ?? '';
+      return node !== config.nodeId && liveness.responds(node, group) && !liveness.isOff(node);
+    });
+    return hasSuccessor
+      ? new RailkvError('NOT_LEADER', `${fault}, so it gives up leading group ${group}: try another node`)
+      : new RailkvError('CLOCK_SUSPECT', `${fault}: nothing was done`, { retryAfterMs: 1_000 });
   }
 
   /**

@@ -217,7 +217,7 @@ export class GroupRequests {
     const recorded = {
       ...request,
       direct: true,
-      timeMs: request.timeMs || Math.floor(this.node.env.clock.wallMs()),
+      timeMs: request.timeMs || Math.floor(this.node.liveness.clusterWallMs()),
       operatorId: 0,
       epoch: { ...epoch, confVersion: epoch.confVersion + 1 },
     };

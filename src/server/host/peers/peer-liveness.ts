@@ -363,6 +363,33 @@ export class PeerLiveness {
     return this.#aheadMs !== undefined && Math.abs(wallMs - nowMs - this.#aheadMs) > this.#clockOffsetMsMax;
   }
 
+  /**
+   * Returns the time by this node's wall clock, unless that clock is suspect. It then returns the median of the reachable peers'
+   * clocks or, if none is reachable, the time that our clock would show had it not stepped.
+   */
+  peersWallMs(): number {
+    const wallMs = this.clock.wallMs();
+    if (!this.clockSuspect()) return wallMs;
+    const nowMs = this.clock.monotonicMs();
+    const offsets = this.#withClocks(nowMs)
+      .map((peer) => offsetOf(peer, nowMs, wallMs))
+      .sort((a, b) => a - b);
+    const medianMs = offsets[offsets.length >> 1];
+    return medianMs === undefined ? nowMs + (this.#aheadMs ?? 0) : wallMs + medianMs;
+  }
+
+  /** Returns the best estimate of the time. It is `peersWallMs`, except that a single peer does not outvote this node's clock. */
+  clusterWallMs(): number {
+    return this.#withClocks(this.clock.monotonicMs()).length === 1 ? this.clock.wallMs() : this.peersWallMs();
+  }
+
+  /** Returns the reachable peers that have reported their time. */
+  #withClocks(nowMs: number): Peer[] {
+    return [...this.#peers.values()].filter(
+      (peer) => peer.samples.length > 0 && this.#missedMs(peer, nowMs) < 0,
+    );
+  }
+
   /** True if the node is reachable and its clock is within the allowed offset of ours. */
   agrees(nodeId: string): boolean {
     if (nodeId === this.#nodeId) return true;

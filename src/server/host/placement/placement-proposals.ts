@@ -24,6 +24,8 @@ export function proposePlacement(
   command: pb.PlacementCommand.$Properties,
   /** On the monotonic clock. */
   deadlineMs: number,
+  /** The entry's timestamp. */
+  wallMs = env.clock.wallMs(),
 ): Promise<PlacementAnswer> {
   const { view, bootstrapped } = replica.machine;
   const level = bootstrapped ? view.level : levelFromWire(command.bootstrap?.level);
@@ -31,7 +33,7 @@ export function proposePlacement(
   const tooOld = refusedAt(level, command, view.nodes(), recoveryEpoch);
   if (tooOld !== undefined) return Promise.reject(new RailkvError(tooOld.reason, tooOld.message));
   return new Promise((resolve, reject) => {
-    const timeMs = Math.floor(env.clock.wallMs());
+    const timeMs = Math.floor(wallMs);
     const fail = (why: string): void =>
       reject(
         new RailkvError('UNKNOWN', `${why}; the command may have run, and retrying it is safe`, {

@@ -17,14 +17,21 @@ export class RequestEntries {
   constructor(private readonly node: PlacementNode) {}
 
   take(wire: pb.GroupRequest.$Properties): void {
-    const { placement, env } = this.node;
+    const { placement, env, liveness } = this.node;
     const request = requestFromWire(wire);
     const { group, caller, text } = request;
     if (placement?.isCurrentLeader !== true || this.#proposed.has(group)) return;
     if (placement.machine.checkRequest(request) !== undefined) return;
     this.#proposed.add(group);
     const deadlineMs = env.clock.monotonicMs() + ENTRY_MS;
-    void proposePlacement(placement, env, caller, { changeGroup: requestToWire(request) }, deadlineMs)
+    void proposePlacement(
+      placement,
+      env,
+      caller,
+      { changeGroup: requestToWire(request) },
+      deadlineMs,
+      liveness.clusterWallMs(),
+    )
       .then(
         ({ kind }) => {
           if (kind !== 'refused') env.log.info({ group, caller, request: text }, 'group request recorded');
