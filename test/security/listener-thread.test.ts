@@ -78,6 +78,41 @@ it('uses the certificate and the token keys that the node has reloaded', async (
   expect(await call({ tls, token: next.token('olga', 'operator') })).toBe('it was served');
 });
 
+it('sends a caller to another node if the validity of its credential depends on which clock is right', async () => {
+  const { thread, call } = await listening((each) => each.done());
+  CLEANUP.push(async () => {
+    await thread.drain();
+    await thread.exit();
+  });
+  const dayMs = 86_400_000;
+  const certificate = (name: string, days: number): SecurityOptions => {
+    const { cert, key } = main.caller(name, 'operator', days).tls('client-ca', name);
+    return { tls: { ca: ca(main), certificate: Buffer.from(cert), key: Buffer.from(key) } };
+  };
+  const reasonsAt = async (peersMs: number, ...callers: SecurityOptions[]): Promise<string[]> => {
+    thread.setPeerTime(peersMs);
+    await thread.report();
+    return (await Promise.all(callers.map(call))).map((text) => text.split(':')[0] ?? '');
+  };
+  const [short, long] = [60_000, 10 * dayMs].map((lengthMs) =>
+    token(main.token('olga', 'operator', lengthMs)),
+  );
+  const [oneDay, tenDays, ended] = [
+    certificate('one', 1),
+    certificate('ten', 10),
+    certificate('ended', -0.01),
+  ];
+  const served = 'it was served';
+  expect(await reasonsAt(Date.now() + 2 * dayMs, short!, oneDay, long!, tenDays)).toEqual([
+    'UNREACHABLE',
+    'UNREACHABLE',
+    served,
+    served,
+  ]);
+  expect(await reasonsAt(Date.now() - dayMs / 50, ended)).toEqual(['UNREACHABLE']);
+  expect(await reasonsAt(Date.now(), short!, ended)).toEqual([served, 'UNAUTHENTICATED']);
+});
+
 it.each([
   ['throw new Error()', 'the client listener failed'],
   ['process.exit()', 'the client listener exited unexpectedly'],
