@@ -39,6 +39,7 @@ interface Flags {
   readonly core?: true;
   readonly overload?: true;
   readonly reverts?: true;
+  readonly lasting?: true;
   readonly railway?: true;
   readonly diary?: true;
   /** The names of the planted bugs to look for, or parts of their names. `true` selects all of them. */
@@ -102,6 +103,7 @@ const program = developmentCommand('sim')
   )
   .option('--overload', 'the admission control of one node, with more work than it has time for')
   .option('--reverts', 'a node is reverted to an image of its running disk, while its peers stop and start')
+  .option('--lasting', 'one fault or two last, and the status is compared with attempts to buy')
   .option('--diary', 'with --railway, print every event')
   .option('--menu', 'print every kind of fault and how often it is drawn, as test/sim/FAULTS.md has it')
   .option(
@@ -136,6 +138,7 @@ async function main(flags: Flags): Promise<number> {
     ...(flags.core && { core: true as const }),
     ...(flags.overload && { overload: true as const }),
     ...(flags.reverts && { reverts: true as const }),
+    ...(flags.lasting && { lasting: true as const }),
     ...(flags.railway && { railway: true as const, diary: flags.diary === true }),
   };
   const progress = new Progress(count, flags.minutes);
@@ -157,7 +160,7 @@ async function main(flags: Flags): Promise<number> {
   const [failure] = result.failures;
   if (flags.railway) return printRailwayFigures(result, first) && failure === undefined ? 0 : 1;
   if (flags.overload) printOverloadFigures(result, first);
-  else if (flags.reverts) printSceneFigures(result, first);
+  else if (flags.reverts || flags.lasting) printSceneFigures(result, first);
   else if (flags.core) printCoreFigures(result, first);
   else {
     if (flags.shrink === true && failure !== undefined) await shrink(failure, run);

@@ -14,6 +14,8 @@ export interface RunFlags extends PlanOptions {
   readonly overload?: true;
   /** Reverts a node to an image of its disk. See `test/sim/reverts/`. */
   readonly reverts?: true;
+  /** Lets faults last, and judges the status. See `test/sim/lasting/`. */
+  readonly lasting?: true;
   /** Simulates weeks of a railway. See `test/sim/railway/`. */
   readonly railway?: true;
   /** Prints every event of the railway. */
@@ -24,6 +26,7 @@ export interface RunFlags extends PlanOptions {
 export function replayCommand(seed: number, run: RunFlags): string {
   if (run.overload) return `npm run sim -- --overload --seed ${seed}`;
   if (run.reverts) return `npm run sim -- --reverts --seed ${seed}`;
+  if (run.lasting) return `npm run sim -- --lasting --seed ${seed}`;
   if (run.railway) return `npm run sim -- --railway --seed ${seed} --diary`;
   const parts = [`npm run sim -- ${run.core ? '--core ' : ''}--seed ${seed}`];
   if (run.durationMs !== undefined) parts.push(`--duration ${run.durationMs}`);
