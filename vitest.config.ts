@@ -58,6 +58,7 @@ const SLOW = [
   'test/web/**/*.test.ts',
   'test/sim/regressions.test.ts',
   'test/sim/reverts/reverts.test.ts',
+  'test/sim/lasting/lasting.test.ts',
   'bench/failover.test.ts',
   'examples/**/*.test.ts',
 ];

@@ -133,6 +133,17 @@ tests:
         exp_samples:
           - { labels: 'ALERTS{alertstate="firing", alertname="RailkvTargetDown", instance="n2", job="railkv-node", severity="critical"}', value: 1 }
 
+  - name: the disk of a node hangs
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_node_can_acknowledge{instance="n3"}', values: 1 1 0x18 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvNodeCannotAcknowledge", instance="n3", severity="critical"}', value: 1 }
+
   - name: replicas differed
     interval: 30s
     input_series:

@@ -64,6 +64,15 @@ groups:
           summary: 'Prometheus cannot scrape {{ $labels.instance }} of the job {{ $labels.job }}.'
           remedy: 'Read the end of the log of that process, and start it again; to see the effect on sales: railkv status'
 
+      # This reads the node itself, so it works without a console.
+      - alert: RailkvNodeCannotAcknowledge
+        expr: railkv_node_can_acknowledge == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The disk of {{ $labels.instance }} hangs or has no space, so the node cannot acknowledge sales.'
+          remedy: 'Do not stop another node. Check that disk, and see whether passengers can buy: railkv status'
+
       # A replica that differs is replaced automatically, so the problem may be gone before the next poll.
       - alert: RailkvReplicasDiffered
         expr: increase(railkv_digest_differences[15m]) > 0

@@ -8,6 +8,7 @@ import type { ConnectOptions, SecurityOptions } from './options.js';
 
 export { BarcodeVerifier, type SignedTicket, type VerifiedBarcode } from '../proto/barcode.js';
 export { ERRORS, isReason, RailkvError, type Reason, type Retry } from '../proto/errors.js';
+export type { NodeFault, NodeFaultReason, StatedCondition } from '../proto/node-condition.js';
 export { formatOrderReference, type OrderAddress, parseOrderReference } from '../proto/order-reference.js';
 export { documentEnding, normalizeDocument } from '../proto/passenger-document.js';
 export { passStanding } from '../proto/room-pass.js';

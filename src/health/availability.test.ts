@@ -50,6 +50,15 @@ function clusterOf(scene: Scene) {
       lowOnDisk: true,
       diskFreeBytes: 2 ** 28,
       diskFull: { neededBytes: 2 ** 29, exhausted: id === 'n3' },
+      condition: {
+        canAcknowledge: id !== 'n3',
+        shouldLead: false,
+        faults: [{ reason: 'disk-full' as const, forMs: 1_000 }],
+        syncMs: 0,
+        unreachable: [],
+        clockDiffers: [],
+        clockAgrees: [],
+      },
     };
     const groups = [sampleGroup(0, replica, 1), sampleGroup(2, replica, 1, { range, ...refusal })];
     return Promise.resolve(

@@ -1,7 +1,8 @@
 /** Decides whether passengers can buy, and which single failure would stop that. This is the first line of `railkv status` and the console. */
 import { PLACEMENT_GROUP } from '../proto/keys.js';
+import { type ClusterFacts, type GroupFacts, sellsNow, sellsWithout } from '../proto/selling-quorum.js';
 import { plural } from '../text/format.js';
-import type { GroupView } from './cluster-view.js';
+import { conditionOf, type GroupView } from './cluster-view.js';
 import { lacksSpace } from './disk-space.js';
 import { Network } from './network.js';
 import type { Problem } from './problem.js';
@@ -42,8 +43,11 @@ export function availabilityOf(view: SalesView, problems: readonly Problem[]): A
   const network = new Network(view);
   // Sales continue without the placement driver.
   const groups = view.groups.filter(({ group }) => group !== PLACEMENT_GROUP);
-  const selling = groups.filter((group) => isSelling(group, network));
-  const fullNodes = view.nodes.filter(({ status }) => status?.diskFull).map(({ node }) => node.nodeId);
+  const cluster = clusterFacts(view, network);
+  const selling = groups
+    .filter((group) => !isRefusing(group))
+    .map((group) => groupFacts(group, network))
+    .filter((group) => sellsNow(cluster, group));
   const cause = groups.some(lacksSpace) ? ' (disks are full)' : '';
   const pools = servicePools(view, network);
   const textFor = (texts: Readonly<Record<string, string>>): string | undefined =>
@@ -64,9 +68,9 @@ export function availabilityOf(view: SalesView, problems: readonly Problem[]): A
     return { canBuy: 'no', singlePointsOfFailure: [], summary };
   }
 
-  const nodes = view.nodes
-    .map(({ node }) => node.nodeId)
-    .filter((nodeId) => selling.some((group) => !survives(group, network, nodeId, fullNodes)));
+  const nodes = cluster.running.filter((nodeId) =>
+    selling.some((group) => !sellsWithout(cluster, group, [nodeId])),
+  );
   const processes = [...new Set(pools.filter((pool) => pool.length === 1).flat())];
   const named = [...nodes, ...processes.map((address) => `services at ${address}`)];
   const shown = named.length > NAMED_MAX ? [...named.slice(0, NAMED_MAX), 'others'] : named;
@@ -117,49 +121,35 @@ export function leaderNodeOf({ leader, replicas }: GroupView, network: Network):
     .find((nodeId) => !replicas.some((replica) => replica.nodeId === nodeId));
 }
 
-interface Quorums {
-  /** The nodes of the voters, except those whose replica is corrupt. */
-  readonly voters: readonly string[];
-  readonly ackQuorum: number;
-  /** How many voters a leader must reach to keep selling, itself included. */
-  readonly toLead: number;
-  /** How many voters a candidate must reach to be elected and then to sell. */
-  readonly toTakeOver: number;
-}
-
-/** Applies the quorum rules of raft/README.md to a group that has a replica on a node that responded. */
-function quorumsOf({ leader, replicas }: GroupView): Quorums {
-  const status = (leader ?? replicas[0])?.status;
-  const { voters = [], ackQuorum = 1 } = status?.configuration ?? {};
-  const elect = Math.max(Math.floor(voters.length / 2) + 1, voters.length - ackQuorum + 1);
-  const corrupt = replicas.filter((each) => each.status.role === 'damaged').map(({ nodeId }) => nodeId);
+function clusterFacts(view: SalesView, network: Network): ClusterFacts {
+  const running = view.nodes.map(({ node }) => node.nodeId).filter((nodeId) => network.isRunning(nodeId));
+  const conditions = new Map(running.map((nodeId) => [nodeId, conditionOf(view, nodeId)]));
+  // Each link is looked up once, because every group asks for it once for every node that could fail.
+  const links = new Map(running.map((a) => [a, new Set(running.filter((b) => network.connects(a, b)))]));
   return {
-    voters: (status?.replicas ?? [])
-      .filter(({ replicaId, nodeId }) => voters.includes(replicaId) && !corrupt.includes(nodeId))
-      .map(({ nodeId }) => nodeId),
-    ackQuorum,
-    toLead: Math.max(ackQuorum, voters.length - elect + 1),
-    toTakeOver: Math.max(ackQuorum, elect),
+    running,
+    conditionOf: (nodeId) => conditions.get(nodeId),
+    isCut: (a, b) => links.get(a)?.has(b) !== true,
   };
 }
 
-const reachedBy = (nodeId: string, voters: readonly string[], network: Network): number =>
-  voters.filter((voter) => network.connects(nodeId, voter)).length;
-
-function isSelling(group: GroupView, network: Network): boolean {
-  const leader = leaderNodeOf(group, network);
-  if (leader === undefined || group.replicas.some(({ status }) => status.dispute !== '')) return false;
-  if (lacksSpace(group)) return false;
-  const { voters, toLead } = quorumsOf(group);
-  return reachedBy(leader, voters, network) >= toLead;
+function groupFacts(group: GroupView, network: Network): GroupFacts {
+  const working = group.replicas.filter(({ status }) => status.role !== 'damaged');
+  const status = (group.leader ?? working[0])?.status;
+  const { voters = [], ackQuorum = 1 } = status?.configuration ?? {};
+  return {
+    voters: (status?.replicas ?? [])
+      .filter(({ replicaId }) => voters.includes(replicaId))
+      .map(({ nodeId }) => nodeId),
+    ackQuorum,
+    leader: leaderNodeOf(group, network),
+    halted: group.replicas.filter((replica) => !working.includes(replica)).map(({ nodeId }) => nodeId),
+    lagging: group.leader?.status.lagging ?? [],
+  };
 }
 
-/** Whether the group would still sell, under its leader or a new one, if a node failed. */
-function survives(group: GroupView, network: Network, failed: string, fullNodes: readonly string[]): boolean {
-  const leader = leaderNodeOf(group, network);
-  const { voters, ackQuorum, toLead, toTakeOver } = quorumsOf(group);
-  const left = voters.filter((voter) => voter !== failed);
-  // A node with a full disk still votes, but a sale needs an ack quorum of nodes that have space.
-  if (left.filter((voter) => !fullNodes.includes(voter)).length < ackQuorum) return false;
-  return left.some((voter) => reachedBy(voter, left, network) >= (voter === leader ? toLead : toTakeOver));
-}
+/** The leader's own word comes first. An older leader does not give it, but its replicas report a divergence. */
+const isRefusing = (group: GroupView): boolean =>
+  group.leader?.status.refusal !== undefined ||
+  lacksSpace(group) ||
+  group.replicas.some(({ status }) => status.dispute !== '');

@@ -7,8 +7,10 @@ import {
   type NodeStatus,
   type RailkvClient,
   RailkvError,
+  type StatedCondition,
 } from '../client/index.js';
 import { DAY_MS } from '../proto/dates.js';
+import { hasFault } from '../proto/node-condition.js';
 import { throwWhereAllRefuse } from './caller-refused.js';
 import { contentOf } from './group-content.js';
 
@@ -121,9 +123,24 @@ export function certificateDaysLeft({ certificateUntilMs, wallClockMs }: NodeSta
   return certificateUntilMs === 0 ? undefined : Math.floor((certificateUntilMs - wallClockMs) / DAY_MS);
 }
 
-/** Returns the latest wall clock among the nodes that responded, in milliseconds since the epoch. */
-export const clusterTimeMs = ({ nodes }: ClusterView): number =>
-  Math.max(0, ...nodes.map(({ status }) => status?.wallClockMs ?? 0));
+/** Returns what a node has stated about itself: to the caller, or else to a peer. It is undefined for an older node. */
+export function conditionOf(
+  { nodes }: Pick<ClusterView, 'nodes'>,
+  nodeId: string,
+): StatedCondition | undefined {
+  const own = nodes.find(({ node }) => node.nodeId === nodeId)?.status;
+  if (own !== undefined) return own.condition;
+  return nodes
+    .flatMap(({ status }) => status?.peers ?? [])
+    .find((peer) => peer.nodeId === nodeId && peer.condition)?.condition;
+}
+
+/** Returns the latest wall clock among the nodes that responded, in milliseconds since the epoch. Suspect clocks count only if all are. */
+export function clusterTimeMs({ nodes }: ClusterView): number {
+  const statuses = nodes.flatMap(({ status }) => status ?? []);
+  const trusted = statuses.filter(({ condition }) => !hasFault(condition, 'clock'));
+  return Math.max(0, ...(trusted.length > 0 ? trusted : statuses).map(({ wallClockMs }) => wallClockMs));
+}
 
 /** Picks the leader with the highest term. A leader with a lower term has been deposed and does not know it yet. */
 function leaderOf(replicas: readonly ReplicaView[]): ReplicaView | undefined {

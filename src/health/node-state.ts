@@ -48,6 +48,7 @@ export function nodeStateWords(status: NodeStatus | undefined, driver: NodeInfo 
     words.push(
       groupsDamaged > 0 ? { text: `${groupsDamaged} corrupt`, tone: 'bad' } : { text: 'up', tone: 'good' },
     );
+    for (const { reason } of status.condition?.faults ?? []) words.push({ text: reason, tone: 'warn' });
     // The node responds to the caller, but its reports do not reach the placement driver.
     if (health !== 'up') words.push({ text: health, tone: 'warn' });
   }

@@ -22,6 +22,7 @@ import { leaderZoneProblems } from './leader-zones.js';
 import { levelHoldNotes } from './level-hold.js';
 import { declaredLost, nextForUnreachable } from './lost-nodes.js';
 import { Network, networkProblems } from './network.js';
+import { nodeFaultProblems } from './node-faults.js';
 import { oldCopyProblems } from './old-copies.js';
 import { outboxProblems } from './outbox.js';
 import { overloadNotes } from './overload.js';
@@ -29,14 +30,10 @@ import type { Problem } from './problem.js';
 import { type Replication, replicationNotes, stalledProblems } from './replication.js';
 import { isTimetableNote, type SalesView, salesProblems, unpricedSales } from './sales.js';
 
-/**
- * Clock skew above this is reported, because it makes seat holds expire late and timestamps confusing. Nodes stop proposing log
- * entries only at a much larger skew.
- */
-const CLOCK_OFFSET_MS = 1_000;
-
 /** A cache is reported as too small once the node spends this fraction of its time reloading rows. Eviction alone is normal. */
 const RELOAD_SHARE_MAX = 0.2;
+
+const WHILE_CONNECTING: readonly string[] = ['node-isolated', 'network-partition', 'node-behind'];
 
 const NOTES: readonly string[] = [
   'versions-differ',
@@ -85,7 +82,7 @@ export const problemsOf = (view: SalesView, replication?: Replication): Problem[
 export function problemsAtStart(view: SalesView, notStarted: Problem | undefined): Problem[] {
   return [
     ...(notStarted === undefined ? [] : [notStarted]),
-    ...nodeProblems(view).filter(({ kind }) => kind !== 'node-isolated' && kind !== 'network-partition'),
+    ...nodeProblems(view).filter(({ kind }) => !WHILE_CONNECTING.includes(kind)),
     ...salesProblems(view).filter(({ kind }) => kind !== notStarted?.kind),
     ...(view.services.length === 0 ? outboxProblems(view) : []),
   ].filter((problem) => !isTimetableNote(problem));
@@ -108,11 +105,11 @@ export function nodeProblems(view: ClusterView): Problem[] {
     ...view.groups.flatMap((group) => withoutAckQuorum(group, unreachable, lost)),
     ...view.nodes.flatMap((node) => unreachableNode(node, lost, network, view.nodes)),
     ...networkProblems(view),
+    ...nodeFaultProblems(view),
     ...diskSpaceProblems(view),
     ...leaderZoneProblems(view),
     ...view.nodes.flatMap(smallCache),
     ...view.nodes.flatMap(loweredConnections),
-    ...view.nodes.flatMap(clocks),
     ...view.nodes.flatMap(certificates),
     ...versions(view.nodes),
   ];
@@ -186,7 +183,19 @@ function withoutAckQuorum(group: GroupView, unreachable: ReadonlySet<string>, lo
       !unreachable.has(replica.nodeId) &&
       !group.replicas.some((each) => each.nodeId === replica.nodeId && each.status.role === 'damaged'),
   );
-  if (up.length >= configuration.ackQuorum) return [];
+  const { refusal, spaceRefusal, dispute } = leader.status;
+  // A lack of space and a divergence are problems of their own.
+  if (up.length >= configuration.ackQuorum)
+    return refusal === undefined || spaceRefusal !== undefined || dispute !== ''
+      ? []
+      : [
+          {
+            kind: 'sales-refused',
+            subject: `group ${group.group}`,
+            message: `group ${group.group} (${group.holds}) refuses sales: ${refusal.replace(/: nothing was done$/, '')}`,
+            next: 'resolve the problems of its nodes; sales then resume automatically',
+          },
+        ];
   const away = group.members.filter((node) => unreachable.has(node));
   const why = `to check the progress: railkv group why ${group.group}`;
   return [
@@ -267,22 +276,6 @@ function smallCache({ node: { nodeId }, status }: NodeView): Problem[] {
       subject: nodeId,
       message: `the cache of ${nodeId} (${formatBytes(cache.limitBytes)}) is too small: the node spent ${Math.round(cache.reloadShare * 100)}% of the last minute loading rows while it evicted others`,
       next: `raise limits.cache or give ${nodeId} more memory, and restart it; or add nodes. On its machine, this shows what bounds the cache: railkv config cache`,
-    },
-  ];
-}
-
-function clocks({ node, status }: NodeView): Problem[] {
-  const offsets = (status?.peers ?? []).filter(
-    (peer) => peer.heard && Math.abs(peer.clockOffsetMs) > CLOCK_OFFSET_MS,
-  );
-  // Report this node only if its clock differs from most of its peers. Otherwise the wrong clock is probably a peer's.
-  if (offsets.length === 0 || offsets.length * 2 <= (status?.peers.length ?? 0)) return [];
-  return [
-    {
-      kind: 'clock',
-      subject: node.nodeId,
-      message: `the clock of ${node.nodeId} is ${Math.abs(offsets[0]?.clockOffsetMs ?? 0)} ms off compared with ${offsets.map((peer) => peer.nodeId).join(', ')}`,
-      next: 'synchronise the clocks (NTP)',
     },
   ];
 }

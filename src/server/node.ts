@@ -199,8 +199,9 @@ export class RailNode implements NodeRef {
     return this.core.liveness.peersWallMs();
   }
 
+  /** Whether gRPC health should send the callers of typed services to another node. Call it periodically. */
   isCutOff(): boolean {
-    return this.core.isolation.isCutOff();
+    return this.core.isolation.isCutOff() || this.core.ownCondition.hasBetterPeer;
   }
 
   figures(): Partial<ReturnType<NodeCore['figures']>> & { readonly waitingReads: number } {

@@ -28,10 +28,11 @@ export interface ReplicaFacts {
   readonly state: NodeState;
   /** The replica is corrupt, or its node is down or was declared lost. */
   readonly lost: boolean;
+  /** The node does not respond, or its disk hangs. Either way, it neither votes nor acknowledges. */
   readonly unreachable: boolean;
   /** The node is shutting down. Only group leaders know this. */
   readonly stopping?: boolean;
-  /** The node's disk has stalled, its clock is wrong, or it is the only slow node. Only group leaders know this. */
+  /** The node's disk is slow, its clock is wrong, or it is the only slow node. */
   readonly impaired?: boolean;
   readonly lowOnDisk: boolean;
   /** The node has no space for new data, or has even stopped appending. Only group leaders know this. */

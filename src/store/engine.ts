@@ -73,6 +73,12 @@ export interface SyncedFile {
 }
 
 /** A node's data directory. */
+/** A small file that holds no data, and whose syncs show how fast the disk is. */
+export interface DiskProbe {
+  sync(): Promise<void>;
+  close(): Promise<void>;
+}
+
 export interface Disk {
   /** Opens a database. @throws StoreError NOT_FOUND unless it exists or `create` is true. */
   openEngine(name: 'log' | 'state', options: { readonly create: boolean }): Promise<Engine>;
@@ -88,6 +94,8 @@ export interface Disk {
   /** The size of the directory's file system, or undefined if it is unknown. */
   totalBytes(): Promise<number | undefined>;
   removeFile(name: string): Promise<void>;
+  /** A disk that takes no time does not implement it. */
+  openProbe?(): Promise<DiskProbe>;
   /**
    * Verifies a database's files without opening it, and returns one message for each corrupt file. It reads every byte, so only
    * audits use it. A disk without real files does not implement it.

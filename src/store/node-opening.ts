@@ -8,7 +8,7 @@ import { withFormatUpgrade } from './directory/format-upgrade.js';
 import { checkIdentity, OpenIdentity, raiseIncarnation, readIdentity } from './directory/identity.js';
 import { PeerBootIds } from './directory/peer-boot-ids.js';
 import { giveUpReserveWhenFull, keepReserve } from './directory/reserve.js';
-import type { Disk, Engine } from './engine.js';
+import type { Disk, DiskProbe, Engine } from './engine.js';
 import type { StoreLimits } from './limits.js';
 import { type RecoveredRecords, recoverEntries, recoverRecords } from './log/log-recovery.js';
 import { startLog } from './log/log-start.js';
@@ -38,6 +38,7 @@ export interface NodeParts {
   readonly identity: OpenIdentity;
   readonly slots: SlotFile;
   readonly peerBootIds: PeerBootIds;
+  readonly probe: DiskProbe | undefined;
   readonly engines: readonly Engine[];
   readonly log: LogStore;
   readonly state: StateStore;
@@ -70,6 +71,8 @@ export async function openParts(disk: Disk, options: OpenOptions, limits: StoreL
     await giveUpReserve(); // safe now, because holding the database locks excludes other processes
     const peerBootIds = await PeerBootIds.open(disk, options.env);
     files.push(peerBootIds);
+    const probe = disk.openProbe && (await disk.openProbe());
+    if (probe !== undefined) files.push(probe);
     const life = 1 + Math.floor(options.env.random.next() * 2 ** 32);
     const records = await recoverRecords(logEngine, slots.payload, limits.chunkBytes);
     const booted = await raiseIncarnation(file, identity, life, records.head.seq);
@@ -84,6 +87,7 @@ export async function openParts(disk: Disk, options: OpenOptions, limits: StoreL
       identity: raised,
       slots,
       peerBootIds,
+      probe,
       engines,
       ...recovered,
     };

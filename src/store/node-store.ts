@@ -13,7 +13,7 @@ import { DirectoryWatch } from './directory/directory-watch.js';
 import { createIdentity, type NodeIdentity, readIdentity } from './directory/identity.js';
 import { PeerBootIds } from './directory/peer-boot-ids.js';
 import { keepReserve } from './directory/reserve.js';
-import type { Disk } from './engine.js';
+import type { Disk, DiskProbe } from './engine.js';
 import { giveUp, type LogEnd, logEnd, type Takeover, takeOver } from './group-recovery.js';
 import { STORE_LIMITS, type StoreLimits } from './limits.js';
 import { encodeHead, encodeHeadRow, firstChain, HEAD_KEY } from './log/log-layout.js';
@@ -115,6 +115,10 @@ export class NodeStore {
   /** The boot records of the cluster's nodes. */
   get peerBootIds(): PeerBootIds {
     return this.parts.peerBootIds;
+  }
+
+  get probe(): DiskProbe | undefined {
+    return this.parts.probe;
   }
 
   get log(): LogStore {
@@ -401,6 +405,7 @@ export class NodeStore {
       for (const engine of this.parts.engines) await engine.close();
       await this.parts.slots.close();
       await this.parts.peerBootIds.close();
+      await this.parts.probe?.close();
       await this.parts.identity.close();
     } catch (error) {
       return die(this.parts.env, 'the store could not be closed', error);

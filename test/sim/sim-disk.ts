@@ -141,7 +141,15 @@ export class SimDisk {
       freeBytes: () => memory.freeBytes(),
       totalBytes: () => memory.totalBytes(),
       removeFile: (name) => memory.removeFile(name),
+      openProbe: async () => ({ sync: () => this.#probe(), close: async () => {} }),
     };
+  }
+
+  /** It draws no random number and triggers no armed fault, because it writes nothing that matters. */
+  #probe(): Promise<void> {
+    const { syncMsMin, syncMsMax } = this.weather;
+    const atMs = Math.max(this.time.nowMs + Math.round((syncMsMin + syncMsMax) / 2), this.stalledUntilMs);
+    return new Promise((done) => this.time.at(atMs, () => this.events.pass(done)));
   }
 
   /** Returns the Raft logs that are currently on the disk. */

@@ -146,8 +146,12 @@ export function nodeJson(
     cpuSeconds: status.cpuSeconds,
     diskFreeBytes: status.diskFreeBytes,
     lowOnDisk: status.lowOnDisk,
+    condition:
+      status.condition === undefined
+        ? null
+        : { ...status.condition, faults: status.condition.faults.map((fault) => ({ ...fault })) },
     certificateDaysLeft: certificateDaysLeft(status) ?? null,
     dataDirectory: status.dataDirectory,
-    peers: status.peers.map((peer) => ({ ...peer })),
+    peers: status.peers.map(({ condition: _stated, ...peer }) => peer),
   };
 }

@@ -4,6 +4,7 @@
  */
 
 import type { pb } from '../../proto/index.js';
+import { conditionFromWire, type StatedCondition } from '../../proto/node-condition.js';
 import { salesFromWire } from '../../proto/placement-names.js';
 import { levelFromWire } from '../../proto/versions.js';
 import type { ReplicaChunk } from '../types/export-types.js';
@@ -96,6 +97,13 @@ const backupFrom = ({ report, reportAgeMs }: pb.BackupStatus.$Properties): Backu
   ...(report?.damage && { damage: report.damage }),
 });
 
+function conditionField(wire: pb.NodeCondition.$Properties | null | undefined): {
+  condition?: StatedCondition;
+} {
+  const condition = conditionFromWire(wire);
+  return condition === undefined ? {} : { condition };
+}
+
 export function nodeStatusFrom(status: pb.NodeStatusResponse): NodeStatus {
   return {
     clusterId: status.clusterId,
@@ -115,12 +123,14 @@ export function nodeStatusFrom(status: pb.NodeStatusResponse): NodeStatus {
       heard: peer.heard,
       silentMs: peer.silentMs,
       clockOffsetMs: peer.clockOffsetMs,
+      ...conditionField(peer.condition),
       ...(peer.revertedNode !== '' && { revertedNode: peer.revertedNode }),
     })),
     dataDirectory: status.dataDirectory,
     rssBytes: status.rssBytes,
     cpuSeconds: status.cpuSeconds,
     lowOnDisk: status.lowOnDisk,
+    ...conditionField(status.condition),
     diskFreeBytes: status.diskFreeBytes,
     ...(status.diskFull && {
       diskFull: { neededBytes: status.diskNeededBytes, exhausted: status.diskExhausted },
@@ -190,6 +200,8 @@ function groupFrom(group: pb.GroupStatus): GroupStatus {
     nextDeadlineMs: group.nextDeadlineMs,
     timeMs: group.timeMs,
     ...(group.migratingKeys && { migratingKeys: true }),
+    ...(group.refusal && { refusal: group.refusal }),
+    ...(group.lagging.length > 0 && { lagging: [...group.lagging] }),
     ...(group.spaceRefusal && { spaceRefusal: group.spaceRefusal }),
   };
 }

@@ -3,6 +3,7 @@
 import type { Epoch } from '../../proto/epoch.js';
 import type { RailkvError } from '../../proto/errors.js';
 import type { LeaderZone } from '../../proto/leader-zones.js';
+import type { StatedCondition } from '../../proto/node-condition.js';
 import type { SalesMode } from '../../proto/placement-names.js';
 import type { KeyRange } from '../../proto/range-map.js';
 
@@ -201,6 +202,10 @@ export interface GroupStatus {
   readonly migratingKeys?: boolean;
   /** Why the leader refuses commands that add data: too few replicas have disk space. Absent if it accepts them, and on other replicas. */
   readonly spaceRefusal?: string;
+  /** Why the leader would refuse any command now. Absent if it would not, and on other replicas. */
+  readonly refusal?: string;
+  /** On the leader, the nodes of the reachable voters that must catch up before they can acknowledge a sale. Absent if there are none. */
+  readonly lagging?: readonly string[];
 }
 
 /** One node's view of another node. */
@@ -215,6 +220,8 @@ export interface PeerStatus {
   readonly clockOffsetMs: number;
   /** Set if the two nodes refuse each other, because they have worked with different copies of the data directory of this node. */
   readonly revertedNode?: string;
+  /** What the peer stated in its last heartbeat. Absent if it is not heard, or runs a release before 0.7. */
+  readonly condition?: StatedCondition;
 }
 
 /** The status that a node reports about itself. */
@@ -253,6 +260,8 @@ export interface NodeStatus {
   readonly cpuSeconds: number;
   /** True if the node is running out of disk space. */
   readonly lowOnDisk: boolean;
+  /** What the node states about its own ability to work. Absent before release 0.7. */
+  readonly condition?: StatedCondition;
   /** The free disk space, in bytes. */
   readonly diskFreeBytes: number;
   /** Present while the node has no disk space for new data. */

@@ -1169,6 +1169,12 @@ export namespace railkv {
             /** GroupStatus spaceRefusal. */
             spaceRefusal: string;
 
+            /** GroupStatus refusal. */
+            refusal: string;
+
+            /** GroupStatus lagging. */
+            lagging: string[];
+
             /**
              * Creates a new GroupStatus instance using the specified properties.
              * @param [properties] Properties to set
@@ -1273,6 +1279,12 @@ export namespace railkv {
                 /** GroupStatus spaceRefusal */
                 spaceRefusal?: (string|null);
 
+                /** GroupStatus refusal */
+                refusal?: (string|null);
+
+                /** GroupStatus lagging */
+                lagging?: (string[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -1314,6 +1326,9 @@ export namespace railkv {
 
             /** PeerStatus revertedNode. */
             revertedNode: string;
+
+            /** PeerStatus condition. */
+            condition?: (railkv.v1.NodeCondition|null);
 
             /**
              * Creates a new PeerStatus instance using the specified properties.
@@ -1361,6 +1376,9 @@ export namespace railkv {
 
                 /** PeerStatus revertedNode */
                 revertedNode?: (string|null);
+
+                /** PeerStatus condition */
+                condition?: (railkv.v1.NodeCondition.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -1496,6 +1514,9 @@ export namespace railkv {
 
             /** NodeStatusResponse loweredConnections. */
             loweredConnections?: (railkv.v1.LoweredConnections|null);
+
+            /** NodeStatusResponse condition. */
+            condition?: (railkv.v1.NodeCondition|null);
 
             /**
              * Creates a new NodeStatusResponse instance using the specified properties.
@@ -1636,6 +1657,9 @@ export namespace railkv {
 
                 /** NodeStatusResponse loweredConnections */
                 loweredConnections?: (railkv.v1.LoweredConnections.$Properties|null);
+
+                /** NodeStatusResponse condition */
+                condition?: (railkv.v1.NodeCondition.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -4902,6 +4926,178 @@ export namespace railkv {
         }
 
         /**
+         * Properties of a NodeCondition.
+         * @deprecated Use railkv.v1.NodeCondition.$Properties instead.
+         */
+        interface INodeCondition extends railkv.v1.NodeCondition.$Properties {
+        }
+
+        /** Represents a NodeCondition. */
+        class NodeCondition {
+
+            /**
+             * Constructs a new NodeCondition.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.NodeCondition.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** NodeCondition canAcknowledge. */
+            canAcknowledge: boolean;
+
+            /** NodeCondition shouldLead. */
+            shouldLead: boolean;
+
+            /** NodeCondition faults. */
+            faults: railkv.v1.NodeFault[];
+
+            /** NodeCondition syncMs. */
+            syncMs: number;
+
+            /** NodeCondition unreachable. */
+            unreachable: string[];
+
+            /** NodeCondition clockDiffers. */
+            clockDiffers: string[];
+
+            /** NodeCondition clockAgrees. */
+            clockAgrees: string[];
+
+            /**
+             * Creates a new NodeCondition instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns NodeCondition instance
+             */
+            static create(properties: railkv.v1.NodeCondition.$Shape): railkv.v1.NodeCondition & railkv.v1.NodeCondition.$Shape;
+            static create(properties?: railkv.v1.NodeCondition.$Properties): railkv.v1.NodeCondition;
+
+            /**
+             * Encodes the specified NodeCondition message. Does not implicitly {@link railkv.v1.NodeCondition.verify|verify} messages.
+             * @param message NodeCondition message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.NodeCondition.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a NodeCondition message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.NodeCondition & railkv.v1.NodeCondition.$Shape} NodeCondition
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.NodeCondition & railkv.v1.NodeCondition.$Shape;
+        }
+
+        namespace NodeCondition {
+
+            /** Properties of a NodeCondition. */
+            interface $Properties {
+
+                /** NodeCondition canAcknowledge */
+                canAcknowledge?: (boolean|null);
+
+                /** NodeCondition shouldLead */
+                shouldLead?: (boolean|null);
+
+                /** NodeCondition faults */
+                faults?: (railkv.v1.NodeFault.$Properties[]|null);
+
+                /** NodeCondition syncMs */
+                syncMs?: (number|null);
+
+                /** NodeCondition unreachable */
+                unreachable?: (string[]|null);
+
+                /** NodeCondition clockDiffers */
+                clockDiffers?: (string[]|null);
+
+                /** NodeCondition clockAgrees */
+                clockAgrees?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a NodeCondition. */
+            type $Shape = railkv.v1.NodeCondition.$Properties;
+        }
+
+        /**
+         * Properties of a NodeFault.
+         * @deprecated Use railkv.v1.NodeFault.$Properties instead.
+         */
+        interface INodeFault extends railkv.v1.NodeFault.$Properties {
+        }
+
+        /** Represents a NodeFault. */
+        class NodeFault {
+
+            /**
+             * Constructs a new NodeFault.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.NodeFault.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** NodeFault reason. */
+            reason: string;
+
+            /** NodeFault forMs. */
+            forMs: number;
+
+            /**
+             * Creates a new NodeFault instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns NodeFault instance
+             */
+            static create(properties: railkv.v1.NodeFault.$Shape): railkv.v1.NodeFault & railkv.v1.NodeFault.$Shape;
+            static create(properties?: railkv.v1.NodeFault.$Properties): railkv.v1.NodeFault;
+
+            /**
+             * Encodes the specified NodeFault message. Does not implicitly {@link railkv.v1.NodeFault.verify|verify} messages.
+             * @param message NodeFault message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.NodeFault.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a NodeFault message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.NodeFault & railkv.v1.NodeFault.$Shape} NodeFault
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.NodeFault & railkv.v1.NodeFault.$Shape;
+        }
+
+        namespace NodeFault {
+
+            /** Properties of a NodeFault. */
+            interface $Properties {
+
+                /** NodeFault reason */
+                reason?: (string|null);
+
+                /** NodeFault forMs */
+                forMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a NodeFault. */
+            type $Shape = railkv.v1.NodeFault.$Properties;
+        }
+
+        /**
          * Properties of a Hello.
          * @deprecated Use railkv.v1.Hello.$Properties instead.
          */
@@ -5209,11 +5405,8 @@ export namespace railkv {
             /** NodeHeartbeat leadsPlacement. */
             leadsPlacement: boolean;
 
-            /** NodeHeartbeat diskFull. */
-            diskFull: boolean;
-
-            /** NodeHeartbeat diskExhausted. */
-            diskExhausted: boolean;
+            /** NodeHeartbeat condition. */
+            condition?: (railkv.v1.NodeCondition|null);
 
             /** NodeHeartbeat batch. */
             batch: number;
@@ -5301,11 +5494,8 @@ export namespace railkv {
                 /** NodeHeartbeat leadsPlacement */
                 leadsPlacement?: (boolean|null);
 
-                /** NodeHeartbeat diskFull */
-                diskFull?: (boolean|null);
-
-                /** NodeHeartbeat diskExhausted */
-                diskExhausted?: (boolean|null);
+                /** NodeHeartbeat condition */
+                condition?: (railkv.v1.NodeCondition.$Properties|null);
 
                 /** NodeHeartbeat batch */
                 batch?: (number|null);
@@ -16441,6 +16631,9 @@ export namespace railkv {
             /** NodeReport clientAddress. */
             clientAddress: string;
 
+            /** NodeReport condition. */
+            condition?: (railkv.v1.NodeCondition|null);
+
             /**
              * Creates a new NodeReport instance using the specified properties.
              * @param [properties] Properties to set
@@ -16508,6 +16701,9 @@ export namespace railkv {
 
                 /** NodeReport clientAddress */
                 clientAddress?: (string|null);
+
+                /** NodeReport condition */
+                condition?: (railkv.v1.NodeCondition.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -16634,6 +16830,9 @@ export namespace railkv {
             /** GroupFigures unreachable. */
             unreachable: number[];
 
+            /** GroupFigures lagging. */
+            lagging: string[];
+
             /**
              * Creates a new GroupFigures instance using the specified properties.
              * @param [properties] Properties to set
@@ -16698,6 +16897,9 @@ export namespace railkv {
 
                 /** GroupFigures unreachable */
                 unreachable?: (number[]|null);
+
+                /** GroupFigures lagging */
+                lagging?: (string[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -1,12 +1,15 @@
 /** The Admin service: a node's status and traffic, replica scans for audits and backups, scrubs, group changes and recovery. */
+
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
+import { conditionToWire } from '../../proto/node-condition.js';
 import type { Caller } from '../../proto/principal.js';
 import { LEVEL_OF } from '../../proto/versions.js';
 import { nodeToWire } from '../../shard/descriptor.js';
 import { mergeRecoveries, recoveriesToWire } from '../../shard/recoveries.js';
 import { formatDigest } from '../../store/state/digest.js';
 import { encodeConfiguration, encodeMembers } from '../../store/state/group-meta.js';
+import { laggingVoters } from '../host/membership/leader-view.js';
 import type { NodeCore, NodeRef } from '../host/node/node-core.js';
 import { outboxStats } from '../host/node/node-stats.js';
 import type { Vitals } from '../host/node-config.js';
@@ -76,12 +79,14 @@ export class NodeAdminService implements AdminService {
         silentMs: peer.silentMs,
         heard: peer.heard,
         clockOffsetMs: peer.clockOffsetMs,
+        condition: peer.heard ? conditionToWire(core.liveness.conditionOf(peer.nodeId).stated) : null,
         revertedNode: core.oldCopies.apartFrom(peer.nodeId) ?? '',
       })),
       dataDirectory: core.config.dataDirectory,
       rssBytes,
       cpuSeconds,
       lowOnDisk: core.disk.low,
+      condition: conditionToWire(core.condition.stated),
       diskFull: core.disk.full,
       diskExhausted: core.disk.exhausted,
       diskNeededBytes: core.disk.neededBytes,
@@ -231,6 +236,8 @@ function groupStatus(core: NodeCore, replica: HostedReplica): pb.GroupStatus.$Pr
     replicas: encodeMembers(meta.members),
     asleep: replica.asleep,
     dispute: replica.divergence ?? '',
+    refusal: (replica.isLeader && replica.group !== 0 && core.gates.blocker(replica)?.message) || '',
+    lagging: laggingVoters(core, replica),
     spaceRefusal:
       (replica.isLeader && replica.group !== 0 && core.gates.spaceBlocker(replica)?.message) || '',
     nextDeadlineMs: replica.machine.nextDeadlineMs() ?? 0,

@@ -6,7 +6,8 @@ import type { Env } from '../../env/env.js';
 import type { GroupId } from '../../raft/ids.js';
 import type { PlacementView } from '../../shard/placement-view.js';
 import type { NodeConfig } from './node-config.js';
-import type { NodeCondition, PeerLiveness } from './peers/peer-liveness.js';
+import type { NodeCondition } from './peers/node-condition.js';
+import type { PeerLiveness } from './peers/peer-liveness.js';
 import type { HostedReplica } from './replica/hosted-replica.js';
 
 export interface NodeView {

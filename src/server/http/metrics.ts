@@ -35,6 +35,18 @@ const FIGURES: { readonly [name in keyof Required<ScrapedFigures>]: MetricDefini
     'railkv_groups_damaged',
     'Replicas that halted because their data is corrupt or differs from the majority',
   ],
+  canAcknowledge: [
+    'railkv_node_can_acknowledge',
+    '0 while the disk hangs, or has no space even for payments and deletions',
+  ],
+  shouldLead: [
+    'railkv_node_should_lead',
+    '0 while the disk, the clock or the speed of the node make it give up its leaderships',
+  ],
+  diskSyncSeconds: [
+    'railkv_disk_sync_seconds',
+    'How long a small sync takes, including one that has not returned; 0 below about 0.1',
+  ],
   queuedCommands: ['railkv_queued_commands', 'Commands waiting to be proposed, in all groups'],
   queuedBytes: ['railkv_queued_bytes', 'Size of the commands waiting to be proposed, in all groups'],
   proposals: ['railkv_proposed_entries', 'Log entries proposed since the start', 'counter'],

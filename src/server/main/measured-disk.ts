@@ -9,6 +9,7 @@ export function measuredDisk(disk: Disk, nowMs: () => number, measured: WriteMea
     openEngine: async (name, options) =>
       measuredEngine(await disk.openEngine(name, options), name, nowMs, measured),
     openFile: (name, options): Promise<SyncedFile> => disk.openFile(name, options),
+    ...(disk.openProbe && { openProbe: disk.openProbe.bind(disk) }),
     exists: () => disk.exists(),
     lost: () => disk.lost(),
     freeBytes: () => disk.freeBytes(),

@@ -74,7 +74,7 @@ export interface ServedNode {
   stop(): Promise<void>;
   /** @returns The reason why the node cannot serve yet, or undefined if it is ready. */
   notReady(): string | undefined;
-  /** Whether the running node can neither commit nor forward a command. */
+  /** Whether the running node cannot serve typed calls, or has a peer that serves them better. */
   isCutOff?(): boolean;
   /** The time by this node's clock or, if that is suspect, by its peers' clocks. */
   peersWallMs?(): number;

@@ -10,6 +10,7 @@
  */
 
 import { compareText } from '../../env/sorted.js';
+import { isImpaired } from '../../proto/node-condition.js';
 import type { GroupId } from '../../raft/ids.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import type { Movable } from './balance-replicas.js';
@@ -68,7 +69,7 @@ export function balanceLeaders(
 }
 
 const mayLead = ({ node }: NodeEntry): boolean =>
-  node.state === 'active' && node.health === 'up' && !node.lowOnDisk;
+  node.state === 'active' && node.health === 'up' && !node.lowOnDisk && !isImpaired(node.condition);
 
 const hasNoMoves = ({ arriving, leaving }: NodeEntry): boolean => arriving === 0 && leaving === 0;
 

@@ -14,7 +14,13 @@ import { lostNodes } from '../recoveries.js';
 import { splitLoad } from './hot-split.js';
 import type { LatestReports } from './reports.js';
 import { Agenda } from './round.js';
-import { SchedulerView, type ViewGroup, type ViewMember, type ViewOperator } from './scheduler-view.js';
+import {
+  SchedulerView,
+  type ViewGroup,
+  type ViewMember,
+  type ViewNode,
+  type ViewOperator,
+} from './scheduler-view.js';
 import { viewGroup, viewNode, viewOperator } from './view-parts.js';
 
 /** The part of group 0's state machine that the scheduler reads. */
@@ -104,7 +110,8 @@ export class LiveView {
       const damaged = new Set(this.hearing.node(placed.node)?.report.damagedGroups);
       for (const group of differences(this.#damaged.get(placed.node) ?? NONE, damaged)) groups.add(group);
       this.#damaged.set(placed.node, damaged);
-      const same = held?.lowOnDisk === news.lowOnDisk && held.lost === news.lost;
+      const same =
+        held?.lowOnDisk === news.lowOnDisk && held.lost === news.lost && factsOf(held) === factsOf(news);
       if (same && !changed.has(placed.node)) continue;
       some = true;
       this.picture.putNode(news);
@@ -161,6 +168,15 @@ export class LiveView {
   }
 }
 
+/** The parts of a node's condition that decisions depend on. Its times change with every report. */
+const factsOf = ({ condition }: ViewNode): string =>
+  JSON.stringify([
+    condition?.faults.map(({ reason }) => reason),
+    condition?.unreachable,
+    condition?.clockDiffers,
+    condition?.clockAgrees,
+  ]);
+
 const NONE: ReadonlySet<GroupId> = new Set();
 
 function differences(a: ReadonlySet<GroupId>, b: ReadonlySet<GroupId>): GroupId[] {
@@ -196,4 +212,5 @@ const sameMember = (a: ViewMember, b: ViewMember | undefined): boolean =>
   a.learner === b.learner &&
   a.damaged === b.damaged &&
   a.caughtUp === b.caughtUp &&
+  a.lagging === b.lagging &&
   a.unreachable === b.unreachable;

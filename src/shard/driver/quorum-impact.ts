@@ -6,11 +6,13 @@
 import { compareText } from '../../env/sorted.js';
 import type { pb } from '../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
+import { hasFault } from '../../proto/node-condition.js';
+import { type ClusterFacts, type GroupFacts, sellsNow, sellsWithout } from '../../proto/selling-quorum.js';
 import { placementReplicaCount, stays } from '../placement-replicas.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import { electionQuorum, isLive } from '../replica-ranking.js';
 import type { NodeEntry, SchedulerView, ViewGroup, ViewMember } from './scheduler-view.js';
-import { couldElect, leads, ledElsewhere, memberRank, successor, votersOf } from './steps.js';
+import { leads, memberRank, successor, votersOf } from './steps.js';
 import { chooseVoter, type Target } from './target.js';
 import { listed } from './verdict.js';
 
@@ -68,9 +70,10 @@ export function groupImpacts(
   node: string,
   going: 'drained' | 'decommissioned',
 ): GroupImpact[] {
+  const cluster = clusterFacts(picture);
   const sums = [...(picture.node(node)?.carried ?? [])].flatMap((id) => {
     const group = picture.group(id);
-    return group === undefined ? [] : [sum(picture, settings, group, node, going)];
+    return group === undefined ? [] : [sum(picture, settings, group, node, going, cluster)];
   });
   const rank = (each: GroupImpact): number => (isBlocked(each) ? 0 : each.goesOn ? 2 : 1);
   const spare = ({ votersAlive, needed }: GroupImpact): number => votersAlive - needed;
@@ -83,18 +86,16 @@ function sum(
   group: ViewGroup,
   node: string,
   going: 'drained' | 'decommissioned',
+  cluster: ClusterFacts,
 ): GroupImpact {
+  const stopped = going === 'drained' ? withDrained(picture, node) : [node];
   const voters = votersOf(group);
   const counts = (member: ViewMember): boolean =>
     going === 'drained' ? keepsRunning(picture, member) : isLive(memberRank(picture, member));
   const alive = voters.filter((member) => member.node !== node && counts(member)).length;
   const needed = group.ackQuorum;
   const election = electionQuorum({ voters: voters.length, ackQuorum: needed });
-  // A leader needs only the ack quorum to keep selling. If `node` leads, it still votes for its successor before it stops.
-  const keepsLeader = ledElsewhere(group, node)
-    ? picture.node(group.leader)?.node.health === 'up'
-    : couldElect(picture, group);
-  const goesOn = alive >= needed && (keepsLeader || alive >= election);
+  const goesOn = sellsWithout(cluster, groupFacts(picture, group), stopped, true);
   const wantedAfter = going === 'decommissioned' ? reducedReplicas(picture, group, node, voters.length) : 0;
   const targetNodeId =
     going === 'drained'
@@ -154,24 +155,83 @@ function replicaTarget(
 const keepsRunning = (picture: SchedulerView, member: ViewMember): boolean =>
   isLive(memberRank(picture, member)) && picture.node(member.node)?.node.state !== 'draining';
 
+const withDrained = (picture: SchedulerView, node: string): string[] => [
+  node,
+  ...picture.nodes().flatMap((entry) => (entry.node.state === 'draining' ? [entry.node.node] : [])),
+];
+
+function clusterFacts(picture: SchedulerView): ClusterFacts {
+  return {
+    running: picture
+      .nodes()
+      .flatMap(({ node }) => (node.health === 'up' && node.state !== 'removed' ? [node.node] : [])),
+    conditionOf: (node) => picture.node(node)?.node.condition,
+  };
+}
+
+function groupFacts(picture: SchedulerView, group: ViewGroup): GroupFacts {
+  const nodesOf = (has: (member: ViewMember) => boolean): string[] =>
+    votersOf(group)
+      .filter(has)
+      .map(({ node }) => node);
+  return {
+    voters: nodesOf(() => true),
+    ackQuorum: group.ackQuorum,
+    leader: group.leader || undefined,
+    halted: nodesOf((member) => !isLive(memberRank(picture, member))),
+    lagging: nodesOf(({ lagging }) => lagging === true),
+  };
+}
+
+/** Whether a voter may be working. A node whose reports do not reach group 0 still works with the nodes that reach it. */
+function mayWork(picture: SchedulerView, member: ViewMember): boolean {
+  if (isLive(memberRank(picture, member))) return true;
+  const isReached = picture
+    .nodes()
+    .some(
+      ({ node }) =>
+        node.node !== member.node &&
+        node.health === 'up' &&
+        node.condition?.unreachable.includes(member.node) === false,
+    );
+  return isReached && !member.damaged;
+}
+
+/** Says why a voter cannot take the place of a node that is stopped. Returns undefined if it can. */
+function whyNoSpare(picture: SchedulerView, member: ViewMember): string | undefined {
+  const { condition, state } = picture.node(member.node)?.node ?? {};
+  if (hasFault(condition, 'disk-hung')) return 'has a disk that does not complete its writes';
+  if (!isLive(memberRank(picture, member))) return 'is unavailable';
+  if (state === 'draining') return 'is drained';
+  if (hasFault(condition, 'disk-full')) return 'has a full disk';
+  if (hasFault(condition, 'clock')) return 'has a wrong clock';
+  if (member.lagging) return 'has not caught up';
+  const [missed] = condition?.unreachable.filter((peer) => picture.node(peer)?.node.health === 'up') ?? [];
+  return missed === undefined ? undefined : `cannot reach ${missed}`;
+}
+
 /** Says which groups need the node in order to sell, and why. Returns '' if none does. */
 function describeOutage(picture: SchedulerView, node: string, stopping: readonly GroupImpact[]): string {
-  const needing = stopping
-    .flatMap(({ group }) => picture.group(group) ?? [])
-    .filter((group) =>
-      votersOf(group).some((member) => member.node === node && isLive(memberRank(picture, member))),
-    );
+  const cluster = clusterFacts(picture);
+  // Even a node without a replica helps to outvote a wrong clock.
+  const losesItsClock = (group: ViewGroup): boolean =>
+    !group.members.some((member) => member.node === node) &&
+    sellsNow(cluster, groupFacts(picture, group)) &&
+    !sellsWithout(cluster, groupFacts(picture, group), [node]);
+  const clocksDiffer = cluster.running.some((each) => cluster.conditionOf(each)?.clockDiffers.length);
+  const needing = [
+    ...stopping
+      .flatMap(({ group }) => picture.group(group) ?? [])
+      .filter((group) => votersOf(group).some((member) => member.node === node && mayWork(picture, member))),
+    ...(clocksDiffer ? [...picture.groups()].filter(losesItsClock) : []),
+  ];
   const [first] = needing;
   if (first === undefined) return '';
-  const others = needing
-    .flatMap(votersOf)
-    .filter((member) => member.node !== node && !keepsRunning(picture, member));
-  const states = new Map(
-    others.map((member) => [
-      member.node,
-      isLive(memberRank(picture, member)) ? 'is drained' : 'is unavailable',
-    ]),
-  );
+  const states = new Map<string, string>();
+  for (const member of needing.flatMap(votersOf)) {
+    const state = member.node === node ? undefined : whyNoSpare(picture, member);
+    if (state !== undefined) states.set(member.node, state);
+  }
   const why =
     states.size > 0
       ? listed([...states].map(([name, state]) => `${name} ${state}`).sort(compareText))
@@ -194,7 +254,7 @@ function describeDrain(
     text.push(
       stopping.length === 0
         ? `while it is stopped, all ${carried.size} groups that it hosts continue selling`
-        : `while it is stopped, ${stopping.length} of the ${carried.size} groups that it hosts cannot sell, because too few of their other replicas are reachable`,
+        : `while it is stopped, ${stopping.length} of the ${carried.size} groups that it hosts cannot sell, because too few of their other replicas are reachable and fit`,
     );
   return text;
 }

@@ -8,6 +8,7 @@
  */
 
 import { compareText } from '../../env/sorted.js';
+import type { StatedCondition } from '../../proto/node-condition.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
 import type { NodeHealth, NodeState, OperatorKind } from '../../proto/placement-names.js';
 import type { GroupId, ReplicaId } from '../../raft/ids.js';
@@ -22,6 +23,8 @@ export interface ViewNode {
   readonly state: NodeState;
   readonly health: NodeHealth;
   readonly lowOnDisk: boolean;
+  /** What the node has last stated about itself. An older node states nothing. */
+  readonly condition?: StatedCondition | undefined;
   /** True if a recovery from a lost quorum declared the node permanently lost, or if an administrator did and it has not returned. */
   readonly lost: boolean;
 }
@@ -35,6 +38,8 @@ export interface ViewMember {
   readonly caughtUp: boolean;
   /** True if the group's leader does not reach the replica. This is known long before the node counts as disconnected. */
   readonly unreachable: boolean;
+  /** True if the replica must catch up before it can acknowledge a sale. */
+  readonly lagging?: boolean;
 }
 
 /** An operator (a scheduled change to the group, such as a replica move) that is running or has just been proposed. */

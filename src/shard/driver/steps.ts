@@ -4,6 +4,7 @@
  */
 
 import { compareText } from '../../env/sorted.js';
+import { hasFault, isImpaired } from '../../proto/node-condition.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
 import { canElect, type LiveVoters, liveVoters, RANK, type Rank, rankOf } from '../replica-ranking.js';
 import type { SchedulerView, ViewGroup, ViewMember } from './scheduler-view.js';
@@ -112,7 +113,9 @@ export function memberRank(picture: SchedulerView, member: ViewMember): Rank {
   return rankOf({
     state: node.state,
     lost: member.damaged || node.lost || node.health === 'down',
-    unreachable: member.unreachable || node.health === 'disconnected',
+    unreachable:
+      member.unreachable || node.health === 'disconnected' || hasFault(node.condition, 'disk-hung'),
+    impaired: isImpaired(node.condition),
     lowOnDisk: node.lowOnDisk,
     behind: !member.caughtUp,
   });

@@ -1,6 +1,8 @@
 /** Builds one node or one group of the `SchedulerView` from its replicated descriptor and its latest report. */
+
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import { type LeaderZones, leaderZoneOf } from '../../proto/leader-zones.js';
+import { conditionFromWire } from '../../proto/node-condition.js';
 import { type PlacedGroup, type PlacedNode, wantedOf } from '../descriptor.js';
 import { type GroupIntent, runningRequest } from '../intent.js';
 import { departures, type PlacedOperator, targets } from '../operator.js';
@@ -21,6 +23,7 @@ export function viewNode(
     state: node.state,
     health: node.health,
     lowOnDisk: hearing.node(node.node)?.report.lowOnDisk === true,
+    condition: conditionFromWire(hearing.node(node.node)?.report.condition),
     lost: lost.has(node.node) || (node.lost && node.health !== 'up'),
   };
 }
@@ -62,6 +65,7 @@ export function viewGroup(
       damaged: isDamaged(node, placed.group),
       caughtUp: figures !== undefined && !behind.includes(replica),
       unreachable: unreachable.includes(replica),
+      lagging: figures?.lagging?.includes(node) === true,
     }),
   );
   return {

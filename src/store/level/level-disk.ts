@@ -1,10 +1,12 @@
 /** A node's data directory on a real file system: two databases and a few small files. */
+
 import { mkdir, open, readdir, rm, statfs } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import type { Disk, Engine, SyncedFile } from '../engine.js';
+import type { Disk, DiskProbe, Engine, SyncedFile } from '../engine.js';
 import { writeBufferBytes } from '../space-budget.js';
 import { type LevelEngine, openLevelEngine, requireUnlocked } from './level-engine.js';
 import { type LocalFile, openLocalFile } from './local-file.js';
+import { openProbeFile } from './probe-file.js';
 import { damagedTables } from './table-check.js';
 
 export class LevelDisk implements Disk {
@@ -34,6 +36,10 @@ export class LevelDisk implements Disk {
     if (options.create) await syncDirectory(this.directory);
     this.#opened.push(file);
     return file;
+  }
+
+  openProbe(): Promise<DiskProbe> {
+    return openProbeFile(join(this.directory, 'probe'));
   }
 
   async exists(): Promise<boolean> {

@@ -40,9 +40,15 @@ export class Attempts {
     const transport = new SimClientTransport(this.cluster);
     const attempt = { metadata: { caller: 'typed' }, timeoutMs: 3_000 };
     return this.#timed(group, (id, line) => {
-      if (line === undefined) return transport.unary(address, KEYS.put, { key: id, text: 'x', requestId: id }, attempt);
+      if (line === undefined)
+        return transport.unary(address, KEYS.put, { key: id, text: 'x', requestId: id }, attempt);
       const journey = { train: line, date: DATE, fromStation: 'VNP', toStation: 'AOH', seatClass: 'second' };
-      return transport.unary(address, SALES_CALLS.buy, { ...journey, passengers: [{ passengerId: id }], requestId: id }, attempt);
+      return transport.unary(
+        address,
+        SALES_CALLS.buy,
+        { ...journey, passengers: [{ passengerId: id }], requestId: id },
+        attempt,
+      );
     });
   }
 
@@ -60,7 +66,10 @@ export class Attempts {
     return times.sort((a, b) => a - b)[1] ?? 0;
   }
 
-  async #timed(group: number, write: (id: string, line: string | undefined) => Promise<unknown>): Promise<number> {
+  async #timed(
+    group: number,
+    write: (id: string, line: string | undefined) => Promise<unknown>,
+  ): Promise<number> {
     this.#count += 1;
     const startMs = this.cluster.time.nowMs;
     try {

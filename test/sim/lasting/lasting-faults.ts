@@ -9,6 +9,8 @@ export interface FaultTarget {
   readonly node: SimNode;
   /** Another node that no fault has affected yet. */
   readonly other: SimNode;
+  /** Whether clients must reach some node through its peers. Such a call ends after 3 s, which two slow syncs must fit into. */
+  readonly isForwarding: boolean;
   /** Writes to every group, so that the logs grow. */
   write(): Promise<void>;
 }
@@ -32,14 +34,16 @@ export const setSyncMs = ({ store }: SimNode, ms: number): void => {
 
 const peersOf = ({ cluster, node }: FaultTarget): SimNode[] => cluster.nodes.filter((each) => each !== node);
 
-export const LASTING_FAULTS: Readonly<Record<string, (target: FaultTarget) => LastingFault | Promise<LastingFault>>> = {
+export const LASTING_FAULTS: Readonly<
+  Record<string, (target: FaultTarget) => LastingFault | Promise<LastingFault>>
+> = {
   'hung disk': ({ node, random }) => {
     if (random.chance(0.5)) setSyncMs(node, NEVER_MS);
     else node.store.stalledUntilMs = NEVER_MS;
     return on(node);
   },
-  'slow disk': ({ node, random }) => {
-    setSyncMs(node, random.pick([500, 1_000, 2_000]));
+  'slow disk': ({ node, random, isForwarding }) => {
+    setSyncMs(node, random.pick([500, 1_000, isForwarding ? 1_000 : 2_000]));
     return slowing(node);
   },
   'full disk': ({ node, random }) => {
@@ -49,7 +53,9 @@ export const LASTING_FAULTS: Readonly<Record<string, (target: FaultTarget) => La
   'wrong clock': ({ cluster, node, random }) => {
     // Two clocks that are wrong by the same amount would outvote a right one, which no node can detect.
     const offsets = [8_000, 120_000, 8 * 3_600_000].flatMap((ms) => [ms, -ms]);
-    node.clock.offsetMs += random.pick(offsets.filter((ms) => cluster.nodes.every(({ clock }) => clock.offsetMs !== ms)));
+    node.clock.offsetMs += random.pick(
+      offsets.filter((ms) => cluster.nodes.every(({ clock }) => clock.offsetMs !== ms)),
+    );
     return on(node);
   },
   'slow process': ({ cluster: { time }, node, random }) => {

@@ -43,6 +43,7 @@ class LastingScene extends Scene {
     await this.#open();
     const cluster = this.#cluster;
     const leaders = new Map(this.#attempts.groups.map((group) => [group, cluster.leaderOf(group)]));
+    this.#pollHealth();
     await this.#beginFaults();
     this.#isBusy = random.chance(0.5);
     const buying = Promise.all(this.#attempts.groups.map((group) => this.#keepBuying(group)));
@@ -62,7 +63,12 @@ class LastingScene extends Scene {
 
   async #open(): Promise<void> {
     const { random } = this;
-    const [nodes, replicas] = random.pick([[3, 3], [3, 3], [5, 3], [5, 5]] as const);
+    const [nodes, replicas] = random.pick([
+      [3, 3],
+      [3, 3],
+      [5, 3],
+      [5, 5],
+    ] as const);
     this.#ackQuorum = random.chance(0.3) ? Math.ceil(replicas / 2) : random.between(1, replicas);
     this.shape = `${nodes} nodes, ${replicas} replicas, ack quorum ${this.#ackQuorum}`;
     const cluster = await Cluster.start({
@@ -78,11 +84,19 @@ class LastingScene extends Scene {
     cluster.network.silentDeaths = 0.5;
     const groups = await cluster.registerLines(LINES.map((line) => lineEntry(line)));
     const lines = new Map(groups.map((group, at) => [group, LINES[at] ?? '']));
-    for (const [group, line] of lines) await cluster.execute(group, publish(cluster.time.nowMs, { ...RUN, line, train: line }, 60));
+    for (const [group, line] of lines)
+      await cluster.execute(group, publish(cluster.time.nowMs, { ...RUN, line, train: line }, 60));
     this.#client = await connect(cluster, 'operator');
     this.#attempts = new Attempts(cluster, this.#client, lines);
     await this.#attempts.selling();
     await cluster.run(random.between(1_000, 5_000));
+  }
+
+  /** A node judges its own health only while it is polled, as `railkv serve` does. */
+  #pollHealth(): void {
+    const { time } = this.#cluster;
+    for (const node of this.#cluster.live()) if (node.transport?.live === true) node.running.isCutOff();
+    time.at(time.nowMs + 500, () => this.#pollHealth());
   }
 
   async #beginFaults(): Promise<void> {
@@ -90,20 +104,31 @@ class LastingScene extends Scene {
     const cluster = this.#cluster;
     if (random.chance(0.1)) {
       const scene = random.pick(['healthy', 'rebalancing', 'equally slow disks']);
-      if (scene === 'rebalancing') cluster.time.at(cluster.time.nowMs + random.between(0, 25_000), () => void this.#move());
+      if (scene === 'rebalancing')
+        cluster.time.at(cluster.time.nowMs + random.between(0, 25_000), () => void this.#move());
       this.#isSlow = scene === 'equally slow disks';
       if (this.#isSlow) for (const node of cluster.nodes) setSyncMs(node, 800);
       this.note(scene);
       return this.happened(`no fault: ${scene}`);
     }
     const free = shuffled(random, cluster.nodes);
-    const kinds = Array.from({ length: random.between(1, 2) }, () => random.pick(Object.entries(LASTING_FAULTS)));
+    const kinds = Array.from({ length: random.between(1, 2) }, () =>
+      random.pick(Object.entries(LASTING_FAULTS)),
+    );
     // A node can miss writes only while the others sell, so that fault comes first.
     kinds.sort(([a], [b]) => Number(b.includes('snapshots')) - Number(a.includes('snapshots')));
+    const isForwarding = kinds.some(([kind]) => kind.includes('clients'));
     for (const [kind, begin] of kinds) {
       const [node, other] = [free.shift(), free.at(-1)];
       if (node === undefined || other === undefined) continue;
-      const fault = await begin({ cluster, random, node, other, write: () => this.#fillLogs() });
+      const fault = await begin({
+        cluster,
+        random,
+        node,
+        other,
+        isForwarding,
+        write: () => this.#fillLogs(),
+      });
       const name = `${kind} (${fault.nodes.map(({ id }) => id).join(', ')})`;
       this.#faults.set(name, fault);
       this.note(name);
@@ -116,14 +141,17 @@ class LastingScene extends Scene {
     const group = this.random.pick(this.#attempts.groups);
     const [spare] = this.#cluster.nodes.filter((node) => node.replica(group) === undefined);
     const { id } = this.random.pick(this.#votersOf(group));
-    const change = spare ? ({ kind: 'moveReplica', from: id, to: spare.id } as const) : ({ kind: 'transferLeader', node: id } as const);
+    const change = spare
+      ? ({ kind: 'moveReplica', from: id, to: spare.id } as const)
+      : ({ kind: 'transferLeader', node: id } as const);
     await this.#client.cluster.changeGroup(group, change).catch(ifRailkv);
   }
 
   async #fillLogs(): Promise<void> {
     const attempts = this.#attempts;
     const fill = async (group: number): Promise<void> => {
-      for (let count = 0; count < 20; count += 1) if (!Number.isFinite(await attempts.sdk(group, 4_000))) return;
+      for (let count = 0; count < 20; count += 1)
+        if (!Number.isFinite(await attempts.sdk(group, 4_000))) return;
     };
     await this.#cluster.finish(Promise.all(attempts.groups.map(fill)));
     await this.#cluster.run(4_000);
@@ -139,10 +167,12 @@ class LastingScene extends Scene {
 
   #checkNames(status: ClusterStatus): void {
     const problems = status.problems.filter(needsAttention);
-    if (this.#faults.size === 0 && problems.length > 0) this.#fail('FaultsAreNamed', 'the cluster is healthy', status);
+    if (this.#faults.size === 0 && problems.length > 0)
+      this.#fail('FaultsAreNamed', 'the cluster is healthy', status);
     for (const [name, fault] of this.#faults) {
       const isNamed = problems.some(({ subject }) => fault.nodes.some(({ id }) => subject.includes(id)));
-      if (!isNamed && fault.lowersMargin()) this.#fail('FaultsAreNamed', `no problem names the ${name}`, status);
+      if (!isNamed && fault.lowersMargin())
+        this.#fail('FaultsAreNamed', `no problem names the ${name}`, status);
     }
   }
 
@@ -150,7 +180,9 @@ class LastingScene extends Scene {
   #votersOf(group: number): SimNode[] {
     const metas = this.#cluster.nodes.flatMap((node) => node.replica(group)?.meta ?? []);
     const [newest] = metas.sort((a, b) => b.epoch.confVersion - a.epoch.confVersion);
-    return (newest?.members ?? []).filter(({ learner }) => !learner).map(({ node }) => this.#cluster.node(node));
+    return (newest?.members ?? [])
+      .filter(({ learner }) => !learner)
+      .map(({ node }) => this.#cluster.node(node));
   }
 
   /** Whether some choice of one end of each fault leaves voters that can sell. */
@@ -159,7 +191,8 @@ class LastingScene extends Scene {
     const voters = this.#votersOf(group);
     const elect = Math.max(Math.floor(voters.length / 2) + 1, voters.length - this.#ackQuorum + 1);
     let choices: SimNode[][] = [[]];
-    for (const fault of this.#faults.values()) choices = choices.flatMap((unfit) => fault.nodes.map((node) => [...unfit, node]));
+    for (const fault of this.#faults.values())
+      choices = choices.flatMap((unfit) => fault.nodes.map((node) => [...unfit, node]));
     const hasWrongClock = nodes.some(({ clockOffsetMs }) => clockOffsetMs !== 0);
     return choices.some((unfit) => {
       const healthy = voters.filter((node) => !unfit.includes(node));
@@ -172,20 +205,38 @@ class LastingScene extends Scene {
 
   async #checkLatency(group: number, leader: SimNode | undefined, status: ClusterStatus): Promise<void> {
     const [cluster, attempts] = [this.#cluster, this.#attempts];
-    const serving = cluster.live().filter(({ id, running }) => !cluster.network.isCut(id, CLIENTS) && !running.isCutOff());
-    if (this.#isSlow && (serving.length < cluster.nodes.length || cluster.nodes.some(({ running }) => running.core.condition.impaired)))
+    const serving = cluster
+      .live()
+      .filter(({ id, running }) => !cluster.network.isCut(id, CLIENTS) && !running.isCutOff());
+    if (
+      this.#isSlow &&
+      (serving.length < cluster.nodes.length ||
+        cluster.nodes.some(({ running }) => running.core.condition.impaired))
+    )
       this.#fail('SalesAreQuick', 'a fault that all nodes share takes a node out of service', status);
     if (this.#isSlow || !this.#hasHealthyQuorum(group, leader)) return;
     this.happened('verdict: a healthy quorum must sell quickly');
     const ways = [
       ['the SDK', () => attempts.sdk(group)] as const,
-      ...serving.map((node) => [`a typed call to ${node.id}`, () => attempts.typed(group, node)] as const),
+      // With an ack quorum of 1, a node that is cut off keeps selling in its own groups, and so stays in service.
+      ...serving
+        .filter((node) => this.#ackQuorum > 1 || !this.#isIsolated(node))
+        .map((node) => [`a typed call to ${node.id}`, () => attempts.typed(group, node)] as const),
     ];
-    if (serving.length === 0) this.#fail('SalesAreQuick', 'no node is in service', status);
+    if (serving.length === 0 && cluster.nodes.every(({ id }) => !cluster.network.isCut(id, CLIENTS)))
+      this.#fail('SalesAreQuick', 'no node is in service', status);
     for (const [way, attempt] of ways) {
       const tookMs = await cluster.finish(attempts.medianMs(attempt));
-      if (tookMs > NORMAL_MS) this.#fail('SalesAreQuick', `${way} takes ${tookMs} ms in group ${group}`, status);
+      if (tookMs > NORMAL_MS)
+        this.#fail('SalesAreQuick', `${way} takes ${tookMs} ms in group ${group}`, status);
     }
+  }
+
+  #isIsolated({ id }: SimNode): boolean {
+    const { network } = this.#cluster;
+    return this.#cluster
+      .live()
+      .every((other) => other.id === id || network.isCut(id, other.id) || network.isCut(other.id, id));
   }
 
   async #checkMargin(selling: readonly number[], status: ClusterStatus): Promise<void> {
@@ -193,7 +244,8 @@ class LastingScene extends Scene {
     const cluster = this.#cluster;
     const needed = status.availability.singlePointsOfFailure;
     // Stopping a node that has no fault is the harder test.
-    const isFaulty = (node: SimNode): number => Number([...this.#faults.values()].some(({ nodes }) => nodes[0] === node));
+    const isFaulty = (node: SimNode): number =>
+      Number([...this.#faults.values()].some(({ nodes }) => nodes[0] === node));
     const candidates = shuffled(random, cluster.live()).sort((a, b) => isFaulty(a) - isFaulty(b));
     const way = random.pick(['a crash', 'a drain']);
     for (const node of candidates) {
@@ -203,7 +255,11 @@ class LastingScene extends Scene {
       await cluster.run(FAILOVER_MS);
       const after = await this.#attempts.selling(selling);
       if (after.length < selling.length)
-        this.#fail('MarginIsTrue', `after ${way} of ${node.id}, only groups ${after.join(', ') || 'none'} of ${selling.join(', ')} sell`, status);
+        this.#fail(
+          'MarginIsTrue',
+          `after ${way} of ${node.id}, only groups ${after.join(', ') || 'none'} of ${selling.join(', ')} sell`,
+          status,
+        );
       return this.happened(`verdict: ${way} of a node is safe`);
     }
     this.happened(`verdict: ${way} of no node is safe`);
@@ -213,7 +269,9 @@ class LastingScene extends Scene {
   async #drain(node: SimNode): Promise<boolean> {
     const cluster = this.#cluster;
     const { operations } = this.#client;
-    const dryRun = await cluster.finish(operations.drain(node.id, { dryRun: true, timeoutMs: 3_000 }).catch(ifRailkv));
+    const dryRun = await cluster.finish(
+      operations.drain(node.id, { dryRun: true, timeoutMs: 3_000 }).catch(ifRailkv),
+    );
     if (dryRun === undefined || dryRun.arithmetic?.outage) return false;
     await cluster.finish(operations.drain(node.id, { timeoutMs: 5_000 }).catch(ifRailkv));
     await cluster.run(4_000);
@@ -224,9 +282,14 @@ class LastingScene extends Scene {
 
   #fail(property: string, fact: string, { availability, problems }: ClusterStatus): never {
     const listed = problems.filter(needsAttention).map(({ kind, subject }) => `${kind} (${subject})`);
-    const failures = [...this.#attempts.failures].map(([group, text]) => `\n  last failure in group ${group}: ${text}`);
+    const failures = [...this.#attempts.failures].map(
+      ([group, text]) => `\n  last failure in group ${group}: ${text}`,
+    );
     const faults = [...this.#faults.keys()].join(' and ') || 'no fault';
-    return this.fail(property, `with ${faults}, ${fact}; the status says "${availability.summary}", and lists ${listed.join(', ') || 'nothing'}${failures.join('')}`);
+    return this.fail(
+      property,
+      `with ${faults}, ${fact}; the status says "${availability.summary}", and lists ${listed.join(', ') || 'nothing'}${failures.join('')}`,
+    );
   }
 }
 

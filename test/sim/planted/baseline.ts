@@ -7,7 +7,15 @@ import type { Tried } from './try-seeds.js';
 import type { Bench } from './workshop.js';
 
 /** The most seeds in one task. Long ranges are divided, so that the run does not end up waiting for a single worker. */
-const SEEDS_AT_ONCE = { nodes: 8, core: 200, railway: 8, overload: 8, target: 8, reverts: 8, lasting: 8 } as const;
+const SEEDS_AT_ONCE = {
+  nodes: 8,
+  core: 200,
+  railway: 8,
+  overload: 8,
+  target: 8,
+  reverts: 8,
+  lasting: 8,
+} as const;
 
 /** Returns the arguments of `try-seeds.ts`: stage, first seed, number of seeds, faults, and kind of cluster. */
 export function argumentsOf(bug: PlantedBug, firstSeed: number, count: number): string[] {

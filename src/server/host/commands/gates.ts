@@ -26,6 +26,7 @@ export class Gates {
   constructor(
     private readonly node: NodeView & {
       readonly disk: SpaceView['disk'];
+      readonly ownCondition: { readonly diskHung: boolean };
       readonly installs: { isInstalling(group: GroupId): boolean };
       /** The services that subscribe to the outbox. Errors use their addresses to redirect buyers. */
       readonly outbox: {
@@ -40,15 +41,24 @@ export class Gates {
 
   /** Returns the reason why a leader must not propose commands now, or undefined if it may. */
   blocker(replica: HostedReplica): RailkvError | undefined {
-    const { stopping, liveness } = this.node;
+    const { stopping, liveness, config } = this.node;
     if (stopping) return new RailkvError('SHUTTING_DOWN', 'this node is shutting down: try another node');
     if (replica.divergence !== undefined)
       return new RailkvError('REPLICA_DAMAGED', `${replica.divergence}: nothing was done`);
     const { group, members, raft } = replica;
     const { configuration } = raft;
+    const { diskHung } = this.node.ownCondition;
+    if (diskHung)
+      return new RailkvError(
+        'ACK_QUORUM_AWAY',
+        `the disk of ${config.nodeId}, which leads group ${group}, does not complete its writes: nothing was done`,
+        { retryAfterMs: 1_000 },
+      );
     let responding = 0;
-    for (const voter of configuration.voters)
-      if (liveness.responds(members.get(voter)?.node ?? '', group)) responding += 1;
+    for (const voter of configuration.voters) {
+      const node = members.get(voter)?.node ?? '';
+      if (liveness.responds(node, group) && !liveness.conditionOf(node).diskHung) responding += 1;
+    }
     if (responding < configuration.ackQuorum)
       return new RailkvError(
         'ACK_QUORUM_AWAY',

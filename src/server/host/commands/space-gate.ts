@@ -51,7 +51,10 @@ function blockingNodes(
     if (!voters.includes(progress.id) || lacking.includes(node)) return false;
     if (node === config.nodeId) return true;
     return (
-      liveness.responds(node, group) && progress.state === 'replicate' && !backlogs.acknowledgesLate(progress)
+      liveness.responds(node, group) &&
+      !liveness.conditionOf(node).diskHung &&
+      progress.state === 'replicate' &&
+      !backlogs.acknowledgesLate(progress)
     );
   });
   return able.length < ackQuorum ? lacking : undefined;

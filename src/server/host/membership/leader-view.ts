@@ -18,7 +18,7 @@ export function rankOn(own: RankingNode, group: number, node: string): Rank {
     ...condition,
     state: view.node(node)?.state ?? 'active',
     lost: !unreachable && !liveness.responds(node, group),
-    unreachable,
+    unreachable: unreachable || condition.diskHung,
     impaired: condition.impaired || liveness.isOff(node),
     behind: liveness.isSlow(node),
   });
@@ -73,4 +73,14 @@ export function afterJoint(picture: LeaderView): LeaderView {
     configuration: { ...configuration, votersOutgoing: [], ackQuorumOutgoing: 0, autoLeave: false },
     members: members.filter(({ replica }) => voters.includes(replica) || learners.includes(replica)),
   };
+}
+
+/** Returns the nodes of the responding voters that must catch up before they can acknowledge a sale. Only a leader knows them. */
+export function laggingVoters({ liveness }: Pick<NodeView, 'liveness'>, replica: HostedReplica): string[] {
+  const { group, id, raft, members, backlogs } = replica;
+  if (!replica.isLeader) return [];
+  return raft.progress
+    .filter((each) => each.id !== id && raft.configuration.voters.includes(each.id) && backlogs.lags(each))
+    .map((each) => members.get(each.id)?.node ?? '')
+    .filter((node) => liveness.responds(node, group) && liveness.isInContact(node));
 }

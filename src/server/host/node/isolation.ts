@@ -31,7 +31,10 @@ export class Isolation {
     return view.groups().some(({ group, replicas }) => {
       if (reachesMost(replicas.filter(({ learner }) => !learner))) return true;
       const replica = host.get(group);
-      if (replica?.isLeader) return gates.blocker(replica) === undefined;
+      // A quiesced leader that only receives does not learn that it was deposed.
+      const inContact = replicas.filter(({ node, learner }) => !learner && liveness.isInContact(node)).length;
+      if (replica?.isLeader)
+        return inContact >= replica.meta.configuration.ackQuorum && gates.blocker(replica) === undefined;
       return replica?.leaderNode !== undefined && liveness.isInContact(replica.leaderNode);
     });
   }

@@ -1,4 +1,5 @@
 /** The parts of a running node, as the registry, the ticker and the statistics use them. `NodeCore` creates them. */
+
 import type { Env } from '../../../env/env.js';
 import type { GroupId } from '../../../raft/ids.js';
 import type { PlacementView } from '../../../shard/placement-view.js';
@@ -15,8 +16,9 @@ import type { Membership } from '../membership/membership.js';
 import type { NodeConfig } from '../node-config.js';
 import type { OutboxDispatcher } from '../outbox/outbox-dispatcher.js';
 import type { Neighbours } from '../peers/neighbours.js';
+import type { NodeCondition } from '../peers/node-condition.js';
 import type { OldCopies } from '../peers/old-copies.js';
-import type { NodeCondition, PeerLiveness } from '../peers/peer-liveness.js';
+import type { PeerLiveness } from '../peers/peer-liveness.js';
 import type { PeerVersions } from '../peers/peer-versions.js';
 import type { NodeReports } from '../placement/node-reports.js';
 import type { PlacementAgent } from '../placement/placement-agent.js';
@@ -31,6 +33,7 @@ import type { LogReaders } from '../state/log-readers.js';
 import type { SnapshotInstalls } from '../state/snapshot-installs.js';
 import type { CachePressure } from './cache-pressure.js';
 import type { DiskSpace } from './disk-space.js';
+import type { OwnCondition } from './own-condition.js';
 
 export interface NodeComponents {
   readonly config: NodeConfig;
@@ -56,6 +59,7 @@ export interface NodeComponents {
   readonly membership: Membership;
   readonly changes: GroupChanges;
   readonly requests: GroupRequests;
+  readonly ownCondition: OwnCondition;
   readonly condition: NodeCondition;
   readonly leadership: Leadership;
   readonly leadershipLog: LeadershipLog;

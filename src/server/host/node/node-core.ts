@@ -23,8 +23,9 @@ import { Splits } from '../membership/splits.js';
 import type { NodeConfig } from '../node-config.js';
 import { OutboxDispatcher } from '../outbox/outbox-dispatcher.js';
 import { Neighbours } from '../peers/neighbours.js';
+import type { NodeCondition } from '../peers/node-condition.js';
 import { OldCopies } from '../peers/old-copies.js';
-import { type NodeCondition, PeerLiveness } from '../peers/peer-liveness.js';
+import { PeerLiveness } from '../peers/peer-liveness.js';
 import { PeerVersions } from '../peers/peer-versions.js';
 import type { ReadHold } from '../placement/level-raiser.js';
 import { NodeReports } from '../placement/node-reports.js';
@@ -46,11 +47,9 @@ import { Isolation } from './isolation.js';
 import type { NodeComponents } from './node-components.js';
 import { type NodeStats, nodeStats } from './node-stats.js';
 import { NodeTicker } from './node-ticker.js';
+import { OwnCondition } from './own-condition.js';
 import { Preloader } from './preloader.js';
 import { ReplicaRegistry } from './replica-registry.js';
-
-/** If one write of the log takes longer than this, the disk counts as stalled. */
-const STALL_MS = 3_000;
 
 export interface NodeCoreParts {
   readonly config: NodeConfig;
@@ -103,6 +102,7 @@ export class NodeCore implements NodeComponents {
   readonly installs: SnapshotInstalls;
   readonly digests: Digests;
   readonly disk: DiskSpace;
+  readonly ownCondition: OwnCondition;
 
   readonly membership: Membership;
   readonly splits: Splits;
@@ -148,6 +148,7 @@ export class NodeCore implements NodeComponents {
     this.installs = new SnapshotInstalls(this, store, transport);
     this.digests = new Digests(this, this.versions);
     this.disk = new DiskSpace(this, store);
+    this.ownCondition = new OwnCondition(this);
 
     this.membership = new Membership(this, store, this.installs, this.versions);
     this.splits = new Splits(this, store, this.checkpoints);
@@ -179,9 +180,7 @@ export class NodeCore implements NodeComponents {
   }
 
   get condition(): NodeCondition {
-    const { disk, store, liveness, stopping } = this;
-    const impaired = store.log.stalledMs > STALL_MS || liveness.isSlowAlone() || liveness.clockSuspect();
-    return { lowOnDisk: disk.low, diskFull: disk.full, diskExhausted: disk.exhausted, impaired, stopping };
+    return this.ownCondition.current;
   }
 
   figures(): NodeStats {

@@ -9,6 +9,9 @@ export interface NodeStats {
   readonly groupsLed: number;
   readonly groupsAsleep: number;
   readonly groupsDamaged: number;
+  readonly canAcknowledge: number;
+  readonly shouldLead: number;
+  readonly diskSyncSeconds: number;
   readonly queuedCommands: number;
   readonly queuedBytes: number;
   readonly proposals: number;
@@ -54,12 +57,16 @@ export function nodeStats(core: StatsNode): NodeStats {
     queuedBytes += proposals?.bytes ?? 0;
   }
   const { logBytes, stateBytes, reclaimedBytes } = core.store.diskUse;
+  const { stated } = core.condition;
   const backup = core.logReaders.status();
   return {
     groupsHosted: core.host.size + core.damaged.size,
     groupsLed,
     groupsAsleep,
     groupsDamaged: core.damaged.size,
+    canAcknowledge: Number(stated?.canAcknowledge),
+    shouldLead: Number(stated?.shouldLead),
+    diskSyncSeconds: (stated?.syncMs ?? 0) / 1_000,
     queuedCommands,
     queuedBytes,
     proposals: core.host.proposed,

@@ -2,10 +2,12 @@
  * The node's periodic timer. It ticks the groups, sends heartbeats to all peers, and runs less urgent tasks once a second. It
  * only decides when things happen. The work itself is in the parts that it calls.
  */
+
 import type { Timer } from '../../../env/env.js';
 import type { pb } from '../../../proto/index.js';
 import { leaveJointWithoutLostNodes } from '../membership/leave-joint.js';
 import { AdaptiveTimeout } from '../peers/adaptive-timeout.js';
+import { heartbeatFields } from '../peers/node-condition.js';
 import { deposeWithout, replaceLeadersOn, wakeGroupsOf } from '../replica/waking.js';
 import { BUSY_SLOWDOWN } from '../state/background-pace.js';
 import type { NodeComponents } from './node-components.js';
@@ -61,6 +63,7 @@ export class NodeTicker {
     this.#nextTickMs = Math.max(this.#nextTickMs + tickMs, nowMs + tickMs / 2);
     this.#timer = env.clock.after(this.#nextTickMs - nowMs, () => this.#tick());
     this.core.disk.tick(nowMs);
+    this.core.ownCondition.tick(nowMs);
     if (nowMs >= this.#nextHeartbeatMs) this.#heartbeat(nowMs);
     for (const node of liveness.sweep()) {
       env.log.warn({ peer: node }, 'peer is silent');
@@ -102,7 +105,7 @@ export class NodeTicker {
       damagedGroups: [...damaged.keys()],
       sentMs: Math.max(1, Math.floor(nowMs)),
       quick: liveness.isQuick(),
-      ...condition,
+      ...heartbeatFields(condition),
       leadsPlacement,
     };
     for (const node of neighbours.peers)

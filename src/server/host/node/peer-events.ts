@@ -11,6 +11,7 @@ import type { Message } from '../../../raft/message.js';
 import { lostIn, recoveriesToWire } from '../../../shard/recoveries.js';
 import type { HelloRefusal, PeerHandlers } from '../../peer-transport.js';
 import { isPlacement } from '../new-group.js';
+import { conditionIn } from '../peers/node-condition.js';
 import { decodeMessage } from '../replica/raft-codec.js';
 import { replaceLeadersOn, wakeGroupsOf, wakeUnder } from '../replica/waking.js';
 import type { NodeCore } from './node-core.js';
@@ -97,13 +98,7 @@ function takeFrame(
           damagedGroups: heartbeat.damagedGroups ?? [],
           sentMs: heartbeat.sentMs ?? 0,
           quick: heartbeat.quick ?? false,
-          condition: {
-            lowOnDisk: heartbeat.lowOnDisk ?? false,
-            diskFull: heartbeat.diskFull ?? false,
-            diskExhausted: heartbeat.diskExhausted ?? false,
-            impaired: heartbeat.impaired ?? false,
-            stopping: heartbeat.stopping ?? false,
-          },
+          condition: conditionIn(heartbeat),
           leadsPlacement: heartbeat.leadsPlacement ?? false,
           echoMs:
             heartbeat.heardIncarnation === core.store.incarnation ? (heartbeat.heardMs ?? 0) : undefined,

@@ -5,10 +5,13 @@
  * Every pair of nodes exchanges heartbeats continuously, so quiesced groups need no heartbeats of their own. Those groups are
  * woken when a peer becomes unresponsive or restarts.
  */
+
 import type { Clock } from '../../../env/env.js';
+import { isOutvoted } from '../../../proto/node-condition.js';
 import type { GroupId } from '../../../raft/ids.js';
 import type { NodeConfig } from '../node-config.js';
 import { AdaptiveTimeout } from './adaptive-timeout.js';
+import { FIT, type NodeCondition } from './node-condition.js';
 
 interface Peer {
   heardMs: number | undefined;
@@ -42,26 +45,6 @@ interface Peer {
    */
   readonly samples: number[];
 }
-
-/** What a node reports about its own fitness to lead. A node of an older version reports nothing, and counts as fit. */
-export interface NodeCondition {
-  readonly lowOnDisk: boolean;
-  /** The node has no space for new data, but it still appends entries. */
-  readonly diskFull: boolean;
-  /** The node has stopped appending entries for lack of space, so it cannot acknowledge any. */
-  readonly diskExhausted: boolean;
-  /** The node's disk has stalled, its clock is suspect, or it is the only slow node. */
-  readonly impaired: boolean;
-  readonly stopping: boolean;
-}
-
-const FIT: NodeCondition = {
-  lowOnDisk: false,
-  diskFull: false,
-  diskExhausted: false,
-  impaired: false,
-  stopping: false,
-};
 
 export interface PeerView {
   readonly nodeId: string;
@@ -359,7 +342,7 @@ export class PeerLiveness {
       heard += 1;
       if (Math.abs(offsetOf(peer, nowMs, wallMs)) > this.#clockOffsetMsMax) far += 1;
     }
-    if (heard > 0) return 2 * far > heard;
+    if (heard > 0) return isOutvoted(far, heard);
     return this.#aheadMs !== undefined && Math.abs(wallMs - nowMs - this.#aheadMs) > this.#clockOffsetMsMax;
   }
 
@@ -399,8 +382,15 @@ export class PeerLiveness {
     return Math.abs(offsetMs) <= this.#clockOffsetMsMax;
   }
 
+  /** True if the node is reachable and its clock is known to differ from ours by more than the allowed offset. */
+  disagrees(nodeId: string): boolean {
+    return (
+      (this.#peers.get(nodeId)?.samples.length ?? 0) > 0 && this.isReachable(nodeId) && !this.agrees(nodeId)
+    );
+  }
+
   /**
-   * Estimates whether a peer considers its own clock suspect. That is the case if its clock differs too much from more than half
+   * Estimates whether a peer considers its own clock suspect, before its next heartbeat can say so. That is the case if its clock differs too much from more than half
    * of the other reachable nodes, including this one.
    */
   isOff(nodeId: string): boolean {
@@ -417,7 +407,7 @@ export class PeerLiveness {
       const between = offsetOf({ samples }, nowMs, wallMs) - offsetMs;
       if (Math.abs(between) > this.#clockOffsetMsMax) far += 1;
     }
-    return 2 * far > heard;
+    return isOutvoted(far, heard);
   }
 
   view(): PeerView[] {

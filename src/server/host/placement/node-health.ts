@@ -1,5 +1,7 @@
 /** Builds the report on this node's own health that is sent to the nodes that host group 0. */
+
 import type { pb } from '../../../proto/index.js';
+import { conditionToWire } from '../../../proto/node-condition.js';
 import type { GroupId } from '../../../raft/ids.js';
 import { recoveriesToWire } from '../../../shard/recoveries.js';
 import type { NodeStore } from '../../../store/node-store.js';
@@ -24,6 +26,7 @@ export function nodeReport(node: ReportedNode): pb.NodeReport.$Properties {
     diskFreeBytes: disk.freeBytes ?? 0,
     diskTotalBytes: disk.totalBytes ?? 0,
     lowOnDisk: disk.low,
+    condition: conditionToWire(node.condition.stated),
     damagedGroups: sorted(node.damaged.keys()),
     snapshotsReceiving: node.installs.groups.size,
     placementRevision: view.revision,

@@ -5,6 +5,7 @@
  * Every replica of group 0 receives the reports, so that a new leader of group 0 knows the cluster as soon as it is elected.
  * Changes are sent immediately, and everything is repeated periodically because frames may be lost.
  */
+
 import type { pb } from '../../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
 import { LEVEL_OF } from '../../../proto/versions.js';
@@ -19,6 +20,7 @@ import type { PeerTransport } from '../../peer-transport.js';
 import type { Proposals } from '../commands/proposals.js';
 import { nodesHosting } from '../hosting-nodes.js';
 import type { GroupChanges } from '../membership/group-changes.js';
+import { laggingVoters } from '../membership/leader-view.js';
 import { CAUGHT_UP_ENTRIES } from '../replica/caught-up.js';
 import { lastSplitOf, unadoptedRequestOf } from '../replica/host-row.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
@@ -194,6 +196,7 @@ export class NodeReports {
       confVersion: meta.epoch.confVersion,
       joint: meta.configuration.votersOutgoing.length > 0,
       notCaughtUp: behind(replica),
+      lagging: laggingVoters(this.node, replica),
       unreachable: meta.members.flatMap(({ replica, node }) =>
         this.node.liveness.isReachable(node) ? [] : [replica],
       ),

@@ -66,7 +66,7 @@ export class PlacementDriving {
     if (placement === undefined || term === undefined) return;
     const { commands, orders } = decides
       ? this.#turn(placement, nowMs)
-      : this.driver.advance(nowMs, this.node.env.clock.wallMs());
+      : this.driver.advance(nowMs, this.node.liveness.clusterWallMs());
     for (const [node, list] of orders) this.#order(node, list);
     if (commands.length === 0) return;
     this.#writing = true;
@@ -90,7 +90,7 @@ export class PlacementDriving {
     const raise = this.#raiser.permit(versions.raise(machine.view, liveness));
     if (raise !== undefined) return { commands: [raise], orders: new Map() };
     if (machine.view.level < LEVEL_OF.operators) return { commands: [], orders: new Map() };
-    const { commands, orders } = this.driver.turn(nowMs, this.node.env.clock.wallMs());
+    const { commands, orders } = this.driver.turn(nowMs, this.node.liveness.clusterWallMs());
     const { store, receivedReports } = this.node;
     const { command } = reconcile(
       meta.recoveryEpoch,
@@ -121,7 +121,14 @@ export class PlacementDriving {
       let answer: PlacementAnswer | undefined;
       try {
         const deadlineMs = env.clock.monotonicMs() + ENTRY_MS;
-        answer = await proposePlacement(placement, env, '', command, deadlineMs);
+        answer = await proposePlacement(
+          placement,
+          env,
+          '',
+          command,
+          deadlineMs,
+          this.node.liveness.clusterWallMs(),
+        );
       } catch (error) {
         env.log.debug({ error: describe(error) }, 'placement command failed'); // the next turn decides again
       }

@@ -10,6 +10,9 @@ export const CAUGHT_UP_ENTRIES = 128;
 
 const SAMPLE_INTERVAL_MS_MIN = 1_000;
 
+/** A voter lags if it lacks an entry that was committed one to two of these intervals ago. A voter that is merely slow does not. */
+const LAG_INTERVAL_MS = 6_000;
+
 interface Follower {
   readonly id: ReplicaId;
   readonly match: LogIndex;
@@ -22,6 +25,20 @@ export class Backlogs {
   #sample = { commit: 0, atMs: Number.NEGATIVE_INFINITY };
   /** The commit index of the sample before the latest one. */
   #dueIndex: LogIndex = 0;
+
+  #lag = { due: 0, commit: 0, atMs: Number.NEGATIVE_INFINITY };
+
+  /** A new leader starts from nothing, because it knows nothing of its followers' logs until they respond. */
+  tickLag(commit: LogIndex, nowMs: number, isLeader: boolean): void {
+    if (!isLeader) this.#lag.due = this.#lag.commit = 0;
+    else if (nowMs - this.#lag.atMs >= LAG_INTERVAL_MS)
+      this.#lag = { due: this.#lag.commit, commit, atMs: nowMs };
+  }
+
+  /** True if a sale that needs the follower's acknowledgement would first wait for a snapshot or for old entries. */
+  lags({ match, state }: Follower & { readonly state: string }): boolean {
+    return state === 'snapshot' || match < this.#lag.due;
+  }
 
   tick(commit: LogIndex, nowMs: number, tickMs: number): void {
     const sample = this.#sample;

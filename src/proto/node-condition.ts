@@ -1,0 +1,79 @@
+/** What a node states about its own ability to work. Its peers, the placement driver and `railkv status` all read this one statement. */
+import type { pb } from './index.js';
+
+/** A fault of a node that still responds. A newer node may state reasons that this list lacks. */
+export type NodeFaultReason =
+  | 'disk-hung'
+  | 'disk-slow'
+  | 'disk-full'
+  | 'disk-exhausted'
+  | 'clock'
+  | 'node-slow';
+
+/** A fault that a node has found in itself. */
+export interface NodeFault {
+  /** The kind of fault. */
+  readonly reason: NodeFaultReason;
+  /** For how long the node has had it, in milliseconds. */
+  readonly forMs: number;
+}
+
+/** A node's statement about its own ability to work. */
+export interface StatedCondition {
+  /** False if the node cannot store entries now, because its disk hangs or has no space at all. */
+  readonly canAcknowledge: boolean;
+  /** False if the node gives its leaderships to any voter that is in a better condition. */
+  readonly shouldLead: boolean;
+  /** The reasons, apart from a shutdown and from disk space that is merely low. */
+  readonly faults: readonly NodeFault[];
+  /** How long the disk takes for a small sync, in milliseconds. It is 0 below about 100 ms. */
+  readonly syncMs: number;
+  /** The peers with which the node cannot exchange messages in both directions. */
+  readonly unreachable: readonly string[];
+  /** The reachable peers whose clocks differ from the node's by more than `limits.clockOffset`. */
+  readonly clockDiffers: readonly string[];
+  /** The reachable peers whose clocks agree with the node's. */
+  readonly clockAgrees: readonly string[];
+}
+
+export const hasFault = (condition: StatedCondition | undefined, ...reasons: NodeFaultReason[]): boolean =>
+  condition?.faults.some(({ reason }) => reasons.includes(reason)) === true;
+
+/** Whether any healthy node would be a better leader, whatever the free space of the two. */
+export const isImpaired = (condition: StatedCondition | undefined): boolean =>
+  hasFault(condition, 'disk-hung', 'disk-slow', 'clock', 'node-slow');
+
+/** A node does not trust its clock if that differs from the clocks of more than half of the peers that it reaches. */
+export const isOutvoted = (differing: number, reached: number): boolean => 2 * differing > reached;
+
+/** @returns undefined for a node of release 0.6 or older, which states nothing */
+export function conditionFromWire(
+  wire: pb.NodeCondition.$Properties | null | undefined,
+): StatedCondition | undefined {
+  if (!wire) return undefined;
+  return {
+    canAcknowledge: wire.canAcknowledge ?? false,
+    shouldLead: wire.shouldLead ?? false,
+    faults: (wire.faults ?? []).map(({ reason, forMs }) => ({
+      reason: reason as NodeFaultReason,
+      forMs: forMs ?? 0,
+    })),
+    syncMs: wire.syncMs ?? 0,
+    unreachable: [...(wire.unreachable ?? [])],
+    clockDiffers: [...(wire.clockDiffers ?? [])],
+    clockAgrees: [...(wire.clockAgrees ?? [])],
+  };
+}
+
+export const conditionToWire = (
+  condition: StatedCondition | undefined,
+): pb.NodeCondition.$Properties | null =>
+  condition === undefined
+    ? null
+    : {
+        ...condition,
+        faults: [...condition.faults],
+        unreachable: [...condition.unreachable],
+        clockDiffers: [...condition.clockDiffers],
+        clockAgrees: [...condition.clockAgrees],
+      };

@@ -1,0 +1,115 @@
+/**
+ * Decides from the nodes' stated conditions whether a group sells, now or after some nodes have stopped. `railkv status` and the
+ * check of a drain share this calculation, and the simulator compares it with attempts to buy. raft/README.md has the quorum rules.
+ */
+import { hasFault, isOutvoted, type StatedCondition } from './node-condition.js';
+
+export interface ClusterFacts {
+  readonly running: readonly string[];
+  /** Undefined for an older node, which counts as fit. */
+  conditionOf(node: string): StatedCondition | undefined;
+  /** Whether a link is known to be broken although neither node states that, as older nodes do not. */
+  isCut?(a: string, b: string): boolean;
+}
+
+/** Replicas are named by their nodes. */
+export interface GroupFacts {
+  readonly voters: readonly string[];
+  readonly ackQuorum: number;
+  readonly leader: string | undefined;
+  /** The voters that neither vote nor acknowledge, such as corrupt ones. */
+  readonly halted: readonly string[];
+  /** The voters that vote, but must catch up before they can acknowledge a sale. */
+  readonly lagging: readonly string[];
+}
+
+/** Whether the group's present leader can acknowledge a sale. */
+export function sellsNow(cluster: ClusterFacts, group: GroupFacts): boolean {
+  const voters = new Voters(cluster, group, []);
+  return group.leader !== undefined && voters.isFit(group.leader) && voters.reachesAckQuorum(group.leader);
+}
+
+/**
+ * Whether the group would sell without the `stopped` nodes, under its present leader or under whichever voter is elected.
+ * @param handOver true if those nodes stop gracefully, so that a leader among them can still vote for its successor
+ */
+export function sellsWithout(
+  cluster: ClusterFacts,
+  group: GroupFacts,
+  stopped: readonly string[],
+  handOver = false,
+): boolean {
+  const after = new Voters(cluster, group, stopped);
+  const { leader } = group;
+  // A fit leader stays for as long as it passes CheckQuorum, even if another voter would reach more replicas.
+  if (leader !== undefined && after.isFit(leader) && after.passesCheckQuorum(leader))
+    return after.reachesAckQuorum(leader);
+  const electors =
+    handOver && (leader === undefined || stopped.includes(leader)) ? new Voters(cluster, group, []) : after;
+  const candidates = group.voters.filter((node) => after.isFit(node) && electors.elect(node));
+  return candidates.length > 0 && candidates.every((node) => after.reachesAckQuorum(node));
+}
+
+class Voters {
+  readonly #running: readonly string[];
+  readonly #electionQuorum: number;
+
+  constructor(
+    private readonly cluster: ClusterFacts,
+    private readonly group: GroupFacts,
+    stopped: readonly string[],
+  ) {
+    this.#running = cluster.running.filter((node) => !stopped.includes(node));
+    const { length } = group.voters;
+    this.#electionQuorum = Math.max(Math.floor(length / 2) + 1, length - group.ackQuorum + 1);
+  }
+
+  /** Whether the node would accept a sale as the leader. A slow one does. */
+  isFit(node: string): boolean {
+    const { clockDiffers = [], clockAgrees = [] } = this.cluster.conditionOf(node) ?? {};
+    const left = (peers: readonly string[]): number =>
+      peers.filter((peer) => this.#running.includes(peer)).length;
+    const trustsClock = !isOutvoted(left(clockDiffers), left(clockDiffers) + left(clockAgrees));
+    return this.#works(node) && this.#storesSales(node) && trustsClock;
+  }
+
+  reachesAckQuorum(leader: string): boolean {
+    return this.#reachedBy(leader).filter((node) => this.#storesSales(node)).length >= this.group.ackQuorum;
+  }
+
+  /** Heartbeats need no disk, so even a node whose disk hangs confirms a leader. */
+  passesCheckQuorum(leader: string): boolean {
+    return this.#reachedBy(leader).length > this.group.voters.length - this.#electionQuorum;
+  }
+
+  elect(candidate: string): boolean {
+    const voting = this.#reachedBy(candidate).filter(
+      (node) => !hasFault(this.cluster.conditionOf(node), 'disk-hung'),
+    );
+    return voting.length >= this.#electionQuorum;
+  }
+
+  #reachedBy(node: string): string[] {
+    return this.group.voters.filter(
+      (voter) => this.#works(voter) && (voter === node || this.#connects(node, voter)),
+    );
+  }
+
+  #connects(a: string, b: string): boolean {
+    const { cluster } = this;
+    const misses = (node: string, peer: string): boolean =>
+      cluster.conditionOf(node)?.unreachable.includes(peer) === true;
+    return !misses(a, b) && !misses(b, a) && cluster.isCut?.(a, b) !== true;
+  }
+
+  #works(node: string): boolean {
+    return this.#running.includes(node) && !this.group.halted.includes(node);
+  }
+
+  #storesSales(node: string): boolean {
+    return (
+      !this.group.lagging.includes(node) &&
+      !hasFault(this.cluster.conditionOf(node), 'disk-hung', 'disk-full')
+    );
+  }
+}

@@ -1,0 +1,141 @@
+/**
+ * Determines this node's condition at every tick, and logs each fault when it begins and ends. This is the only place that judges
+ * the node's own disk, clock and speed.
+ */
+import {
+  hasFault,
+  isImpaired,
+  type NodeFaultReason,
+  type StatedCondition,
+} from '../../../proto/node-condition.js';
+import type { NodeStore } from '../../../store/node-store.js';
+import type { NodeView } from '../node-view.js';
+import { type NodeCondition, nodeConditionOf } from '../peers/node-condition.js';
+import type { DiskSpace } from './disk-space.js';
+import { STALL_MS, SyncProbe } from './sync-probe.js';
+
+export interface JudgedNode extends Pick<NodeView, 'config' | 'env' | 'liveness' | 'stopping'> {
+  readonly store: Pick<NodeStore, 'log' | 'probe'>;
+  readonly disk: Pick<DiskSpace, 'low' | 'full' | 'exhausted'>;
+  readonly neighbours: { readonly peers: readonly string[] };
+}
+
+/** A disk is slow if a sync takes this long, and `SLOW_FACTOR` times as long as at some peer. A peer's time may be a tick too low. */
+const SLOW_SYNC_MS = 300;
+const SLOW_FACTOR = 3;
+const SLOWER_MS = 6_000;
+/** A slow disk counts as slow for this long after it has recovered, so that leaderships do not swing back and forth. */
+const RECOVERED_MS = 20_000;
+/** A peer that has just started connects to the nodes one after another, so a broken link counts only after this time. */
+const BROKEN_LINK_MS = 4_000;
+
+export class OwnCondition {
+  readonly #probe: SyncProbe;
+  /** When each present fault began, on the monotonic clock. */
+  readonly #since = new Map<NodeFaultReason, number>();
+  /** When the disk was last about as fast as those of its peers. */
+  #keptUpMs = 0;
+  #slowUntilMs = Number.NEGATIVE_INFINITY;
+  /** When this node last reached as many nodes as each of its fit peers. */
+  #connectedMs = Number.NEGATIVE_INFINITY;
+  #stated: Omit<StatedCondition, 'shouldLead'> = {
+    canAcknowledge: true,
+    faults: [],
+    syncMs: 0,
+    unreachable: [],
+    clockDiffers: [],
+    clockAgrees: [],
+  };
+
+  constructor(private readonly node: JudgedNode) {
+    this.#probe = new SyncProbe(node.env, node.config.limits.tickMs, node.store.probe);
+  }
+
+  get current(): NodeCondition {
+    const { disk, stopping } = this.node;
+    const stated = {
+      ...this.#stated,
+      shouldLead: this.#stated.faults.length === 0 && !disk.low && !stopping,
+    };
+    return nodeConditionOf({ lowOnDisk: disk.low, impaired: isImpaired(stated), stopping }, stated);
+  }
+
+  /** For the path of a command, on which `current` would allocate. */
+  get diskHung(): boolean {
+    return this.#since.has('disk-hung');
+  }
+
+  tick(nowMs: number): void {
+    const { liveness, disk, store, neighbours } = this.node;
+    this.#probe.tick(nowMs);
+    const { stalledMs } = store.log;
+    const syncMs = Math.max(this.#probe.syncMs, stalledMs > STALL_MS ? Math.round(stalledMs) : 0);
+    if (syncMs < SLOW_SYNC_MS || !this.#hasFasterPeer(syncMs)) this.#keptUpMs = nowMs;
+    // When all disks slow down together, the nodes notice it at different moments, so the difference must last.
+    else if (stalledMs > STALL_MS || nowMs - this.#keptUpMs >= SLOWER_MS)
+      this.#slowUntilMs = nowMs + RECOVERED_MS;
+    const { hangs } = this.#probe;
+    this.#note('disk-hung', hangs, nowMs);
+    this.#note('disk-slow', !hangs && nowMs < this.#slowUntilMs, nowMs);
+    this.#note('disk-exhausted', disk.exhausted, nowMs);
+    this.#note('disk-full', disk.full, nowMs);
+    this.#note('clock', liveness.clockSuspect(), nowMs);
+    this.#note('node-slow', liveness.isSlowAlone(), nowMs);
+    const { peers } = neighbours;
+    const unreachable = peers.filter((peer) => !liveness.isInContact(peer));
+    this.#stated = {
+      canAcknowledge: !hangs && !disk.exhausted,
+      faults: [...this.#since].map(([reason, sinceMs]) => ({ reason, forMs: Math.round(nowMs - sinceMs) })),
+      syncMs,
+      unreachable,
+      clockDiffers: peers.filter((peer) => liveness.disagrees(peer)),
+      clockAgrees: peers.filter((peer) => liveness.agrees(peer)),
+    };
+    const reachesMore = (peer: NodeCondition): boolean =>
+      (peer.stated?.unreachable.length ?? peers.length) < unreachable.length;
+    if (unreachable.length === 0 || !this.#fitPeers().some(reachesMore)) this.#connectedMs = nowMs;
+  }
+
+  /**
+   * Whether a caller that cannot route by itself should use another node: this one is impaired or cannot reach every leader, and a
+   * reachable peer is better off. Lack of space does not count, because a full node still forwards calls.
+   */
+  get hasBetterPeer(): boolean {
+    const isPartlyCut =
+      this.node.env.clock.monotonicMs() - this.#connectedMs > BROKEN_LINK_MS &&
+      this.#stated.unreachable.length > 0;
+    return (isPartlyCut || this.current.impaired) && this.#fitPeers().length > 0;
+  }
+
+  #fitPeers(): NodeCondition[] {
+    return this.#reachablePeers().filter(({ impaired, stopping }) => !impaired && !stopping);
+  }
+
+  #reachablePeers(): NodeCondition[] {
+    const { liveness, neighbours } = this.node;
+    return neighbours.peers
+      .filter((peer) => liveness.isReachable(peer))
+      .map((peer) => liveness.conditionOf(peer));
+  }
+
+  /** An older peer states no time, so only a stall counts against it. */
+  #hasFasterPeer(syncMs: number): boolean {
+    const { tickMs } = this.node.config.limits;
+    return this.#reachablePeers().some(({ stated, impaired }) =>
+      stated === undefined
+        ? syncMs >= STALL_MS && !impaired
+        : !hasFault(stated, 'disk-hung') && syncMs >= SLOW_FACTOR * (stated.syncMs + tickMs),
+    );
+  }
+
+  #note(reason: NodeFaultReason, isPresent: boolean, nowMs: number): void {
+    if (isPresent === this.#since.has(reason)) return;
+    if (isPresent) this.#since.set(reason, nowMs);
+    else this.#since.delete(reason);
+    // disk-space.ts logs its stages with their figures.
+    if (reason === 'disk-full' || reason === 'disk-exhausted') return;
+    const { log } = this.node.env;
+    if (isPresent) log.warn({ reason, syncMs: this.#probe.syncMs }, 'this node is unfit to lead');
+    else log.info({ reason }, 'a fault of this node has ended');
+  }
+}

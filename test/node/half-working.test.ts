@@ -1,0 +1,108 @@
+/** Tests nodes that respond but cannot work as they should. `test/sim/lasting/` combines such faults at random. */
+import { afterEach, expect, it } from 'vitest';
+import type { RailkvClient } from '../../src/client/index.js';
+import { needsAttention } from '../../src/health/problems.js';
+import { askStatus } from '../../src/health/status.js';
+import type { Cluster, SimNode } from '../sim/cluster.js';
+import { setSyncMs } from '../sim/lasting/lasting-faults.js';
+import { purchase } from '../sim/sample-commands.js';
+import { PROMPT_DISK } from '../sim/sim-disk.js';
+import { connect } from '../sim/split-world.js';
+import { trainOnSale } from '../sim/train-on-sale.js';
+
+let cluster: Cluster;
+let group: number;
+let client: RailkvClient;
+
+afterEach(() => cluster.shutDown());
+
+async function begin(ackQuorum = 2): Promise<SimNode> {
+  ({ cluster, group } = await trainOnSale({ ackQuorum }));
+  client = await connect(cluster, 'tests');
+  return await cluster.waitForLeader(group);
+}
+
+async function status() {
+  const { problems, availability } = await cluster.finish(askStatus(client, {}));
+  return {
+    ...availability,
+    found: problems.filter(needsAttention).map(({ kind, subject }) => `${kind} ${subject}`),
+  };
+}
+
+const terms = (): unknown[] => [0, 1, group].map((each) => cluster.leaderOf(each)?.replica(each)?.term);
+const outageOf = async (node: string): Promise<unknown> =>
+  (await cluster.finish(client.operations.drain(node, { dryRun: true }))).arithmetic?.outage;
+
+it('an idle node whose disk hangs is named, counts for no quorum, and blocks the drain of another node', async () => {
+  await begin();
+  setSyncMs(cluster.node('n3'), 1e9);
+  await cluster.run(15_000);
+  expect(await status()).toMatchObject({
+    canBuy: 'yes',
+    singlePointsOfFailure: ['n1', 'n2'],
+    found: ['disk-hung n3'],
+  });
+  expect(cluster.node('n3').running.figures()).toMatchObject({
+    canAcknowledge: 0,
+    shouldLead: 0,
+    groupsLed: 0,
+  });
+  expect(cluster.nodes.map(({ running }) => running.isCutOff())).toEqual([false, false, true]);
+  expect(await outageOf('n1')).toContain('n3 has a disk that does not complete its writes');
+  expect(await outageOf('n3')).toBe('');
+});
+
+it('a leader refuses a sale that needs a hung disk, instead of leaving its outcome unknown', async () => {
+  const leader = await begin(3);
+  setSyncMs(cluster.nodes.find((node) => node !== leader)!, 1e9);
+  await cluster.run(15_000);
+  const { failure } = await cluster.execute(group, purchase(cluster.time.nowMs, 'late'));
+  expect(failure?.reason).toBe('ACK_QUORUM_AWAY');
+  expect(await status()).toMatchObject({
+    canBuy: 'no',
+    found: expect.arrayContaining([`sales-refused group ${group}`]),
+  });
+});
+
+it('a wrong clock makes the other two nodes essential', async () => {
+  await begin();
+  cluster.node('n3').clock.offsetMs = 8_000;
+  await cluster.run(5_000);
+  expect(await status()).toMatchObject({ singlePointsOfFailure: ['n1', 'n2'], found: ['clock n3'] });
+  expect(await outageOf('n1')).toContain('n3 has a wrong clock');
+  cluster.node('n1').kill();
+  await cluster.run(5_000);
+  expect(await status()).toMatchObject({
+    canBuy: 'no',
+    found: expect.arrayContaining(['clock n2', 'clock n3']),
+  });
+});
+
+it('leaders leave a slow disk, stay away while it comes and goes, and return once it has recovered', async () => {
+  const slow = await begin();
+  setSyncMs(slow, 2_000);
+  await cluster.run(25_000);
+  expect(slow.running.figures().groupsLed).toBe(0);
+  expect(await status()).toMatchObject({ singlePointsOfFailure: [], found: [`disk-slow ${slow.id}`] });
+  const before = terms();
+  for (let round = 0; round < 3; round += 1) {
+    slow.store.weather = PROMPT_DISK;
+    await cluster.run(4_000);
+    setSyncMs(slow, 2_000);
+    await cluster.run(20_000);
+  }
+  expect(terms()).toEqual(before);
+  slow.store.weather = PROMPT_DISK;
+  await cluster.until(() => cluster.leaderOf(group) === slow, 'it leads again', 120_000);
+});
+
+it('equally slow disks move no leader and take no node out of service', async () => {
+  await begin();
+  const before = terms();
+  for (const node of cluster.nodes) setSyncMs(node, 2_000);
+  await cluster.run(40_000);
+  expect(terms()).toEqual(before);
+  expect(cluster.nodes.map(({ running }) => running.isCutOff())).toEqual([false, false, false]);
+  expect((await status()).found).toEqual([]);
+});

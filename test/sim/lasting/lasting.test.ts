@@ -1,0 +1,10 @@
+import { expect, it } from 'vitest';
+import { simulateLasting } from './lasting.js';
+
+it.each([5, 6, 7, 10, 11, 18, 19, 21, 22, 29])(
+  'the status is true while the faults of seed %i last',
+  async (seed) => {
+    const { failure } = await simulateLasting(seed);
+    expect(failure, `npm run sim -- --lasting --seed ${seed}`).toBeUndefined();
+  },
+);
