@@ -106,3 +106,28 @@ it('equally slow disks move no leader and take no node out of service', async ()
   expect(cluster.nodes.map(({ running }) => running.isCutOff())).toEqual([false, false, false]);
   expect((await status()).found).toEqual([]);
 });
+
+it('a stall of all disks at once moves no leader and blames no disk', async () => {
+  await begin();
+  const before = terms();
+  for (let round = 0; round < 4; round += 1) {
+    for (const { store } of cluster.nodes) store.stalledUntilMs = cluster.time.nowMs + 4_500;
+    await cluster.execute(group, purchase(cluster.time.nowMs, `stalled-${round}`));
+    await cluster.run(2_700);
+    expect((await status()).found).toEqual([]);
+  }
+  expect(terms()).toEqual(before);
+});
+
+it('a machine that was paused during a write does not blame its disk', async () => {
+  const leader = await begin();
+  const follower = cluster.nodes.find((node) => node !== leader)!;
+  follower.store.stalledUntilMs = cluster.time.nowMs + 5_500;
+  await cluster.execute(group, purchase(cluster.time.nowMs, 'paused'));
+  follower.clock.gate.pause();
+  await cluster.run(5_000);
+  follower.clock.gate.resume();
+  await cluster.run(5_000);
+  expect((await status()).found).toEqual([]);
+  expect(follower.running.isCutOff()).toBe(false);
+});

@@ -67,14 +67,11 @@ export class OwnCondition {
 
   tick(nowMs: number): void {
     const { liveness, disk, store, neighbours } = this.node;
-    this.#probe.tick(nowMs);
-    const { stalledMs } = store.log;
-    const syncMs = Math.max(this.#probe.syncMs, stalledMs > STALL_MS ? Math.round(stalledMs) : 0);
+    this.#probe.tick(nowMs, store.log.stalledMs);
+    const { syncMs, isLogStalled, hangs } = this.#probe;
     if (syncMs < SLOW_SYNC_MS || !this.#hasFasterPeer(syncMs)) this.#keptUpMs = nowMs;
     // When all disks slow down together, the nodes notice it at different moments, so the difference must last.
-    else if (stalledMs > STALL_MS || nowMs - this.#keptUpMs >= SLOWER_MS)
-      this.#slowUntilMs = nowMs + RECOVERED_MS;
-    const { hangs } = this.#probe;
+    else if (isLogStalled || nowMs - this.#keptUpMs >= SLOWER_MS) this.#slowUntilMs = nowMs + RECOVERED_MS;
     this.#note('disk-hung', hangs, nowMs);
     this.#note('disk-slow', !hangs && nowMs < this.#slowUntilMs, nowMs);
     this.#note('disk-exhausted', disk.exhausted, nowMs);

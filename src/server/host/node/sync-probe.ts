@@ -2,8 +2,8 @@
  * Times a small sync outside the log every two seconds, so that a node knows the state of its disk even while it is idle, and so that
  * all nodes compare the same operation whatever their load.
  *
- * The wait is counted in ticks and not read from the clock. A busy process skips ticks, so it does not blame its disk for a result
- * that it was too busy to collect.
+ * Waits are counted in ticks and not read from the clock, and so is the wait for a write of the log. A busy or paused process skips
+ * ticks, so it does not blame its disk for a result that it could not collect.
  */
 import { endProcess } from '../../../env/end-process.js';
 import type { Env } from '../../../env/env.js';
@@ -12,8 +12,10 @@ import type { DiskProbe } from '../../../store/engine.js';
 const PAUSE_MS = 2_000;
 /** The fastest of this many syncs counts, so that a single slow one means nothing. */
 const SAMPLES = 3;
-/** A single sync counts as soon as it has taken this long. */
+/** A single write of the log that takes longer than this is a stall. */
 export const STALL_MS = 3_000;
+/** A wait in progress is stated from this length on, so that the peers know of it before they judge a stall that they share. */
+const STATED_WAIT_MS = 1_000;
 /** A client has given up by this time, so the disk is of no use for a sale. */
 const HUNG_MS = 10_000;
 
@@ -22,6 +24,7 @@ export class SyncProbe {
   /** The ticks since the sync in progress began, or undefined during the pause. */
   #ticks: number | undefined;
   #nextMs = 0;
+  #logWaitedMs = 0;
 
   constructor(
     private readonly env: Env,
@@ -30,7 +33,12 @@ export class SyncProbe {
   ) {}
 
   get syncMs(): number {
-    return Math.max(Math.min(...this.#samples), this.#waitedMs >= STALL_MS ? this.#waitedMs : 0);
+    const waitedMs = Math.max(this.#waitedMs, this.#logWaitedMs);
+    return Math.max(Math.min(...this.#samples), waitedMs >= STATED_WAIT_MS ? waitedMs : 0);
+  }
+
+  get isLogStalled(): boolean {
+    return this.#logWaitedMs > STALL_MS;
   }
 
   get hangs(): boolean {
@@ -42,7 +50,9 @@ export class SyncProbe {
     return Math.max(0, (this.#ticks ?? 0) - 1) * this.tickMs;
   }
 
-  tick(nowMs: number): void {
+  /** @param logWriteMs the time since the log began its write in progress, or 0 if there is none */
+  tick(nowMs: number, logWriteMs: number): void {
+    this.#logWaitedMs = Math.min(Math.round(logWriteMs), this.#logWaitedMs + this.tickMs);
     if (this.#ticks !== undefined) this.#ticks += 1;
     if (this.#ticks !== undefined || this.probe === undefined || nowMs < this.#nextMs) return;
     this.#ticks = 0;
