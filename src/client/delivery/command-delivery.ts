@@ -24,6 +24,8 @@ import { refusalError, unknownError } from './unknown-outcome.js';
 
 /** A leader that does not respond within this time is presumed dead, and the same bytes are sent to the next leader. */
 const ATTEMPT_MS = 3_000;
+/** After two attempts without a response, a command gets this long for each further one, because its group may be merely slow. */
+const PATIENT_ATTEMPT_MS = 8_000;
 /**
  * The last part of a call's timeout is reserved for a GetOutcome request, which asks whether an unanswered command ran. These
  * constants are the reserved fraction of the timeout, and the maximum reserved time.
@@ -169,6 +171,8 @@ export class CommandDelivery {
   #send(command: Command, deadline: Deadline, first?: FailedAttempt): Promise<Answer> {
     const { key } = command.subject;
     const { directory, paths } = this.context;
+    const { clock } = this.context.env;
+    const patientFromMs = clock.monotonicMs() + (first === undefined ? 2 : 1) * ATTEMPT_MS;
     const to = (route: Route, path: LeaderPath): Destination<Answer> =>
       path.forwardTo === undefined
         ? new DeliveryAttempt(this, command, route, path.address, deadline.signal)
@@ -177,7 +181,10 @@ export class CommandDelivery {
       this.context,
       deadline,
       {
-        attemptTimeoutMs: attemptMsWithin(deadline, ATTEMPT_MS),
+        get attemptTimeoutMs() {
+          const isPatient = command.maybeDone && clock.monotonicMs() >= patientFromMs;
+          return attemptMsWithin(deadline, isPatient ? PATIENT_ATTEMPT_MS : ATTEMPT_MS);
+        },
         choose: async (tried) => {
           const route = await this.router.routeFor(key, deadline);
           const known = paths.to(route.group, tried);
