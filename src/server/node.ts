@@ -252,8 +252,11 @@ export class RailNode implements NodeRef {
     core.stopping = true;
     const { clock, log } = core.env;
     const untilMs = clock.monotonicMs() + HAND_OVER_MS;
+    const led = [...core.host.replicas()].filter(({ isLeader }) => isLeader);
     for (;;) {
-      const left = core.leadership.shed();
+      // A successor may need this node's vote, which leaves only once it is synced.
+      const electing = led.filter(({ closed, leader }) => !closed && leader === 0).length;
+      const left = core.leadership.shed() + electing;
       if (left === 0) return;
       if (clock.monotonicMs() >= untilMs) {
         log.warn({ groups: left }, 'leadership transfer timed out; stopping while still the leader');

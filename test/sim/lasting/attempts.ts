@@ -52,10 +52,10 @@ export class Attempts {
     });
   }
 
-  /** Returns the groups in which one of two attempts succeeds. */
+  /** Returns the groups in which one of two attempts succeeds. The second is patient, because a slow voter still counts. */
   async selling(groups: readonly number[] = this.groups): Promise<number[]> {
     const sells = async (group: number): Promise<boolean> =>
-      Number.isFinite(await this.sdk(group)) || Number.isFinite(await this.sdk(group));
+      Number.isFinite(await this.sdk(group)) || Number.isFinite(await this.sdk(group, 3 * TIMEOUT_MS));
     const results = await this.cluster.finish(Promise.all(groups.map(sells)));
     return groups.filter((_, at) => results[at]);
   }

@@ -9,8 +9,6 @@ export interface FaultTarget {
   readonly node: SimNode;
   /** Another node that no fault has affected yet. */
   readonly other: SimNode;
-  /** Whether clients must reach some node through its peers. Such a call ends after 3 s, which two slow syncs must fit into. */
-  readonly isForwarding: boolean;
   /** Writes to every group, so that the logs grow. */
   write(): Promise<void>;
 }
@@ -42,8 +40,8 @@ export const LASTING_FAULTS: Readonly<
     else node.store.stalledUntilMs = NEVER_MS;
     return on(node);
   },
-  'slow disk': ({ node, random, isForwarding }) => {
-    setSyncMs(node, random.pick([500, 1_000, isForwarding ? 1_000 : 2_000]));
+  'slow disk': ({ node, random }) => {
+    setSyncMs(node, random.pick([500, 1_000, 2_000]));
     return slowing(node);
   },
   'full disk': ({ node, random }) => {

@@ -48,12 +48,17 @@ class LastingScene extends Scene {
     this.#isBusy = random.chance(0.5);
     const buying = Promise.all(this.#attempts.groups.map((group) => this.#keepBuying(group)));
     await cluster.run(JUDGED_AFTER_MS);
-    const status = await cluster.finish(askStatus(this.#client, {}));
+    let status = await cluster.finish(askStatus(this.#client, {}));
     this.#checkNames(status);
+    const terms = this.#terms();
     this.#isBusy = false;
     await cluster.finish(buying);
     const selling = await this.#attempts.selling();
     const truth = selling.length === 0 ? 'no' : selling.length < leaders.size ? 'partly' : 'yes';
+    if (truth !== status.availability.canBuy && this.#terms() !== terms) {
+      this.happened('verdict: asked again, because a leader was elected during the attempts');
+      status = await cluster.finish(askStatus(this.#client, {}));
+    }
     this.happened(`verdict: canBuy is ${status.availability.canBuy}`);
     if (truth !== status.availability.canBuy)
       this.#fail('CanBuyIsTrue', `groups ${selling.join(', ') || 'none'} sell`, status);
@@ -92,6 +97,10 @@ class LastingScene extends Scene {
     await cluster.run(random.between(1_000, 5_000));
   }
 
+  #terms(): string {
+    return this.#attempts.groups.map((group) => this.#cluster.leaderOf(group)?.replica(group)?.term).join();
+  }
+
   /** A node judges its own health only while it is polled, as `railkv serve` does. */
   #pollHealth(): void {
     const { time } = this.#cluster;
@@ -117,7 +126,6 @@ class LastingScene extends Scene {
     );
     // A node can miss writes only while the others sell, so that fault comes first.
     kinds.sort(([a], [b]) => Number(b.includes('snapshots')) - Number(a.includes('snapshots')));
-    const isForwarding = kinds.some(([kind]) => kind.includes('clients'));
     for (const [kind, begin] of kinds) {
       const [node, other] = [free.shift(), free.at(-1)];
       if (node === undefined || other === undefined) continue;
@@ -126,7 +134,6 @@ class LastingScene extends Scene {
         random,
         node,
         other,
-        isForwarding,
         write: () => this.#fillLogs(),
       });
       const name = `${kind} (${fault.nodes.map(({ id }) => id).join(', ')})`;
@@ -218,10 +225,9 @@ class LastingScene extends Scene {
     this.happened('verdict: a healthy quorum must sell quickly');
     const ways = [
       ['the SDK', () => attempts.sdk(group)] as const,
-      // With an ack quorum of 1, a node that is cut off keeps selling in its own groups, and so stays in service.
-      ...serving
-        .filter((node) => this.#ackQuorum > 1 || !this.#isIsolated(node))
-        .map((node) => [`a typed call to ${node.id}`, () => attempts.typed(group, node)] as const),
+      ...(this.#cluster.live().some((node) => this.#sellsAlone(node)) ? [] : serving).map(
+        (node) => [`a typed call to ${node.id}`, () => attempts.typed(group, node)] as const,
+      ),
     ];
     if (serving.length === 0 && cluster.nodes.every(({ id }) => !cluster.network.isCut(id, CLIENTS)))
       this.#fail('SalesAreQuick', 'no node is in service', status);
@@ -232,7 +238,12 @@ class LastingScene extends Scene {
     }
   }
 
-  #isIsolated({ id }: SimNode): boolean {
+  /**
+   * With an ack quorum of 1, an isolated leader keeps selling. No other node can forward to it, and the placement driver cannot tell
+   * it from a dead node.
+   */
+  #sellsAlone({ id }: SimNode): boolean {
+    if (this.#ackQuorum > 1) return false;
     const { network } = this.#cluster;
     return this.#cluster
       .live()
@@ -249,6 +260,7 @@ class LastingScene extends Scene {
     const candidates = shuffled(random, cluster.live()).sort((a, b) => isFaulty(a) - isFaulty(b));
     const way = random.pick(['a crash', 'a drain']);
     for (const node of candidates) {
+      if (way === 'a drain' && this.#sellsAlone(node)) continue;
       if (way === 'a crash' ? needed.includes(node.id) : !(await this.#drain(node))) continue;
       this.note(`${node.id} stops after ${way}`);
       if (node.up) node.kill();
@@ -274,7 +286,10 @@ class LastingScene extends Scene {
     );
     if (dryRun === undefined || dryRun.arithmetic?.outage) return false;
     await cluster.finish(operations.drain(node.id, { timeoutMs: 5_000 }).catch(ifRailkv));
-    await cluster.run(4_000);
+    // The command returns once other nodes lead the groups, or once it is clear that none can.
+    const isDrained = (): boolean =>
+      this.#attempts.groups.every((group) => (cluster.leaderOf(group) ?? node) !== node);
+    await cluster.time.runUntil(cluster.time.nowMs + 20_000, isDrained);
     void node.stop();
     await cluster.time.runUntil(cluster.time.nowMs + 5_000, () => !node.up);
     return true;

@@ -13,6 +13,14 @@ const HALF_LIFE_MS = 10_000;
 /** A delay of more than this many election timeouts was an outage. It is ignored, because it does not indicate the normal speed. */
 const OUTAGE_TIMEOUTS = 10;
 
+/** Returns the factor that one delay calls for. */
+export function factorFor(delayMs: number, timeoutMs: number): number {
+  const timeouts = delayMs / timeoutMs;
+  return timeouts > OUTAGE_TIMEOUTS
+    ? 1
+    : Math.min(FACTOR_MAX, Math.max(1, ROUND_TRIPS_PER_TIMEOUT * timeouts));
+}
+
 export class AdaptiveTimeout {
   /**
    * The factor by which timeouts are stretched, at least 1. It changes only when a delay is recorded, so it does not decay while
@@ -27,9 +35,7 @@ export class AdaptiveTimeout {
   /** Records an observed delay. @param nowMs the monotonic time */
   recordDelay(delayMs: number, nowMs: number): void {
     const remembered = this.factor * 0.5 ** ((nowMs - this.#seenMs) / HALF_LIFE_MS);
-    const timeouts = delayMs / this.timeoutMs;
-    const needed = timeouts > OUTAGE_TIMEOUTS ? 1 : ROUND_TRIPS_PER_TIMEOUT * timeouts;
-    this.factor = Math.min(FACTOR_MAX, Math.max(1, remembered, needed));
+    this.factor = Math.max(remembered, factorFor(delayMs, this.timeoutMs));
     this.#seenMs = nowMs;
   }
 }

@@ -10,7 +10,7 @@ import type { Clock } from '../../../env/env.js';
 import { isOutvoted } from '../../../proto/node-condition.js';
 import type { GroupId } from '../../../raft/ids.js';
 import type { NodeConfig } from '../node-config.js';
-import { AdaptiveTimeout } from './adaptive-timeout.js';
+import { AdaptiveTimeout, factorFor } from './adaptive-timeout.js';
 import { FIT, type NodeCondition } from './node-condition.js';
 
 interface Peer {
@@ -179,6 +179,16 @@ export class PeerLiveness {
     return peer?.heardMs === undefined || peer.silent ? undefined : peer.patience.factor;
   }
 
+  /**
+   * Like `patienceWith`, for a response that the peer must first sync to its disk. It is also undefined for a quick peer that does
+   * not receive this node's messages, because its vote never comes.
+   */
+  patienceWithVote(nodeId: string): number | undefined {
+    const patience = this.patienceWith(nodeId);
+    if (patience === undefined || (patience === 1 && !this.isInContact(nodeId))) return undefined;
+    return Math.max(patience, factorFor(this.conditionOf(nodeId).stated?.syncMs ?? 0, this.#silenceMs));
+  }
+
   notePlacementLeader(): void {
     this.#placementLeaderMs = this.clock.monotonicMs();
   }
@@ -203,7 +213,7 @@ export class PeerLiveness {
 
   /** True if the timeouts of no reachable peer are stretched. */
   areAllQuick(): boolean {
-    return [...this.#peers.keys()].every((nodeId) => (this.patienceWith(nodeId) ?? 1) === 1);
+    return [...this.#peers.keys()].every((nodeId) => (this.patienceWithVote(nodeId) ?? 1) === 1);
   }
 
   /**

@@ -8,7 +8,11 @@ import type { ReplicaNode } from './replica-host.js';
 function paceWith(patience: Readonly<Record<string, number>>, leaderNode: string | undefined, disk = 1) {
   const members = new Map(['self', 'a', 'b', 'learner'].map((node, at) => [at, { node }]));
   const raft = { configuration: { voters: [0, 1, 2], ackQuorum: 2 } };
-  const node = { config: { limits: HOST_LIMITS }, liveness: { patienceWith: (id: string) => patience[id] } };
+  const liveness = {
+    patienceWith: (id: string) => patience[id],
+    patienceWithVote: (id: string) => patience[`vote of ${id}`] ?? patience[id],
+  };
+  const node = { config: { limits: HOST_LIMITS }, liveness };
   return paceOf(
     { members, leaderNode, raft } as unknown as HostedReplica,
     node as unknown as ReplicaNode,
@@ -20,6 +24,11 @@ it('elections wait for a slow voter only where it leads or its vote is needed, a
   expect(paceWith({ a: 1, b: 4, learner: 6 }, 'a').election).toBe(1);
   expect(paceWith({ a: 1, b: 4 }, 'b').election).toBe(1 / 4);
   expect(paceWith({ b: 4, learner: 1 }, undefined).election).toBe(1 / 4);
+});
+
+it("an election waits for a needed voter's slow disk, but the timeout for a leader does not", () => {
+  expect(paceWith({ b: 1, 'vote of b': 6 }, undefined).election).toBe(1 / 6);
+  expect(paceWith({ b: 1, 'vote of b': 6 }, 'b').election).toBe(1);
 });
 
 it('heartbeats are sent twice in an election timeout, however slow the peers are', () => {

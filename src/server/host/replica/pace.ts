@@ -23,7 +23,9 @@ export function paceOf(
   const { voters, ackQuorum } = raft.configuration;
   const others: number[] = [];
   for (const voter of voters) {
-    const patience = liveness.patienceWith(members.get(voter)?.node ?? '');
+    const node = members.get(voter)?.node ?? '';
+    // A vote waits for the voter's disk, which the round trip of a heartbeat does not show.
+    const patience = leaderNode === undefined ? liveness.patienceWithVote(node) : liveness.patienceWith(node);
     if (patience === undefined) continue;
     // This is an insertion sort, because it runs for every group at every tick, and `sort` is slow for so few numbers.
     let at = others.length;
