@@ -39,7 +39,7 @@ function statedProblem(
       return problem(
         reason,
         `the disk of ${nodeId} does not complete its writes, so the node can neither acknowledge a sale nor vote`,
-        `${WAIT}; check ${disk} and the kernel log; if the disk is lost, stop the node and replace it: docs/operations.md#a-node-that-half-works`,
+        `${WAIT}; check ${disk} and the kernel log; if the disk is lost, kill the node and replace it: docs/operations.md#a-node-that-half-works`,
       );
     case 'disk-slow':
       return problem(

@@ -71,6 +71,8 @@ it('a wrong clock makes the other two nodes essential', async () => {
   await cluster.run(5_000);
   expect(await status()).toMatchObject({ singlePointsOfFailure: ['n1', 'n2'], found: ['clock n3'] });
   expect(await outageOf('n1')).toContain('n3 has a wrong clock');
+  const { arithmetic } = await cluster.finish(client.operations.drain('n1', { dryRun: true }));
+  expect(arithmetic?.groups[0]?.text).toMatch(/2 of 3 .* selling stops .*, because too few of them are fit$/);
   cluster.node('n1').kill();
   await cluster.run(5_000);
   expect(await status()).toMatchObject({

@@ -66,7 +66,7 @@ export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
   CHANGE_SUPERSEDED:
     'check the wanted state and the latest requests: railkv group show GROUP; then repeat the command if it is still needed',
   WOULD_STOP_SALES:
-    'start or undrain the other nodes first (railkv status), or accept the outage with --allow-outage',
+    'start, undrain or repair the other nodes first (railkv status), or accept the outage with --allow-outage',
   NODE_STATE_CONFLICT: "check the node's state: railkv node show NODE",
   NOT_ENOUGH_NODES:
     'add a machine: railkv serve --join HOST:PORT --data DIR --peer HOST:PORT --client HOST:PORT; if you only want to restart a node, railkv node drain NODE is enough',

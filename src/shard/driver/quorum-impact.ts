@@ -104,7 +104,12 @@ function sum(
         ? ''
         : nodeOf(replicaTarget(picture, settings, group, node));
   const fewer = wantedAfter > 0 ? `; it continues with ${wantedAfter} replicas on the remaining nodes` : '';
-  const text = `group ${group.group}: ${alive} of ${voters.length} voters are reachable without ${node}, and a sale needs ${needed}: selling ${goesOn ? 'continues' : 'stops'} while it is unavailable${alive >= needed && alive < election ? `, ${goesOn ? 'but' : 'because'} no leader can be elected (that needs ${election} voters)` : ''}${fewer}`;
+  const unfit = goesOn ? '' : ', because too few of them are fit';
+  const caveat =
+    alive < election
+      ? `, ${goesOn ? 'but' : 'because'} no leader can be elected (that needs ${election} voters)`
+      : unfit;
+  const text = `group ${group.group}: ${alive} of ${voters.length} voters are reachable without ${node}, and a sale needs ${needed}: selling ${goesOn ? 'continues' : 'stops'} while it is unavailable${alive >= needed ? caveat : ''}${fewer}`;
   return {
     group: group.group,
     voters: voters.length,
