@@ -26,6 +26,11 @@ export const servedAt = ({ address, forwardTo }: LeaderPath): string => forwardT
 export class LeaderPaths {
   /** For each address that lacks the method Forward, the monotonic time in milliseconds until which it is not asked again. */
   readonly #tooOldUntilMs = new Map<string, number>();
+  /**
+   * The last node that could not reach a leader. Another is preferred even if the call has already tried it, because the only node
+   * that reaches the leader may be the one that has just named it.
+   */
+  #failedForwarder: string | undefined;
 
   constructor(
     private readonly transport: ClientTransport,
@@ -45,7 +50,8 @@ export class LeaderPaths {
     const able = [...directory.nodes.values()].filter(
       (each) => !directory.isUnavailable(each) && (this.#tooOldUntilMs.get(each) ?? nowMs) <= nowMs,
     );
-    const address = directory.pick(able, tried);
+    const preferred = able.filter((each) => each !== this.#failedForwarder);
+    const address = directory.pick(preferred.length > 0 ? preferred : able, tried);
     return address === undefined ? undefined : { address, forwardTo: { nodeId, address: leader } };
   }
 
@@ -75,6 +81,7 @@ export class LeaderPaths {
 
   #forwardingError(error: RailkvError, address: string): RailkvError {
     const cause = { cause: error };
+    if (error.reason === 'NO_LEADER') this.#failedForwarder = address;
     if (error.reason === 'NOT_IMPLEMENTED') {
       this.#tooOldUntilMs.set(address, this.clock.monotonicMs() + TOO_OLD_MS);
       return new RailkvError(
