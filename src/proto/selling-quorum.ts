@@ -19,7 +19,7 @@ export interface GroupFacts {
   readonly leader: string | undefined;
   /** The voters that neither vote nor acknowledge, such as corrupt ones. */
   readonly halted: readonly string[];
-  /** The voters that vote, but must catch up before they can acknowledge a sale. */
+  /** The voters that must catch up before they can acknowledge a sale. */
   readonly lagging: readonly string[];
 }
 
@@ -82,11 +82,11 @@ class Voters {
     return this.#reachedBy(leader).length > this.group.voters.length - this.#electionQuorum;
   }
 
+  /** A lagging voter does not count, because it cannot vote while it installs a snapshot. */
   elect(candidate: string): boolean {
-    const voting = this.#reachedBy(candidate).filter(
-      (node) => !hasFault(this.cluster.conditionOf(node), 'disk-hung'),
-    );
-    return voting.length >= this.#electionQuorum;
+    const votes = (node: string): boolean =>
+      !this.group.lagging.includes(node) && !hasFault(this.cluster.conditionOf(node), 'disk-hung');
+    return this.#reachedBy(candidate).filter(votes).length >= this.#electionQuorum;
   }
 
   #reachedBy(node: string): string[] {
