@@ -59,25 +59,6 @@ it('audits a call that the node ends after the connections were closed', async (
   expect(lines).toMatchObject([{ caller: 'olga', act: 'Admin/ChangeGroup', result: 'UNKNOWN' }]);
 });
 
-it('uses the certificate and the token keys that the node has reloaded', async () => {
-  const { thread, credentials, call } = await listening((each) => each.done());
-  const next = new TestAuthority('main').node('n1');
-  CLEANUP.push(async () => {
-    await thread.drain();
-    await thread.exit();
-    next.remove();
-  });
-  const old = main.token('olga', 'operator');
-  expect(await call(token(old))).toBe('it was served');
-  for (const name of ['n1.client.crt', 'n1.client.key', 'token.pub'])
-    copyFileSync(next.path(name), main.path(name));
-  credentials.reload();
-  await thread.report(); // the reply proves that the thread has handled all earlier messages
-  const tls = { ca: ca(next) };
-  expect(await call({ tls, token: old })).toMatch(/^UNAUTHENTICATED/);
-  expect(await call({ tls, token: next.token('olga', 'operator') })).toBe('it was served');
-});
-
 it('sends a caller to another node if the validity of its credential depends on which clock is right', async () => {
   const { thread, call } = await listening((each) => each.done());
   CLEANUP.push(async () => {
@@ -111,6 +92,26 @@ it('sends a caller to another node if the validity of its credential depends on 
   ]);
   expect(await reasonsAt(Date.now() - dayMs / 50, ended)).toEqual(['UNREACHABLE']);
   expect(await reasonsAt(Date.now(), short!, ended)).toEqual([served, 'UNAUTHENTICATED']);
+});
+
+// This test replaces the node's credential files, so no later test may need the first ones.
+it('uses the certificate and the token keys that the node has reloaded', async () => {
+  const { thread, credentials, call } = await listening((each) => each.done());
+  const next = new TestAuthority('main').node('n1');
+  CLEANUP.push(async () => {
+    await thread.drain();
+    await thread.exit();
+    next.remove();
+  });
+  const old = main.token('olga', 'operator');
+  expect(await call(token(old))).toBe('it was served');
+  for (const name of ['n1.client.crt', 'n1.client.key', 'token.pub'])
+    copyFileSync(next.path(name), main.path(name));
+  credentials.reload();
+  await thread.report(); // the reply proves that the thread has handled all earlier messages
+  const tls = { ca: ca(next) };
+  expect(await call({ tls, token: old })).toMatch(/^UNAUTHENTICATED/);
+  expect(await call({ tls, token: next.token('olga', 'operator') })).toBe('it was served');
 });
 
 it.each([
