@@ -4,7 +4,7 @@
  * - WitnessRefuses: if the old copy meets a witness before it joins a group, it stops, no sale is lost, and no node stands aside.
  * - LossIsReported: if sales are lost and a witness exists, the old copy has stopped or the status names a node that stands aside.
  * - EvidenceIsKept: a witness that was absent when the old copy joined keeps its log unchanged if sales are lost.
- * - SalesGoOn: a witness that returns stops no group that sells, unless it is part of a majority that stops the old copy.
+ * - SalesGoOn: witnesses that return to a majority that sells stop neither its sales nor the old copy.
  * - NoFalseRefusal: no node is refused whose disk was not reverted, and without a revert no node stands aside.
  *
  * If no node has durable evidence, nothing can be promised, and the outcome is only counted.
@@ -46,6 +46,8 @@ class RevertScene extends Scene {
   #witnesses: Witnesses | undefined;
   readonly #sold: Order[] = [];
   #soldBeforeStarts = 0;
+  /** Whether a majority with the old copy sold before any other node was back. */
+  #soldWithoutWitness = false;
   #selling = true;
 
   protected async play(): Promise<void> {
@@ -187,6 +189,7 @@ class RevertScene extends Scene {
       if (at > 0 && at === first.size && random.chance(0.8)) {
         const sells = (): boolean => this.#sold.length > this.#soldBeforeStarts;
         await cluster.time.runUntil(cluster.time.nowMs + 8_000, sells);
+        this.#soldWithoutWitness = sells();
       }
       if (!node.up) await cluster.finish(node.start());
       await cluster.run(first.has(node) ? random.between(1_000, 4_000) : random.pick([0, 100, 1_000, 4_000]));
@@ -225,8 +228,11 @@ class RevertScene extends Scene {
     for (const node of lost === 0 ? [] : witnesses.absent)
       if (logs.get(node) !== this.#entriesAt(node) || node.damaged().size > 0 || !node.up)
         this.fail('EvidenceIsKept', `${node.id} returned as a witness, and did not keep its log; ${found}`);
-    if (lost === undefined && !stopped && this.#sold.length > this.#soldBeforeStarts)
-      this.fail('SalesGoOn', `the group sold after the revert, and has no quorum now; ${found}`);
+    if (this.#soldWithoutWitness && (stopped || lost === undefined))
+      this.fail(
+        'SalesGoOn',
+        `a majority sold after the revert, and the returning witnesses have stopped it; ${found}`,
+      );
     const isReported = stopped || aside.length > 0;
     if (witnesses.sure.size > 0 && !isReported)
       this.fail('LossIsReported', `a witness has returned, and nothing reports the old copy; ${found}`);
