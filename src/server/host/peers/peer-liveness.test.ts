@@ -101,6 +101,13 @@ describe('peer liveness', () => {
     expect(peers(100).isOff('n3')).toBe(true); // of four clocks only two agree
   });
 
+  it('does not count a peer as reachable for a frame of an older incarnation', () => {
+    const peers = watching();
+    peers(0).heard('n2', 5, beat());
+    peers(5_000).heard('n2', 4, beat());
+    expect(peers(5_000).isReachable('n2')).toBe(false);
+  });
+
   it('reports a restart that was faster than the liveness timeout', () => {
     const peers = watching();
     peers(0).heard('n2', 4, beat());
