@@ -59,7 +59,7 @@ describe('a disk that fills up', () => {
       expect(out).toMatch(/problem: n2 .*disk/);
       expect(out).toMatch(/next: .*(free|room|space)/);
 
-      // The node has stopped appending. If another program takes the rest, it exits at its first failed write, which is for group 0.
+      // The node has stopped appending. If another program takes the rest, it exits at its first failed write.
       expect((await cluster.status('n2'))?.diskFull?.exhausted).toBe(true);
       const child = cluster.nodes.running.get('n2')!;
       fill(disk, 0);
@@ -75,7 +75,8 @@ describe('a disk that fills up', () => {
       expect(await child.ended()).toBe(70);
       const last = cluster.lastLine('n2');
       expect(last).toMatchObject({ level: 'fatal', node: 'n2' });
-      expect(last['msg']).toMatch(/disk|write/);
+      // The first write may be to the log, or to the rows of a new group.
+      expect(last['msg']).toMatch(/the writer of the log failed|could not be (written|deleted|cleared)/);
       expect(JSON.stringify(last['err'])).toMatch(/No space left on device/);
       await cluster.buyEverywhere();
       const books = await cluster.books();
