@@ -229,3 +229,16 @@ describe('two concurrent pre-candidates', () => {
     expect(solo.node.role).toBe('candidate');
   });
 });
+
+test('a follower does not hold the lease of a leader that campaigns again', () => {
+  const solo = new Solo(configurationOf([1, 2, 3], 2), { preVote: true, checkQuorum: true });
+  solo.step('heartbeat', 2, { term: 2 });
+  solo.settle();
+  const granted = (from: number, term: number): boolean => {
+    solo.step('preVote', from, { term, index: 1, logTerm: 1 });
+    solo.settle();
+    return solo.sent('preVoteResp').some(({ reject }) => !reject);
+  };
+  // The first request is a delayed one from the campaign that made replica 2 the leader.
+  expect([granted(2, 2), granted(3, 3), granted(2, 3)]).toEqual([false, false, true]);
+});

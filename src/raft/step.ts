@@ -56,6 +56,11 @@ function stepRole(raft: Raft, message: Message): void {
  */
 function stepHigherTerm(raft: Raft, message: Message): boolean {
   const { type } = message;
+  // A leader that campaigns has stepped down. Its lease could otherwise last for a minute on a slow process, which skips ticks.
+  if (type === 'preVote' && message.from === raft.leader) {
+    raft.leader = NO_REPLICA;
+    raft.dropReads();
+  }
   if ((type === 'vote' || type === 'preVote') && !message.transfer && inLease(raft)) {
     if (raft.config.trace !== undefined) {
       const ticksLeft = raft.config.electionTick - raft.electionElapsed;
