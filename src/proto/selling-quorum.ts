@@ -44,8 +44,10 @@ export function sellsWithout(
   // A fit leader stays for as long as it passes CheckQuorum, even if another voter would reach more replicas.
   if (leader !== undefined && after.isFit(leader) && after.passesCheckQuorum(leader))
     return after.reachesAckQuorum(leader);
-  const electors =
-    handOver && (leader === undefined || stopped.includes(leader)) ? new Voters(cluster, group, []) : after;
+  const before = new Voters(cluster, group, []);
+  // A leader begins a transfer only if it reaches an election quorum itself.
+  const transfers = leader === undefined || (stopped.includes(leader) && before.elect(leader));
+  const electors = handOver && transfers ? before : after;
   const candidates = group.voters.filter((node) => after.isFit(node) && electors.elect(node));
   return candidates.length > 0 && candidates.every((node) => after.reachesAckQuorum(node));
 }

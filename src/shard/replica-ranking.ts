@@ -3,7 +3,7 @@
  * leaders use them for every removal, leadership transfer, drain and shutdown, each with the facts that it has.
  *
  * - The replica with the worst rank is removed first, so a live voter never goes before a dead one.
- * - A leadership goes to the replica with the best rank, and only if `canElect` holds.
+ * - A leadership goes to the replica with the best rank, and only if `canElect` holds and `lacksLinks` does not.
  * - An unfit leader stays unless another replica has a strictly better rank, so a leadership cannot circle between unfit nodes.
  */
 import type { NodeState } from '../proto/placement-names.js';
@@ -80,3 +80,35 @@ export const canElect = (group: LiveVoters): boolean => group.live >= electionQu
  */
 export const toleratedFailures = (group: LiveVoters): number =>
   group.live - Math.max(group.ackQuorum, electionQuorum(group));
+
+/**
+ * Whether a leader could still be elected if the drained and stopping voters were gone. A transfer that only improves the balance
+ * needs that, because those nodes may stop in the middle of its election.
+ */
+export const canSurelyElect = (ranks: readonly Rank[], ackQuorum: number): boolean =>
+  canElect(
+    liveVoters(
+      ranks.map((rank) => (rank === RANK.draining || rank === RANK.stopping ? RANK.unreachable : rank)),
+      ackQuorum,
+    ),
+  );
+
+export interface LinkedVoter {
+  readonly node: string;
+  readonly rank: Rank;
+  /** The peers that the node states as unreachable. */
+  readonly unreachable: readonly string[];
+}
+
+/** Whether broken links keep `candidate` from live voters that it would need, either to be elected or to acknowledge a sale. */
+export function lacksLinks(candidate: string, voters: readonly LinkedVoter[], ackQuorum: number): boolean {
+  const missed = voters.find(({ node }) => node === candidate)?.unreachable ?? [];
+  const live = voters.filter(({ rank }) => isLive(rank));
+  const reached = live.filter(
+    ({ node, unreachable }) => !missed.includes(node) && !unreachable.includes(candidate),
+  );
+  return (
+    reached.length < live.length &&
+    toleratedFailures({ voters: voters.length, live: reached.length, ackQuorum }) < 0
+  );
+}

@@ -133,3 +133,18 @@ it('a machine that was paused during a write does not blame its disk', async () 
   expect((await status()).found).toEqual([]);
   expect(follower.running.isCutOff()).toBe(false);
 });
+
+it.each([1, 3])(
+  'with an ack quorum of %i, no leadership goes to a node that cannot reach a needed voter',
+  async (ackQuorum) => {
+    const leader = await begin(ackQuorum);
+    const [target, other] = cluster.nodes.filter((node) => node !== leader);
+    cluster.network.cut(target!.id, other!.id);
+    await cluster.run(10_000);
+    const { term } = leader.replica(group)!;
+    const change = { kind: 'transferLeader', node: target!.id } as const;
+    void client.cluster.changeGroup(group, change).catch(() => undefined);
+    await cluster.run(15_000);
+    expect(leader.replica(group)).toMatchObject({ isLeader: true, term });
+  },
+);

@@ -16,7 +16,7 @@ import type { PlacementSettings } from '../placement-settings.js';
 import type { Movable } from './balance-replicas.js';
 import { tolerated, whyCannotStart } from './could-move.js';
 import type { NodeEntry, SchedulerView } from './scheduler-view.js';
-import { couldElect, couldLead } from './steps.js';
+import { couldLead, couldSurelyElect } from './steps.js';
 import type { Proposal } from './verdict.js';
 
 interface Hop {
@@ -135,7 +135,7 @@ function transferableGroup(
   for (const id of groups) {
     const group = picture.group(id);
     if (group === undefined || group.leader !== from || !movable(group)) continue;
-    if (couldLead(picture, group, to) && couldElect(picture, group)) return id;
+    if (couldLead(picture, group, to) && couldSurelyElect(picture, group)) return id;
   }
   return undefined;
 }

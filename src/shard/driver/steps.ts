@@ -6,7 +6,16 @@
 import { compareText } from '../../env/sorted.js';
 import { hasFault, isImpaired } from '../../proto/node-condition.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
-import { canElect, type LiveVoters, liveVoters, RANK, type Rank, rankOf } from '../replica-ranking.js';
+import {
+  canElect,
+  canSurelyElect,
+  type LiveVoters,
+  lacksLinks,
+  liveVoters,
+  RANK,
+  type Rank,
+  rankOf,
+} from '../replica-ranking.js';
 import type { SchedulerView, ViewGroup, ViewMember } from './scheduler-view.js';
 
 /**
@@ -81,19 +90,44 @@ export function successor(picture: SchedulerView, group: ViewGroup, leaving: str
   const rank = (member: ViewMember): Rank => memberRank(picture, member);
   const weight = ({ node }: ViewMember): number => picture.node(node)?.leads.size ?? 0;
   const outside = ({ node }: ViewMember): number => Number(!picture.inLeaderZone(group, node));
+  const cut = ({ node }: ViewMember): number => Number(lacksLinksIn(picture, group, node));
+  // If the group already has another leader, keeping it avoids an election that the stop of a drained node could break.
+  const isRisky = !couldSurelyElect(picture, group);
+  const risk = ({ node }: ViewMember): number => Number(isRisky && node !== group.leader);
   const own = group.members.find(({ node }) => node === leaving);
   const worst = own !== undefined && rank(own) > RANK.lowOnDisk ? RANK.lowOnDisk : RANK.healthy;
   const [best] = votersOf(group)
     .filter((member) => member !== own && member.caughtUp && rank(member) <= worst)
     .sort(
       (a, b) =>
-        rank(a) - rank(b) || outside(a) - outside(b) || weight(a) - weight(b) || compareText(a.node, b.node),
+        cut(a) - cut(b) ||
+        rank(a) - rank(b) ||
+        risk(a) - risk(b) ||
+        outside(a) - outside(b) ||
+        weight(a) - weight(b) ||
+        compareText(a.node, b.node),
     );
   return best?.node;
 }
 
 export const couldLead = (picture: SchedulerView, group: ViewGroup, node: string): boolean =>
-  votersOf(group).some((member) => member.node === node && memberRank(picture, member) === RANK.healthy);
+  votersOf(group).some((member) => member.node === node && memberRank(picture, member) === RANK.healthy) &&
+  !lacksLinksIn(picture, group, node);
+
+function lacksLinksIn(picture: SchedulerView, group: ViewGroup, candidate: string): boolean {
+  const linked = votersOf(group).map((member) => ({
+    node: member.node,
+    rank: memberRank(picture, member),
+    unreachable: picture.node(member.node)?.node.condition?.unreachable ?? [],
+  }));
+  return lacksLinks(candidate, linked, group.ackQuorum);
+}
+
+export const couldSurelyElect = (picture: SchedulerView, group: ViewGroup): boolean =>
+  canSurelyElect(
+    votersOf(group).map((member) => memberRank(picture, member)),
+    group.ackQuorum,
+  );
 
 export const couldElect = (picture: SchedulerView, group: ViewGroup): boolean =>
   canElect(liveVotersOf(picture, group));

@@ -1,18 +1,21 @@
 /** Builds a leader's view of its group, on which it plans changes (plan-change.ts) and chooses a successor (leadership.ts). */
 import { replicaId } from '../../../raft/ids.js';
-import { type Rank, rankOf } from '../../../shard/replica-ranking.js';
+import { lacksLinks, type Rank, rankOf } from '../../../shard/replica-ranking.js';
 import type { NodeView } from '../node-view.js';
+import type { NodeCondition } from '../peers/node-condition.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { type GroupChange, namedNodes } from './group-change.js';
 import type { LeaderView } from './plan-change.js';
 
 export type RankingNode = Pick<NodeView, 'config' | 'liveness' | 'view' | 'condition'>;
 
+const conditionOn = (own: RankingNode, node: string): NodeCondition =>
+  node === own.config.nodeId ? own.condition : own.liveness.conditionOf(node);
+
 /** Ranks the group's replica on a node by the facts that this node has (see shard/replica-ranking.ts). */
 export function rankOn(own: RankingNode, group: number, node: string): Rank {
-  const { config, liveness, view } = own;
-  const isOwn = node === config.nodeId;
-  const condition = isOwn ? own.condition : liveness.conditionOf(node);
+  const { liveness, view } = own;
+  const condition = conditionOn(own, node);
   const unreachable = !liveness.isReachable(node);
   return rankOf({
     ...condition,
@@ -22,6 +25,24 @@ export function rankOn(own: RankingNode, group: number, node: string): Rank {
     impaired: condition.impaired || liveness.isOff(node),
     behind: liveness.isSlow(node),
   });
+}
+
+/** Whether broken links would keep the group's replica on a node from leading. */
+export function lacksLinksOn(
+  own: RankingNode,
+  { group, meta, members }: HostedReplica,
+  candidate: string,
+): boolean {
+  const { voters, ackQuorum } = meta.configuration;
+  const linked = voters.map((id) => {
+    const node = members.get(id)?.node ?? '';
+    return {
+      node,
+      rank: rankOn(own, group, node),
+      unreachable: conditionOn(own, node).stated?.unreachable ?? [],
+    };
+  });
+  return lacksLinks(candidate, linked, ackQuorum);
 }
 
 export function leaderView(own: RankingNode, replica: HostedReplica, change: GroupChange): LeaderView {
@@ -57,6 +78,7 @@ export function leaderView(own: RankingNode, replica: HostedReplica, change: Gro
     removed: inState('removed'),
     leaving: inState('decommissioning'),
     rank: (node) => rankOn(own, group, node),
+    lacksLinks: (node) => lacksLinksOn(own, replica, node),
     nextReplica: replicaId(meta.recoveryEpoch, meta.replicaCounter + 1),
     split: undefined,
   };

@@ -9,13 +9,20 @@
  */
 import { leaderZonesToWire } from '../../../proto/leader-zones.js';
 import type { GroupId, ReplicaId, Term } from '../../../raft/ids.js';
-import { canElect, isLive, liveVoters, RANK, type Rank } from '../../../shard/replica-ranking.js';
+import {
+  canElect,
+  canSurelyElect,
+  isLive,
+  liveVoters,
+  RANK,
+  type Rank,
+} from '../../../shard/replica-ranking.js';
 import { isPlacement } from '../new-group.js';
 import type { NodeView } from '../node-view.js';
 import { CAUGHT_UP_ENTRIES } from '../replica/caught-up.js';
 import { preferredLeaderOf } from '../replica/host-row.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
-import { rankOn } from './leader-view.js';
+import { lacksLinksOn, rankOn } from './leader-view.js';
 
 export interface LeadingNode
   extends Pick<NodeView, 'config' | 'env' | 'host' | 'liveness' | 'view' | 'condition'> {
@@ -116,7 +123,7 @@ export class Leadership {
       const returns = last?.target === target ? returnsOf(last, term, nowMs) : 0;
       if (last?.target === target && nowMs - last.atMs < backoffMs(last, term, returns)) continue;
       const to = this.#ready(replica).find(({ id }) => replica.members.get(id)?.node === node);
-      if (to === undefined) continue;
+      if (to === undefined || !this.#hasSureVotes(replica)) continue;
       if (replica.backlogs.isLate(to)) {
         replica.stir(); // a quiesced group would never report that the target has caught up
         continue;
@@ -153,10 +160,18 @@ export class Leadership {
     const rank = ({ id }: Progress): Rank => ranks.get(id) ?? RANK.lost;
     return replica.raft.progress
       .filter((each) => each.id !== replica.id && each.state === 'replicate' && isLive(rank(each)))
+      .filter(({ id }) => !lacksLinksOn(this.node, replica, replica.members.get(id)?.node ?? ''))
       .sort(
         (a, b) =>
           rank(a) - rank(b) || replica.backlogs.appliedBy(b) - replica.backlogs.appliedBy(a) || a.id - b.id,
       );
+  }
+
+  /** This node's own vote is sure even if it is drained, because it stops only after the transfer. */
+  #hasSureVotes(replica: HostedReplica): boolean {
+    const { voters, ackQuorum } = replica.meta.configuration;
+    const ranks = voters.map((id) => (id === replica.id ? RANK.healthy : this.#rank(replica, id)));
+    return canSurelyElect(ranks, ackQuorum);
   }
 
   #rank({ group, members }: HostedReplica, id: ReplicaId): Rank {

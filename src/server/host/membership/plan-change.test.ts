@@ -51,6 +51,7 @@ function picture(ackQuorum: number, ...copies: readonly Copy[]): LeaderView {
     unknown: new Set(),
     removed: new Set(),
     leaving: new Set(),
+    lacksLinks: () => false,
     rank: (node) => {
       const { heard = true, damaged = false, rank = RANK.healthy } = copies[Number(node.slice(1)) - 1] ?? {};
       return damaged ? RANK.lost : heard ? rank : RANK.unreachable;

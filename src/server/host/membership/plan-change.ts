@@ -50,6 +50,8 @@ export interface LeaderView {
   /** The nodes that are being decommissioned. */
   readonly leaving: ReadonlySet<string>;
   readonly rank: (node: string) => Rank;
+  /** Whether broken links would keep the node's replica from leading. */
+  readonly lacksLinks: (node: string) => boolean;
   /** The id for a new replica. It has never been used, and is consumed only if the change that adds it commits. */
   readonly nextReplica: ReplicaId;
   /** Present only if the change is a split. */
@@ -455,7 +457,7 @@ function handOver(picture: LeaderView, leaving: Member): Step | undefined {
       !picture.damaged.has(member.node),
   );
   const [best] = others
-    .filter(({ replica }) => picture.progress.get(replica)?.ready === true)
+    .filter(({ replica, node }) => picture.progress.get(replica)?.ready === true && !picture.lacksLinks(node))
     .sort(
       (a, b) =>
         picture.rank(a.node) - picture.rank(b.node) ||
@@ -500,6 +502,7 @@ function takeOver(picture: LeaderView, next: Member, doing: string): Step {
   }
   if (toApply(picture, next) > CAUGHT_UP_ENTRIES || isLate(picture, next))
     return wait(`${next.node} takes over once it has caught up`);
+  if (picture.lacksLinks(next.node)) return wait(`${next.node} takes over once it reaches enough voters`);
   return { kind: 'transferLeader', to: next.replica, doing };
 }
 
