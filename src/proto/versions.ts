@@ -48,8 +48,8 @@ export const CANCELLATION_PROTOCOL = 5;
  * - 18: recorded facts: every order with a price has a history, refund records have their tickets, and tickets have waivers.
  *   Runs with orders gain stops, checks can be undone, a change on one run is an exchange, and paid waiters go first.
  * - 19: change fees can be refunded, a forced change is recorded, a wait follows new times, and a waitlist request outlives its dearest choice.
- * - 20: keys and waiters store their TTL, which restarts when the group's time is set back. This needs no new directory or
- *   manifest format, because a version that ignores the TTL still expires a key at its stored time.
+ * - 20: keys and waiters store their TTL, which restarts when the group's time is set back. This needs no new directory
+ *   format, because an older node exits when it reads the cluster level.
  */
 export const ENTRY_FORMAT = 1;
 export const SPLIT_ENTRY_FORMAT = 2;
@@ -153,8 +153,12 @@ export const RUN_INDEX_FORMAT = 1;
  * - 13: the manifest may list pending erasures, which older versions would not repeat.
  * - 14: runs and orders may have the fields of entry format 18, such as waivers, which older versions would lose.
  * - 15: a waiting order may have left its run's waitlist, which older versions would take for damage.
+ * - 16: the cluster level is at least 29. Older versions do not check the level, and would restore a cluster that they cannot run.
  */
-export const MANIFEST_FORMAT = 15;
+export const MANIFEST_FORMAT = 16;
+/** A cluster that is held below level 29 can return to 0.6, which must then be able to restore its snapshots. */
+export const manifestFormatOf = (level: number): number =>
+  level < LEVEL_OF.ttlRestarts ? 15 : MANIFEST_FORMAT;
 /** The format of a recovery plan file. There has been only one. */
 export const RECOVERY_PLAN_FORMAT = 1;
 /** The format of a file that `railkv archive` writes. There has been only one. */
@@ -242,6 +246,7 @@ export const LEVEL_OF = {
   facts: 26,
   orderedRequests: 27,
   disruptions: 28,
+  ttlRestarts: 29,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

@@ -61,8 +61,8 @@ export const fileOf = (group: number): string => `group-${group}.snapshot`;
 export const isSnapshotFile = (name: string): boolean =>
   name === FILE || name === `${FILE}.new` || /^group-\d+\.snapshot$/.test(name);
 
-export function writeManifest(directory: string, manifest: Manifest): void {
-  const file: ManifestFile = { railkvSnapshot: MANIFEST_FORMAT, manifest, sha256: checksum(manifest) };
+export function writeManifest(directory: string, manifest: Manifest, format = MANIFEST_FORMAT): void {
+  const file: ManifestFile = { railkvSnapshot: format, manifest, sha256: checksum(manifest) };
   const path = join(directory, FILE);
   writeFileSync(`${path}.new`, `${JSON.stringify(file, undefined, 2)}\n`, { flush: true });
   renameSync(`${path}.new`, path);

@@ -6,9 +6,10 @@ import type { Cluster } from '../../client/index.js';
 import { syncDirectory } from '../../store/level/level-disk.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import type { SaveJob } from './backup-job.js';
-import { FOLDER_MODE, isSnapshotFile, writeManifest } from './manifest.js';
+import { FOLDER_MODE, isSnapshotFile } from './manifest.js';
 import { findSnapshots, PARTIAL, removeSnapshot, snapshotName } from './rotation.js';
 import { type SavedFiles, saveAtCut } from './save-at-cut.js';
+import { finishSnapshot } from './snapshot-level.js';
 import { verifyDirectory } from './verify.js';
 
 export interface Saved extends SavedFiles {
@@ -73,7 +74,7 @@ export async function saveAndRotate(job: SaveJob, parent: string, keep: number):
 async function writeSnapshot(job: SaveJob, cluster: Cluster, directory: string): Promise<SavedFiles> {
   const saved = await saveAtCut(job, cluster, directory);
   await syncDirectory(directory); // the manifest must not be durable before the files' names
-  writeManifest(directory, saved.manifest);
+  await finishSnapshot(directory, saved.manifest);
   await syncDirectory(directory);
   return saved;
 }

@@ -10,6 +10,7 @@ import { KeyNode } from '../../store/tickets/keys/key-node.js';
 import type { BackupJob } from './backup-job.js';
 import { type Chunk, readGroup, verifyGroup } from './group-file.js';
 import { corruptSnapshot, type Manifest, readManifest, type SavedGroup } from './manifest.js';
+import { checkLevel } from './snapshot-level.js';
 
 export interface VerifiedSnapshot {
   readonly manifest: Manifest;
@@ -43,6 +44,7 @@ export async function verifyDirectory(job: BackupJob, directory: string): Promis
         else if (isPlainSpace(Buffer.from(saved.rangeStart, 'hex'))) hasOrderLists ||= hasOrderList(chunk);
       };
       metas.push(await verifyGroup(directory, saved, seen));
+      if (saved.group === 0) checkLevel(placementRows);
     }
     progress.update(manifest.groups.length);
   } finally {

@@ -4,8 +4,9 @@ import { join } from 'node:path';
 import { exitCodeOfSignal, listenForStop } from '../../../env/stop-signals.js';
 import { syncDirectory } from '../../../store/level/level-disk.js';
 import type { BackupJob } from '../backup-job.js';
-import { readManifest, writeManifest } from '../manifest.js';
+import { readManifest } from '../manifest.js';
 import { type Restored, restoreSnapshot } from '../restore.js';
+import { finishSnapshot } from '../snapshot-level.js';
 import type { Contents } from './backup-contents.js';
 import { snapshotOfPoint } from './point-snapshot.js';
 import type { Usable } from './restore-point.js';
@@ -34,7 +35,7 @@ export async function inWorkFolder<Result>(
 export async function moveSnapshot(folder: string, directory: string): Promise<void> {
   const manifest = readManifest(folder);
   for (const { file } of manifest.groups) renameSync(join(folder, file), join(directory, file));
-  writeManifest(directory, manifest);
+  await finishSnapshot(directory, manifest);
   await syncDirectory(directory);
 }
 

@@ -7,7 +7,8 @@ import { realEnv } from '../../../server/main/real-env.js';
 import { LevelDisk, syncDirectory } from '../../../store/level/level-disk.js';
 import type { BackupJob } from '../backup-job.js';
 import { groupFilesIn } from '../group-file.js';
-import { FOLDER_MODE, type Manifest, writeManifest } from '../manifest.js';
+import { FOLDER_MODE, type Manifest } from '../manifest.js';
+import { finishSnapshot } from '../snapshot-level.js';
 import { type ReplayInput, replay } from './replay.js';
 
 export type { ReplayInput } from './replay.js';
@@ -31,7 +32,7 @@ export async function replayToSnapshot(
       { job, env, scratch: new LevelDisk(database), write: groupFilesIn(out) },
       input,
     );
-    writeManifest(out, manifest);
+    await finishSnapshot(out, manifest);
     await syncDirectory(out);
     return manifest;
   } finally {
