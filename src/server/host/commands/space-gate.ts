@@ -50,12 +50,10 @@ function blockingNodes(
     const node = members.get(progress.id)?.node ?? '';
     if (!voters.includes(progress.id) || lacking.includes(node)) return false;
     if (node === config.nodeId) return true;
-    return (
-      liveness.responds(node, group) &&
-      !liveness.conditionOf(node).diskHung &&
-      progress.state === 'replicate' &&
-      !backlogs.acknowledgesLate(progress)
-    );
+    const { diskHung, impaired } = liveness.conditionOf(node);
+    // A slow voter is always a little late. It still counts, because the group would otherwise refuse every other sale.
+    const isLate = impaired ? backlogs.lags(progress) : backlogs.acknowledgesLate(progress);
+    return liveness.responds(node, group) && !diskHung && progress.state === 'replicate' && !isLate;
   });
   return able.length < ackQuorum ? lacking : undefined;
 }
