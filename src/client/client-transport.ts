@@ -46,6 +46,9 @@ export interface ClientTransport {
   /** If set, a change feed reads at most this many pages of its backlog concurrently, instead of the default. */
   readonly backlogReadsMax?: number | undefined;
 
+  /** Whether the transport knows a node to be slow. A client that serves only one call cannot measure that itself. */
+  isSlow?(address: string): boolean;
+
   /**
    * @param address The node's client address, as `host:port`.
    * @throws RailkvError The node's error; UNREACHABLE if the request may not have arrived; or DEADLINE_EXCEEDED. If the signal

@@ -46,7 +46,12 @@ export class ClientContext {
   ) {
     checkOptions(options);
     this.budget = new RetryBudget(env.clock);
-    this.directory = new NodeDirectory(env, options.seeds, (address) => probeNode(this, address));
+    this.directory = new NodeDirectory(
+      env,
+      options.seeds,
+      (address) => probeNode(this, address),
+      (address) => transport.isSlow?.(address) === true,
+    );
     this.leaders = new Leaders(this.directory, routes);
     this.paths = new LeaderPaths(transport, env.clock, this.directory, routes);
     this.queries = new Queries(transport, env.clock, () => this.metadata);

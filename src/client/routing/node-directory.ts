@@ -34,6 +34,7 @@ export class NodeDirectory {
     private readonly seeds: readonly string[],
     /** Sends a request to a node, and marks the node as available or unavailable. */
     private readonly probe: (address: string) => Promise<unknown>,
+    private readonly isSlow: (address: string) => boolean = () => false,
   ) {
     this.proximity = new Proximity(env.clock);
     // Clients that start together should not all begin with the same node.
@@ -149,7 +150,8 @@ export class NodeDirectory {
    */
   nearest(path: string, candidates: readonly string[], tried: ReadonlySet<string>): readonly string[] {
     const usable = candidates.filter((address) => !tried.has(address) && !this.isUnavailable(address));
-    const near = this.proximity.nearest(path, usable);
+    const quick = usable.filter((address) => !this.isSlow(address));
+    const near = this.proximity.nearest(path, quick.length > 0 ? quick : usable);
     return near.length === usable.length ? candidates : near;
   }
 

@@ -67,6 +67,13 @@ export class NodeTransport implements ClientTransport {
     return this.origin.pacing?.backlogPages();
   }
 
+  isSlow(address: string): boolean {
+    const { liveness } = this.paths.node.core;
+    const nodeId = this.#nodeAt(address);
+    // A very slow node alternates between the two states.
+    return liveness.isSlow(nodeId) || !liveness.isReachable(nodeId);
+  }
+
   async unary<Q, DQ extends Q, R, DR extends R>(
     address: string,
     method: Method<Q, DQ, R, DR>,
@@ -143,14 +150,8 @@ export class NodeTransport implements ClientTransport {
     request: Buffer,
     deadlineMs: number,
   ): Promise<Buffer> {
-    const { config, view } = this.paths.node.core;
-    const hasAddress = ({ clientAddress }: { clientAddress: string }): boolean => clientAddress === address;
-    const nodeId =
-      address === OWN_ADDRESS || method.path === PLACEMENT.getCluster.path
-        ? config.nodeId
-        : (view.nodes().find((each) => each.state !== 'removed' && hasAddress(each))?.node ??
-          config.nodes.find(hasAddress)?.nodeId ??
-          address);
+    const { config } = this.paths.node.core;
+    const nodeId = method.path === PLACEMENT.getCluster.path ? config.nodeId : this.#nodeAt(address);
     const name = queryName(method);
     const blocker = nodeId === config.nodeId ? undefined : this.paths.forwarder.blocker(nodeId, name);
     if (blocker !== undefined) {
@@ -167,6 +168,17 @@ export class NodeTransport implements ClientTransport {
       if (!isLost || method.path === TICKETS.execute.path) throw error;
       throw new RailkvError('UNREACHABLE', error.message, { cause: error });
     }
+  }
+
+  #nodeAt(address: string): string {
+    const { config, view } = this.paths.node.core;
+    if (address === OWN_ADDRESS) return config.nodeId;
+    const hasAddress = ({ clientAddress }: { clientAddress: string }): boolean => clientAddress === address;
+    return (
+      view.nodes().find((each) => each.state !== 'removed' && hasAddress(each))?.node ??
+      config.nodes.find(hasAddress)?.nodeId ??
+      address
+    );
   }
 
   async #send(asked: pb.ForwardRequest.$Properties, deadlineMs: number): Promise<Buffer> {
