@@ -68,8 +68,11 @@ export function availabilityOf(view: SalesView, problems: readonly Problem[]): A
     return { canBuy: 'no', singlePointsOfFailure: [], summary };
   }
 
+  // The only node that the caller reaches forwards all of its commands.
+  const isOnlyEntrance = (nodeId: string): boolean =>
+    view.nodes.every(({ node, status }) => (status !== undefined) === (node.nodeId === nodeId));
   const nodes = cluster.running.filter((nodeId) =>
-    selling.some((group) => !sellsWithout(cluster, group, [nodeId])),
+    selling.some((group) => isOnlyEntrance(nodeId) || !sellsWithout(cluster, group, [nodeId])),
   );
   const processes = [...new Set(pools.filter((pool) => pool.length === 1).flat())];
   const named = [...nodes, ...processes.map((address) => `services at ${address}`)];

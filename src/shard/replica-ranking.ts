@@ -82,13 +82,13 @@ export const toleratedFailures = (group: LiveVoters): number =>
   group.live - Math.max(group.ackQuorum, electionQuorum(group));
 
 /**
- * Whether a leader could still be elected if the drained and stopping voters were gone. A transfer that only improves the balance
- * needs that, because those nodes may stop in the middle of its election.
+ * Whether a leader could still be elected if the drained, impaired and stopping voters were gone. A transfer that only improves the
+ * balance needs that, because those nodes may stop in the middle of its election.
  */
 export const canSurelyElect = (ranks: readonly Rank[], ackQuorum: number): boolean =>
   canElect(
     liveVoters(
-      ranks.map((rank) => (rank === RANK.draining || rank === RANK.stopping ? RANK.unreachable : rank)),
+      ranks.map((rank) => (rank === RANK.draining || rank >= RANK.impaired ? RANK.unreachable : rank)),
       ackQuorum,
     ),
   );

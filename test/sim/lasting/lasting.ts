@@ -261,6 +261,11 @@ class LastingScene extends Scene {
     const way = random.pick(['a crash', 'a drain']);
     for (const node of candidates) {
       if (way === 'a drain' && this.#sellsAlone(node)) continue;
+      // No node knows which nodes the clients reach, so only the status can protect the last of them.
+      const isLastReached = candidates.every(
+        (other) => other === node || cluster.network.isCut(other.id, CLIENTS),
+      );
+      if (isLastReached && needed.includes(node.id)) continue;
       if (way === 'a crash' ? needed.includes(node.id) : !(await this.#drain(node))) continue;
       this.note(`${node.id} stops after ${way}`);
       if (node.up) node.kill();

@@ -29,6 +29,10 @@ const RECOVERED_MS = 20_000;
 /** A peer that has just started connects to the nodes one after another, so a broken link counts only after this time. */
 const BROKEN_LINK_MS = 4_000;
 
+/** A slow disk or a wrong clock does not delay the calls that a node forwards. */
+const canForward = ({ stopping, stated }: NodeCondition): boolean =>
+  !stopping && !hasFault(stated, 'disk-hung', 'node-slow');
+
 export class OwnCondition {
   readonly #probe: SyncProbe;
   /** When each present fault began, on the monotonic clock. */
@@ -36,7 +40,7 @@ export class OwnCondition {
   /** When the disk was last about as fast as those of its peers. */
   #keptUpMs = 0;
   #slowUntilMs = Number.NEGATIVE_INFINITY;
-  /** When this node last reached as many nodes as each of its fit peers. */
+  /** When this node last reached as many nodes as each peer that can forward calls. */
   #connectedMs = Number.NEGATIVE_INFINITY;
   #stated: Omit<StatedCondition, 'shouldLead'> = {
     canAcknowledge: true,
@@ -90,7 +94,8 @@ export class OwnCondition {
     };
     const reachesMore = (peer: NodeCondition): boolean =>
       (peer.stated?.unreachable.length ?? peers.length) < unreachable.length;
-    if (unreachable.length === 0 || !this.#fitPeers().some(reachesMore)) this.#connectedMs = nowMs;
+    if (unreachable.length === 0 || !this.#reachablePeers().filter(canForward).some(reachesMore))
+      this.#connectedMs = nowMs;
   }
 
   /**
@@ -98,14 +103,13 @@ export class OwnCondition {
    * reachable peer is better off. Lack of space does not count, because a full node still forwards calls.
    */
   get hasBetterPeer(): boolean {
-    const isPartlyCut =
-      this.node.env.clock.monotonicMs() - this.#connectedMs > BROKEN_LINK_MS &&
-      this.#stated.unreachable.length > 0;
-    return (isPartlyCut || this.current.impaired) && this.#fitPeers().length > 0;
-  }
-
-  #fitPeers(): NodeCondition[] {
-    return this.#reachablePeers().filter(({ impaired, stopping }) => !impaired && !stopping);
+    const missed = this.#stated.unreachable.length;
+    if (missed > 0 && this.node.env.clock.monotonicMs() - this.#connectedMs > BROKEN_LINK_MS) return true;
+    const own = this.current;
+    // If the fit peers cannot reach each other, only this node can forward to all leaders.
+    const isBetter = ({ impaired, stopping, stated }: NodeCondition): boolean =>
+      !impaired && !stopping && (!canForward(own) || (stated?.unreachable.length ?? 0) <= missed);
+    return own.impaired && this.#reachablePeers().some(isBetter);
   }
 
   #reachablePeers(): NodeCondition[] {
