@@ -2,10 +2,11 @@
  * Places itineraries and waitlist requests as linked orders, which all have the buyer's idempotency key as their id.
  *
  * The primary is held first, so that every secondary has an order that decides its outcome. If a secondary is refused, the primary is
- * cancelled. After a crash, a retry holds the missing secondaries, or else the primary expires. Only a complete booking is added to the
- * buyer's list, so a refused one counts towards no limit.
+ * cancelled. After a crash, a retry holds the missing secondaries, or else the primary expires. A booking is added to the buyer's list when
+ * it is complete, or as soon as a secondary is late. A refused booking counts towards no limit.
  */
 import type { CallOptions, Order } from '../../../client/index.js';
+import type { Clock } from '../../../env/env.js';
 import { isReason, RailkvError } from '../../../proto/errors.js';
 import { pb } from '../../../proto/index.js';
 import { payerLink } from '../../../proto/order-links.js';
@@ -24,14 +25,19 @@ import {
   totalOf,
 } from './booking-plan.js';
 import type { Page } from './buyer-orders.js';
+import { TURN_MS_MAX } from './buyer-turns.js';
 import { Connections, rideOf } from './connections.js';
+import { finishStep, isRefusal, type OperationCall } from './operation-call.js';
 import { checkPrice, holdMs, type OrderIntent } from './order-intent.js';
-import { isListed, isOf, isRefusal, type PlacingSteps, reused, unknown } from './placing-steps.js';
+import { isListed, isOf, type PlacingSteps, reused, unknown } from './placing-steps.js';
 import { release } from './replacement.js';
 import type { Tariff } from './tariff.js';
 
 /** Settles the links of an order now, and returns the order. It does not fail, because the outbox repeats the work. */
 export type SettleLinks = (caller: Caller, buyer: string, order: Order, call: CallOptions) => Promise<Order>;
+
+/** A booking is listed after this time even if it is incomplete, so that the buyer's next order sees it. */
+const LATE_MS = TURN_MS_MAX / 2;
 
 interface Attempt {
   readonly caller: Caller;
@@ -39,7 +45,7 @@ interface Attempt {
   readonly request: pb.PlaceRequest.$Properties;
   readonly intents: readonly OrderIntent[];
   readonly tariff: Tariff;
-  readonly call: CallOptions;
+  readonly call: OperationCall;
 }
 
 export class Bookings {
@@ -57,7 +63,7 @@ export class Bookings {
     buyer: string,
     request: pb.PlaceRequest.$Properties,
     tariff: Tariff,
-    call: CallOptions,
+    call: OperationCall,
   ): Promise<Order> {
     const waits = Boolean(request.waitlist);
     const intents = await eachLeg(purchasesOf(request), async (purchase) => ({
@@ -71,6 +77,7 @@ export class Bookings {
   async #place(attempt: Attempt): Promise<Order> {
     const { buyer, intents, call } = attempt;
     let checked: { readonly plan: BookingPlan; readonly page: Page } | undefined;
+    let held: Order;
     const orUnknown = (error: unknown): never => {
       throw isRefusal(error) || !(error instanceof RailkvError) ? error : unknown(intents[0]!, error);
     };
@@ -78,17 +85,17 @@ export class Bookings {
       const plan = await this.#plan(attempt);
       const { at, intent, terms, turn } = plan.primary;
       const page = await this.#checkLimits(attempt, intent);
-      if (isListed(intent, page)) throw reused(intent.reference);
-      await claimRooms(plan, call);
+      if (!isListed(intent, page)) await claimRooms(plan, call);
       checked = { plan, page };
-      await atLeg(at, this.steps.holdLinked(intent, buyer, terms, turn, call));
+      if (isListed(intent, page)) throw reused(intent.reference);
+      held = await atLeg(at, this.steps.holdLinked(intent, buyer, terms, turn, call));
     } catch (error) {
       if (!isRefusal(error)) throw error;
       if (attempt.request.keyUse === pb.KeyUse.KEY_USE_NEW && error.reason !== 'REQUEST_ID_REUSED')
         throw error;
       return await this.#resume(attempt, error, checked?.plan).catch(orUnknown);
     }
-    return await this.#complete(attempt, checked.plan, checked.page).catch(orUnknown);
+    return await this.#complete(attempt, checked.plan, held, checked.page).catch(orUnknown);
   }
 
   async #plan({ caller, buyer, request, intents, tariff, call }: Attempt): Promise<BookingPlan> {
@@ -141,21 +148,34 @@ export class Bookings {
   /** Holds the secondaries of a primary that is held, and lists the booking. */
   async #complete(
     attempt: Attempt,
-    { primary: { intent }, secondaries }: BookingPlan,
+    { primary: { intent, terms }, secondaries }: BookingPlan,
+    held: Order,
     page?: Page,
   ): Promise<Order> {
     const { buyer, call } = attempt;
+    const { clock, railkv } = this.steps.parts;
+    // The stored result of a hold has neither its links nor its wait.
+    const entry = {
+      ...held,
+      links: terms.links ?? [],
+      ...(terms.waitUntilMs && { waitUntilMs: terms.waitUntilMs }),
+    };
+    const holding = allInOrder(
+      secondaries.map((part) =>
+        atLeg(
+          part.at,
+          finishStep(clock, call, () => this.#holdSecondary(attempt, part, intent.reference)),
+        ),
+      ),
+    );
+    const listing = stateAfter(clock, LATE_MS, holding).then(
+      (state) =>
+        state === 'refused' ||
+        this.steps.list(buyer, entry, page, () => this.#checkLimits(attempt, intent), call),
+    );
     try {
-      await allInOrder(
-        secondaries.map((part) => atLeg(part.at, this.#holdSecondary(attempt, part, intent.reference))),
-      );
-      const primary = await this.steps.parts.railkv.tickets.order(intent.reference, {
-        ...call,
-        buyer,
-        read: 'linearizable',
-      });
-      await this.steps.list(buyer, primary, page, () => this.#checkLimits(attempt, intent), call);
-      return primary;
+      await allInOrder<unknown>([listing, holding]);
+      return await railkv.tickets.order(intent.reference, { ...call, buyer, read: 'linearizable' });
     } catch (error) {
       if (isRefusal(error)) await this.#abandon(attempt, intent.reference);
       throw error;
@@ -171,10 +191,10 @@ export class Bookings {
     } catch (error) {
       if (!isRefusal(error)) throw error;
       const order = await this.steps.find(intent.reference, buyer, call);
-      if (order === undefined)
-        throw error.reason === 'REQUEST_ID_REUSED'
-          ? await this.#storedRefusal(attempt, [intent], error)
-          : error;
+      if (order === undefined) {
+        const stored = error.reason === 'REQUEST_ID_REUSED' && (await this.#storedRefusal(attempt, [intent]));
+        throw stored instanceof RailkvError ? stored : error;
+      }
       if (!isOf(order, intent) || payerLink(order)?.reference !== primary) throw reused(order.reference);
     }
   }
@@ -185,48 +205,74 @@ export class Bookings {
    */
   async #resume(attempt: Attempt, refusal: RailkvError, plan: BookingPlan | undefined): Promise<Order> {
     const { buyer, intents, call } = attempt;
-    const orders = await Promise.all(intents.map(({ reference }) => this.steps.find(reference, buyer, call)));
+    const orders = await this.#findAll(attempt);
     const at = orders.findIndex((order) => order !== undefined && payerLink(order) === undefined);
     const [primary, intent] = [orders[at], intents[at]];
     if (primary === undefined || intent === undefined) throw refusal;
     if (!isSameBooking(attempt, primary, orders)) throw reused(primary.reference);
     if (primary.money?.state === 'paid') return primary;
     const missing = intents.filter((_, index) => orders[index] === undefined);
-    if (missing.length === 0) {
+    const listed = async (): Promise<Order> => {
       if (primary.state === 'held')
         await this.steps.list(buyer, primary, undefined, () => this.#checkLimits(attempt, intent), call);
       return primary;
-    }
+    };
+    if (missing.length === 0) return await listed();
     if (primary.state === 'held' && plan !== undefined && hasTermsOf(primary, plan))
-      return await this.#complete(attempt, plan);
+      return await this.#complete(attempt, plan, primary);
+    // Another process may be completing the booking, so the primary is released only once a secondary can never be held.
+    const stored = await this.#storedRefusal(attempt, missing);
+    if (stored === 'held') return await listed();
     await this.#abandon(attempt, primary.reference);
-    const ended = new RailkvError(
+    if (stored !== 'fenced') throw stored;
+    if (plan === undefined) throw refusal;
+    throw new RailkvError(
       'ABANDONED',
       'an earlier attempt with this key could not hold every train, and its seats are released: use a new key',
     );
-    throw await this.#storedRefusal(attempt, missing, plan === undefined ? refusal : ended);
   }
 
-  /** Returns the first refusal that a node has stored for one of these orders. None of them can be placed afterwards. */
+  /** Reads the order of each intent. If another line is late, a held primary is listed meanwhile. */
+  async #findAll(attempt: Attempt): Promise<(Order | undefined)[]> {
+    const { buyer, intents, call } = attempt;
+    const reads = intents.map(({ reference }) => this.steps.findPlaced(reference, buyer, call));
+    const isLate = (await stateAfter(this.steps.parts.clock, LATE_MS, Promise.all(reads))) === 'open';
+    return await allInOrder(
+      intents.map(async (intent, at) => {
+        const order = await reads[at];
+        if (isLate && order?.state === 'held' && payerLink(order) === undefined)
+          await this.steps.list(buyer, order, undefined, () => this.#checkLimits(attempt, intent), call);
+        return order;
+      }),
+    );
+  }
+
+  /**
+   * Settles these orders, and returns the first refusal that a node has stored for one of them.
+   * @returns otherwise `fenced` if one of them can never be placed, or `held` if all have been placed
+   */
   async #storedRefusal(
     { buyer, intents, call }: Attempt,
     missing: readonly OrderIntent[],
-    otherwise: RailkvError,
-  ): Promise<RailkvError> {
+  ): Promise<RailkvError | 'fenced' | 'held'> {
+    let isFenced = false;
     for (const { reference } of missing) {
       const stored = await this.steps.parts.railkv.tickets.settle(reference, { ...call, buyer });
+      isFenced ||= stored.outcome !== 'done';
       if (stored.outcome !== 'refused' || !isReason(stored.reason)) continue;
       const leg = String(intents.findIndex((each) => each.reference === reference));
       return new RailkvError(stored.reason, stored.message, { metadata: { leg } });
     }
-    return otherwise;
+    return isFenced ? 'fenced' : 'held';
   }
 
   /** Cancels the primary, and releases the seats of its secondaries. */
   async #abandon({ caller, buyer, call }: Attempt, reference: string): Promise<void> {
-    await release(this.steps.parts.railkv.tickets, { reference }, { ...call, buyer });
+    const { railkv, listed, clock } = this.steps.parts;
+    await finishStep(clock, call, () => release(railkv.tickets, { reference }, { ...call, buyer }));
     const primary = await this.steps.find(reference, buyer, call);
     if (primary !== undefined) await this.settle(caller, buyer, primary, call);
+    await finishStep(clock, call, () => listed.exempt(buyer, reference, call));
   }
 }
 
@@ -300,4 +346,21 @@ async function allInOrder<T>(work: readonly Promise<T>[]): Promise<T[]> {
   for (const result of await Promise.allSettled(work))
     if (result.status === 'rejected' && isRefusal(result.reason)) throw result.reason;
   return await Promise.all(work);
+}
+
+/** Waits for the work for at most `waitMs`. It is `open` if it has not ended by then, or if its outcome is unknown. */
+function stateAfter(
+  clock: Clock,
+  waitMs: number,
+  work: Promise<unknown>,
+): Promise<'done' | 'refused' | 'open'> {
+  return new Promise((resolve) => {
+    const timer = clock.after(waitMs, () => resolve('open'));
+    work
+      .finally(() => timer.cancel())
+      .then(
+        () => resolve('done'),
+        (error: unknown) => resolve(isRefusal(error) ? 'refused' : 'open'),
+      );
+  });
 }

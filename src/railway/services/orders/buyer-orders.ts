@@ -10,7 +10,7 @@
  * list-pruning.ts drops the references to retired runs. Adding an order also drops those that are older than `LISTED_MS`, which
  * bounds the lists of a cluster that retires no runs.
  */
-import type { CallOptions, Order, RailkvClient } from '../../../client/index.js';
+import type { CallOptions, Order, OrderLink, RailkvClient } from '../../../client/index.js';
 import { DAY_MS } from '../../../proto/dates.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { parseOrderReference } from '../../../proto/order-reference.js';
@@ -50,7 +50,9 @@ export const ordersOf = ({ open, orders }: Page): readonly ListedOrder[] => [...
 /** A new entry of the list, with the references of its other legs or choices, which are listed in the same write. */
 export type NewEntry = ListedOrder & { readonly linked?: readonly string[] };
 
-export type OrderToList = Pick<Order, 'reference' | 'createdMs' | 'links' | 'waitUntilMs'>;
+export interface OrderToList extends Pick<Order, 'reference' | 'createdMs' | 'waitUntilMs'> {
+  readonly links?: readonly Pick<OrderLink, 'reference' | 'role' | 'kind'>[];
+}
 
 export const entryOf = ({ reference, createdMs, links = [], waitUntilMs }: OrderToList): NewEntry => ({
   reference,
@@ -146,6 +148,20 @@ export class BuyerOrders {
         { cause },
       );
     }
+  }
+
+  /** Stops counting an order that the service itself has cancelled. It writes nothing unless the order is listed. */
+  async exempt(buyer: string, reference: string, call: CallOptions): Promise<void> {
+    const newest = (): Promise<Page> => this.newest(buyer, call);
+    const counts = (order: ListedOrder): boolean => order.reference === reference && order.end !== 'bought';
+    const exempted = async (page: Page): Promise<Page | undefined> =>
+      page.orders.some(counts)
+        ? {
+            ...page,
+            orders: page.orders.map((order) => (counts(order) ? { ...order, end: 'bought' } : order)),
+          }
+        : undefined;
+    await this.#change(buyer, await newest(), exempted, newest, call);
   }
 
   /** Deletes the oldest archived pages if they have no current order. @returns the new value of `deleted` */

@@ -22,6 +22,7 @@ import { contactKey } from '../contacts.js';
 import { lossNotices } from '../loss-notices.js';
 import { DifferenceBook } from '../payments/difference-book.js';
 import { decodePage, pagesAround, parsePageKey } from './list-page.js';
+import type { OperationCall } from './operation-call.js';
 import { decodeSavedPassengers, savedPassengersKey } from './saved-passengers.js';
 
 /** The highest limit of `ledger.listOutbox`. */
@@ -40,7 +41,7 @@ export interface ErasureParts {
 export async function eraseBuyer(
   parts: ErasureParts,
   request: pb.EraseBuyerRequest.$Properties,
-  call: CallOptions,
+  call: OperationCall,
 ): Promise<pb.BuyerErasure.$Properties> {
   const buyer = request.buyer ?? '';
   if (!CALLER_SHAPE.test(buyer))
@@ -68,6 +69,7 @@ export async function eraseBuyer(
         `nothing was erased, because ${buyer} has ${plural(unsettled.length, 'unsettled order')}, such as ${first.reference} (${first.cause})`,
         { metadata: { ...first } },
       );
+    call.detach?.();
     for (const [name, rule] of Object.entries(SERVICE_RECORDS))
       for (const key of await keysOf(kv, SERVICE_KEYS.from + name, rule, buyer, call))
         await kv.delete(key, call);

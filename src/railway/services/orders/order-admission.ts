@@ -16,12 +16,17 @@ const QUEUE = { waitingMax: 1_024, waitMsMax: 2_000 } as const;
 const ORDERS = { ...QUEUE, floor: 128, targetMs: 800 } as const;
 const SOLD_OUT = { ...QUEUE, floor: 64, targetMs: 100 } as const;
 
+/** How long a process that stops waits for the orders whose callers have left. */
+const DRAIN_MS = 3_000;
+const DRAIN_POLL_MS = 50;
+
 export class OrderAdmission {
   /** The number of refused orders in each class. */
   readonly refused = { order: 0, 'sold-out': 0 };
   readonly #turns: BuyerTurns;
   readonly #orders: Gate;
   readonly #soldOut: Gate;
+  #running = 0;
 
   /** @param confirmations Returns the number of payments that are being recorded in the store. */
   constructor(
@@ -49,7 +54,7 @@ export class OrderAdmission {
    * Runs `place` with the time that the call has left. The buyer's turn comes first, so that one buyer cannot fill the limit.
    * @throws RailkvError SERVER_BUSY without having called `place`, or the error of `place`.
    */
-  run<T>(
+  async run<T>(
     buyer: string,
     request: pb.PlaceRequest.$Properties,
     call: CallOptions,
@@ -59,10 +64,21 @@ export class OrderAdmission {
     const single = purchaseWithChoices ?? purchase;
     const first = single ?? itinerary?.legs?.[0] ?? waitlist?.choices?.[0] ?? change?.purchase;
     const gate = single && !replaces && this.#looksSoldOut(single) ? this.#soldOut : this.#orders;
-    return this.#turns.take(buyer, call, (left) => {
-      const queuedMs = this.clock.monotonicMs();
-      return gate.run(first?.run?.line ?? '', () => place(this.#afterWait(left, queuedMs)));
-    });
+    this.#running += 1;
+    try {
+      return await this.#turns.take(buyer, call, (left) => {
+        const queuedMs = this.clock.monotonicMs();
+        return gate.run(first?.run?.line ?? '', () => place(this.#afterWait(left, queuedMs)));
+      });
+    } finally {
+      this.#running -= 1;
+    }
+  }
+
+  /** Waits briefly for the orders in progress. The listener waits only for those whose callers are still connected. */
+  async drain(): Promise<void> {
+    for (let waitedMs = 0; this.#running > 0 && waitedMs < DRAIN_MS; waitedMs += DRAIN_POLL_MS)
+      await new Promise<void>((resume) => this.clock.after(DRAIN_POLL_MS, resume));
   }
 
   #afterWait(call: CallOptions, queuedMs: number): CallOptions {

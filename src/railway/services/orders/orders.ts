@@ -42,6 +42,7 @@ import { FareQuotes } from './fare-quotes.js';
 import { FareTables } from './fare-tables.js';
 import { FareWatch } from './fare-watch.js';
 import { LineSchedules } from './line-schedules.js';
+import { operationCall } from './operation-call.js';
 import { OrderAdmission } from './order-admission.js';
 import { invalid } from './order-intent.js';
 import type { PassengerIds } from './passenger-ids.js';
@@ -129,8 +130,8 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
     this.#fareWatch.start();
   }
 
-  stop(): Promise<void> {
-    return this.#fareWatch.stop();
+  async stop(): Promise<void> {
+    await Promise.all([this.#fareWatch.stop(), this.#admission.drain()]);
   }
 
   figures(): readonly MetricSample[] {
@@ -182,7 +183,7 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
     const call = this.#change(caller, request, deadlineMs);
     const place = async (): Promise<pb.PlacedOrder.$Properties> => {
       const order = await this.#admission.run(buyer, request, call, (left) =>
-        placing.place(caller, buyer, request, this.options.tariff(), left),
+        placing.place(caller, buyer, request, this.options.tariff(), operationCall(this.options.clock, left)),
       );
       return await placedBooking(this.#reader(buyer, deadlineMs), order);
     };
@@ -377,7 +378,7 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
     return eraseBuyer(
       { railkv, clock, find: (...order) => this.#steps.find(...order) },
       request,
-      this.#call(deadlineMs),
+      operationCall(clock, this.#call(deadlineMs)),
     );
   }
 
@@ -403,7 +404,7 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
       buyer: buyerOf(caller, request),
       asked: request.passengerIds ?? [],
       rules: this.options.tariff().rules,
-      call: this.#change(caller, request, deadlineMs),
+      call: operationCall(this.options.clock, this.#change(caller, request, deadlineMs)),
     };
   }
 

@@ -20,8 +20,9 @@ import { sum } from '../../sales/rules/refund-quote.js';
 import type { Rooms } from '../rooms/rooms.js';
 import type { Turn } from '../rooms/turn.js';
 import type { ChecksPrices } from '../services.js';
-import { type BuyerOrders, entryOf, ordersOf, type Page } from './buyer-orders.js';
+import { type BuyerOrders, entryOf, type OrderToList, ordersOf, type Page } from './buyer-orders.js';
 import { checkLimits } from './limits.js';
+import { finishStep, isRefusal, type OperationCall } from './operation-call.js';
 import { faresOf, hasStopsOf, invalid, type OrderIntent } from './order-intent.js';
 import type { Pricing } from './pricing.js';
 import { allowsPurchase, type RunPlans, stopOf } from './run-plans.js';
@@ -120,12 +121,13 @@ export class PlacingSteps {
     buyer: string,
     terms: HoldTerms,
     turn: Turn | undefined,
-    call: CallOptions,
-  ): Promise<void> {
-    const hold = async (): Promise<void> => {
+    call: OperationCall,
+  ): Promise<Order> {
+    const hold = async (): Promise<Order> => {
       if (turn !== undefined && !intent.waits) await this.checkWaitlist(turn, intent, buyer, call);
       const order = await this.hold(intent, buyer, { ...terms, room: turn?.serial ?? 0 }, call);
       if (order === undefined) throw await this.noSeats(intent, turn);
+      return order;
     };
     return turn === undefined ? hold() : turn.conclude(this.parts.rooms.watchOrder(buyer, hold));
   }
@@ -147,6 +149,11 @@ export class PlacingSteps {
 
   find(reference: string, buyer: string, call: CallOptions): Promise<Order | undefined> {
     return findOrder(this.parts.railkv, reference, buyer, call).then(ifPresent);
+  }
+
+  /** Like `find`, for an order that this operation may have placed and must not lose track of. */
+  findPlaced(reference: string, buyer: string, call: OperationCall): Promise<Order | undefined> {
+    return finishStep(this.parts.clock, call, () => this.find(reference, buyer, call));
   }
 
   /** @param isTimed Whether the plan must have the current times and delays, because a connection is checked with them. */
@@ -219,10 +226,8 @@ export class PlacingSteps {
     replaced?: Order,
   ): Promise<Page> {
     if (isListed(intent, page)) return page;
-    const soon = {
-      ...call,
-      timeoutMs: Math.min(call.timeoutMs ?? OTHER_ORDERS_READ_MS, OTHER_ORDERS_READ_MS),
-    };
+    // The caller's deadline must not shorten these reads, because an order that cannot be read is not counted.
+    const soon = { ...call, timeoutMs: OTHER_ORDERS_READ_MS };
     return await checkLimits(
       page,
       rules,
@@ -238,6 +243,28 @@ export class PlacingSteps {
    * @throws RailkvError REQUEST_ID_REUSED if the key already has an order, even an identical one, or any error of `tickets.buy`.
    */
   async hold(
+    intent: OrderIntent,
+    buyer: string,
+    terms: HoldTerms & { readonly room: number },
+    call: OperationCall,
+  ): Promise<Order | undefined> {
+    // The first attempt keeps the caller's deadline, so that the caller learns in time why a line takes no orders.
+    const first = { ...call };
+    call.detach?.();
+    try {
+      return await this.#hold(intent, buyer, terms, first);
+    } catch (doubt) {
+      if (!(doubt instanceof RailkvError) || doubt.retry !== 'same-id') throw doubt;
+      // Repeating the hold settles it. Unlike `tickets.settle`, that leaves the key usable for the caller's own retry.
+      const again = (): Promise<Order | undefined> =>
+        this.#hold({ ...intent, keyUse: KEY_USE_OPEN }, buyer, terms, call);
+      return await finishStep(this.parts.clock, call, again).catch((error: unknown) => {
+        throw isRefusal(error) ? error : doubt;
+      });
+    }
+  }
+
+  async #hold(
     intent: OrderIntent,
     buyer: string,
     terms: HoldTerms & { readonly room: number },
@@ -282,7 +309,7 @@ export class PlacingSteps {
   }
 
   /**
-   * Adds the order to the buyer's list. If that fails, the start of its payment repeats it, or the caller's retry if it is free.
+   * Adds the order to the buyer's list. If that fails until the operation's time is over, a retry or the start of the payment repeats it.
    * The order is cancelled only if a concurrent order turns out to have used up the buyer's limits, or to have the same key.
    * @param page The list as it was read before the hold, or undefined to read it now.
    * @returns whether the order is certain to be listed
@@ -290,15 +317,17 @@ export class PlacingSteps {
    */
   async list(
     buyer: string,
-    order: Order,
+    order: OrderToList & Pick<Order, 'money'>,
     page: Page | undefined,
     again: () => Promise<Page>,
-    call: CallOptions,
+    call: OperationCall,
   ): Promise<boolean> {
-    const { listed, railkv, log } = this.parts;
+    const { listed, railkv, log, clock } = this.parts;
     const { reference } = order;
     try {
-      await listed.add(buyer, page ?? (await again()), entryOf(order), again, call);
+      await finishStep(clock, call, async () =>
+        listed.add(buyer, page ?? (await again()), entryOf(order), again, call),
+      );
       return true;
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
@@ -311,7 +340,8 @@ export class PlacingSteps {
         order.money === undefined
           ? (['refund', 'ALREADY_REFUNDED'] as const)
           : (['cancel', 'ALREADY_CANCELLED'] as const);
-      await railkv.tickets[undo](reference, { ...call, buyer }).catch((failure: unknown) => {
+      const release = (): Promise<Order> => railkv.tickets[undo](reference, { ...call, buyer });
+      await finishStep(clock, call, release).catch((failure: unknown) => {
         // A concurrent attempt with the same key may have cancelled the order first.
         if (!(failure instanceof RailkvError) || failure.reason !== done) throw failure;
       });
@@ -378,10 +408,6 @@ export function isOf(order: Order, { plan, from, to, passengers, class: asked }:
     })
   );
 }
-
-/** Whether the error is a final refusal, after which a retry would fail too. */
-export const isRefusal = (error: unknown): error is RailkvError =>
-  error instanceof RailkvError && error.retry === 'never' && error.reason !== 'DEADLINE_EXCEEDED';
 
 export const isListed = (intent: OrderIntent, page: Page): boolean =>
   ordersOf(page).some(({ reference }) => reference === intent.reference);

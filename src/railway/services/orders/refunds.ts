@@ -1,6 +1,6 @@
 /** Refunds tickets at the quoted amount. The store refunds each ticket only once, so one of two concurrent refunds is rejected. */
 import { formatAmount } from '../../../client/currency.js';
-import type { CallOptions, Order, RailkvClient, RefundTerms } from '../../../client/index.js';
+import type { Order, RailkvClient, RefundTerms } from '../../../client/index.js';
 import type { Clock } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
@@ -17,6 +17,7 @@ import {
 } from '../../sales/rules/refund-quote.js';
 import { type Rules, refundTermsOf } from '../../sales/rules/rules.js';
 import type { BuyerOrders, Page } from './buyer-orders.js';
+import type { OperationCall } from './operation-call.js';
 
 /** A request to refund tickets of an order. */
 export interface TicketReturn {
@@ -26,7 +27,7 @@ export interface TicketReturn {
   readonly asked: readonly string[];
   /** The current rules. Their refund terms apply only to an order that has none of its own. */
   readonly rules: Rules;
-  readonly call: CallOptions;
+  readonly call: OperationCall;
   /** Present if the order is a leg of an itinerary. */
   readonly itinerary?: Standing | undefined;
 }
@@ -92,6 +93,7 @@ export class Refunds {
         checked(newest);
         return newest;
       };
+      call.detach?.();
       await this.listed.addFree(buyer, page, { reference, atMs: this.clock.wallMs() }, again, call);
     }
     return await this.#record(returned, passengers, back, waiver);

@@ -26,16 +26,9 @@ import type { SettleLinks } from './bookings.js';
 import type { Page } from './buyer-orders.js';
 import { readChangeClaims } from './change-claims.js';
 import { Connections, rideOf } from './connections.js';
+import { isRefusal, type OperationCall } from './operation-call.js';
 import { holdMs, invalid, type OrderIntent } from './order-intent.js';
-import {
-  type HoldTerms,
-  isListed,
-  isOf,
-  isRefusal,
-  type PlacingSteps,
-  reused,
-  unknown,
-} from './placing-steps.js';
+import { type HoldTerms, isListed, isOf, type PlacingSteps, reused, unknown } from './placing-steps.js';
 import { refuseChecked, termsOf } from './refunds.js';
 import { isUnchanged } from './replacement.js';
 import type { Tariff } from './tariff.js';
@@ -71,7 +64,7 @@ export class TicketChanges {
     buyer: string,
     request: pb.PlaceRequest.$Properties,
     tariff: Tariff,
-    call: CallOptions,
+    call: OperationCall,
   ): Promise<Order> {
     const { steps } = this;
     const change = request.change ?? {};
@@ -81,7 +74,7 @@ export class TicketChanges {
       throw error;
     });
     // The order of an earlier attempt with this key overrides the refusal.
-    const held = await steps.find(train.reference, buyer, call).catch((error: unknown) => {
+    const held = await steps.findPlaced(train.reference, buyer, call).catch((error: unknown) => {
       throw unknown(train, error);
     });
     if (held === undefined) throw refusal ?? unknown(train, undefined);
@@ -98,7 +91,7 @@ export class TicketChanges {
     request: pb.PlaceRequest.$Properties,
     train: OrderIntent,
     tariff: Tariff,
-    call: CallOptions,
+    call: OperationCall,
   ): Promise<undefined> {
     const { steps } = this;
     const { payments, listed, clock, railkv } = steps.parts;
@@ -134,6 +127,7 @@ export class TicketChanges {
       );
     }
     await claims.claim();
+    call.detach?.();
     await turn?.claim([intent.reference], call, booking);
     if (quote.toPay === 0) await this.#keepPayers(old, intent.from.departureMs, buyer, call);
     const links = (terms.links ?? []).map((link) => ({ ...link, booking }));
