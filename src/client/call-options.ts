@@ -102,4 +102,9 @@ export interface HoldOptions {
   readonly failIfRepeated?: boolean;
   /** The `serial` of the waiting room that admitted the buyer. Nodes accept it only from the roles `service` and `operator`. */
   readonly room?: number;
+  /**
+   * The `orderId` of the buyer's hold on the same run that this order corrects. One command cancels that hold and places this order,
+   * which keeps the seats and expires no later. Below cluster level 29, the call fails with VERSION_TOO_OLD and changes nothing.
+   */
+  readonly corrects?: string | undefined;
 }

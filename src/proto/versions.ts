@@ -48,8 +48,8 @@ export const CANCELLATION_PROTOCOL = 5;
  * - 18: recorded facts: every order with a price has a history, refund records have their tickets, and tickets have waivers.
  *   Runs with orders gain stops, checks can be undone, a change on one run is an exchange, and paid waiters go first.
  * - 19: change fees can be refunded, a forced change is recorded, a wait follows new times, and a waitlist request outlives its dearest choice.
- * - 20: keys and waiters store their TTL, which restarts when the group's time is set back. This needs no new directory
- *   format, because an older node exits when it reads the cluster level.
+ * - 20: keys and waiters store their TTL, which restarts when the group's time is set back. A purchase can correct a hold.
+ *   This needs no new directory format, because an older node exits when it reads the cluster level.
  */
 export const ENTRY_FORMAT = 1;
 export const SPLIT_ENTRY_FORMAT = 2;
@@ -247,6 +247,7 @@ export const LEVEL_OF = {
   orderedRequests: 27,
   disruptions: 28,
   ttlRestarts: 29,
+  holdCorrections: 29,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

@@ -42,6 +42,7 @@ export function orderJson(view: OrderView): Json {
       ...(ticket.kind !== undefined && { kind: ticket.kind }),
       ...(ticket.checked && { checked: { at: isoIn(fromZone, ticket.checked.atMs), by: ticket.checked.by } }),
     })),
+    ...(order.correctedBy !== undefined && { correctedBy: order.correctedBy }),
     ...(order.withdrawn !== undefined && { withdrawn: order.withdrawn }),
     ...(order.boughtTimes && {
       booked: {

@@ -275,8 +275,8 @@ export interface PlaceOptions extends CallOptions, BuyerOption {
   /** The buyer's pass from `rooms.join`. It is needed if the run is sold in a waiting room, and ignored otherwise. */
   readonly pass?: string;
   /**
-   * The reference of the buyer's unpaid order on the same run that this order corrects. That order is cancelled first, and the new order
-   * keeps its payment deadline. If the new seats are then refused, the old order stays cancelled. A successful correction does not
+   * The reference of the buyer's unpaid order on the same run that this order corrects. The new order keeps its payment deadline, and its
+   * seats unless it asks for others. From cluster level 29, a refused correction leaves the old order as it was. A successful one does not
    * count towards the daily limit on cancellations, and one that changes nothing returns the old order.
    */
   readonly replaces?: string;

@@ -9,7 +9,16 @@ import { decodeRefundTerms } from './refund-terms.js';
 
 type LedgerFields = Pick<
   Order,
-  'money' | 'changes' | 'told' | 'untold' | 'links' | 'waiting' | 'waitUntilMs' | 'waivers' | 'reviewMs'
+  | 'money'
+  | 'changes'
+  | 'told'
+  | 'untold'
+  | 'links'
+  | 'waiting'
+  | 'waitUntilMs'
+  | 'waivers'
+  | 'reviewMs'
+  | 'correctedBy'
 >;
 
 export function ledgerFieldsFrom({
@@ -22,6 +31,7 @@ export function ledgerFieldsFrom({
   waitUntilMs,
   waivers,
   reviewMs,
+  correctedBy,
 }: pb.Order): LedgerFields {
   return {
     ...(money && { money: moneyFrom(money) }),
@@ -41,6 +51,7 @@ export function ledgerFieldsFrom({
       waivers: waivers.map(({ passengerId, brokenAt }) => ({ passengerId, brokenAt })),
     }),
     ...(reviewMs && { reviewMs }),
+    ...(correctedBy && { correctedBy }),
   };
 }
 

@@ -69,6 +69,11 @@ export class OrderCommands {
     // An older node would ignore the chosen seats and passenger kinds, and sell other seats.
     if (hasChoices(purchase))
       await this.placement.requireLevel(LEVEL_OF.lifeCycle, 'the purchase names seats or kinds', deadline);
+    if (request.corrects) {
+      // An older node would ignore the field, and leave the buyer with both orders.
+      await this.placement.requireLevel(LEVEL_OF.holdCorrections, 'the purchase corrects a hold', deadline);
+      purchase.corrects = request.corrects;
+    }
     const wanted = request.failIfRepeated === true ? NEW_ORDER : ORDER;
     return await this.commands.execute(runSubject(trip.run), { purchase }, request, wanted, deadline);
   }

@@ -260,6 +260,8 @@ export interface Order {
   readonly planVersion?: number;
   /** If an amendment of the run ended the order, the reason of that amendment. The order is then `cancelled` or `refunded`. */
   readonly withdrawn?: string;
+  /** If a correction cancelled the order, the reference of the order that took its place. It needs cluster level 29. */
+  readonly correctedBy?: string;
   /** The departure and arrival times that applied when the order was bought. Present only if an amendment has changed one of them. */
   readonly boughtTimes?: { readonly departureMs: number; readonly arrivalMs: number };
   /** Present if the journey is late. `departureMs` and `arrivalMs` remain the times of the timetable. */

@@ -20069,6 +20069,9 @@ export namespace railkv {
             /** Purchase waitUntilMs. */
             waitUntilMs: number;
 
+            /** Purchase corrects. */
+            corrects: string;
+
             /**
              * Creates a new Purchase instance using the specified properties.
              * @param [properties] Properties to set
@@ -20139,6 +20142,9 @@ export namespace railkv {
 
                 /** Purchase waitUntilMs */
                 waitUntilMs?: (number|null);
+
+                /** Purchase corrects */
+                corrects?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -22178,6 +22184,9 @@ export namespace railkv {
             /** Order withdrawn. */
             withdrawn: string;
 
+            /** Order correctedBy. */
+            correctedBy: string;
+
             /** Order boughtDepartureMs. */
             boughtDepartureMs: number;
 
@@ -22323,6 +22332,9 @@ export namespace railkv {
 
                 /** Order withdrawn */
                 withdrawn?: (string|null);
+
+                /** Order correctedBy */
+                correctedBy?: (string|null);
 
                 /** Order boughtDepartureMs */
                 boughtDepartureMs?: (number|null);
@@ -37906,6 +37918,9 @@ export namespace railkv {
             /** OrderRow leftQueue. */
             leftQueue: boolean;
 
+            /** OrderRow correctedBy. */
+            correctedBy: string;
+
             /**
              * Creates a new OrderRow instance using the specified properties.
              * @param [properties] Properties to set
@@ -38015,6 +38030,9 @@ export namespace railkv {
 
                 /** OrderRow leftQueue */
                 leftQueue?: (boolean|null);
+
+                /** OrderRow correctedBy */
+                correctedBy?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -87,6 +87,7 @@ const ORDER: Complete<Order> = {
   untold: [{ revision: 1, failure: 'no such address' }],
   planVersion: 2,
   withdrawn: 'typhoon',
+  correctedBy: 'jinghu/G1/2026-12-01/o3',
   boughtTimes: { departureMs: DEPARTURE - HOUR, arrivalMs: DEPARTURE + 4 * HOUR },
   delay: { departureS: 600, arrivalS: 900, reason: 'wind', asOfMs: NOW },
   suspension: { reason: 'storm', atMs: NOW, sinceMs: NOW },
@@ -183,7 +184,7 @@ const INTERNAL = `links.booking waiting.unpaid tickets.chosenSeat money.payment 
   reviewMs links.transferTimes links.keepsChange
   told untold planVersion suspension.sinceMs waitUntilMs links.share links.refund links.untilMs links.departureMs links.returning links.lost`;
 /** Only the CLI's JSON has these details. */
-const DETAILS = `${INTERNAL} orderId from.stop to.stop tickets.checked.by suspension.atMs
+const DETAILS = `${INTERNAL} correctedBy orderId from.stop to.stop tickets.checked.by suspension.atMs
   waivers money.debts.passengers money.debts.fee money.debts.waiver`;
 
 describe('every field of an order is shown, or omitted on purpose', () => {

@@ -253,7 +253,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
       run.seatsLeft(wanted.class ?? '', inventory, from, to) >= (wanted.passengers?.length ?? 0)
     )
       return undefined;
-    if (!isEarly && (wanted.waitUntilMs || replacedOrder(wanted))) return undefined;
+    if (!isEarly && (wanted.waitUntilMs || wanted.corrects || replacedOrder(wanted))) return undefined;
     const refused = refusePlan(timeMs, run, run.presentPlan, wanted)?.refusal;
     if (refused && refused.reason !== 'NOT_YET_ON_SALE') return undefined; // the log records any other refusal
     if ((command.notAfterMs ?? 0) < this.state.timeMs) return undefined; // expired, or the group's time is ahead

@@ -4,11 +4,13 @@ import { RailkvError } from '../../../proto/errors.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { WAITING_REQUESTS_MAX } from '../../sales/rules/booking-limits.js';
 import type { Rules } from '../../sales/rules/rules.js';
-import type { Page } from './buyer-orders.js';
+import { ordersOf, type Page } from './buyer-orders.js';
 import type { ListedOrder } from './list-page.js';
 
 /** An older order cannot still be awaiting payment, because a hold lasts at most 24 hours. */
 const UNPAID_MS_MAX = 25 * 3_600_000;
+/** How many successive unlisted corrections of one order are read. The last one counts as cancelled if there are more. */
+const UNLISTED_CORRECTIONS_MAX = 8;
 
 /**
  * Checks the limits, reading each order on the page whose outcome is not cached yet. An order that cannot be read now is not
@@ -35,10 +37,20 @@ export async function checkLimits(
     );
     return legs.some((leg) => leg?.withdrawn !== undefined);
   };
+  // A correction is listed without a check of the limits, so until then it counts in the place of the order that it has corrected.
+  const readLatest = async (reference: string): Promise<Order | undefined> => {
+    let order = await read(reference);
+    for (let count = 0; order?.correctedBy !== undefined && count < UNLISTED_CORRECTIONS_MAX; count += 1) {
+      const next = order.correctedBy;
+      order = ordersOf(page).some((each) => each.reference === next) ? undefined : await read(next);
+    }
+    return order;
+  };
   const seen = async <T extends ListedOrder>(listed: T): Promise<T> => {
     if (!isOpen(listed)) return listed;
     try {
       const {
+        reference = listed.reference,
         state,
         withdrawn,
         money,
@@ -46,7 +58,7 @@ export async function checkLimits(
         waitUntilMs,
         links = [],
         changes = [],
-      } = (await read(listed.reference)) ?? {};
+      } = (await readLatest(listed.reference)) ?? {};
       const isPrepaid = money?.state === 'paid' && waitUntilMs !== undefined;
       // A hold that ended because the railway amended or cancelled one of its runs (`withdrawn`) does not count against its buyer.
       const isDropped =
@@ -57,7 +69,7 @@ export async function checkLimits(
         !(await hasLostTrain(links));
       if (state !== 'held') return { ...listed, end: isDropped ? 'dropped' : 'bought' };
       if (waiting !== undefined) waiters.push(listed);
-      if (!isPrepaid) unpaid.push(listed);
+      if (!isPrepaid) unpaid.push({ ...listed, reference });
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
     }

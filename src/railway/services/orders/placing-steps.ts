@@ -46,7 +46,7 @@ export interface PlacingParts {
   readonly log: Logger;
 }
 
-export type HoldTerms = Price & LinkOptions & { readonly holdMs: number };
+export type HoldTerms = Price & LinkOptions & { readonly holdMs: number; readonly corrects?: string };
 
 export class PlacingSteps {
   constructor(readonly parts: PlacingParts) {}
@@ -176,6 +176,8 @@ export class PlacingSteps {
       throw invalid('purchase', 'the order service sets the price: omit fares and currency');
     if (purchase.links?.length || purchase.waitUntilMs)
       throw invalid('purchase', 'the order service links orders itself: use itinerary, waitlist or change');
+    if (purchase.corrects)
+      throw invalid('purchase', 'the order service corrects orders itself: use replaces');
     const plan = await this.parts.plans.of(
       { line: run.line ?? '', train: run.train ?? '', date: run.date ?? '' },
       call,
@@ -282,6 +284,7 @@ export class PlacingSteps {
       soleAttempt: isSoleAttempt(intent),
       failIfRepeated: true,
       room: terms.room,
+      corrects: terms.corrects,
     };
     try {
       if (isFreeByRule(intent, terms)) return await tickets.buy({ ...request, noPrice: true });

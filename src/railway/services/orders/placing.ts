@@ -19,6 +19,7 @@ import type { Turn } from '../rooms/turn.js';
 import type { Page } from './buyer-orders.js';
 import { faresOf, holdMs, type OrderIntent } from './order-intent.js';
 import {
+  type HoldTerms,
   isListed,
   isOf,
   isSoleAttempt,
@@ -28,7 +29,7 @@ import {
   soldOut,
   unknown,
 } from './placing-steps.js';
-import { isUnchanged, needsNoMoreSeats, release, replaceable } from './replacement.js';
+import { furtherSeats, isUnchanged, release, replaceable, withCorrected } from './replacement.js';
 import type { Tariff } from './tariff.js';
 
 export class Placing {
@@ -91,10 +92,13 @@ export class Placing {
       const spoiled = passengerIdRefusal(intent.passengers);
       if (spoiled !== undefined) throw spoiled;
       const nowMs = this.steps.parts.clock.wallMs();
-      if (intent.replaces !== '')
-        replaced = replaceable(await this.steps.find(intent.replaces, buyer, call), intent, nowMs);
+      if (intent.replaces !== '') {
+        const old = await this.steps.find(intent.replaces, buyer, call);
+        if (old?.correctedBy === intent.reference) throw reused(intent.reference);
+        replaced = replaceable(old, intent, nowMs);
+      }
       if (replaced !== undefined && isUnchanged(replaced, intent)) return replaced;
-      const heldMs = Math.min(holdMs(intent, tariff, nowMs), (replaced?.holdUntilMs ?? Infinity) - nowMs);
+      const heldMs = holdMs(intent, tariff, nowMs);
       const fares = faresOf(
         intent,
         await this.steps.parts.pricing.faresFor(tariff.fares, intent.plan),
@@ -108,8 +112,9 @@ export class Placing {
         room: turn?.serial ?? 0,
       };
       if (turn !== undefined) {
-        if (replaced === undefined || !needsNoMoreSeats(replaced, intent))
-          await this.steps.checkWaitlist(turn, intent, buyer, call);
+        const seats = replaced && furtherSeats(replaced, intent);
+        if (seats) turn.askForOnly(seats);
+        if (seats !== 0) await this.steps.checkWaitlist(turn, intent, buyer, call);
       } else if (
         !replaced &&
         isSoleAttempt(intent) &&
@@ -118,22 +123,61 @@ export class Placing {
         throw soldOut(intent);
       page = await checked();
       if (isListed(intent, page)) throw reused(intent.reference);
-      if (replaced !== undefined)
-        await release(this.steps.parts.railkv.tickets, replaced, { ...call, buyer });
-      if (turn !== undefined) await turn.claim([intent.reference], call);
-      order = await this.steps.hold(intent, buyer, terms, call);
+      if (turn !== undefined) await turn.claim([intent.reference], call, replaced?.reference);
+      order = await (replaced === undefined
+        ? this.steps.hold(intent, buyer, terms, call)
+        : this.#correct(replaced, intent, buyer, terms, call, turn));
     } catch (error) {
       return await this.#repeated(error, intent, buyer, call);
     }
     if (order === undefined) throw await this.steps.noSeats(intent, turn);
-    const wasListed = await this.steps.list(buyer, order, page, checked, call);
+    const again = replaced === undefined ? checked : () => this.#reread(intent, buyer, call, checked);
+    const wasListed = await this.steps.list(buyer, order, page, again, call);
     if (wasListed && order.money !== undefined) this.newOrders.add(order, buyer);
     return order;
   }
 
+  /** Like `steps.hold`, for an order that takes the place of `old`. */
+  async #correct(
+    old: Order,
+    intent: OrderIntent,
+    buyer: string,
+    terms: HoldTerms & { readonly room: number },
+    call: CallOptions,
+    turn: Turn | undefined,
+  ): Promise<Order | undefined> {
+    const { railkv, clock } = this.steps.parts;
+    try {
+      return await this.steps.hold(intent, buyer, { ...terms, corrects: old.orderId }, call);
+    } catch (error) {
+      if (!(error instanceof RailkvError) || error.reason !== 'VERSION_TOO_OLD') throw error;
+    }
+    // Below `LEVEL_OF.holdCorrections`, it takes two commands. Only the claim then stops a concurrent correction of the same order.
+    await release(railkv.tickets, old, { ...call, buyer });
+    await turn?.claim([intent.reference], call);
+    const leftMs = Math.max(1, (old.holdUntilMs ?? 0) - clock.wallMs());
+    return await this.steps.hold(intent, buyer, { ...terms, holdMs: Math.min(terms.holdMs, leftMs) }, call);
+  }
+
+  /**
+   * Rereads the buyer's list with `checked`. Its refusal would cancel the new order, so an order that has taken the place of another in
+   * one command is exempt: the buyer has no more holds than before, and would lose the seats.
+   */
+  async #reread(
+    intent: OrderIntent,
+    buyer: string,
+    call: CallOptions,
+    checked: () => Promise<Page>,
+  ): Promise<Page> {
+    const old = intent.replaces === '' ? undefined : await this.steps.find(intent.replaces, buyer, call);
+    if (old?.correctedBy !== intent.reference) return await checked();
+    return withCorrected(await this.steps.parts.listed.newest(buyer, call), old.reference);
+  }
+
   /** Handles a rejected attempt: returns an earlier attempt's order and adds it to the buyer's list. Throws if there is none. */
   async #repeated(refusal: unknown, intent: OrderIntent, buyer: string, call: CallOptions): Promise<Order> {
-    const newest = (): Promise<Page> => this.steps.newest(intent, buyer, call);
+    const newest = (): Promise<Page> =>
+      this.#reread(intent, buyer, call, () => this.steps.newest(intent, buyer, call));
     const known = await this.#placedBefore(refusal, intent, buyer, call);
     const isFree = known.money === undefined;
     if (known.state === (isFree ? 'sold' : 'held'))

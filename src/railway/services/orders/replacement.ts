@@ -1,11 +1,12 @@
 /**
- * The correction of an unpaid order: the order is cancelled, and a new one is placed. The new order keeps the old payment deadline, so
+ * The correction of an unpaid order: one command cancels the order and places a new one. The new order keeps the old payment deadline, so
  * corrections cannot hold seats for longer than one order can, and need not count towards the daily limit on cancellations.
  */
 
 import type { CallOptions, Order, TicketsApi } from '../../../client/index.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { formatOrderReference } from '../../../proto/order-reference.js';
+import type { Page } from './buyer-orders.js';
 import { hasStopsOf, invalid, type OrderIntent } from './order-intent.js';
 
 /**
@@ -54,15 +55,18 @@ export const isUnchanged = (
     return wanted?.passengerId === passengerId && (wanted.kind ?? '') === kind && hasSeat;
   });
 
-/** Whether the request needs no more seats than the order releases. Only then may it pass the buyers on a waitlist. */
-export const needsNoMoreSeats = (
-  order: Order,
-  { from, to, passengers, class: asked }: OrderIntent,
-): boolean =>
-  order.class === asked &&
-  order.from.stop <= from.stop &&
-  order.to.stop >= to.stop &&
-  order.tickets.length >= passengers.length;
+/** How many seats the request needs beyond those of the order. These must not pass the buyers on a room's waitlist. */
+export const furtherSeats = (order: Order, { from, to, passengers, class: asked }: OrderIntent): number =>
+  order.class === asked && order.from.stop <= from.stop && order.to.stop >= to.stop
+    ? Math.max(0, passengers.length - order.tickets.length)
+    : passengers.length;
+
+/** Marks a corrected order as counting towards no limit, because a service of 0.6 would take it for a cancelled one. */
+export const withCorrected = (page: Page, reference: string): Page => ({
+  ...page,
+  orders: page.orders.map((each) => (each.reference === reference ? { ...each, end: 'bought' } : each)),
+  open: page.open.filter((each) => each.reference !== reference),
+});
 
 /** Cancels an order unless it has ended. @throws RailkvError NOT_A_HOLD if it has been paid meanwhile. */
 export async function release(

@@ -3,7 +3,7 @@
  * The claim is written with compare-and-set before any seat is held, so the limit is exact across processes. The buyer's order
  * list cannot enforce the limit, because it is written after the hold, and an order stays valid if that write fails.
  *
- * The legs, choices and changes of one booking count as one order, so a claim is a list of references, separated by spaces.
+ * The legs, choices, changes and corrections of one booking count as one order, so a claim is a list of references, separated by spaces.
  */
 
 import type { CallOptions, KvApi, Order, TicketsApi } from '../../../client/index.js';
@@ -21,7 +21,7 @@ export interface ClaimStore {
 /**
  * Makes `references` the buyer's one booking. They replace orders that were never placed, or were cancelled, have expired or were refunded.
  * A paid booking of which the railway has withdrawn an order does not count, so that its buyer can replace that train.
- * @param changed The id of the booking whose tickets they change. Its orders stay in the claim.
+ * @param changed The id of the booking that they change or correct. Its orders stay in the claim.
  * @returns undefined on success, or the reference of the buyer's order that is held or sold.
  * @throws RailkvError SERVER_BUSY, or any error of the store.
  */

@@ -10,7 +10,7 @@ export class Turn {
   constructor(
     private readonly queue: RoomQueue,
     private readonly store: ClaimStore,
-    private readonly applicant: Applicant,
+    private applicant: Applicant,
     private readonly claimKey: string,
   ) {}
 
@@ -30,6 +30,11 @@ export class Turn {
    */
   applyForSeats(run: RunDetail): boolean {
     return this.queue.waitlist.apply(this.applicant, run);
+  }
+
+  /** Applies only for the seats that a correction needs beyond those that the buyer already holds. */
+  askForOnly(seats: number): void {
+    this.applicant = { ...this.applicant, wanted: { ...this.applicant.wanted, seats } };
   }
 
   /** Awaits the order, and updates the waitlist. The buyer's entry stays until then, so that no other buyer overtakes the order. */
@@ -64,7 +69,7 @@ export class Turn {
 
   /**
    * Makes these orders the buyer's one booking in the room.
-   * @param changed The id of the booking whose tickets they change, if any.
+   * @param changed The id of the booking that they change or correct, if any.
    * @throws RailkvError ORDER_LIMIT or SERVER_BUSY
    */
   async claim(references: readonly string[], call: CallOptions, changed?: string): Promise<void> {

@@ -131,7 +131,7 @@ export const OPERATIONS: readonly Operation[] = [
     creates: true,
     body: schemas.orderRequest,
     response: schemas.order,
-    refusals: [...PLACE_REFUSALS, 'ORDER_NOT_FOUND', 'NOT_A_HOLD'],
+    refusals: [...PLACE_REFUSALS, 'ORDER_NOT_FOUND', 'NOT_A_HOLD', 'HOLD_EXPIRED', 'ALREADY_CANCELLED'],
     run: async (sales, { buyer, key, body }) => orderJson(await sales.place(buyer, { ...body, key })),
   }),
   buyerCall({

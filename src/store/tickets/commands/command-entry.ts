@@ -47,11 +47,12 @@ export class CommandEntry {
   ): void {
     const { format, rangeVersion } = this;
     const purchases = this.#purchases;
-    // The columnar encoding has no fields for chosen seats, passenger kinds, links and waiting times.
+    // The columnar encoding has no fields for chosen seats, passenger kinds, links, waiting times and corrections.
     if (
       purchase?.purchase &&
       !hasChoices(purchase.purchase) &&
       !usesLinks(purchase.purchase) &&
+      !purchase.purchase.corrects &&
       format >= COLUMNS_ENTRY_FORMAT &&
       this.#isValid(caller)
     ) {

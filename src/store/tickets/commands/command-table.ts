@@ -105,6 +105,12 @@ export const HANDLERS: { readonly [Kind in CommandKind]: Row<Bodies[Kind]> } = {
     apply: onRun(purchase),
     later: [
       {
+        level: LEVEL_OF.holdCorrections,
+        what: 'the purchase corrects a hold',
+        isIn: ({ corrects }) => !!corrects,
+        drop: (body) => void Object.assign(body, { corrects: '' }),
+      },
+      {
         level: LEVEL_OF.disruptions,
         isIn: ({ links }) => links?.some((link) => link.keepsChange) === true,
         drop({ links }) {

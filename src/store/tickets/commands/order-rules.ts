@@ -49,7 +49,13 @@ export const purchaseProblem = (purchase: pb.Purchase.$Properties): Problem | un
   journeyProblem(purchase) ??
   termsProblem(purchase) ??
   passengersProblem(purchase.passengers ?? []) ??
+  (purchase.corrects ? correctionProblem(purchase) : undefined) ??
   (usesLinks(purchase) ? linksProblem(purchase) : undefined);
+
+const correctionProblem = (purchase: pb.Purchase.$Properties): Problem | undefined =>
+  usesLinks(purchase)
+    ? { field: 'corrects', message: 'must be empty if the order has links or waits for seats' }
+    : requestIdProblem('corrects', purchase.corrects);
 
 const termsProblem = (purchase: pb.Purchase.$Properties): Problem | undefined =>
   countProblem('hold_ms', purchase.holdMs, 0, HOLD_MS_MAX) ?? priceProblem(purchase);

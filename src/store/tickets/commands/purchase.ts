@@ -27,6 +27,7 @@ import type { Run } from '../runs/run.js';
 import { refuseSaleTime } from '../runs/sale-times.js';
 import { catchUp } from './amendment-pass.js';
 import type { Applying, ApplyingCommand } from './applying.js';
+import { correctionSeatsFor, endCorrected, holdToCorrect } from './correction.js';
 import { exchangeCovered, exchangedOrder, exchangeSeatsFor } from './links/exchange.js';
 import { refuseWaiter, requestTransfer, serveWaitlist } from './links/waiting.js';
 import { seatsFor } from './purchase-choices.js';
@@ -34,8 +35,12 @@ import { seatsFor } from './purchase-choices.js';
 export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Properties): Result {
   const { plan } = run;
   if (plan === undefined) return runNotFound(at, run);
-  const refused = refusePlan(at.nowMs, run, plan, wanted) ?? refusePassengers(at, run, wanted);
+  const refused = refusePlan(at.nowMs, run, plan, wanted);
   if (refused !== undefined) return refused;
+  const corrected = wanted.corrects ? holdToCorrect(at, run, wanted.corrects) : undefined;
+  if (corrected !== undefined && !('outcome' in corrected)) return corrected;
+  const doubled = refusePassengers(at, run, wanted, corrected);
+  if (doubled !== undefined) return doubled;
   const className = wanted.class ?? '';
   const fromStop = wanted.fromStop ?? 0;
   const toStop = wanted.toStop ?? 0;
@@ -44,13 +49,16 @@ export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Pro
   serveWaitlist(at, run); // `refusePassengers` may have ended an order, whose seats go to waiters first
   const replaced = exchangedOrder(at, run, at.caller, wanted);
   const exchange = replaced && exchangeSeatsFor(run, replaced.outcome.order, wanted);
-  let seats =
-    exchange?.seats ?? seatsFor(inventory, run.blocks.quotaSeats(className, fromStop, toStop), wanted);
+  let seats = corrected
+    ? correctionSeatsFor(run, corrected.outcome.order, wanted)
+    : (exchange?.seats ?? seatsFor(inventory, run.blocks.quotaSeats(className, fromStop, toStop), wanted));
   if (wanted.waitUntilMs && !Array.isArray(seats)) seats = refuseWaiter(at.nowMs, run, wanted) ?? [];
   if (!Array.isArray(seats)) return seats;
+  if (corrected !== undefined) endCorrected(at, run, corrected);
 
   const holdMs = wanted.holdMs ?? 0;
-  const deadlineMs = holdMs > 0 ? at.nowMs + holdMs : 0;
+  const deadlineMs =
+    holdMs > 0 ? Math.min(at.nowMs + holdMs, corrected?.outcome.order.deadlineMs ?? Infinity) : 0;
   const states = passengers.map(() => (holdMs > 0 ? HELD : SOLD));
   const notes = at.state.recordsHistory(Boolean(wanted.currency));
   const money = wanted.currency
@@ -176,15 +184,17 @@ function refuseUse(plan: RunPlan, fromStop: number, toStop: number): Result | un
 
 /**
  * Refuses a passenger who already has a held or sold ticket for the run. If that ticket's order is an overdue hold, or is due to
- * be ended by an amendment, the order is ended first and does not count. Neither does the ticket that the purchase replaces.
+ * be ended by an amendment, the order is ended first and does not count. Neither does the ticket that the purchase replaces or corrects.
  */
 function refusePassengers(
   at: ApplyingCommand,
   run: Run,
   wanted: pb.Purchase.$Properties,
+  corrected: OrderRecord | undefined,
 ): Result | undefined {
   for (const { passengerId } of wanted.passengers ?? []) {
     for (const live of run.requests.liveOrdersOf(passengerId ?? '')) {
+      if (live.key === corrected?.key) continue;
       catchUp(at, run, live);
       if (live.outcome.order.states.some(isLive) && !isReplaced(at, run, live, wanted))
         return refuse('PASSENGER_HOLDS_TRAIN', { passenger: passengerId ?? '' });

@@ -73,6 +73,7 @@ export function decodeOrder(row: pb.OrderRow.$Properties): Order {
       brokenAt: brokenAt ?? '',
     }));
   if (row.reviewMs) order.reviewMs = row.reviewMs;
+  if (row.correctedBy) order.correctedBy = row.correctedBy;
   if (!addsUp(order)) throw damage('an order row whose money does not add up');
   return order;
 }
@@ -226,6 +227,7 @@ export function encodeOrder(order: Order): pb.OrderRow.$Properties {
   }
   if (order.waivers !== undefined) row.waivers = order.waivers;
   if (order.reviewMs !== undefined) row.reviewMs = order.reviewMs;
+  if (order.correctedBy !== undefined) row.correctedBy = order.correctedBy;
   if (history === undefined) return row;
   row.changes = history.changes.map(({ kind, atMs, amount, tickets, planVersion, reason = '' }) => ({
     kind: kind.number,

@@ -79,6 +79,8 @@ export interface Order extends BoughtJourney {
   waivers?: { readonly passengerId: string; readonly brokenAt: string }[];
   /** When a disruption last reached this order, until its booking has been reviewed. */
   reviewMs?: number;
+  /** The id of the order whose purchase cancelled this hold. See correction.ts. */
+  correctedBy?: string;
 }
 
 /** See borrowed-seats.ts. */
@@ -303,6 +305,8 @@ export function describeOrder(
   if (described.waiting && order.waitClosesMs) described.waiting.untilMs = order.waitClosesMs;
   if (described.waiting && order.leftQueue) described.waiting.closed = true;
   if (order.links !== undefined) described.links = order.links.map(linkOf);
+  if (order.correctedBy !== undefined)
+    described.correctedBy = formatOrderReference({ line, train, date, orderId: order.correctedBy });
   if (order.waivers !== undefined) described.waivers = order.waivers;
   if (awaitsReview(order)) described.reviewMs = order.reviewMs ?? 0;
   if (order.checks !== undefined)

@@ -61,6 +61,7 @@ export interface PurchaseOptions {
   readonly run?: pb.RunKey.$Properties;
   readonly links?: pb.OrderLink.$Properties[];
   readonly waitUntilMs?: number;
+  readonly corrects?: string;
 }
 
 export const purchase = (wish: PurchaseOptions = {}, more: Envelope = {}): pb.Command.$Properties => {
@@ -81,6 +82,7 @@ export const purchase = (wish: PurchaseOptions = {}, more: Envelope = {}): pb.Co
       holdMs: wish.holdMs ?? 0,
       ...(wish.fares && { fares: [...wish.fares], currency: 'CNY' }),
       ...(wish.refundTerms && { refundTerms: wish.refundTerms }),
+      ...(wish.corrects && { corrects: wish.corrects }),
       ...(wish.links && { links: wish.links }),
       ...(wish.waitUntilMs && { waitUntilMs: wish.waitUntilMs }),
     },

@@ -20,7 +20,7 @@ export const orderRequest = named(
     pass: passText.optional(),
     replaces: about(
       z.string().max(1_024),
-      'The id of an unpaid order on the same train that this order corrects. It is cancelled first, and its `payBy` stays.',
+      'The id of an unpaid order on the same train that this order corrects. Its `payBy` stays, and so do its seats unless others are asked for.',
       EXAMPLE_ORDER_ID,
     ).optional(),
   }),
