@@ -42,6 +42,8 @@ export const PROBLEM_KINDS = [
   'job-overdue',
   'service-certificate',
   'no-fares',
+  'fares-differ',
+  'free-fare-unlimited',
   'timetable-ended',
   'nothing-on-sale',
   'unpriced-sales',

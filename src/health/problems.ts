@@ -48,6 +48,8 @@ const NOTES: readonly string[] = [
   'window-short',
   'run-suspended',
   'fares-missing',
+  'fares-differ',
+  'free-fare-unlimited',
   'service-certificate',
 ];
 

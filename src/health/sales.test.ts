@@ -186,6 +186,20 @@ describe('railkv status', () => {
     expect(JSON.parse(json.stdout).availability).toMatchObject({ canBuy: 'no', singlePointsOfFailure: [] });
   });
 
+  it('notes services whose fares differ, and a free fare that needs no paying passenger', async () => {
+    const notesOf = async (other: Partial<ServiceStatus>) => {
+      const processes = { 'a:1': { ...running(ALL), faresHash: 'x' }, 'b:1': { ...running(ALL), ...other } };
+      const { stdout, code } = await runWith(['status', '-o', 'json'], apisOf({ processes }));
+      expect(code).toBe(EXIT.ok);
+      return JSON.parse(stdout)
+        .notes.map(({ kind }: { kind: string }) => kind)
+        .filter((kind: string) => kind.includes('fare'));
+    };
+    expect(await notesOf({})).toEqual([]);
+    expect(await notesOf({ faresHash: 'y' })).toEqual(['fares-differ']);
+    expect(await notesOf({ faresHash: 'x', freeAlone: ['infant'] })).toEqual(['free-fare-unlimited']);
+  });
+
   it('exits with 0 if only some journeys lack a fare, which doctor still reports', async () => {
     const shop = { processes: { 'a:1': running(ALL, { ...NO_BANK, kind: 'fares-missing' }) } };
     const { stdout, code } = await statusOf(shop);

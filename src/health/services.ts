@@ -6,6 +6,7 @@ import { plural } from '../text/format.js';
 import { CERTIFICATE_DAYS, type ClusterView, NODE_TIMEOUT_MS } from './cluster-view.js';
 import { Network } from './network.js';
 import type { FaultKind, Problem } from './problem.js';
+import { tariffNotes } from './tariff-notes.js';
 
 export interface ServiceView {
   readonly address: string;
@@ -66,6 +67,7 @@ export const isMissing = (services: readonly ServiceView[], name: string): boole
 export const serviceProblems = (services: readonly ServiceView[]): Problem[] => [
   ...services.flatMap(unreachable),
   ...faultsOf(services),
+  ...tariffNotes(services),
 ];
 
 function unreachable({ address, silence }: ServiceView): Problem[] {

@@ -16,7 +16,7 @@ export async function serviceStatus(
   deadline: Deadline,
 ): Promise<ServiceStatus> {
   try {
-    const { services, faults, certificateUntilMs } = await transport.unary(
+    const { services, faults, certificateUntilMs, faresHash, freeAlone } = await transport.unary(
       address,
       MONITORING.serviceStatus,
       {},
@@ -25,6 +25,7 @@ export async function serviceStatus(
     return {
       services,
       ...(certificateUntilMs > 0 && { certificateUntilMs }),
+      ...(faresHash !== '' && { faresHash, freeAlone }),
       faults: faults.map(({ kind, cause, next, node }) => ({
         ...(node && { node }),
         kind,

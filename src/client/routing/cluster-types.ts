@@ -65,6 +65,10 @@ export interface ServiceStatus {
   readonly faults: readonly ServiceFault[] | undefined;
   /** When the process's certificate expires, in milliseconds since the epoch. Absent if it has none, or has an older version. */
   readonly certificateUntilMs?: number;
+  /** Equal for processes that have the same fares and reduced fares. Absent if the process takes no orders, or has an older version. */
+  readonly faresHash?: string;
+  /** The kinds of passenger who travel free without a paying passenger. It is present together with `faresHash`. */
+  readonly freeAlone?: readonly string[];
 }
 
 /** A condition that keeps a service from doing its work. */

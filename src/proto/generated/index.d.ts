@@ -30499,6 +30499,12 @@ export namespace railkv {
             /** ServiceStatusResponse certificateUntilMs. */
             certificateUntilMs: number;
 
+            /** ServiceStatusResponse faresHash. */
+            faresHash: string;
+
+            /** ServiceStatusResponse freeAlone. */
+            freeAlone: string[];
+
             /**
              * Creates a new ServiceStatusResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -30539,6 +30545,12 @@ export namespace railkv {
 
                 /** ServiceStatusResponse certificateUntilMs */
                 certificateUntilMs?: (number|null);
+
+                /** ServiceStatusResponse faresHash */
+                faresHash?: (string|null);
+
+                /** ServiceStatusResponse freeAlone */
+                freeAlone?: (string[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

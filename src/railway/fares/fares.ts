@@ -61,15 +61,9 @@ export class Fares {
     this.#rates = new Map(table.rates.map((rate) => [classKey(rate.class), rate]));
   }
 
-  /** Fares with the same hash give the same prices. The locations of rows are left out, because they differ between hosts. */
+  /** Fares with the same hash give the same prices. */
   get hash(): string {
-    const { currency, pairs, rates, positions, feed } = this.table;
-    this.#hash ??= contentHash(
-      JSON.stringify(
-        [currency, pairs, rates, positions, feed?.hash, this.names.fingerprint],
-        (name, value: unknown) => (name === 'at' ? undefined : value),
-      ),
-    );
+    this.#hash ??= hashOf(this.table, this.names.fingerprint);
     return this.#hash;
   }
 
@@ -221,4 +215,21 @@ function byRate({ bands, step }: Rate, km: number): number {
   }, 0);
   // The epsilon makes an exact half round up despite floating-point error.
   return Math.max(1, Math.round(exact / step + 1e-9)) * step;
+}
+
+/** The locations of rows are left out, because they differ between hosts. */
+const hashOf = ({ currency, pairs, rates, positions, feed }: FareTable, names: unknown): string =>
+  contentHash(
+    JSON.stringify([currency, pairs, rates, positions, feed?.hash, names], (name, value: unknown) =>
+      name === 'at' ? undefined : value,
+    ),
+  );
+
+const TABLE_HASHES = new WeakMap<FareTable, string>();
+
+/** Returns a hash of the fares as they were written, which does not depend on the timetable. */
+export function hashOfTable(table: FareTable): string {
+  const hash = TABLE_HASHES.get(table) ?? hashOf(table, '');
+  TABLE_HASHES.set(table, hash);
+  return hash;
 }

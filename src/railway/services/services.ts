@@ -12,7 +12,9 @@ import type { NewOrders } from './new-orders.js';
  * In every service, the owner of an order is derived from the caller and the buyer named in the request
  * (edge/identity/acting-for.ts).
  */
-export type OrdersService = ServedAll<typeof ORDERS>;
+export type OrdersService = ServedAll<typeof ORDERS> & {
+  tariffStatus?(): Pick<pb.ServiceStatusResponse.$Properties, 'faresHash' | 'freeAlone'>;
+};
 export type ItinerariesService = ServedAll<typeof ITINERARIES>;
 export type RoomsService = ServedAll<typeof ROOMS>;
 export type PaymentsService = ServedAll<Omit<typeof PAYMENTS, 'reconcile'>> & {

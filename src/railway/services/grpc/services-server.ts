@@ -103,6 +103,7 @@ export class ServicesServer {
         services,
         faults: [...parts.faults()],
         certificateUntilMs: parts.certificateUntilMs?.() ?? 0,
+        ...orders?.tariffStatus?.(),
       })),
     });
     const { handlers } = listener;

@@ -53,7 +53,7 @@ import { checkRefundInFull, Refunds, type TicketReturn } from './refunds.js';
 import { RunPlans } from './run-plans.js';
 import { SavedPassengers } from './saved-passengers.js';
 import { SoldOutJourneys } from './sold-out-journeys.js';
-import type { Tariff } from './tariff.js';
+import { type Tariff, type TariffStatus, tariffStatus } from './tariff.js';
 import { TicketChanges } from './ticket-changes.js';
 
 const LISTED = 20;
@@ -149,6 +149,10 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
         next: 'change the currency of the fares, or services.payments.provider in the cluster file',
       });
     return faults;
+  }
+
+  tariffStatus(): TariffStatus {
+    return tariffStatus(this.options.tariff());
   }
 
   async fares(

@@ -2,7 +2,10 @@
  * The fares and rules currently in force. Reloading them does not affect existing orders, whose rows store their price and
  * deadline.
  */
+
+import { contentHash } from '../../../proto/plan-hash.js';
 import type { FareTable } from '../../fares/fare-table.js';
+import { hashOfTable } from '../../fares/fares.js';
 import type { Rules } from '../../sales/rules/rules.js';
 import type { Fault } from '../services.js';
 
@@ -13,4 +16,18 @@ export interface Tariff {
   readonly isSample?: boolean;
   /** The changes to the files that are invalid, and therefore not in force. */
   readonly rejected?: readonly Fault[];
+}
+
+export interface TariffStatus {
+  readonly faresHash: string;
+  readonly freeAlone: string[];
+}
+
+/** Returns the facts by which `railkv status` compares and judges the tariffs of the processes. */
+export function tariffStatus({ fares, rules }: Tariff): TariffStatus {
+  const reduced = [...rules.reducedFares];
+  return {
+    faresHash: contentHash(JSON.stringify([hashOfTable(fares), reduced.map(String).sort()])),
+    freeAlone: rules.freeNeedsPaying ? [] : reduced.filter(([, share]) => share === 0).map(([kind]) => kind),
+  };
 }
