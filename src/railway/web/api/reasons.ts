@@ -63,7 +63,10 @@ export const REASON_TEXTS = {
     'Not yet on sale',
     'The sale for this journey has not opened. Order again at opensAt, with a new key.',
   ),
-  SALE_CLOSED: text('Sale closed', 'The sale for this journey is closed. Choose another train.'),
+  SALE_CLOSED: text(
+    'Sale closed',
+    'The sale for this journey is closed, or the railway has paused all sales. Choose another train, or order again later.',
+  ),
   DEPARTED: text(
     'Train departed',
     "The train has left. Choose another train, or ask the railway's staff about a refund.",

@@ -91,6 +91,19 @@ describe('the first page', () => {
     expect(page.text).not.toContain('No trains are on sale');
   });
 
+  it('shows the previous journeys while their reload waits for a line', async () => {
+    const before = (await alice.open('/en/')).text;
+    expect(before).toContain('one of these journeys');
+    const reload = vi
+      .spyOn(sim.gateway.railkv.tickets, 'sampleJourneys')
+      .mockReturnValue(new Promise(() => {}));
+    await sim.sleep(61_000);
+    const opening = alice.open('/en/');
+    await sim.sleep(1_000);
+    expect((await opening).text).toBe(before);
+    expect(reload).toHaveBeenCalledOnce();
+  });
+
   it('starts every link with the path prefix, and links to the same page in the other language', async () => {
     const app = shopApp({ ...sim.gateway, basePath: '/rail' }, sim.sales, headerIdentity);
     const page = await new Visitor(app).open(TRAINS);

@@ -12,6 +12,8 @@ import { type SearchErrors, STATION_LENGTH_MAX, searchForm } from '../parts/sear
 import type { Html, Shop, View } from '../view.js';
 
 const JOURNEYS_MS = 60_000;
+/** After this time, a page shows the previous journeys, because one unavailable line delays their reload by seconds. */
+const RELOAD_WAIT_MS = 300;
 const JOURNEYS_SHOWN = 6;
 /** More journeys are examined than shown, because some may have no fare or no seat left. */
 const CANDIDATES_MAX = 24;
@@ -21,6 +23,7 @@ export class Starters {
   /** The candidates have their own cache, so that an outage of the order service does not repeat the costly search for them. */
   readonly #candidates: LoadCache<readonly SampleJourney[]>;
   readonly #cache: LoadCache<readonly SampleJourney[]>;
+  #previous: readonly SampleJourney[] | undefined;
 
   constructor(private readonly shop: Shop) {
     const options = { ttlMs: JOURNEYS_MS, bytesMax: 65_536, bytesOf: () => 1 };
@@ -32,10 +35,22 @@ export class Starters {
    * Returns an empty list if no train will run. Returns undefined if the cluster does not respond or no candidate can be bought,
    * because the search form is useful without the journeys.
    */
-  async journeys(): Promise<readonly SampleJourney[] | undefined> {
+  journeys(): Promise<readonly SampleJourney[] | undefined> {
+    const previous = this.#previous;
+    if (previous === undefined) return this.#current();
+    return new Promise((resolve, reject) => {
+      const timer = this.shop.gateway.clock.after(RELOAD_WAIT_MS, () => resolve(previous));
+      this.#current()
+        .finally(() => timer.cancel())
+        .then(resolve, reject);
+    });
+  }
+
+  async #current(): Promise<readonly SampleJourney[] | undefined> {
     try {
       const journeys = await this.#cache.get('', () => this.#load());
-      return journeys.length === 0 ? undefined : journeys;
+      this.#previous = journeys.length === 0 ? undefined : journeys;
+      return this.#previous;
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
       return error.reason === 'RUN_NOT_FOUND' ? [] : undefined;

@@ -86,7 +86,13 @@ const REFUSALS: Partial<Record<Reason, ErrorText>> = {
     'Too few seats are left in this class. Please choose another class or train.',
     '该席别余票不足，请选择其他席别或车次。',
   ),
-  SALE_CLOSED: both('Tickets for this train are not on sale any more.', '该车次已停止售票。'),
+  SALE_CLOSED: detailed(
+    ({ cause }) =>
+      cause === 'restore'
+        ? 'Sales are paused for all trains. Please try again later.'
+        : 'Tickets for this train are not on sale any more.',
+    ({ cause }) => (cause === 'restore' ? '所有车次暂停售票，请稍后重试。' : '该车次已停止售票。'),
+  ),
   NOT_YET_ON_SALE: both('Tickets for this train are not on sale yet.', '该车次尚未起售。'),
   DEPARTED: both(
     'This train has departed. Please ask the railway’s staff for help.',
@@ -177,7 +183,10 @@ const REFUSALS: Partial<Record<Reason, ErrorText>> = {
   ),
   REQUEST_EXPIRED: SUBMIT_AGAIN,
   ABANDONED: SUBMIT_AGAIN,
-  ORDER_NOT_FOUND: both('You have no such order.', '没有找到该订单。'),
+  ORDER_NOT_FOUND: both(
+    'You have no such order. If you have paid for it, please ask the railway’s staff about your refund.',
+    '没有找到该订单。如已付款，请联系车站工作人员查询退款。',
+  ),
   HOLD_EXPIRED: both('The time to pay has run out. Please order again.', '已超过支付时间，请重新购票。'),
   NOT_A_HOLD: both('This order is already paid.', '该订单已支付。'),
   NO_PRICE: both('There is nothing to pay for this order.', '该订单无需支付。'),
