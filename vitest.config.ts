@@ -59,6 +59,7 @@ const SLOW = [
   'test/sim/regressions.test.ts',
   'test/sim/reverts/reverts.test.ts',
   'test/sim/lasting/lasting.test.ts',
+  'test/sim/interruptions/interruptions.test.ts',
   'bench/failover.test.ts',
   'examples/**/*.test.ts',
 ];

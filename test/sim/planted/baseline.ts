@@ -15,6 +15,7 @@ const SEEDS_AT_ONCE = {
   target: 8,
   reverts: 8,
   lasting: 8,
+  interruptions: 2,
 } as const;
 
 /** Returns the arguments of `try-seeds.ts`: stage, first seed, number of seeds, faults, and kind of cluster. */

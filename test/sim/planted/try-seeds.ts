@@ -50,6 +50,8 @@ async function run(seed: number): Promise<{ readonly failure: Failure | undefine
   if (stage === 'reverts') return await simulateRevert(seed);
   if (stage === 'lasting') return await simulateLasting(seed);
   if (stage === 'target') return await simulateTarget(seed);
+  if (stage === 'interruptions')
+    return await (await import('../interruptions/interruptions.js')).simulateInterruptions(seed);
   if (stage === 'railway') return await (await import('../railway/railway.js')).simulateRailway(seed);
   return stage === 'core' ? simulateCore(seed) : await simulate(seed, options);
 }

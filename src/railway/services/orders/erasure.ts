@@ -22,7 +22,7 @@ import { contactKey } from '../contacts.js';
 import { lossNotices } from '../loss-notices.js';
 import { DifferenceBook } from '../payments/difference-book.js';
 import { decodePage, pagesAround, parsePageKey } from './list-page.js';
-import type { OperationCall } from './operation-call.js';
+import { finishStep, type OperationCall } from './operation-call.js';
 import { decodeSavedPassengers, savedPassengersKey } from './saved-passengers.js';
 
 /** The highest limit of `ledger.listOutbox`. */
@@ -34,7 +34,7 @@ export interface ErasureParts {
   readonly railkv: Pick<RailkvClient, 'kv' | 'ledger'>;
   /** Reads an order, or returns undefined if it no longer exists. */
   readonly find: (reference: string, buyer: string, call: CallOptions) => Promise<Order | undefined>;
-  readonly clock: Pick<Clock, 'wallMs'>;
+  readonly clock: Pick<Clock, 'wallMs' | 'after'>;
 }
 
 /** @throws RailkvError INVALID_REQUEST or BUYER_UNSETTLED, before anything is deleted */
@@ -69,10 +69,9 @@ export async function eraseBuyer(
         `nothing was erased, because ${buyer} has ${plural(unsettled.length, 'unsettled order')}, such as ${first.reference} (${first.cause})`,
         { metadata: { ...first } },
       );
-    call.detach?.();
     for (const [name, rule] of Object.entries(SERVICE_RECORDS))
       for (const key of await keysOf(kv, SERVICE_KEYS.from + name, rule, buyer, call))
-        await kv.delete(key, call);
+        await finishStep(parts.clock, call, () => kv.delete(key, call));
   }
   const references = new Set([...pages.values()].flat());
   const dates = [...references].map((reference) => parseOrderReference(reference)?.date ?? '');

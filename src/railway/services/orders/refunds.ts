@@ -17,7 +17,7 @@ import {
 } from '../../sales/rules/refund-quote.js';
 import { type Rules, refundTermsOf } from '../../sales/rules/rules.js';
 import type { BuyerOrders, Page } from './buyer-orders.js';
-import type { OperationCall } from './operation-call.js';
+import { finishStep, type OperationCall } from './operation-call.js';
 
 /** A request to refund tickets of an order. */
 export interface TicketReturn {
@@ -93,8 +93,8 @@ export class Refunds {
         checked(newest);
         return newest;
       };
-      call.detach?.();
-      await this.listed.addFree(buyer, page, { reference, atMs: this.clock.wallMs() }, again, call);
+      const used = { reference, atMs: this.clock.wallMs() };
+      await finishStep(this.clock, call, () => this.listed.addFree(buyer, page, used, again, call));
     }
     return await this.#record(returned, passengers, back, waiver);
   }
