@@ -34,3 +34,9 @@ export function matchingTrains<T>(
   const exact = all.filter((each) => matchesTrain(nameOf(each), asked));
   return exact.length > 0 ? exact : all.filter((each) => matchesTrainLoosely(nameOf(each), asked));
 }
+
+/** Returns the name that passengers see for the train of an offer or order. Several trains of a date may share it. */
+export const trainNameOf = (journey: {
+  readonly run: { readonly train: string };
+  readonly trainName?: string;
+}): string => journey.trainName ?? journey.run.train;

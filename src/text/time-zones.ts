@@ -2,7 +2,7 @@
  * Formats instants as local dates and times in an IANA time zone. Train times are shown in the time zone of each station. An unknown
  * zone counts as UTC, and a later instant as `LAST_INSTANT_MS`, because one run with such a value must not break a list of runs.
  */
-import { LAST_INSTANT_MS } from '../proto/dates.js';
+import { DAY_MS, LAST_INSTANT_MS } from '../proto/dates.js';
 
 /** Returns the date (YYYY-MM-DD) in `timezone` at `ms` milliseconds since the epoch. */
 export function dateIn(timezone: string, ms: number): string {
@@ -12,6 +12,20 @@ export function dateIn(timezone: string, ms: number): string {
 /** Returns the time of day, such as `09:00`, in `timezone` at `ms` milliseconds since the epoch. */
 export function timeIn(timezone: string, ms: number): string {
   return isoIn(timezone, ms).slice(-14, -9);
+}
+
+/** If the local time at `ms` occurs twice because the clocks go back, returns which of the two it is. */
+export function repetitionOf(timezone: string, ms: number): 'first' | 'second' | undefined {
+  // The offsets are read at the starts of days, so that all times of a day share two entries of the cache.
+  const dayMs = ms - (ms % DAY_MS);
+  const before = isoIn(timezone, dayMs - DAY_MS).slice(-6);
+  const after = isoIn(timezone, dayMs + 2 * DAY_MS).slice(-6);
+  if (before === after) return undefined;
+  const shiftMs = Date.parse(`1970-01-01T00:00${after}`) - Date.parse(`1970-01-01T00:00${before}`);
+  if (!(shiftMs > 0)) return undefined;
+  const time = timeIn(timezone, ms);
+  if (timeIn(timezone, ms + shiftMs) === time) return 'first';
+  return timeIn(timezone, ms - shiftMs) === time ? 'second' : undefined;
 }
 
 /** Results are cached by zone and second, because formatting takes several microseconds. The limit holds every minute of six weeks. */

@@ -48,7 +48,11 @@ async function mailsOf(
   const { clock, log } = sim.gateway;
   const mails: Mail[] = [];
   const mailer = { concurrency: 1, send: async (mail: Mail) => void mails.push(mail) };
-  const channel = new MailChannel(mailer, TEMPLATES, clock, {}, new BookingMail(source, clock));
+  const tickets = {
+    order: source.tickets.order.bind(source.tickets),
+    run: sim.railway.tickets.run.bind(sim.railway.tickets),
+  };
+  const channel = new MailChannel(mailer, TEMPLATES, clock, {}, new BookingMail({ tickets }, clock));
   const delivery = new Delivery([channel], clock, log);
   const sent = orders.map((order) =>
     delivery.send(channel, messagesOf({ ...order, told }, 'alice').at(-1)!, {

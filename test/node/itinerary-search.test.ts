@@ -195,7 +195,7 @@ it('names the longest journey if it finds none', async () => {
 it('shows the labels of a train in offers and orders, and ignores them when a run is published again', async () => {
   const { tickets } = sim.railway;
   const { stops, coaches, dayStartMs, timezone } = await tickets.run(coast('D3'));
-  const labels = { lineName: 'RE1', headsign: 'Coast' };
+  const labels = { trainName: 'Star', lineName: 'RE1', headsign: 'Coast' };
   const plan = {
     coaches,
     dayStartMs,

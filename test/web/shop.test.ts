@@ -106,7 +106,7 @@ describe.skipIf(lacksBrowser)('the shop in Chromium', () => {
     await arrive('Hangzhou East to');
     await page.locator('.connection a.fare').first().click();
     await page.locator('#document-0').fill(document);
-    expect((await button(page, en.reserve).boundingBox())?.y).toBeLessThan(2_000);
+    expect((await page.locator('.summary > :last-child').boundingBox())?.y).toBeLessThan(2_000);
     await page.locator('#classes > summary').click();
     await page.locator('#leg-0').getByRole('button', { name: 'First class' }).click();
     await page.locator('#leg-0 [aria-current]', { hasText: 'First class' }).waitFor();
@@ -161,6 +161,25 @@ describe.skipIf(lacksBrowser)('the shop in Chromium', () => {
     await page.locator('.ticket', { hasText: 'Business' }).waitFor();
     await link(page, en.myOrders).click();
     await arrive(en.myOrders);
+  });
+
+  it("shows three trains with prices on a phone's first screen, and keeps the form's total and button in sight", async () => {
+    const { page, arrive } = await newBuyer({ width: 390, height: 844 });
+    const expectInSight = async (element: Locator): Promise<void> => {
+      const { y, height } = (await element.boundingBox())!;
+      expect(y).toBeGreaterThanOrEqual(0);
+      expect(y + height).toBeLessThanOrEqual(844);
+    };
+    await page.goto(`${cluster.shop}/en/trains?from=VNP&to=AOH&date=${date}`);
+    await expectInSight(page.locator('.train .fares').nth(2));
+    await openForm(page);
+    await arrive(en.whoTravels);
+    await page.locator('#seats > summary').click();
+    for (const share of [0, 0.5, 1]) {
+      await page.evaluate(`scrollTo(0, ${share} * document.documentElement.scrollHeight)`);
+      await expectInSight(page.locator('[data-total]'));
+      await expectInSight(button(page, en.reserve));
+    }
   });
 
   const SETTINGS = LANGUAGES.flatMap((language) =>

@@ -168,13 +168,14 @@ export function onRequest({ from, to }: Pick<Order, 'from' | 'to'>): readonly st
 
 /** Describes what the signs show, such as `RE1 to Aachen, from platform 4`. It is empty if the timetable has no labels. */
 export function signsOf({
+  trainName,
   lineName,
   headsign,
   from,
   to,
-}: Pick<Order, 'lineName' | 'headsign' | 'from' | 'to'>): string {
+}: Pick<Order, 'trainName' | 'lineName' | 'headsign' | 'from' | 'to'>): string {
   return [
-    [lineName, headsign && `to ${headsign}`].filter(Boolean).join(' '),
+    [trainName, lineName !== trainName && lineName, headsign && `to ${headsign}`].filter(Boolean).join(' '),
     from.platform && `from platform ${from.platform}`,
     to.platform && `arrives at platform ${to.platform}`,
   ]

@@ -93,6 +93,8 @@ export interface Offer {
   readonly delay?: JourneyDelay;
   /** Present while the train is reported as cancelled, and that is not confirmed. The sale is stopped, and a refund has no fee. */
   readonly suspension?: Suspension;
+  /** The name to show to passengers, if it is not `run.train`: `D6` for the run `D6/t2`. It is stored from cluster level 29. */
+  readonly trainName?: string;
   /** The name of the line that passengers know, such as `RE1`, if the timetable has one. */
   readonly lineName?: string;
   /** The destination that the train shows, if the timetable has one. */
@@ -268,6 +270,8 @@ export interface Order {
   readonly delay?: JourneyDelay;
   /** Present while the train is reported as cancelled, and that is not confirmed. The sale is stopped, and a refund has no fee. */
   readonly suspension?: Suspension;
+  /** The name to show to passengers, if it is not `run.train`: `D6` for the run `D6/t2`. It is stored from cluster level 29. */
+  readonly trainName?: string;
   /** The name of the line that passengers know, such as `RE1`, if the timetable has one. */
   readonly lineName?: string;
   /** The destination that the train shows, if the timetable has one. */
@@ -303,6 +307,8 @@ export interface StopTime {
    * times.
    */
   readonly timezone?: string;
+  /** The name to show to passengers, if it is not `run.train`: `D6` for the run `D6/t2`. It is stored from cluster level 29. */
+  readonly trainName?: string;
   /** The name of the line that passengers know, such as `RE1`, if the timetable has one. */
   readonly lineName?: string;
   /** The destination that the train shows, if the timetable has one. */

@@ -18646,6 +18646,9 @@ export namespace railkv {
             /** StopTime platform. */
             platform: string;
 
+            /** StopTime trainName. */
+            trainName: string;
+
             /**
              * Creates a new StopTime instance using the specified properties.
              * @param [properties] Properties to set
@@ -18707,6 +18710,9 @@ export namespace railkv {
 
                 /** StopTime platform */
                 platform?: (string|null);
+
+                /** StopTime trainName */
+                trainName?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -22217,6 +22223,9 @@ export namespace railkv {
             /** Order toPlatform. */
             toPlatform: string;
 
+            /** Order trainName. */
+            trainName: string;
+
             /**
              * Creates a new Order instance using the specified properties.
              * @param [properties] Properties to set
@@ -22365,6 +22374,9 @@ export namespace railkv {
 
                 /** Order toPlatform */
                 toPlatform?: (string|null);
+
+                /** Order trainName */
+                trainName?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -23275,6 +23287,9 @@ export namespace railkv {
             /** TrainOffer toPlatform. */
             toPlatform: string;
 
+            /** TrainOffer trainName. */
+            trainName: string;
+
             /**
              * Creates a new TrainOffer instance using the specified properties.
              * @param [properties] Properties to set
@@ -23381,6 +23396,9 @@ export namespace railkv {
 
                 /** TrainOffer toPlatform */
                 toPlatform?: (string|null);
+
+                /** TrainOffer trainName */
+                trainName?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -26,6 +26,7 @@ const ORDER: Complete<Order> = {
   orderId: 'o1',
   state: 'sold',
   class: 'second',
+  trainName: 'Star',
   lineName: 'RE1',
   headsign: 'Coast',
   from: {
@@ -208,7 +209,7 @@ describe('every field of an order is shown, or omitted on purpose', () => {
     const events = ({ order }: OrderView) =>
       messagesOf(order, 'alice').map((each) => eventOf(each, 'cluster'));
     const omitted = `${DETAILS} from.onRequest to.onRequest tickets.kind tickets.checked createdMs holdUntilMs money.fares
-      money.state money.paid money.debts withdrawn boughtTimes delay.asOfMs links waiting lineName headsign from.platform to.platform`;
+      money.state money.paid money.debts withdrawn boughtTimes delay.asOfMs links waiting trainName lineName headsign from.platform to.platform`;
     expect(await droppedBy(events, omitted)).toEqual([]);
   });
 
@@ -221,7 +222,7 @@ describe('every field of an order is shown, or omitted on purpose', () => {
       expect(response.status).toBe(200);
       return await response.text();
     };
-    const omitted = `${DETAILS} run.line run.date from.station to.station tickets.checked.atMs money.paid money.debts.failure
+    const omitted = `${DETAILS} run.line run.train run.date from.station to.station tickets.checked.atMs money.paid money.debts.failure
       money.debts.note money.state createdMs changes.passengers delay.asOfMs`;
     expect(await droppedBy(page, omitted)).toEqual([]);
     cluster.shutDown();

@@ -51,3 +51,17 @@ it('replaces derived cities with those of cities.txt at the next import, and rep
   const { findings } = await planOf({ ...FEED, ...files });
   expect(findings.filter(({ file }) => file === 'cities.txt').map(({ line }) => line)).toEqual([4, 5, 6]);
 });
+
+it.each([
+  ['Jelenia Góra', 'Jelenia Góra-Cieplice', 'Jelenia Góra'],
+  ['Bielsko-Biała Główna', 'Bielsko-Biała Lipnik', 'Bielsko-Biała'],
+  ['Frankfurt (Main) Hbf', 'Frankfurt (Main) Süd', 'Frankfurt (Main)'],
+  ['Paris Gare de Lyon', 'Paris Gare du Nord', 'Paris'],
+  ['Köln Süd', 'Köln Südstadt', 'Köln'],
+])('puts %s and %s in %s', async (one, other, town) => {
+  const { lines } = await planOf({
+    ...FEED,
+    'stops.txt': FEED['stops.txt'].replace('武汉', one).replace('花山', other),
+  });
+  expect(lines[0]!.stations.find(({ code }) => code === 'A')?.cityNames).toEqual([town]);
+});

@@ -157,17 +157,22 @@ function namesakes(stations: readonly FeedStation[]): City[] {
         cities.push({ town, main: station, names: townNames(station), stations: [station] });
       else city.stations.push(station);
     }
-    return cities.map(namedAsOnePlace);
+    return cities.map(namedInFull);
   });
 }
 
-/** Names the parts of one station by all their common words, because the first word alone may be no town, but a person's first name. */
-function namedAsOnePlace(city: City): City {
+/** Names a city by all the words with which its stations begin, because the first may be half of a name, as in Jelenia Góra. */
+function namedInFull(city: City): City {
   const { main, stations, names } = city;
-  if (stations.length === 1 || stations.some((each) => distanceKm(main, each) > ONE_STATION_KM)) return city;
-  const words = main.name.split(' ');
-  const end = words.findIndex((word, at) => stations.some(({ name }) => name.split(' ')[at] !== word));
-  const common = words.slice(0, end < 0 ? undefined : end).join(' ');
+  if (stations.length === 1) return city;
+  const isOnePlace = stations.every((each) => distanceKm(main, each) <= ONE_STATION_KM);
+  const common =
+    [...main.name.matchAll(/[^\s,/-]+/g)]
+      .map(({ 0: word, index }) => ({ word, start: main.name.slice(0, index + word.length) }))
+      // Paris Gare de Lyon and Paris Gare du Nord are in Paris.
+      .filter(({ word, start }) => isOnePlace || start === main.name || !IS_GENERIC.test(word))
+      .findLast(({ start }) => stations.every(({ name }) => beginsWith(foldName(name), foldName(start))))
+      ?.start ?? '';
   return !isChinese(main) && common.length > names[0]!.length
     ? { ...city, names: [common, ...names.slice(1)] }
     : city;

@@ -29,6 +29,10 @@ export function numberOfRoute({ shortName, longName }: FeedRoute): string {
   return [shortName, longName].find((name) => NUMBER.test(name)) ?? '';
 }
 
+/** Returns the name that passengers see. A trip id means nothing to them unless it looks like a number, so the line's name replaces it. */
+export const displayNameOf = (number: string, tripId: string, lineName: string | undefined): string =>
+  number || (NUMBER.test(tripId) ? tripId : (lineName ?? tripId));
+
 const MONTH = '(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)';
 const REWRITTEN = new RegExp(
   `^(?:\\d(?:[.,]\\d+)?E\\+\\d+|(?:0?[1-9]|[12]\\d|3[01])-${MONTH}|${MONTH}-\\d\\d)$`,

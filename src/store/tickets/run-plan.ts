@@ -33,6 +33,7 @@ export const stopsOf = (stops: readonly pb.StopTime.$Properties[] | null | undef
       boarding,
       alighting,
       timezone,
+      trainName,
       lineName,
       headsign,
       platform,
@@ -44,7 +45,7 @@ export const stopsOf = (stops: readonly pb.StopTime.$Properties[] | null | undef
       boarding: boarding ?? pb.StopUse.STOP_USE_REGULAR,
       alighting: alighting ?? pb.StopUse.STOP_USE_REGULAR,
       timezone: timezone ?? '',
-      ...labelsOf({ lineName, headsign, platform }),
+      ...labelsOf({ trainName, lineName, headsign, platform }),
     }),
   );
 
@@ -310,7 +311,7 @@ export class RunPlan {
     const bytesOf = (plan: pb.Publish.$Properties): Uint8Array =>
       pb.Publish.encode({
         ...plan,
-        stops: (plan.stops ?? []).map(({ lineName, headsign, platform, ...stop }) => stop),
+        stops: (plan.stops ?? []).map(({ trainName, lineName, headsign, platform, ...stop }) => stop),
       }).finish();
     return Buffer.compare(bytesOf(this.publish), bytesOf(other)) === 0;
   }

@@ -13,6 +13,16 @@ import type { Json } from '../../output/json.js';
 export const removedJson = (removed: readonly string[]): { removed?: string[] } =>
   removed.length > 0 ? { removed: [...removed] } : {};
 
+export const matchesCancelledJson = ({ matchesCancelled }: Tally): { matchesCancelled?: Json[] } =>
+  matchesCancelled.length > 0
+    ? {
+        matchesCancelled: matchesCancelled.map(({ run, cancelled }) => ({
+          run: { ...run },
+          cancelled: { ...cancelled },
+        })),
+      }
+    : {};
+
 export function tallyJson(tally: Tally) {
   return {
     lines: tally.lines,
@@ -22,6 +32,7 @@ export function tallyJson(tally: Tally) {
     otherPlan: [...tally.otherPlan],
     overridden: [...tally.overridden],
     renumbered: [...tally.renumbered],
+    ...matchesCancelledJson(tally),
     retired: tally.retired,
     ...(tally.transfersLeftOut > 0 && { transfersLeftOut: tally.transfersLeftOut }),
     ...removedJson(tally.removed),
@@ -78,8 +89,19 @@ export function renderCounts(tally: Tally): string {
     tally.retired > 0 ? `${plural(tally.retired, 'run')} retired, and not published again\n` : '',
     renderRuns('cancelled or amended by staff, and left unchanged', tally.overridden),
     renderRuns('renumbered in the timetable, and still on sale under the published number', tally.renumbered),
+    renderMatchesCancelled(tally),
   ].join('');
 }
+
+/** The advice names one date, because on a date on which the run is not cancelled, the same --match would sell its seats twice. */
+export const renderMatchesCancelled = ({ matchesCancelled }: Tally): string =>
+  renderRuns(
+    'not published, because the train matches a cancelled run',
+    matchesCancelled.map(
+      ({ run, cancelled }) =>
+        `${run.train} matches ${nameOf(cancelled)}. If it is a replacement, import only ${run.date} with --match ${shellWord(`${run.train}=new`)}`,
+    ),
+  );
 
 export const renderDifferences = ({ otherPlan, cancelled }: Tally): string =>
   renderRuns('already published with a different plan, and left unchanged', otherPlan) +

@@ -34,9 +34,11 @@ import { changesJson, describeExceeded, renderChanges, renderSkipped } from './c
 import { describeFares, faresJson } from './fares-report.js';
 import { type FeedValues, feedOptions, sourceOptions } from './feed-options.js';
 import {
+  matchesCancelledJson,
   removedJson,
   renderAmbiguous,
   renderCounts,
+  renderMatchesCancelled,
   renderRemoved,
   renderTally,
   tallyJson,
@@ -256,6 +258,7 @@ async function dryRunAmend(feed: Feed, how: PublishValues, invocation: Invocatio
       renderRemoved(tally.removed, 'to remove'),
       renderChanges(found.changes, 'to change'),
       renderSkipped(found.skipped),
+      renderMatchesCancelled(tally),
       renderAmbiguous(tally),
     ].join(''),
     ...(tally.ambiguous.length > 0 && { next: RESOLVE_AMBIGUITY }),
@@ -266,6 +269,7 @@ async function dryRunAmend(feed: Feed, how: PublishValues, invocation: Invocatio
       clusterChecked: true,
       limits: [],
       ...removedJson(tally.removed),
+      ...matchesCancelledJson(tally),
       amend: changesJson(found),
       ambiguous: tallyJson(tally).ambiguous,
       feed: feedJson(feed),

@@ -9,6 +9,7 @@ import { changesJson, describeExceeded, renderChanges, renderSkipped } from './c
 import {
   renderAmbiguous,
   renderDifferences,
+  renderMatchesCancelled,
   renderRefusals,
   renderRemoved,
   tallyJson,
@@ -27,6 +28,7 @@ export function renderFindings({ plan, tally, warnings, amending }: Round): stri
     plan.refusedCount + plan.findings.length > 0 ? renderOutline(plan) : '',
     ...warnings.map((warning) => `warning: ${warning}\n`),
     renderRefusals(tally),
+    renderMatchesCancelled(tally),
     renderRemoved(tally.removed, 'removed'),
     tally.ambiguous.length > 0 ? `${renderAmbiguous(tally)}${RESOLVE_AMBIGUITY}\n` : '',
   ];

@@ -14,6 +14,7 @@ import { stopPairs } from './ride-stops.js';
 
 export interface CancelledTrain {
   readonly run: RunKey;
+  readonly trainName?: string;
   /** The name of the boarding station. */
   readonly from: string;
   /** When the train would have left that station, and the station's time zone. */
@@ -103,6 +104,7 @@ export function cancelledTrip(
     const stop = stops[at]!;
     return {
       run,
+      ...(stop.trainName && { trainName: stop.trainName }),
       from: stop.name,
       departureMs: dayStartMs + 1_000 * stop.departureS,
       timezone: stop.timezone ?? timezone,

@@ -2,7 +2,8 @@
 import { LRUCache } from 'lru-cache';
 import { currencyDigits } from '../../../client/currency.js';
 import { documentEnding, type Offer } from '../../../client/index.js';
-import { dateIn, timeIn } from '../../../text/time-zones.js';
+import { trainNameOf } from '../../../proto/train-names.js';
+import { dateIn, repetitionOf, timeIn } from '../../../text/time-zones.js';
 import { type Language, LOCALES, type Translated } from './language.js';
 import { CLASS_NAMES, KIND_NAMES, TICKET_TEXTS_IN } from './ticket-texts.js';
 
@@ -61,9 +62,22 @@ export class Format {
     return this.#kept(style + date, () => format.format(Date.parse(date)));
   }
 
+  /** Returns a time of day, such as `09:00`, or `02:30 (summer time)` if it occurs twice that night. */
+  time(timezone: string, ms: number): string {
+    const season = this.season(timezone, ms);
+    return `${timeIn(timezone, ms)}${season && ` (${season})`}`;
+  }
+
+  /** Distinguishes the times that occur twice when the clocks go back. It is empty for any other time. */
+  season(timezone: string, ms: number): string {
+    const repetition = repetitionOf(timezone, ms);
+    if (repetition === undefined) return '';
+    return TICKET_TEXTS_IN[this.language][repetition === 'first' ? 'summerTime' : 'winterTime'];
+  }
+
   /** Returns a day and a time, such as `2 Dec 09:00`. */
   moment(timezone: string, ms: number): string {
-    return `${this.date(dateIn(timezone, ms), 'short')} ${timeIn(timezone, ms)}`;
+    return `${this.date(dateIn(timezone, ms), 'short')} ${this.time(timezone, ms)}`;
   }
 
   duration(ms: number): string {
@@ -72,14 +86,15 @@ export class Format {
   }
 
   /** A name in words gets the word "line", because `New Haven` alone reads like a place. It is empty if the train has no line name. */
-  line({ run, lineName = '' }: Pick<Offer, 'run' | 'lineName'>): string {
-    if (lineName === run.train) return '';
+  line(train: Pick<Offer, 'run' | 'trainName' | 'lineName'>): string {
+    const { lineName = '' } = train;
+    if (lineName === trainNameOf(train)) return '';
     const isBare = /\p{Ll}/u.test(lineName) && !/\d|line|ligne|linie|branch|express|rail/i.test(lineName);
     return isBare ? TICKET_TEXTS_IN[this.language].lineNamed(lineName) : lineName;
   }
 
   /** Returns the text on a train's signs, such as `RE1 towards Cedar`. It is empty if the timetable has neither part. */
-  sign(train: Pick<Offer, 'run' | 'lineName' | 'headsign'>): string {
+  sign(train: Pick<Offer, 'run' | 'trainName' | 'lineName' | 'headsign'>): string {
     const { headsign } = train;
     return [this.line(train), headsign && TICKET_TEXTS_IN[this.language].towards(headsign)]
       .filter(Boolean)

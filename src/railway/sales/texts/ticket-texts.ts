@@ -54,6 +54,8 @@ export const TICKET_TEXTS = {
     (name: string) => `${name} line`,
     (name) => `${name} 线`,
   ),
+  summerTime: both('summer time', '夏令时'),
+  winterTime: both('winter time', '冬令时'),
   towards: both(
     (destination: string) => `towards ${destination}`,
     (destination) => `开往${destination}`,

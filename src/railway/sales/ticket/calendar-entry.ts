@@ -1,5 +1,6 @@
 /** Writes a journey as an iCalendar file (RFC 5545) with one event for each train. */
 import ical, { ICalCalendarMethod, type ICalEventData, ICalEventStatus } from 'ical-generator';
+import { trainNameOf } from '../../../proto/train-names.js';
 import { bookingCode } from '../booking-code.js';
 import { orderIdOf } from '../ids.js';
 import type { OrderView } from '../order-view.js';
@@ -55,7 +56,7 @@ function eventOf(view: OrderView, style: TicketStyle): ICalEventData {
     start: new Date(order.departureMs),
     end: new Date(order.arrivalMs),
     status: STATUSES[order.state] ?? ICalEventStatus.CANCELLED,
-    summary: `${order.run.train} ${routeOf(view, style)}`,
+    summary: `${trainNameOf(order)} ${routeOf(view, style)}`,
     location: `${nameOf(order.from)}${order.from.platform ? `, ${texts.platform(order.from.platform)}` : ''}`,
     description: [...seats, `${texts.bookingCode}: ${bookingCode(order.orderId)}`, brand.name[language]].join(
       '\n',

@@ -5,6 +5,7 @@
 import { html } from 'hono/html';
 import { type OfferStop, type RailkvClient, RailkvError, stationName } from '../../../client/index.js';
 import { expectedMs } from '../../../proto/expected-times.js';
+import { trainNameOf } from '../../../proto/train-names.js';
 import { dateIn, timeIn } from '../../../text/time-zones.js';
 import { bookingCode } from '../booking-code.js';
 import { type Brand, DEFAULT_BRAND, linksOf, paletteOf } from '../brand.js';
@@ -116,11 +117,11 @@ export function ticketFile(journey: readonly OrderView[], style: TicketStyle, no
   const warning = (text: Markup | string): Markup =>
     html`<p style="margin:0 0 16px;padding:12px 16px;border-radius:8px;background:#fff4dc;color:#6b4000">${text}</p>`;
   const legs = journey.map((leg) => {
-    const { state, run } = leg.order;
-    if (state === 'held') return warning(texts.ticketsMissing(run.train));
+    const { state } = leg.order;
+    if (state === 'held') return warning(texts.ticketsMissing(trainNameOf(leg.order)));
     const disruption = disruptionOf(leg, language, nowMs);
     if (state !== 'sold' && disruption === undefined) return undefined;
-    return html`${journey.length > 1 && html`<h2 style="margin:24px 0 8px;font-size:16px;break-after:avoid">${run.train} ${routeOf(leg, style)}</h2>`}
+    return html`${journey.length > 1 && html`<h2 style="margin:24px 0 8px;font-size:16px;break-after:avoid">${trainNameOf(leg.order)} ${routeOf(leg, style)}</h2>`}
 ${disruption && warning(html`<b>${disruption.title}</b><br>${disruption.detail}`)}
 ${ticketCards(leg, style, (barcode) => qrCode(barcode, texts.qrCode))}`;
   });
@@ -128,8 +129,8 @@ ${ticketCards(leg, style, (barcode) => qrCode(barcode, texts.qrCode))}`;
 <p style="${MUTED}">${texts.savedAt(format.moment(view.fromZone, nowMs))} ${link && html`<a href="${link}" style="color:inherit">${texts.viewOrder}</a>`}</p>`;
   const title =
     sold.length > 1
-      ? texts.ticketsForTrains(sold.map(({ order }) => order.run.train).join(', '))
-      : `${view.order.run.train} ${routeOf(view, style)}`;
+      ? texts.ticketsForTrains(sold.map(({ order }) => trainNameOf(order)).join(', '))
+      : `${trainNameOf(view.order)} ${routeOf(view, style)}`;
   return {
     name: fileNameOf(view, 'html'),
     contentType: 'text/html; charset=utf-8',
@@ -178,9 +179,9 @@ export function ticketCards(
   const sign = format.sign(order);
   const date = dateIn(fromZone, order.departureMs);
   const stop = (at: OfferStop, zone: string, ms: number, delayS: number | undefined, align: string): Markup =>
-    html`<td align="${align}" valign="top" width="38%"><b style="font-size:28px">${timeIn(zone, ms)}</b><br><b style="font-size:14px">${nameOf(at)}</b>${at.platform && html`<br><span style="${MUTED}">${texts.platform(at.platform)}</span>`}
+    html`<td align="${align}" valign="top" width="38%"><b style="font-size:28px">${timeIn(zone, ms)}</b><br>${format.season(zone, ms) && html`${format.season(zone, ms)}<br>`}<b style="font-size:14px">${nameOf(at)}</b>${at.platform && html`<br><span style="${MUTED}">${texts.platform(at.platform)}</span>`}
 ${dateIn(zone, ms) !== date && html`<br><span style="${MUTED}">${format.date(dateIn(zone, ms), 'short')}</span>`}
-${(delayS ?? 0) >= 60 && html`<br><b style="color:#8a5200;font-size:13px">${texts.expected(timeIn(zone, expectedMs(ms, delayS)))}</b>`}</td>`;
+${(delayS ?? 0) >= 60 && html`<br><b style="color:#8a5200;font-size:13px">${texts.expected(format.time(zone, expectedMs(ms, delayS)))}</b>`}</td>`;
   const fact = (name: string, value: Markup | string | number, size = 16): Markup =>
     html`<td valign="top" style="padding:8px 0 8px 12px"><span style="${MUTED}">${name}</span><br><b style="font-size:${size}px">${value}</b></td>`;
   const card = ({ barcode, coach, seat, passengerId, kind, fare }: TicketView): Markup =>
@@ -189,7 +190,7 @@ ${(delayS ?? 0) >= 60 && html`<br><b style="color:#8a5200;font-size:13px">${text
 ${barcode && html`<div style="padding:8px;border-bottom:2px dashed #d9e0e8"><div style="width:240px;height:240px;margin:0 auto">${qrOf(barcode)}</div></div>`}
 <div style="padding:16px">${sign && html`<p style="margin:0 0 4px;${MUTED}">${sign}</p>`}
 <table ${TABLE}><tr>${stop(order.from, fromZone, order.departureMs, order.delay?.departureS, 'left')}
-<td align="center" valign="top" style="padding-top:4px"><b style="display:block;color:${primary};border-bottom:2px solid ${primary}">${order.run.train}</b><span style="${MUTED}">${format.duration(order.arrivalMs - order.departureMs)}</span></td>
+<td align="center" valign="top" style="padding-top:4px"><b style="display:block;color:${primary};border-bottom:2px solid ${primary}">${trainNameOf(order)}</b><span style="${MUTED}">${format.duration(order.arrivalMs - order.departureMs)}</span></td>
 ${stop(order.to, toZone, order.arrivalMs, order.delay?.arrivalS, 'right')}</tr></table>
 <table ${TABLE} style="margin-top:16px;border-radius:8px;background:${tint};color:${primary}"><tr>${fact(texts.coach, coach, 20)}${fact(texts.seat, seat, 20)}${fact(texts.seatClass, format.seatClass(order.class), 20)}</tr></table>
 <table ${TABLE}><tr>${fact(texts.passenger, style.passengerOf(passengerId), 15)}${fact(format.fareKind(kind), currency === undefined ? '–' : unbroken(format.money(fare, currency)), 15)}${fact(texts.bookingCode, unbroken(bookingCode(order.orderId)), 15)}</tr></table>

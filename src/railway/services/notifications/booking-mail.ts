@@ -4,10 +4,11 @@
  * The first leg's confirmation has the tickets of the whole itinerary, and the other legs send none. The legs may be notified by
  * different processes, which agree without a shared record because both sides compare the stored times of the sales.
  */
-import { type Order, RailkvError } from '../../../client/index.js';
+import { type Order, RailkvError, type TicketsApi } from '../../../client/index.js';
 import type { Clock } from '../../../env/env.js';
-import { findOrder, ifPresent, type OrderSource } from '../../sales/booking/read.js';
-import { type Message, messagesOf } from './message.js';
+import { findOrder, ifPresent } from '../../sales/booking/read.js';
+import { type AnyMessage, type Message, messagesOf } from './message.js';
+import { withTrainNames } from './train-names.js';
 
 /** A leg that is sold later than this after the first leg sends its own confirmation. */
 const TOGETHER_MS = 10_000;
@@ -17,7 +18,7 @@ const READ_MS = 2_000;
 
 export class BookingMail {
   constructor(
-    private readonly source: OrderSource,
+    private readonly source: { readonly tickets: Pick<TicketsApi, 'order' | 'run'> },
     private readonly clock: Clock,
   ) {}
 
@@ -25,7 +26,12 @@ export class BookingMail {
    * Returns undefined if another order's e-mail covers the message.
    * @throws RailkvError if it is unknown whether a waitlist request continues.
    */
-  async adapt(message: Message): Promise<Message | undefined> {
+  async adapt(message: AnyMessage): Promise<AnyMessage | undefined> {
+    const adapted = message.kind === 'lost' ? message : await this.#withBooking(message);
+    return adapted && (await withTrainNames(this.source.tickets, adapted));
+  }
+
+  async #withBooking(message: Message): Promise<Message | undefined> {
     const { kind, order } = message;
     const link = order.links?.[0];
     if (kind === 'withdrawn' && link?.kind === 'choice')

@@ -4,7 +4,8 @@ import { formatAmount } from '../../../client/currency.js';
 import { type OfferStop, parseOrderReference, type Ticket } from '../../../client/index.js';
 import { expectedArrivalMs, expectedDepartureMs } from '../../../proto/expected-times.js';
 import { WAIT_CLOSES_BEFORE_MS } from '../../../proto/order-links.js';
-import { dateIn, timeIn } from '../../../text/time-zones.js';
+import { trainNameOf } from '../../../proto/train-names.js';
+import { dateIn } from '../../../text/time-zones.js';
 import { owedChangeFees } from '../../sales/booking/change-fees.js';
 import { changedFrom } from '../../sales/booking/links.js';
 import { bookingCode } from '../../sales/booking-code.js';
@@ -12,7 +13,7 @@ import { promisedRefund } from '../../sales/rules/free-refund.js';
 import { FORMAT_IN } from '../../sales/texts/format.js';
 import type { Language } from '../contacts.js';
 import { ticketsOf } from './event.js';
-import { currencyOf, type LossMessage, type Message, successorOf } from './message.js';
+import { type AnyMessage, currencyOf, type LossMessage, type Message, successorOf } from './message.js';
 import { confirmsSeats, isLive } from './up-to-date.js';
 
 const CLASSES: Readonly<Record<Language, Readonly<Record<string, string>>>> = {
@@ -37,9 +38,25 @@ const currentTickets = (message: Message) =>
   ticketsOf(message).filter((ticket) => isCurrent(message, ticket));
 
 /** Names the run of an order, as in `G105 (2026-12-22)`. */
-export function runOf(reference = ''): string {
+export function runOf({ trainNames }: AnyMessage, reference = ''): string {
   const run = parseOrderReference(reference);
-  return run === undefined ? '' : `${run.train} (${run.date})`;
+  return run === undefined ? '' : `${trainNames?.get(reference) ?? run.train} (${run.date})`;
+}
+
+const otherChoices = ({ order: { links = [] }, remainingChoices }: Message): readonly string[] =>
+  remainingChoices ?? links.flatMap(({ kind, reference }) => (kind === 'choice' ? reference : []));
+
+/** Returns the orders whose trains a message may name, although it has only their references. */
+export function mentionedOrders(message: AnyMessage): string[] {
+  if (message.kind === 'lost') return [message.reference];
+  const { order, missingLegs = [] } = message;
+  return [
+    changedFrom(order)?.reference,
+    order.waivers?.at(-1)?.brokenAt,
+    successorOf(message),
+    ...otherChoices(message),
+    ...missingLegs,
+  ].flatMap((reference) => reference ?? []);
 }
 
 type Field = (message: Message, language: Language) => string;
@@ -48,37 +65,37 @@ type Field = (message: Message, language: Language) => string;
 export const FIELDS = {
   amount: (message) =>
     message.change.amount === undefined ? '' : formatAmount(message.change.amount, currencyOf(message)),
-  arrival: ({ order: { to, arrivalMs } }) => timeAt(to, arrivalMs),
-  booked: ({ order: { from, to, boughtTimes } }) =>
+  arrival: ({ order: { to, arrivalMs } }, language) => timeAt(language, to, arrivalMs),
+  booked: ({ order: { from, to, boughtTimes } }, language) =>
     boughtTimes === undefined
       ? ''
-      : `${timeAt(from, boughtTimes.departureMs)} - ${timeAt(to, boughtTimes.arrivalMs)}`,
+      : `${timeAt(language, from, boughtTimes.departureMs)} - ${timeAt(language, to, boughtTimes.arrivalMs)}`,
   booking_code: ({ order }) => bookingCode(order.orderId),
   buyer: ({ buyer }) => buyer,
   change_fee_train: (message) =>
     ticketsOf(message).some(({ passengerId }) => owedChangeFees(message.order).includes(passengerId))
-      ? runOf(changedFrom(message.order)?.reference)
+      ? runOf(message, changedFrom(message.order)?.reference)
       : '',
   class: ({ order }, language) =>
     Object.hasOwn(CLASSES[language], order.class) ? (CLASSES[language][order.class] ?? '') : order.class,
-  departure: ({ order: { from, departureMs } }) => timeAt(from, departureMs),
-  expected_arrival: ({ order }) => timeAt(order.to, expectedArrivalMs(order)),
-  expected_departure: ({ order }) => timeAt(order.from, expectedDepartureMs(order)),
+  departure: ({ order: { from, departureMs } }, language) => timeAt(language, from, departureMs),
+  expected_arrival: ({ order }, language) => timeAt(language, order.to, expectedArrivalMs(order)),
+  expected_departure: ({ order }, language) => timeAt(language, order.from, expectedDepartureMs(order)),
   free_legs: ({ freeLegs = [] }, language) =>
     freeLegs
-      .map(({ run, from, departureMs }) => `${run.train} ${timeAt(from, departureMs)}`)
+      .map((leg) => `${trainNameOf(leg)} ${timeAt(language, leg.from, leg.departureMs)}`)
       .join(BETWEEN[language]),
-  free_until: ({ order, change }) => {
+  free_until: ({ order, change }, language) => {
     const untilMs = promisedRefund(order, change.atMs)?.untilMs;
-    return untilMs ? timeAt(order.from, untilMs) : '';
+    return untilMs ? timeAt(language, order.from, untilMs) : '';
   },
   from: ({ order }) => order.from.name,
-  missed_train: ({ order }) => runOf(order.waivers?.at(-1)?.brokenAt),
+  missed_train: (message) => runOf(message, message.order.waivers?.at(-1)?.brokenAt),
   line: ({ order }, language) => FORMAT_IN[language].sign(order),
-  new_train: (message) => runOf(successorOf(message)),
-  other_choices: ({ order: { links = [] }, remainingChoices }, language) =>
-    (remainingChoices ?? links.flatMap(({ kind, reference }) => (kind === 'choice' ? reference : [])))
-      .map(runOf)
+  new_train: (message) => runOf(message, successorOf(message)),
+  other_choices: (message, language) =>
+    otherChoices(message)
+      .map((choice) => runOf(message, choice))
       .join(BETWEEN[language]),
   passengers: (message, language) =>
     currentTickets(message)
@@ -105,10 +122,13 @@ export const FIELDS = {
       .map(({ coach, seat }) => SEATS[language](coach, seat))
       .join(BETWEEN[language]),
   to: ({ order }) => order.to.name,
-  train: ({ order }) => order.run.train,
-  wait_closes: ({ order: { from, waiting, departureMs } }) =>
-    waiting === undefined ? '' : timeAt(from, Math.min(waiting.untilMs, departureMs - WAIT_CLOSES_BEFORE_MS)),
-  wait_until: ({ order: { from, waiting } }) => (waiting === undefined ? '' : timeAt(from, waiting.untilMs)),
+  train: ({ order }) => trainNameOf(order),
+  wait_closes: ({ order: { from, waiting, departureMs } }, language) =>
+    waiting === undefined
+      ? ''
+      : timeAt(language, from, Math.min(waiting.untilMs, departureMs - WAIT_CLOSES_BEFORE_MS)),
+  wait_until: ({ order: { from, waiting } }, language) =>
+    waiting === undefined ? '' : timeAt(language, from, waiting.untilMs),
 } as const satisfies Readonly<Record<string, Field>>;
 
 export type FieldName = keyof typeof FIELDS;
@@ -119,16 +139,17 @@ export const lossFields = ({
   currency,
   buyer,
   reference,
+  trainNames,
 }: LossMessage): Partial<Record<FieldName, string>> => ({
   amount: formatAmount(amount, currency),
   buyer,
   reference,
-  train: parseOrderReference(reference)?.train ?? '',
+  train: trainNames?.get(reference) ?? parseOrderReference(reference)?.train ?? '',
 });
 
 export const isField = (name: string): name is FieldName => Object.hasOwn(FIELDS, name);
 
 /** Formats a time in the station's time zone, as in `2026-12-22 09:00`. */
-function timeAt({ timezone = 'UTC' }: OfferStop, ms: number): string {
-  return `${dateIn(timezone, ms)} ${timeIn(timezone, ms)}`;
+function timeAt(language: Language, { timezone = 'UTC' }: OfferStop, ms: number): string {
+  return `${dateIn(timezone, ms)} ${FORMAT_IN[language].time(timezone, ms)}`;
 }

@@ -64,9 +64,7 @@ export class MailChannel implements Channel {
   }
 
   async prepare(message: AnyMessage): Promise<AnyMessage | undefined> {
-    return message.kind === 'lost' || this.bookings === undefined
-      ? message
-      : await this.bookings.adapt(message);
+    return this.bookings === undefined ? message : await this.bookings.adapt(message);
   }
 
   async send(message: AnyMessage, contact: Contact | undefined): Promise<Failure | undefined> {

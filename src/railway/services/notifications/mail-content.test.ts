@@ -3,7 +3,13 @@ import { fileURLToPath } from 'node:url';
 import { inflateSync } from 'node:zlib';
 import jsQR from 'jsqr';
 import { expect, it } from 'vitest';
-import { BarcodeVerifier, type Order } from '../../../client/index.js';
+import {
+  BarcodeVerifier,
+  type Order,
+  RailkvError,
+  type RunDetail,
+  type RunKey,
+} from '../../../client/index.js';
 import { BarcodeSigner } from '../../../proto/barcode.js';
 import { bookingCode } from '../../sales/booking-code.js';
 import { orderIdOf } from '../../sales/ids.js';
@@ -11,6 +17,7 @@ import { readTemplates } from '../main/template-files.js';
 import { type MailSender, mailContent } from './mail-content.js';
 import { messagesOf } from './message.js';
 import { orderOf } from './testing/fake-ledger.js';
+import { withTrainNames } from './train-names.js';
 
 const TEMPLATES = readTemplates(fileURLToPath(new URL('../../../../examples/messages', import.meta.url)));
 const KEYS = generateKeyPairSync('ed25519');
@@ -99,4 +106,32 @@ it('shows the line, the destination and the platform', async () => {
   });
   expect(text).toContain('RE1 towards Cedar\nDeparture platform: 7');
   expect(html).toMatch(/RE1 towards Cedar.*Platform\s7/s);
+});
+
+it('calls the train by its display name, and marks a time of the repeated hour', async () => {
+  const { subject, text, html, attachments } = await mailOf({
+    ...SOLD,
+    run: { ...SOLD.run, train: 'D6/trip_1' },
+    trainName: 'D6',
+    from: { ...SOLD.from, timezone: 'Europe/Berlin' },
+    departureMs: Date.parse('2026-10-25T01:30Z'),
+  });
+  for (const part of [subject, text, html, String(attachments.at(-1)?.content)]) {
+    expect(part).toContain('D6');
+    expect(part).not.toContain('trip_1');
+  }
+  expect(text).toContain('02:30 (winter time)');
+  expect(html).toContain('02:30</b><br>winter time');
+});
+
+it('names the trains of other orders, by their keys if their runs cannot be read', async () => {
+  const run = async ({ line }: RunKey): Promise<RunDetail> => {
+    if (line === 'down') throw new RailkvError('DEADLINE_EXCEEDED', 'no response');
+    return { stops: [{ trainName: 'D6' }] } as unknown as RunDetail;
+  };
+  const missingLegs = ['up/t1/2026-12-22/o', 'down/t2/2026-12-22/o'];
+  const message = await withTrainNames({ run }, { ...messagesOf(SOLD, 'alice')[0]!, missingLegs });
+  expect((await mailContent(message, TEMPLATES, 'en', SENDER)).text).toContain(
+    'D6 (2026-12-22), t2 (2026-12-22)',
+  );
 });

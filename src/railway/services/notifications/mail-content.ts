@@ -3,6 +3,7 @@
 import { html } from 'hono/html';
 import type { OfferStop } from '../../../client/index.js';
 import type { BarcodeSigner } from '../../../proto/barcode.js';
+import { trainNameOf } from '../../../proto/train-names.js';
 import { DEFAULT_BRAND, linksOf, paletteOf } from '../../sales/brand.js';
 import { viewOrder } from '../../sales/order-view.js';
 import { sum } from '../../sales/rules/refund-quote.js';
@@ -70,7 +71,7 @@ export async function mailContent(
     translated.length > 1
       ? renderItinerary(translated, templates, language)
       : templates.render(translated[0] ?? original, language);
-  const missing = all[0]?.missingLegs?.map(runOf).join(', ');
+  const missing = all[0]?.missingLegs?.map((leg) => runOf(original, leg)).join(', ');
   const text = missing ? `${body}\n${texts.ticketsMissing(missing)}\n` : body;
   const attachments: Attachment[] = [];
   const embed = (name: string, bytes: Uint8Array): string => {
@@ -160,8 +161,8 @@ function renderItinerary(
     Array.from({ length }, (_, at) => parts.flatMap((each) => each[at] ?? [])).flat(),
   );
   const first = legs[0]!;
-  const run = { ...first.order.run, train: legs.map(({ order }) => order.run.train).join(' / ') };
-  const whole = { ...first, change: { ...first.change, amount }, order: { ...first.order, run } };
+  const trainName = legs.map(({ order }) => trainNameOf(order)).join(' / ');
+  const whole = { ...first, change: { ...first.change, amount }, order: { ...first.order, trainName } };
   const total = TICKET_TEXTS_IN[language].journeyTotal(FIELDS.amount(whole));
   return {
     subject: templates.render(whole, language).subject,

@@ -41,10 +41,12 @@ export interface Message {
   readonly remainingChoices?: readonly string[];
   /** If a disruption has broken the order's itinerary, the legs that can be refunded or changed without a fee. */
   readonly freeLegs?: readonly Order[];
+  /** In an e-mail, the display names of the trains of other orders, by reference. */
+  readonly trainNames?: ReadonlyMap<string, string>;
 }
 
 /** The message that a paid order was lost and its payment refunded. Nothing else is known about the order. */
-export interface LossMessage extends Pick<Message, 'id' | 'buyer'> {
+export interface LossMessage extends Pick<Message, 'id' | 'buyer' | 'trainNames'> {
   readonly kind: 'lost';
   readonly reference: string;
   readonly amount: number;

@@ -1,6 +1,7 @@
 /** Decides whether an order's own state allows a payment to be opened, and for which amount. */
 import { type Order, RailkvError } from '../../../client/index.js';
 import { legShares } from '../../../proto/order-links.js';
+import { trainNameOf } from '../../../proto/train-names.js';
 import type { Booking } from '../../sales/booking/money.js';
 import type { PaymentTerms } from './provider.js';
 
@@ -39,6 +40,6 @@ export function termsOf(
     order: { cluster, reference: root, buyer },
     amount: (money?.fares ?? []).reduce((sum, fare) => sum + fare, legShares(order)),
     currency: money?.currency ?? '',
-    title: `${order.waitUntilMs === undefined ? '' : prepayment}${run.train} ${from.name} - ${to.name} ${run.date}${legs > 0 ? ` (+${legs})` : ''}`,
+    title: `${order.waitUntilMs === undefined ? '' : prepayment}${trainNameOf(order)} ${from.name} - ${to.name} ${run.date}${legs > 0 ? ` (+${legs})` : ''}`,
   };
 }

@@ -51,6 +51,9 @@ export function keepCities(stations: Registered, publishedOf: PublishedOf, isWho
 export function removedCity(known: Station | undefined, station: Station): string[] {
   const name = known?.cityNames?.[0];
   if (known === undefined || name === undefined || searchFieldsOf(station) === undefined) return [];
-  const stays = name === station.cityNames?.[0] && (station.cityListed || !known.cityListed);
+  const next = station.cityNames?.[0] ?? '';
+  // Older versions guessed only the first word of a town's name.
+  const isCompleted = !known.cityListed && known.city === station.city && next.startsWith(name);
+  const stays = (name === next || isCompleted) && (station.cityListed || !known.cityListed);
   return stays ? [] : [`${known.name} in the ${known.cityListed ? 'listed' : 'guessed'} city ${name}`];
 }

@@ -70,6 +70,13 @@ const idOf = ({ line, train, date }: RunKey): string => `${line}\n${train}\n${da
 const keyOf = ({ planned, part }: PlannedTrip, isPart: boolean): string =>
   `${idOf(planned.run)}\n${isPart ? part?.first : ''}`;
 
+/** Whether a train may be a replacement for the run that it matches, because that run is cancelled and has another number. */
+export function mayReplace({ run, alsoCalled = [] }: PlannedRun, number: string, there: RunSummary): boolean {
+  if (!there.cancelled) return false;
+  const names = [...numbersOf(number || run.train), ...alsoCalled];
+  return !publishedNumbers(there.run.train).some((each) => names.includes(each));
+}
+
 export class DateMatcher {
   readonly ambiguous: Ambiguity[] = [];
   readonly #placements = new Map<string, Placement>();
@@ -127,6 +134,7 @@ export class DateMatcher {
       const [there] = same;
       if (there === undefined || same.length > 1 || there.run.date === run.date || this.#accounted.has(there))
         continue;
+      if (this.options.decisions.has(run.train) && mayReplace(trip.planned, trip.number, there)) continue;
       const ownStartMs = dayStartMs(there.run.date, plan.timezone);
       if (startMs + 1_000 * (stops[0]?.arrivalS ?? 0) < ownStartMs) continue;
       this.#accounted.add(there);

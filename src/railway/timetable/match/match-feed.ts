@@ -20,6 +20,7 @@ import type {
   PlannedTrip,
   TimetablePlan,
 } from '../timetable-plan.js';
+import { displayNameOf } from '../train-number.js';
 import { keepCities, removedCity } from './match-cities.js';
 import { type Ambiguity, DateMatcher, type DateOptions, type Placement } from './match-date.js';
 import { isUnchangedLine, type MatchedLines, matchLines } from './match-lines.js';
@@ -335,8 +336,10 @@ class Rewriting {
       const source = within?.source ?? (placement.isPart && part !== undefined ? part.alone : trip.planned);
       const number = placement.isPart && part !== undefined ? part.number : trip.number;
       const isForeign = there !== undefined && !placement.isDecided && !this.lines.owners.has(there.run.line);
-      if (run?.source !== source)
-        run = { plan: this.#rewrite(source, placement), source, there, isForeign, number };
+      if (run?.source !== source) {
+        const name = displayNameOf(number, trip.id, source.stops[0]?.lineName);
+        run = { plan: this.#rewrite(source, placement, name), source, there, isForeign, number };
+      }
       yield {
         trip: {
           ...(placement.isPart ? whole : trip),
@@ -351,13 +354,16 @@ class Rewriting {
 
   #rewrite(
     source: PlannedRun,
-    { run, codes, stopCodes, dayStartMs = source.dayStartMs }: Placement,
+    { run, there, codes, stopCodes, dayStartMs = source.dayStartMs }: Placement,
+    trainName: string,
   ): PlannedRun {
+    // A published run keeps the name that its tickets show.
+    const named = there === undefined && trainName !== run.train && { trainName };
     const shiftS = (source.dayStartMs - dayStartMs) / 1_000;
     const stops = source.stops.map((stop, at) => {
       const code = this.stations.get(stop.station)?.code ?? stop.station;
       const times = { arrivalS: stop.arrivalS + shiftS, departureS: stop.departureS + shiftS };
-      return { ...stop, ...times, station: stopCodes?.[at] ?? codes?.get(code) ?? code };
+      return { ...stop, ...times, ...named, station: stopCodes?.[at] ?? codes?.get(code) ?? code };
     });
     return { ...source, run, stops, dayStartMs };
   }

@@ -24,6 +24,7 @@ import { dateIn } from '../../../text/time-zones.js';
 import { groupBy } from '../group-by.js';
 import { recordAmbiguous } from '../match/ambiguity-record.js';
 import { publishedNumbers } from '../match/likeness.js';
+import { mayReplace } from '../match/match-date.js';
 import type { MatchedFeed } from '../match/match-feed.js';
 import type { Retry } from '../match/published.js';
 import { compareRun, type Verdict } from './plan-difference.js';
@@ -175,10 +176,16 @@ class Publication {
       if (there === undefined)
         await window.run(() => this.#publish(saleOf ? { ...plan, sale: saleOf(source) } : plan));
       else {
-        if (number !== '' && !publishedNumbers(there.run.train).some((each) => matchesTrain(number, each)))
+        if (mayReplace(source, number, there))
+          this.#tally.matchesCancelled.push({ run: source.run, cancelled: there.run });
+        if (
+          !there.cancelled &&
+          number !== '' &&
+          !publishedNumbers(there.run.train).some((each) => matchesTrain(number, each))
+        )
           this.#tally.renumbered.push(`${nameOf(there.run)} is ${number}`);
         // A through train can be in the feeds of two railways. If the other railway has already published it, leave it unchanged.
-        const verdict = isForeign ? 'same' : compareSummary(there, plan);
+        const verdict = isForeign && !there.cancelled ? 'same' : compareSummary(there, plan);
         if (verdict === undefined) unclear.push({ there, plan });
         else this.#count({ there, plan }, verdict);
       }

@@ -35,6 +35,8 @@ export interface Tally {
   readonly cancelled: RunKey[];
   /** Runs that stay on sale under a number that the timetable has changed, such as `jinghu G1 2026-12-01 is G101`. */
   readonly renumbered: string[];
+  /** Trains that were not published, because each matches a cancelled run with another number. `run` has the feed's own ids. */
+  readonly matchesCancelled: { readonly run: RunKey; readonly cancelled: RunKey }[];
   /** The transfers that exceed the limit of their station. */
   transfersLeftOut: number;
   /** Describes the stored transfers and cities that the import removes. */
@@ -62,6 +64,7 @@ export function newTally(): Tally {
     days: new Map(),
     cancelled: [],
     renumbered: [],
+    matchesCancelled: [],
     transfersLeftOut: 0,
     removed: [],
     ambiguous: [],

@@ -32,7 +32,16 @@ import type * as schemas from './schemas/index.js';
 export type Json<Name extends keyof typeof schemas> = z.output<(typeof schemas)[Name]>;
 type Journey = Pick<
   Offer,
-  'run' | 'from' | 'to' | 'departureMs' | 'arrivalMs' | 'delay' | 'suspension' | 'lineName' | 'headsign'
+  | 'run'
+  | 'from'
+  | 'to'
+  | 'departureMs'
+  | 'arrivalMs'
+  | 'delay'
+  | 'suspension'
+  | 'trainName'
+  | 'lineName'
+  | 'headsign'
 >;
 
 const UTC = 'UTC';
@@ -65,12 +74,14 @@ const journeyJson = ({
   arrivalMs,
   delay,
   suspension,
+  trainName,
   lineName,
   headsign,
 }: Journey) => ({
   line: run.line,
   train: run.train,
   date: run.date,
+  trainName,
   lineName,
   headsign,
   from: journeyEndJson(from, departureMs, delay?.departureS),
@@ -102,6 +113,7 @@ export const offerListJson = (list: OfferList): Json<'offerList'> => ({
   noTrains: list.noTrains,
   cancelled: list.cancelled.map((train) => ({
     ...train.run,
+    trainName: train.trainName,
     departure: timeAt(train, train.departureMs),
     reason: train.reason,
   })),

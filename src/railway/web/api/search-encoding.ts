@@ -57,11 +57,12 @@ const classText = ({ class: which, seatsLeft, price, reduced }: PricedClass): st
   `{"class":${name(which)},"seatsLeft":${seatsLeft}${price === undefined ? '' : `,"price":${price}`},"reducedFares":${reducedFares(reduced)}}`;
 
 function offerText(offer: PricedOffer): string {
-  const { from, to, opensMs, closesMs, room, lineName, headsign } = offer;
+  const { from, to, opensMs, closesMs, room, trainName, lineName, headsign } = offer;
   if (offer.delay || offer.suspension || from.onRequest || to.onRequest || !offer.currency)
     return fragment(offerJson(offer));
   return (
     `{"id":"${offer.id}",${runFields(offer.run)}` +
+    (trainName === undefined ? '' : `,"trainName":${name(trainName)}`) +
     (lineName === undefined ? '' : `,"lineName":${name(lineName)}`) +
     (headsign === undefined ? '' : `,"headsign":${name(headsign)}`) +
     `,"from":${stopUntilTime(from)}${timeAt(from, offer.departureMs)}"},"to":${stopUntilTime(to)}` +

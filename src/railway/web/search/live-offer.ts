@@ -45,7 +45,8 @@ export function liveOffer({ live, from, to }: Ride, { wallMs, monotonicMs, rooms
     },
   };
   if (fares !== undefined) offer.fares = fares;
-  const { lineName, headsign } = stops[from]!;
+  const { trainName, lineName, headsign } = stops[from]!;
+  if (trainName !== undefined) offer.trainName = trainName;
   if (lineName !== undefined) offer.lineName = lineName;
   if (headsign !== undefined) offer.headsign = headsign;
   if (sale !== undefined) {

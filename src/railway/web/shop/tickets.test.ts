@@ -10,6 +10,7 @@ import {
 } from '../../../../test/web/sim-gateway.js';
 import { bookingCode } from '../../sales/booking-code.js';
 import type { Brand } from '../../sales/brand.js';
+import { offerIdOf } from '../../sales/ids.js';
 import { qrCode } from '../../sales/ticket/qr-code.js';
 import { apiApp } from '../api/app.js';
 import { type BuyerOrder, Sales } from '../sales/sales.js';
@@ -168,4 +169,57 @@ it('a first e-mail address that a program sets gets the language of its request,
     ).json();
   };
   expect([await put('en-GB'), await put('zh')]).toMatchObject([{ language: 'en' }, { language: 'en' }]);
+});
+
+it('shows the display name of a train from the list to the ticket, and after its cancellation', async () => {
+  const { tickets } = sim.railway;
+  const { stops, coaches, dayStartMs, timezone } = await tickets.run(runOf('G1'));
+  const run = { ...runOf('G1'), train: 'D6/trip_1' };
+  await tickets.publish({
+    run,
+    stops: stops.map((stop) => ({ ...stop, trainName: 'D6' })),
+    coaches,
+    dayStartMs,
+    timezone,
+  });
+  await sim.sleep(5_000);
+  const { id, order } = await buy(run.train, 'A1111111');
+  const list = `/trains?${new URLSearchParams(JOURNEY)}`;
+  const expectName = async (path: string): Promise<void> => {
+    const text = (await alice.open(`/en${path}`)).text.replaceAll(order.reference, '');
+    expect(text, path).toContain('D6');
+    expect(text, path).not.toContain('trip_1');
+  };
+  for (const path of [
+    list,
+    `/book/${offerIdOf(order)}?class=second`,
+    '/orders',
+    `/orders/${id}`,
+    `/orders/${id}/refund`,
+  ])
+    await expectName(path);
+  await tickets.cancelRun({ run, reason: 'Storm' });
+  await sim.sleep(5_000);
+  await expectName(list);
+});
+
+it('distinguishes the two trains at 02:30 on the night when the clocks go back', async () => {
+  const { stops, coaches } = await sim.railway.tickets.run(runOf('G1'));
+  const date = '2027-10-31';
+  for (const startS of [5_400, 9_000])
+    await sim.railway.tickets.publish({
+      run: { ...runOf('G1'), train: `N${startS}`, date },
+      stops: stops.map(({ station, name }, at) => ({
+        station,
+        name,
+        arrivalS: startS + 7_200 * at,
+        departureS: startS + 7_200 * at,
+      })),
+      coaches,
+      dayStartMs: Date.parse('2027-10-30T23:00Z'),
+      timezone: 'Europe/Berlin',
+    });
+  await sim.sleep(5_000);
+  const { text } = await alice.open(`/en/trains?${new URLSearchParams({ ...JOURNEY, date })}`);
+  expect(text).toMatch(/02:30 summer time.*02:30 winter time/);
 });

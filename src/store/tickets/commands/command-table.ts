@@ -38,7 +38,14 @@ import { endHold, refund } from './order-commands.js';
 import { outcomeProblem, purchaseProblem, refundProblem } from './order-rules.js';
 import { getOutcome } from './outcomes.js';
 import { kvCompareAndSet, kvDecrement, kvDelete, kvPut } from './plain-commands.js';
-import { dropStopRules, hasStopRules, isLongRun, LABELLED_STOPS, planProblem } from './plan-rules.js';
+import {
+  dropStopRules,
+  hasStopRules,
+  isLongRun,
+  LABELLED_STOPS,
+  planProblem,
+  TRAIN_NAMES,
+} from './plan-rules.js';
 import { purchase } from './purchase.js';
 import { setRunning } from './set-running.js';
 import { suspend } from './suspend.js';
@@ -243,6 +250,7 @@ export const HANDLERS: { readonly [Kind in CommandKind]: Row<Bodies[Kind]> } = {
       runProblem('run', plan.run) ?? planProblem(plan) ?? saleProblem(plan.sale, plan.stops?.length),
     apply: onRun(publish),
     later: [
+      TRAIN_NAMES,
       LABELLED_STOPS,
       SALE_TIMES,
       { ...LONG_RUNS, isIn: isLongRun },
@@ -263,6 +271,7 @@ export const HANDLERS: { readonly [Kind in CommandKind]: Row<Bodies[Kind]> } = {
     problem: amendProblem,
     apply: onRun(amend),
     later: [
+      TRAIN_NAMES,
       {
         level: LEVEL_OF.facts,
         what: 'the amendment releases blocks',

@@ -3,7 +3,7 @@
 import type { pb } from '../../../proto/index.js';
 import { AMENDMENTS_MAX, CLASSES_MAX, SEAT_POSITIONS_MAX } from '../limits.js';
 import { type Result, refuseCancelled, refuseChanging, refuseWith } from '../refusals.js';
-import { RunPlan, stopsOf } from '../run-plan.js';
+import { RunPlan, type Stop, stopsOf } from '../run-plan.js';
 import type { Run } from '../runs/run.js';
 import { backdated, dated, undated } from '../train-progress.js';
 import { nextStops } from './next-stops.js';
@@ -62,7 +62,7 @@ export function nextPlan(
 
   const block = amend.releaseBlocks?.find((name) => !run.blocks.all.some((each) => each.name === name));
   if (block !== undefined) return refuseWith('BLOCK_NOT_FOUND', `the run has no block ${block}`, { block });
-  const route = nextStops(run, stopsOf(amend.stops), inserts);
+  const route = nextStops(run, keepingName(stopsOf(amend.stops), plan), inserts);
   if (typeof route === 'string') return invalid(route);
   const coaches = nextCoaches(plan, amend);
   if (!Array.isArray(coaches)) return coaches;
@@ -72,6 +72,14 @@ export function nextPlan(
   const kind = route.stops.length > 0 ? 'stops' : 'coaches';
   return backdate(plan.amendments.findLastIndex((each) => each[kind]?.length) + 2);
 }
+
+/** Stops without a train name get the run's, because tickets show it, and older programs cannot send it. */
+const keepingName = (given: readonly Stop[], { stops }: RunPlan): Stop[] =>
+  given.map((stop) => {
+    const trainName =
+      stop.trainName ?? (stops.find(({ station }) => station === stop.station) ?? stops[0])?.trainName;
+    return trainName === undefined ? stop : { ...stop, trainName };
+  });
 
 export const isPlan = (found: RunPlan | Result): found is RunPlan => found instanceof RunPlan;
 

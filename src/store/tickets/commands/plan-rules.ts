@@ -52,6 +52,14 @@ export const LABELLED_STOPS = {
   },
 };
 
+export const TRAIN_NAMES = {
+  level: LEVEL_OF.trainNames,
+  isIn: ({ stops }: WithStops): boolean => (stops ?? []).some((stop) => stop.trainName),
+  drop({ stops }: WithStops): void {
+    for (const stop of stops ?? []) delete stop.trainName;
+  },
+};
+
 const isStopUse = (use: pb.StopUse | null | undefined): boolean =>
   (use ?? 0) >= pb.StopUse.STOP_USE_REGULAR && (use ?? 0) <= pb.StopUse.STOP_USE_DRIVER;
 
@@ -68,6 +76,8 @@ export function stopsProblem(stops: readonly pb.StopTime.$Properties[]): Problem
     if (!isStopUse(stop.alighting)) return { field: `${field}.alighting`, message: 'must be a StopUse' };
     if ((stop.timezone ?? '') !== '' && !isName(stop.timezone))
       return { field: `${field}.timezone`, message: 'must be at most 64 printable characters' };
+    if (stop.trainName && !isName(stop.trainName))
+      return { field: `${field}.train_name`, message: 'must be at most 64 printable characters' };
     if (STOP_LABELS.some((label) => stop[label] && !isName(stop[label])))
       return {
         field,

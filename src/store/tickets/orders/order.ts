@@ -367,6 +367,7 @@ export function recordedPart(order: pb.Order.$Properties): pb.Order.$Properties 
     toTimezone,
     boarding,
     alighting,
+    trainName,
     lineName,
     headsign,
     fromPlatform,

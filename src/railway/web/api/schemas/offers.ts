@@ -71,6 +71,10 @@ export const journeyEnd = named(
 
 export const journey = {
   ...run,
+  trainName: text(
+    'The name to show to passengers, if it is not `train`. Several trains may share it.',
+    'D6',
+  ).optional(),
   lineName: text(
     'The name of the line that passengers know, if the timetable has one.',
     '京沪高铁',
@@ -151,6 +155,7 @@ export const offerList = named(
     cancelled: list(
       z.object({
         ...run,
+        trainName: journey.trainName,
         departure: time('When the train would have left.'),
         reason: text('The reason that the railway has given.', 'snow'),
       }),

@@ -1,7 +1,6 @@
 /** What the shop offers when the chosen class cannot be ordered: its waitlist, the train's other classes, and the next trains. */
 import { html } from 'hono/html';
-import { timeIn } from '../../../../text/time-zones.js';
-import { departureTime } from '../../../sales/search/selection.js';
+import { trainNameOf } from '../../../../proto/train-names.js';
 import type { OfferDetail, PricedOffer, Ride } from '../../sales/sales.js';
 import { obstacleOf } from '../pages/trains.js';
 import { draftLink, hasWaitlist, waitlistLink } from '../parts/booking-link.js';
@@ -37,10 +36,10 @@ export function trainList(
   const { format } = view;
   const rows = trains.map((train, at) => {
     if (refusals[at] !== undefined)
-      return html`<li class="card hint"><b>${departureTime(train)} – ${timeIn(timezoneOf(train, train.to), train.arrivalMs)}</b> · ${view.texts.trainNamed(train.run.train)}<br>${refusals[at]}</li>`;
+      return html`<li class="card hint"><b>${format.time(timezoneOf(train), train.departureMs)} – ${format.time(timezoneOf(train, train.to), train.arrivalMs)}</b> · ${view.texts.trainNamed(trainNameOf(train))}<br>${refusals[at]}</li>`;
     const links = train.classes.map(
       (each) =>
-        html`<li><a class="fare" href="${linkTo({ offer: train.id, class: each.class })}"><span class="unseen">${train.run.train}</span> <span>${format.seatClass(each.class)}</span> <b>${format.money(each.price ?? 0, train.currency)}</b></a></li>`,
+        html`<li><a class="fare" href="${linkTo({ offer: train.id, class: each.class })}"><span class="unseen">${trainNameOf(train)}</span> <span>${format.seatClass(each.class)}</span> <b>${format.money(each.price ?? 0, train.currency)}</b></a></li>`,
     );
     return html`<li class="card train">${timeline(view, train)}<ul class="fares">${links}</ul></li>`;
   });

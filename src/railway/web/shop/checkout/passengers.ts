@@ -4,7 +4,7 @@ import { html } from 'hono/html';
 import { currencyDigits } from '../../../../client/currency.js';
 import type { CoachSeats, OrderContact, RailkvError, SavedPassenger } from '../../../../client/index.js';
 import { PASSENGERS_MAX } from '../../../../proto/passenger-choices.js';
-import { timeIn } from '../../../../text/time-zones.js';
+import { trainNameOf } from '../../../../proto/train-names.js';
 import { LABEL_LENGTH_MAX } from '../../../sales/rules/passenger-rules.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder, OfferDetail } from '../../sales/sales.js';
@@ -145,7 +145,7 @@ export async function passengersPage(
 ${steps(view, 'stepPassengers')}
 ${heading(view, title, trains.slice(0, outwardOf(draft).length))}
 ${kind === 'waitlist' && notice('plain', html`${offer.priced.seatsLeft === 0 && html`<b>${texts.soldOut}</b><br>`}${texts.waitlistIntro}`)}
-${errors || isBadEmail ? notice('bad', texts.correctFields) : failure && errorNotice(view, failure, atFault?.run.train)}
+${errors || isBadEmail ? notice('bad', texts.correctFields) : failure && errorNotice(view, failure, atFault && trainNameOf(atFault))}
 ${draft.replaces && notice('plain', html`${kind === 'single' ? texts.correcting : texts.alreadyOrdered} <a href="${view.link(`/orders/${encodeURIComponent(draft.replaces)}`)}">${kind === 'single' ? texts.backToPayment : texts.viewOrder}</a>`)}
 ${hasEnded && notice('warn', texts.reservationEnded)}
 ${failure?.reason !== 'SEAT_TAKEN' && typed.travellers.some(isLost) && notice('warn', texts.seatsLost)}
@@ -177,7 +177,7 @@ const spanOf = (legs: readonly Journey[]): Journey => ({ ...legs[0]!, to: legs.a
 
 function heading(view: View, title: string, legs: readonly Journey[]): Html {
   const journey = spanOf(legs);
-  return html`<div><h1>${title}</h1><p class="lead">${legs.length === 1 && `${journey.run.train} · `}${routeOf(view, journey)} · <span class="together">${view.format.moment(timezoneOf(journey), journey.departureMs)}</span></p></div>`;
+  return html`<div><h1>${title}</h1><p class="lead">${legs.length === 1 && `${trainNameOf(journey)} · `}${routeOf(view, journey)} · <span class="together">${view.format.moment(timezoneOf(journey), journey.departureMs)}</span></p></div>`;
 }
 
 /** The address of the search that has led to this draft. */
@@ -378,7 +378,7 @@ function summary(view: View, { draft, trains, offer, priced }: Booking): Html {
   const total = draft.travellers.reduce((sum, traveller) => sum + fareOf(priced, traveller).amount, 0);
   const stops = callingPoints(offer).map(
     (stop) =>
-      html`<li><b>${timeIn(stop.timezone, stop.stop === offer.to.stop ? stop.arrivalMs : stop.departureMs)}</b> ${view.nameOf(stop)}</li>`,
+      html`<li><b>${format.time(stop.timezone, stop.stop === offer.to.stop ? stop.arrivalMs : stop.departureMs)}</b> ${view.nameOf(stop)}</li>`,
   );
   const places = draft.travellers.map(({ id, label, seat }, at) => {
     const place = seat && texts.seatInCoach(coachOf(seat), seat.slice(seat.indexOf('-') + 1));
@@ -391,7 +391,7 @@ function summary(view: View, { draft, trains, offer, priced }: Booking): Html {
   const rides = trains.map((train, at) => {
     const next = kind === 'itinerary' && at + 1 !== outwardOf(draft).length && trains[at + 1];
     const startsReturn = kind === 'itinerary' && at === outwardOf(draft).length;
-    return html`<li>${startsReturn && html`<p class="label">${texts.inbound}</p>`}<b>${routeOf(view, train)}</b><p class="hint">${format.moment(timezoneOf(train), train.departureMs)} · ${texts.trainNamed(train.run.train)} · ${format.seatClass(train.priced.class)}</p>
+    return html`<li>${startsReturn && html`<p class="label">${texts.inbound}</p>`}<b>${routeOf(view, train)}</b><p class="hint">${format.moment(timezoneOf(train), train.departureMs)} · ${texts.trainNamed(trainNameOf(train))} · ${format.seatClass(train.priced.class)}</p>
 ${remarks(view, train)}${next && html`<p class="change">${changeNote(view, train, next)}</p>`}</li>`;
   });
   const journey =
@@ -410,10 +410,10 @@ ${stops.length > 2 && html`<details class="disclosure"><summary>${texts.stopsBet
   return html`<section class="card stack summary" id="summary" tabindex="-1">
 ${journey}${kind === 'itinerary' && html`<p class="label">${texts.seatsFor(routeOf(view, trains[draft.seatLeg ?? 0] ?? offer))}</p>`}
 <ol class="places" aria-live="polite" data-places="${placeText}" data-none="${texts.noSeatChosen}">${places}</ol>
-<dl class="sums"><div class="total"><dt>${kind === 'waitlist' ? texts.prepayment : texts.total}</dt><dd><output data-total data-currency="${currency}" data-digits="${currencyDigits(currency)}">${format.money(total, currency)}</output></dd></div></dl>
+<div class="stack order-bar"><dl class="sums"><div class="total"><dt>${kind === 'waitlist' ? texts.prepayment : texts.total}</dt><dd><output data-total data-currency="${currency}" data-digits="${currencyDigits(currency)}">${format.money(total, currency)}</output></dd></div></dl>
 ${editButton(view, draft, 'link without-script', 'total', 'summary', texts.updateSummary)}
 <div data-retrying role="status" hidden>${notice('warn', texts.stillTrying)}</div>
-<button class="button primary">${action}</button>
+<button class="button primary">${action}</button></div>
 <p class="hint">${trains.some(({ room }) => room) ? texts.reserveInRoomHint : hint}<br>
 <a class="link" href="${searchLink(view, draft, trains)}">${texts.otherTrains}</a></p>
 </section>`;

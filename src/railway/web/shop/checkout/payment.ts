@@ -1,7 +1,6 @@
 /** The pages of an order that holds seats and is not paid yet: its payment, and the question before its cancellation. */
 import { html } from 'hono/html';
 import type { Order, OrderContact, RailkvError } from '../../../../client/index.js';
-import { timeIn } from '../../../../text/time-zones.js';
 import { offerIdOf, orderIdOf } from '../../../sales/ids.js';
 import { sum } from '../../../sales/rules/refund-quote.js';
 import type { Buyer } from '../../gateway.js';
@@ -122,7 +121,7 @@ function payment(
 ${awaitsBank && notice('plain', html`${texts.awaitingBank} ${again}`)}
 ${
   canPay &&
-  html`<div><h2>${texts.payBy(timeIn(timezone, payByMs))}</h2><p class="hint">${texts.localTimeAt(view.nameOf(order.from))}</p>
+  html`<div><h2>${texts.payBy(format.time(timezone, payByMs))}</h2><p class="hint">${texts.localTimeAt(view.nameOf(order.from))}</p>
 <p class="row with-script lead">${icon('clock')}${texts.timeLeft} <span class="countdown" role="timer" data-left-ms="${payByMs - nowMs}"></span></p></div>
 <a class="button primary" href="${link}/pay" rel="nofollow">${texts.payAmount(format.money(price, money.currency))}</a>
 <p class="hint">${texts.payHint}${hasTerms && html`<br><a class="link" href="#terms">${texts.readTerms}</a>`}</p>`

@@ -2,8 +2,8 @@
 import { html } from 'hono/html';
 import { RailkvError } from '../../../../client/index.js';
 import { CHOICES_MAX, WAIT_CLOSES_BEFORE_MS } from '../../../../proto/order-links.js';
+import { trainNameOf } from '../../../../proto/train-names.js';
 import { isCalendarDate } from '../../../../text/dates.js';
-import { timeIn } from '../../../../text/time-zones.js';
 import { sum } from '../../../sales/rules/refund-quote.js';
 import type { OfferDetail, PricedClass, PricedOffer } from '../../sales/sales.js';
 import { formatRide, kindOf, outwardOf, ridesOf } from '../booking-form.js';
@@ -76,7 +76,7 @@ export function legSection(view: View, draft: Draft, trains: readonly ChosenTrai
       const edit = `ride:${formatRide({ offer: train.id, class: each.class })}`;
       return !fault && editButton(view, draft, 'chip', edit, target, label);
     });
-    return html`<div class="row" id="${target}" tabindex="-1" role="group" aria-label="${train.run.train} ${texts.seatClass}">${chips}</div>`;
+    return html`<div class="row" id="${target}" tabindex="-1" role="group" aria-label="${trainNameOf(train)} ${texts.seatClass}">${chips}</div>`;
   };
   const needsOtherClass = trains.some(
     (train) => obstacleOf(view, train, train.priced) || train.priced.seatsLeft < draft.travellers.length,
@@ -91,11 +91,11 @@ export async function choiceSection(view: View, draft: Draft, trains: readonly C
   const first = trains[0]!;
   const date = draft.choiceDate && isCalendarDate(draft.choiceDate) ? draft.choiceDate : departureDate(first);
   const label = (train: PricedOffer, { class: name, price = 0 }: PricedClass): string =>
-    `${train.run.train} · ${timeIn(timezoneOf(train), train.departureMs)} · ${format.seatClass(name)} · ${format.money(price, train.currency)}`;
+    `${trainNameOf(train)} · ${format.time(timezoneOf(train), train.departureMs)} · ${format.seatClass(name)} · ${format.money(price, train.currency)}`;
   const chosen = trains.map(
     (train, at) =>
       html`<li class="known"><p><b>${label(train, train.priced)}</b><br>${format.date(departureDate(train), 'short')} · ${routeOf(view, train)}</p>
-${at > 0 && editButton(view, draft, 'link', `drop:${train.id}`, 'choices', html`${texts.remove} <span class="unseen">${train.run.train}</span>`)}</li>`,
+${at > 0 && editButton(view, draft, 'link', `drop:${train.id}`, 'choices', html`${texts.remove} <span class="unseen">${trainNameOf(train)}</span>`)}</li>`,
   );
   const query = { from: first.from.station, to: first.to.station, date };
   const distance = ({ departureMs }: PricedOffer): number => Math.abs(departureMs - first.departureMs);

@@ -1,6 +1,7 @@
 /** The terms that a buyer reads before paying: the refund fees of this journey, and who may use a reduced fare. */
 import { html } from 'hono/html';
 import type { RefundTerms, SaleTerms } from '../../../../client/index.js';
+import { trainNameOf } from '../../../../proto/train-names.js';
 import { type Journey, timezoneOf } from '../parts/journey.js';
 import type { Html, View } from '../view.js';
 
@@ -40,7 +41,7 @@ function refundFees(
   );
   const hasFee = ahead.some(({ percent }) => percent > 0);
   const waivers = [
-    hasOtherTrains && texts.termsByTrain(journey.run.train),
+    hasOtherTrains && texts.termsByTrain(trainNameOf(journey)),
     hasFee &&
       free.perDay > 0 &&
       isAhead(free.beforeMs) &&

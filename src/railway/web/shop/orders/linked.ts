@@ -2,6 +2,7 @@
 
 import { html } from 'hono/html';
 import type { Order } from '../../../../client/index.js';
+import { trainNameOf } from '../../../../proto/train-names.js';
 import { timeIn } from '../../../../text/time-zones.js';
 import { readJourney } from '../../../sales/booking/journey.js';
 import { successorsOf } from '../../../sales/booking/links.js';
@@ -50,7 +51,7 @@ ${old && notice('plain', html`${outcome} <a href="${orderLink(view, old.referenc
 export function legTabs(view: View, placed: BuyerOrder, page: '' | '/change' = ''): Html | false {
   const tabs = legsOf(placed).map(
     (leg) =>
-      html`<a href="${orderLink(view, leg.reference)}${page}" ${leg.reference === placed.order.reference && CURRENT}><b>${routeOf(view, leg)}</b> <small>${view.format.moment(timezoneOf(leg), leg.departureMs)}</small> <span class="unseen">${leg.run.train}</span></a>`,
+      html`<a href="${orderLink(view, leg.reference)}${page}" ${leg.reference === placed.order.reference && CURRENT}><b>${routeOf(view, leg)}</b> <small>${view.format.moment(timezoneOf(leg), leg.departureMs)}</small> <span class="unseen">${trainNameOf(leg)}</span></a>`,
   );
   return (
     tabs.length > 1 &&
@@ -73,7 +74,7 @@ export function itineraryCard(view: View, placed: BuyerOrder): Html | false {
   const legs = legsOf(placed);
   const facts = (leg: Order): Html => {
     const link = (page: string, text: string): Html =>
-      html`<a class="link" href="${orderLink(view, leg.reference)}${page}">${text} <span class="unseen">${leg.run.train}</span></a>`;
+      html`<a class="link" href="${orderLink(view, leg.reference)}${page}">${text} <span class="unseen">${trainNameOf(leg)}</span></a>`;
     if (leg.state !== 'sold')
       return html`<p class="row">${orderBadge(view, leg)} ${leg.reference !== placed.order.reference && link('', texts.viewOrder)} ${replacementLink(view, leg, 'link')}</p>`;
     const isFree = booking?.broken?.free.includes(leg.reference);

@@ -2,6 +2,7 @@
 
 import { html } from 'hono/html';
 import { RailkvError, type RefundQuote, type Ticket } from '../../../../client/index.js';
+import { trainNameOf } from '../../../../proto/train-names.js';
 import { byWaiver, refundedTogether } from '../../../sales/booking/journey.js';
 import { checkPayingPassengerStays } from '../../../sales/rules/passenger-rules.js';
 import { sum } from '../../../sales/rules/refund-quote.js';
@@ -65,7 +66,7 @@ export const confirmRefund = (view: View): Promise<Response> =>
       const refunds = quoted ?? parts.map((part) => ({ ...part, quote: { back: confirmed(part) } }));
       for (const [at, { leg, quote, passengers }] of refunds.entries()) {
         await sales.refund(buyer, leg.id, quote.back, passengers);
-        if (refunds[at + 1]?.leg !== leg) done.push(leg.order.run.train);
+        if (refunds[at + 1]?.leg !== leg) done.push(trainNameOf(leg.order));
       }
       return redirectToOrder(view, placed);
     } catch (error) {
@@ -114,7 +115,9 @@ async function quoteParts(
     } catch (error) {
       const isUsed = error instanceof RailkvError && ['DEPARTED', 'ALREADY_CHECKED'].includes(error.reason);
       if (!isUsed || used.length + 1 === parts.length) throw error;
-      used.push(notice('warn', html`<b>${part.leg.order.run.train}</b> ${errorText(error, view.language)}`));
+      used.push(
+        notice('warn', html`<b>${trainNameOf(part.leg.order)}</b> ${errorText(error, view.language)}`),
+      );
     }
   }
   const divided = quoted.flatMap(
@@ -201,7 +204,7 @@ ${form}
 }
 
 const describeLeg = (view: View, { order, fromZone }: BuyerOrder): Html =>
-  html`<span><b>${order.run.train}</b> · ${view.format.moment(fromZone, order.departureMs)}<br><span class="hint">${routeOf(view, order)}</span></span>`;
+  html`<span><b>${trainNameOf(order)}</b> · ${view.format.moment(fromZone, order.departureMs)}<br><span class="hint">${routeOf(view, order)}</span></span>`;
 
 export const describeTicket = (view: View, { passengerId, kind, coach, seat }: Ticket): Html =>
   html`<span><b>${view.passenger(passengerId)}</b> <span class="hint">${view.format.fareKind(kind)} · ${view.texts.seatInCoach(coach, seat)}</span></span>`;

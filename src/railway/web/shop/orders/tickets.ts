@@ -4,6 +4,7 @@ import { html } from 'hono/html';
 import type { Order, RailkvError, Ticket } from '../../../../client/index.js';
 import { addDays } from '../../../../proto/dates.js';
 import { hasArrived } from '../../../../proto/expected-times.js';
+import { trainNameOf } from '../../../../proto/train-names.js';
 import { dateIn } from '../../../../text/time-zones.js';
 import { movedAmount } from '../../../sales/booking/links.js';
 import { bookingCode } from '../../../sales/booking-code.js';
@@ -160,7 +161,7 @@ function nextTrainList(view: View, { order }: BuyerOrder, offers: readonly Price
     const { class: name = '', price = 0 } = open.find((each) => each.class === order.class) ?? open[0] ?? {};
     return html`<li class="card stack order">${timeline(view, offer)}
 <div class="row spread"><p class="hint">${format.date(departureDate(offer), 'short')}</p>
-<a class="link" href="${view.link(`/book/${offer.id}`, { class: name })}"><span class="unseen">${offer.run.train}</span> ${format.seatClass(name)} · ${format.money(price, offer.currency)}${icon('arrow')}</a></div></li>`;
+<a class="link" href="${view.link(`/book/${offer.id}`, { class: name })}"><span class="unseen">${trainNameOf(offer)}</span> ${format.seatClass(name)} · ${format.money(price, offer.currency)}${icon('arrow')}</a></div></li>`;
   });
   return html`<section class="stack screen-only"><div class="row spread"><h2>${texts.otherTrainsWithSeats}</h2><a class="link" href="${trainsLink(view, order)}">${texts.allTrains}</a></div>
 <ol class="stack">${rows}</ol></section>`;
@@ -181,7 +182,7 @@ function details(view: View, placed: BuyerOrder, journey: readonly BuyerOrder[] 
       ? stateBadge(view, 'changed')
       : ticket.state !== state && stateBadge(view, ticket.state === 'held' ? 'confirming' : ticket.state);
   const rows = legs.flatMap(({ order: leg, tickets: all }) => {
-    const train = legs.length > 1 && html`<b>${leg.run.train} · ${routeOf(view, leg)}</b><br>`;
+    const train = legs.length > 1 && html`<b>${trainNameOf(leg)} · ${routeOf(view, leg)}</b><br>`;
     // The seats on another train are on its own page.
     if (leg.reference !== order.reference)
       return html`<div><dt>${train}<span class="hint">${format.seatClass(leg.class)}${all.map((ticket) => html` · ${view.passenger(ticket.passengerId)} ${badgeOf(leg, ticket)}`)}</span></dt>
@@ -226,5 +227,5 @@ function history(
     ];
   });
   if (entries.length < 2) return undefined;
-  return html`<section class="card stack screen-only"><h2>${texts.history}${order.links && ` · ${order.run.train}`}</h2><ol class="history">${entries}</ol></section>`;
+  return html`<section class="card stack screen-only"><h2>${texts.history}${order.links && ` · ${trainNameOf(order)}`}</h2><ol class="history">${entries}</ol></section>`;
 }

@@ -3,6 +3,8 @@
 import { html } from 'hono/html';
 import { stationName } from '../../../../client/index.js';
 import { addDays } from '../../../../proto/dates.js';
+import { foldName } from '../../../../proto/station-names.js';
+import { trainNameOf } from '../../../../proto/train-names.js';
 import { dateIn, timeIn } from '../../../../text/time-zones.js';
 import type { CancelledTrain } from '../../../sales/search/cancelled-trains.js';
 import { cityName, ENDS, type Place } from '../../../sales/search/places.js';
@@ -16,7 +18,7 @@ import type { OfferQuery, PricedClass, PricedOffer } from '../../sales/sales.js'
 import { bookingLink, hasWaitlist, waitlistLink } from '../parts/booking-link.js';
 import { connectionRow, FEW_SEATS } from '../parts/connections.js';
 import { icon } from '../parts/icons.js';
-import { remarks, timeline, timezoneOf } from '../parts/journey.js';
+import { remarks, seasonOf, timeline, timezoneOf } from '../parts/journey.js';
 import { badge, CURRENT, notice, render, steps } from '../parts/layout.js';
 import { type DaySearch, noTrainsCard } from '../parts/no-trains.js';
 import { type ReturnStep, returnStep, type TripQuery } from '../parts/return-trip.js';
@@ -86,15 +88,22 @@ async function resolveNames(view: View, query: OfferQuery, errors: SearchErrors)
       const { stations } = await sales.stations(query[end]);
       errors[end] ??= unknownStation(view, query, end, stations.slice(0, NEAR_NAMES_MAX));
     } else if (place.elsewhere.length > 0) errors[end] ??= whichPlace(view, query, end, place);
-    else named[end] = labelOf(view, place) ?? query[end];
+    else named[end] = labelOf(view, place, query[end]) ?? query[end];
   }
   return named;
 }
 
 /** Returns undefined for stations that have only the beginning of their names in common. */
-function labelOf({ language }: View, { stations: [station], isCity }: Place): string | undefined {
+function labelOf(
+  { language }: View,
+  { stations: [station], isCity }: Place,
+  asked: string,
+): string | undefined {
   if (!isCity) return station && stationName(station, language);
-  return station?.city === undefined ? undefined : cityName(station, language);
+  if (station?.city === undefined) return undefined;
+  const city = cityName(station, language);
+  // A guessed city may have only the first word of the town that the passenger has typed.
+  return foldName(asked).startsWith(`${foldName(city)} `) ? undefined : city;
 }
 
 async function trainsPage(
@@ -121,7 +130,7 @@ async function trainsPage(
     withChanges > 0 && texts.connectionCount(withChanges),
     departed > 0 && texts.departedCount(departed),
   ];
-  const content = html`<div class="wrap page stack">
+  const content = html`<div class="wrap page stack results">
 ${steps(view, 'stepTrain')}
 <div><h1>${title}</h1>
 <p class="lead">${view.format.date(query.date)} · ${counts.filter(Boolean).join(' · ')}</p></div>
@@ -210,7 +219,7 @@ function trainRow(view: View, offer: PricedOffer): Html {
     badge('plain', texts.opensAt(format.moment(timezoneOf(offer), opensMs)));
   const room = offer.room && badge('plain', texts.hasWaitingRoom);
   const classes = offer.classes.toSorted((a, b) => (a.price ?? Infinity) - (b.price ?? Infinity));
-  return html`<li class="card train"><h2 class="unseen">${offer.run.train}</h2>
+  return html`<li class="card train"><h2 class="unseen">${trainNameOf(offer)}</h2>
 <div class="stack">${timeline(view, offer)}${remarks(view, offer)}${(opening || room) && html`<p class="row">${opening} ${room}</p>`}</div>
 <ul class="fares">${classes.map((each) => html`<li>${fare(view, offer, each)}</li>`)}</ul></li>`;
 }
@@ -240,14 +249,14 @@ function fare(view: View, offer: PricedOffer, priced: PricedClass): Html {
   // A leg of a return trip cannot wait for seats.
   const isOneWay = !view.context.req.query('return') && !view.context.req.query('out');
   if (obstacle !== undefined && isOneWay && hasWaitlist(view, offer, priced))
-    return html`<a class="fare full" href="${waitlistLink(view, ride, passengers)}"><span class="unseen">${offer.run.train}</span> ${label} <span>${obstacle}</span> <u>${texts.joinWaitlist}</u></a>`;
+    return html`<a class="fare full" href="${waitlistLink(view, ride, passengers)}"><span class="unseen">${trainNameOf(offer)}</span> ${label} <span>${obstacle}</span> <u>${texts.joinWaitlist}</u></a>`;
   if (obstacle !== undefined) return html`<div class="fare">${label} <span>${obstacle}</span></div>`;
   const seats =
     seatsLeft > FEW_SEATS
       ? html`<span class="plenty">${texts.available}</span>`
       : html`<span class="few">${texts.seatsLeft(seatsLeft)}</span>`;
-  return html`<a class="fare" href="${bookingLink(view, [ride])}"><span class="unseen">${offer.run.train}</span> ${label} ${seats}</a>`;
+  return html`<a class="fare" href="${bookingLink(view, [ride])}"><span class="unseen">${trainNameOf(offer)}</span> ${label} ${seats}</a>`;
 }
 
-const cancelledRow = ({ texts }: View, { run, departureMs, timezone, reason }: CancelledTrain): Html =>
-  html`<li class="card row cancelled"><span class="time">${timeIn(timezone, departureMs)}</span> <h2>${run.train}</h2> ${badge('bad', texts.trainCancelled)} <span class="hint">${reason}</span></li>`;
+const cancelledRow = (view: View, train: CancelledTrain): Html =>
+  html`<li class="card row cancelled"><span class="time">${timeIn(train.timezone, train.departureMs)}</span>${seasonOf(view, train.timezone, train.departureMs)} <h2>${trainNameOf(train)}</h2> ${badge('bad', view.texts.trainCancelled)} <span class="hint">${train.reason}</span></li>`;

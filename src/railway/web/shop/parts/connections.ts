@@ -1,6 +1,7 @@
 /** The row of a journey with changes in the list of journeys. */
 
 import { html } from 'hono/html';
+import { trainNameOf } from '../../../../proto/train-names.js';
 import { lowestPrice, type OfferedJourney } from '../../../sales/search/selection.js';
 import type { PricedOffer } from '../../sales/sales.js';
 import type { Html, View } from '../view.js';
@@ -16,7 +17,7 @@ export const FEW_SEATS = 20;
 export function connectionRow(view: View, legs: OfferedJourney, isFastest: boolean): Html {
   const { texts } = view;
   const [first, last] = [legs[0]!, legs.at(-1)!];
-  const trains = legs.map(({ run }) => run.train).join(', ');
+  const trains = legs.map(trainNameOf).join(', ');
   const whole = {
     run: { ...first.run, train: texts.changeCount(legs.length - 1) },
     from: first.from,
@@ -28,7 +29,7 @@ export function connectionRow(view: View, legs: OfferedJourney, isFastest: boole
   const signs = legs
     .map((leg) => {
       const line = view.format.line(leg);
-      return `${texts.trainNamed(leg.run.train)}${line && ` (${line})`}`;
+      return `${texts.trainNamed(trainNameOf(leg))}${line && ` (${line})`}`;
     })
     .join(' · ');
   const changes = legs

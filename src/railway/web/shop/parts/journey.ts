@@ -2,13 +2,23 @@
 import { html } from 'hono/html';
 import type { Offer, OfferStop } from '../../../../client/index.js';
 import { expectedMs } from '../../../../proto/expected-times.js';
+import { trainNameOf } from '../../../../proto/train-names.js';
 import { dateIn, timeIn } from '../../../../text/time-zones.js';
 import type { Html, View } from '../view.js';
 import { badge } from './layout.js';
 
 export type Journey = Pick<
   Offer,
-  'run' | 'from' | 'to' | 'departureMs' | 'arrivalMs' | 'delay' | 'suspension' | 'lineName' | 'headsign'
+  | 'run'
+  | 'from'
+  | 'to'
+  | 'departureMs'
+  | 'arrivalMs'
+  | 'delay'
+  | 'suspension'
+  | 'trainName'
+  | 'lineName'
+  | 'headsign'
 > & {
   readonly timezone?: string;
 };
@@ -35,18 +45,24 @@ export const trainsLink = (view: View, journey: Journey, more: Record<string, st
 
 export function timeline(view: View, journey: Journey): Html {
   const { texts, format } = view;
-  const { run, from, to, departureMs, arrivalMs, delay } = journey;
+  const { from, to, departureMs, arrivalMs, delay } = journey;
   const stop = (label: string, at: OfferStop, ms: number, delayS = 0): Html => {
     const timezone = timezoneOf(journey, at);
     const days = (Date.parse(dateIn(timezone, ms)) - Date.parse(departureDate(journey))) / DAY_MS;
-    return html`<p class="stop"><span class="unseen">${label}</span> <span class="time">${timeIn(timezone, ms)}</span> <span>${view.nameOf(at)}</span>${platformOf(view, at)}
+    return html`<p class="stop"><span class="unseen">${label}</span> <span class="time">${timeIn(timezone, ms)}</span>${seasonOf(view, timezone, ms)} <span>${view.nameOf(at)}</span>${platformOf(view, at)}
 ${days > 0 && html`<small>${texts.daysLater(days)}</small>`}
-${delayS >= 60 && html`<small>${texts.expected(timeIn(timezone, expectedMs(ms, delayS)))}</small>`}</p>`;
+${delayS >= 60 && html`<small>${texts.expected(format.time(timezone, expectedMs(ms, delayS)))}</small>`}</p>`;
   };
   const sign = format.sign(journey);
   return html`<div class="journey">${sign && html`<p class="hint sign">${sign}</p>`}${stop(texts.departs, from, departureMs, delay?.departureS)}
-<p class="track"><b>${run.train}</b> <span class="rail"></span> ${format.duration(arrivalMs - departureMs)}</p>
+<p class="track"><b>${trainNameOf(journey)}</b> <span class="rail"></span> ${format.duration(arrivalMs - departureMs)}</p>
 ${stop(texts.arrives, to, arrivalMs, delay?.arrivalS)}</div>`;
+}
+
+/** Marks a time that occurs twice on the night when the clocks go back. */
+export function seasonOf({ format }: View, timezone: string, ms: number): Html | false {
+  const season = format.season(timezone, ms);
+  return season !== '' && html` <small>${season}</small>`;
 }
 
 export const platformOf = ({ texts }: View, { platform }: OfferStop): Html | undefined =>

@@ -3,6 +3,7 @@
 import { html } from 'hono/html';
 import { type Order, RailkvError } from '../../../../client/index.js';
 import { hasArrived } from '../../../../proto/expected-times.js';
+import { trainNameOf } from '../../../../proto/train-names.js';
 import { type OrderStatus, statusOf } from '../../../sales/booking/status.js';
 import { offerIdOf, orderIdOf } from '../../../sales/ids.js';
 import { type Disruption, disruptionOf } from '../../../sales/ticket/disruption.js';
@@ -94,7 +95,7 @@ export const byDeparture = (a: BuyerOrder, b: BuyerOrder): number =>
 export function brokenAlert({ texts }: View, { booking }: BuyerOrder): Alert | undefined {
   const at = booking?.orders.find(({ reference }) => reference === booking.broken?.reference);
   if (at === undefined || booking?.broken?.free.length === 0) return undefined;
-  return { tone: 'bad', title: texts.titleBroken, detail: texts.brokenDetail(at.run.train) };
+  return { tone: 'bad', title: texts.titleBroken, detail: texts.brokenDetail(trainNameOf(at)) };
 }
 
 /** An order does not record whether its whole train was cancelled, or only a stop or a coach, so the train is looked up. */
@@ -127,7 +128,7 @@ export async function tripAlerts(view: View, buyer: Buyer | undefined): Promise<
   const notices = affected.map(async (placed) => {
     const { id, order } = placed;
     const alert = await alertOf(view, placed);
-    const trip = `${order.run.train} · ${routeOf(view, order)} · ${format.date(departureDate(order), 'short')}`;
+    const trip = `${trainNameOf(order)} · ${routeOf(view, order)} · ${format.date(departureDate(order), 'short')}`;
     return (
       alert &&
       notice(

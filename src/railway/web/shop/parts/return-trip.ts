@@ -1,5 +1,6 @@
 /** What the list of trains shows while the buyer chooses the two halves of a return trip. booking-link.ts leads from one to the next. */
 import { html } from 'hono/html';
+import { trainNameOf } from '../../../../proto/train-names.js';
 import type { OfferQuery } from '../../sales/sales.js';
 import { parseRides } from '../booking-form.js';
 import type { Html, View } from '../view.js';
@@ -34,7 +35,7 @@ export async function returnStep(
       : undefined;
   const text = texts.chooseReturn(
     legs
-      .map((leg) => (format.sign(leg) ? `${leg.run.train} (${format.sign(leg)})` : leg.run.train))
+      .map((leg) => (format.sign(leg) ? `${trainNameOf(leg)} (${format.sign(leg)})` : trainNameOf(leg)))
       .join(', '),
     format.moment(timezoneOf(last, last.to), last.arrivalMs),
   );

@@ -5,9 +5,10 @@ import type { OfferStop } from '../../../../client/index.js';
 import { daysBetween } from '../../../../proto/dates.js';
 import { expectedArrivalMs, expectedDepartureMs, expectedMs } from '../../../../proto/expected-times.js';
 import { LONG_WAIT_MS } from '../../../../proto/itinerary-limits.js';
+import { trainNameOf } from '../../../../proto/train-names.js';
 import { dateIn, timeIn } from '../../../../text/time-zones.js';
 import type { Html, View } from '../view.js';
-import { departureDate, type Journey, platformOf, remarks, timezoneOf } from './journey.js';
+import { departureDate, type Journey, platformOf, remarks, seasonOf, timezoneOf } from './journey.js';
 import { badge } from './layout.js';
 
 /** @param extra Returns what else a leg shows below its train, such as its fares or seats. */
@@ -21,13 +22,14 @@ export function legsTimeline<Leg extends Journey>(
     const call = (label: string, stop: OfferStop, ms: number, delayS = 0): Html => {
       const timezone = timezoneOf(leg, stop);
       const expected =
-        delayS >= 60 && html` <small>${texts.expected(timeIn(timezone, expectedMs(ms, delayS)))}</small>`;
-      return html`<p class="call"><span class="unseen">${label}</span> <b>${timeIn(timezone, ms)}</b> ${view.nameOf(stop)}${platformOf(view, stop)}${daysLater(view, legs[0]!, timezone, ms)}${expected}</p>`;
+        delayS >= 60 &&
+        html` <small>${texts.expected(format.time(timezone, expectedMs(ms, delayS)))}</small>`;
+      return html`<p class="call"><span class="unseen">${label}</span> <b>${timeIn(timezone, ms)}</b>${seasonOf(view, timezone, ms)} ${view.nameOf(stop)}${platformOf(view, stop)}${daysLater(view, legs[0]!, timezone, ms)}${expected}</p>`;
     };
     const sign = format.sign(leg);
     const next = legs[at + 1];
     return html`<li>${call(texts.departs, leg.from, leg.departureMs, leg.delay?.departureS)}
-<div class="ride"><p><b>${texts.trainNamed(leg.run.train)}</b> · ${format.duration(leg.arrivalMs - leg.departureMs)}${sign && ` · ${sign}`}</p>${remarks(view, leg)}${extra?.(leg, at)}</div>
+<div class="ride"><p><b>${texts.trainNamed(trainNameOf(leg))}</b> · ${format.duration(leg.arrivalMs - leg.departureMs)}${sign && ` · ${sign}`}</p>${remarks(view, leg)}${extra?.(leg, at)}</div>
 ${call(texts.arrives, leg.to, leg.arrivalMs, leg.delay?.arrivalS)}</li>${next && html`<li class="transfer">${changeNote(view, leg, next)}</li>`}`;
   });
   return html`<ol class="leg-line">${items}</ol>`;
