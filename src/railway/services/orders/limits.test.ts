@@ -37,6 +37,32 @@ describe('a buyer', () => {
     ]);
   });
 
+  it('has an unlisted correction counted in the place of the order that it corrects', async () => {
+    const page = {
+      full: 0,
+      deleted: 0,
+      free: [],
+      open: [],
+      droppedMs: [],
+      orders: [{ reference: 'old', placedMs: NOW }],
+    };
+    const checkWith = (state: OrderState): Promise<Page> =>
+      checkLimits(
+        page,
+        DEFAULT_RULES,
+        NOW,
+        async (reference) =>
+          (reference === 'old'
+            ? { reference, state: 'cancelled', correctedBy: 'new' }
+            : { reference, state }) as Order,
+      );
+    await expect(checkWith('held')).rejects.toMatchObject({
+      metadata: { limit: 'unpaid', reference: 'new' },
+    });
+    expect((await checkWith('sold')).orders[0]?.end).toBe('bought');
+    expect((await checkWith('expired')).orders[0]?.end).toBe('dropped');
+  });
+
   it('must pay an unpaid order first', async () => {
     await expect(check(['sold', 'held'])).rejects.toMatchObject({
       reason: 'ORDER_LIMIT',

@@ -1,5 +1,6 @@
 /** Tests the abilities behind the checkout, through the HTTP API: corrections, saved passengers, terms and free passengers. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { OrderServices } from '../../../../test/sim/order-services.js';
 import {
   FARE,
   headerIdentity,
@@ -8,9 +9,10 @@ import {
   simGateway,
 } from '../../../../test/web/sim-gateway.js';
 import { pb } from '../../../proto/index.js';
+import { LEVEL_OF, VERSIONS } from '../../../proto/versions.js';
 import { readRules } from '../../sales/rules/rules.js';
 import { apiApp } from '../api/app.js';
-import type { OrderPassenger, OrderRequest } from './sales.js';
+import type { BuyerOrder, OrderPassenger, OrderRequest } from './sales.js';
 
 const ALICE = { name: 'alice' };
 
@@ -39,6 +41,23 @@ async function api(method: string, path: string, body?: object): Promise<unknown
     ...(body && { headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }),
   });
   return await response.json();
+}
+
+/** Buyers may have several unpaid orders, so that only the room limits them to one. */
+async function openRoom(): Promise<void> {
+  sim.services.rules = { ...sim.services.rules, unpaidOrders: 5 };
+  await sim.railway.operations.setSettings({ sales: pb.SalesMode.SALES_MODE_PAID });
+  const opensMs = sim.gateway.clock.wallMs() + 2_000;
+  await sim.railway.rooms.create({ id: 'spring', date: JOURNEY.date, opensMs, endsMs: opensMs + 600_000 });
+  sim.services.rooms.start();
+  await sim.cluster.run(5_000);
+}
+
+async function orderInRoom(name: string, count: number, replaces?: string): Promise<BuyerOrder> {
+  const { pass } = await sim.sales.rooms.join({ name }, 'spring');
+  await sim.cluster.run(2_000);
+  const passengers = Array.from({ length: count }, () => ({ id: sim.gateway.newKey() }));
+  return await place(passengers, { pass, replaces }, { name });
 }
 
 describe('the correction of an unpaid order', () => {
@@ -89,22 +108,71 @@ describe('the correction of an unpaid order', () => {
     });
   });
 
-  it('keeps its seats in a waiting room although other buyers are on the waitlist', async () => {
-    await sim.railway.operations.setSettings({ sales: pb.SalesMode.SALES_MODE_PAID });
-    const opensMs = sim.gateway.clock.wallMs() + 2_000;
-    await sim.railway.rooms.create({ id: 'spring', date: JOURNEY.date, opensMs, endsMs: opensMs + 600_000 });
-    sim.services.rooms.start();
-    await sim.cluster.run(5_000);
-    const order = async (name: string, suffix = '', replaces?: string) => {
-      const { pass } = await sim.sales.rooms.join({ name }, 'spring');
-      await sim.cluster.run(2_000);
-      const passengers = [1, 2, 3, 4, 5].map((at) => ({ id: `${name}${at}${suffix}` }));
-      return await place(passengers, { pass, replaces }, { name });
+  it('keeps the seat if it makes the order free', async () => {
+    const { id } = await place([{ document: 'AAAAA1', seat: '1-3A' }]);
+    const { order } = await place([{ document: 'AAAAA1', kind: 'infant' }], { replaces: id });
+    expect([await stateOf(id), order.state, order.tickets[0]?.seat]).toEqual(['cancelled', 'sold', '3A']);
+  });
+
+  it('is listed, and not undone, if another order uses up the limit meanwhile', async () => {
+    const { services } = sim;
+    const { id } = await place([{ document: 'AAAAA1' }]);
+    const other = await OrderServices.start(sim.cluster, services);
+    other.rules = { ...other.rules, unpaidOrders: 2 };
+    const { ledger } = services.railkv;
+    const hold = ledger.hold.bind(ledger);
+    ledger.hold = async (request) => {
+      const order = await hold(request);
+      const purchase = { run: order.run, toStop: 3, class: 'second', passengers: [{ passengerId: 'rival' }] };
+      await other.orders.place({ id: 'alice', role: 'buyer' }, { key: 'rival', purchase }, other.byMs);
+      return order;
     };
-    const { id } = await order('alice');
-    for (const name of ['b', 'c', 'd', 'e']) await order(name);
-    await expect(order('late')).rejects.toMatchObject({ metadata: { waitlist: '1' } });
-    expect((await order('alice', 'x', id)).order.state).toBe('held');
+    await place([{ document: 'BBBBB2' }], { replaces: id });
+    expect((await sim.sales.orders(ALICE)).orders.map(({ status }) => status)).toEqual([
+      'held',
+      'held',
+      'cancelled',
+    ]);
+  });
+
+  it('keeps its seats in a waiting room, and gets no further seat before the waitlist', async () => {
+    await openRoom();
+    const first = await orderInRoom('alice', 4);
+    const single = await orderInRoom('single', 1);
+    for (const name of ['b', 'c', 'd', 'e']) await orderInRoom(name, 5);
+    const { id } = await orderInRoom('alice', 4, first.id);
+    await expect(orderInRoom('alice', 5, id)).rejects.toMatchObject({ metadata: { waitlist: '1' } });
+    const smaller = await orderInRoom('e', 4, (await sim.sales.orders({ name: 'e' })).orders[0]!.id);
+    await expect(orderInRoom('single', 2, single.id)).rejects.toMatchObject({ metadata: { waitlist: '2' } });
+    expect((await orderInRoom('e', 4, smaller.id)).order.state).toBe('held');
+    expect((await orderInRoom('alice', 5, id)).order.tickets).toHaveLength(5);
+  });
+
+  it('leaves the buyer one order in a waiting room, whether it is refused or not', async () => {
+    await openRoom();
+    const { id, order } = await orderInRoom('alice', 1);
+    const { pass } = await sim.sales.rooms.join(ALICE, 'spring');
+    await expect(place([{ id: 'a', seat: '9-9A' }], { pass, replaces: id })).rejects.toMatchObject({
+      reason: 'SEAT_NOT_FOUND',
+    });
+    await expect(orderInRoom('alice', 1)).rejects.toMatchObject({
+      metadata: { limit: 'room', reference: order.reference },
+    });
+    const { reference } = (await orderInRoom('alice', 1, id)).order;
+    await expect(orderInRoom('alice', 1)).rejects.toMatchObject({ metadata: { limit: 'room', reference } });
+  });
+
+  it('cancels the old order first below its cluster level, and stores nothing new', async () => {
+    sim.cluster.shutDown();
+    sim = await simGateway({ versions: { ...VERSIONS, level: LEVEL_OF.holdCorrections - 1 } });
+    await openRoom();
+    const first = await orderInRoom('alice', 1);
+    let latest = first;
+    for (const count of [2, 3, 4, 5]) latest = await orderInRoom('alice', count, latest.id);
+    const { state, correctedBy } = (await sim.sales.order(ALICE, first.id)).order;
+    expect([state, correctedBy, latest.status]).toEqual(['cancelled', undefined, 'held']);
+    expect(Math.abs(latest.payByMs! - first.payByMs!)).toBeLessThan(2_000);
+    await expect(orderInRoom('alice', 1)).rejects.toMatchObject({ metadata: { limit: 'room' } });
   });
 });
 

@@ -109,7 +109,14 @@ export async function passengersPage(
       obstacleOf(view, train, { ...each, seatsLeft: each.seatsLeft + extra }),
     );
     if (obstacles.every(Boolean))
-      return await unavailablePage(view, typed, trains, train, obstacles[0]!, failure);
+      return await unavailablePage(
+        view,
+        { ...typed, replaces: own.length > 0 ? typed.replaces : undefined },
+        trains,
+        train,
+        obstacles[0]!,
+        failure,
+      );
   }
   const coaches = (map?.coaches ?? [])
     .filter((coach) => coach.class === mapped.priced.class)
@@ -140,13 +147,14 @@ export async function passengersPage(
   const atFault = trains[Number(failure?.metadata['leg'])];
   const card = termsCard(view, offer, terms ?? {}, priced.reduced, trains.length > 1);
   const offersOthers = kind === 'single' && failure?.reason === 'SOLD_OUT';
+  const correctionNote = failure && own.length > 0 ? texts.reservationKept : texts.correcting;
   view.formId = FORM_ID;
   const content = html`<div class="wrap page stack">
 ${steps(view, 'stepPassengers')}
 ${heading(view, title, trains.slice(0, outwardOf(draft).length))}
 ${kind === 'waitlist' && notice('plain', html`${offer.priced.seatsLeft === 0 && html`<b>${texts.soldOut}</b><br>`}${texts.waitlistIntro}`)}
 ${errors || isBadEmail ? notice('bad', texts.correctFields) : failure && errorNotice(view, failure, atFault && trainNameOf(atFault))}
-${draft.replaces && notice('plain', html`${kind === 'single' ? texts.correcting : texts.alreadyOrdered} <a href="${view.link(`/orders/${encodeURIComponent(draft.replaces)}`)}">${kind === 'single' ? texts.backToPayment : texts.viewOrder}</a>`)}
+${draft.replaces && notice('plain', html`${kind === 'single' ? correctionNote : texts.alreadyOrdered} <a href="${view.link(`/orders/${encodeURIComponent(draft.replaces)}`)}">${kind === 'single' ? texts.backToPayment : texts.viewOrder}</a>`)}
 ${hasEnded && notice('warn', texts.reservationEnded)}
 ${failure?.reason !== 'SEAT_TAKEN' && typed.travellers.some(isLost) && notice('warn', texts.seatsLost)}
 ${offersOthers && (await alternatives(view, offer, draft))}
@@ -203,6 +211,7 @@ async function unavailablePage(
 ${steps(view, 'stepPassengers')}
 ${heading(view, obstacle, [offer])}
 ${notice('bad', failure ? errorText(failure, view.language) : texts.notBookable)}
+${draft.replaces && notice('plain', html`${texts.reservationKept} <a href="${view.link(`/orders/${encodeURIComponent(draft.replaces)}`)}">${texts.backToPayment}</a>`)}
 ${!draft.travellers.every(isBlank) && notice('good', texts.passengersKept)}
 ${kindOf(draft) !== 'itinerary' && (await alternatives(view, offer, draft))}
 <div class="row actions"><a class="button" href="${searchLink(view, draft, trains)}">${icon('search')}${texts.otherTrains}</a>

@@ -54,6 +54,10 @@ export const CHECKOUT_TEXTS = {
 
   // Correcting and cancelling a reservation
   changePassengers: both('Change passengers or seats', '修改乘车人或座位'),
+  reservationKept: both(
+    'Your reservation is unchanged, and its seats are still held.',
+    '原订单未更改，座位仍为您保留。',
+  ),
   correcting: both(
     'You are changing your reservation. The time to pay stays the same.',
     '您正在修改已提交的订单，支付期限不变。',
