@@ -171,6 +171,22 @@ describe('an itinerary', () => {
   });
 });
 
+describe('a correction', () => {
+  it('that is refused leads back to the reservation, and an accepted one is linked from the old order', async () => {
+    const { url } = await (await alice.open(`/en/book/${idOf('G5', 0, 3)}?class=second`)).press(RESERVE, ONE);
+    await alice.follow(en.changePassengers);
+    await sim.railway.tickets.buy({
+      ...ride('G5', 0, 3),
+      passengers: await sim.gateway.railkv.orders.passengerIds(['E22222222']),
+    });
+    expect((await alice.press('Save and continue', { document: 'E22222222' })).text).toContain(
+      en.reservationKept,
+    );
+    const corrected = (await alice.press('Save and continue', { document: 'E33333333' })).url;
+    expect((await (await alice.open(url)).follow(en.showCorrection)).url).toBe(corrected);
+  });
+});
+
 describe('a journey of several trains', () => {
   const RETURN = CONNECTION.replace('onward', 'back');
   async function buy(form = CONNECTION, party: Record<string, string | string[]> = ONE): Promise<string> {

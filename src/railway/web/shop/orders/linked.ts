@@ -4,34 +4,89 @@ import { html } from 'hono/html';
 import type { Order } from '../../../../client/index.js';
 import { trainNameOf } from '../../../../proto/train-names.js';
 import { timeIn } from '../../../../text/time-zones.js';
-import { readJourney } from '../../../sales/booking/journey.js';
+import { readLinked } from '../../../sales/booking/journey.js';
 import { successorsOf } from '../../../sales/booking/links.js';
+import { partyOf, partyWarnings } from '../../../sales/booking/party-status.js';
 import { orderIdOf } from '../../../sales/ids.js';
 import { isChanged, viewOrder } from '../../../sales/order-view.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder } from '../../sales/sales.js';
 import { routeOf, timezoneOf, trainsLink } from '../parts/journey.js';
 import { CURRENT, notice } from '../parts/layout.js';
-import { orderBadge, orderLink } from '../parts/order-status.js';
+import { brokenAlert, orderBadge, orderLink } from '../parts/order-status.js';
 import { directions } from '../parts/timeline.js';
 import type { Html, View } from '../view.js';
 
 export const legsOf = ({ booking }: BuyerOrder): readonly Order[] =>
   booking?.kind === 'itinerary' ? booking.orders : [];
 
-/** Returns the orders of the journey without barcodes. It reads only those that did not come with the order. */
-export const journeyOf = ({ shop, nowMs }: View, buyer: Buyer, placed: BuyerOrder): Promise<BuyerOrder[]> =>
-  readJourney(placed, async (reference) => {
+/** Returns the linked orders without barcodes. It reads only those that did not come with the order. */
+export const linkedOrders = (
+  { shop, nowMs }: View,
+  buyer: Buyer,
+  placed: BuyerOrder,
+): Promise<BuyerOrder[]> =>
+  readLinked(placed, async (reference) => {
     const id = orderIdOf(reference);
     const order = legsOf(placed).find((leg) => leg.reference === reference);
     return order === undefined ? await shop.sales.order(buyer, id) : { ...viewOrder({ order }, nowMs), id };
   });
 
+export const journeyOf = async (view: View, buyer: Buyer, placed: BuyerOrder): Promise<BuyerOrder[]> =>
+  legsOf(placed).length > 0 ? await linkedOrders(view, buyer, placed) : [placed];
+
+const WARNINGS = {
+  broken: { title: 'titleBroken', detail: 'brokenDetail' },
+  withdrawn: { title: 'titlePartWithdrawn', detail: 'partWithdrawn' },
+  suspended: { title: 'titlePartSuspended', detail: 'partSuspended' },
+} as const;
+
+export interface PartyAlert {
+  readonly tone: 'bad';
+  readonly isBroken: boolean;
+  readonly title: string;
+  readonly detail: Html | string;
+}
+
+/** Warns of each train on which passengers of the party cannot travel. `alertOf` reports the cancellation of the order's own train. */
+export async function partyAlerts(
+  view: View,
+  placed: BuyerOrder,
+  linked: readonly BuyerOrder[],
+): Promise<PartyAlert[]> {
+  const { texts } = view;
+  const orders = linked.map(({ order }) => order);
+  const alerts = (await partyWarnings(orders, view.nowMs)).flatMap(
+    ({ kind, at, passengers }): PartyAlert[] => {
+      const [isBroken, isOwn] = [kind === 'broken', at.reference === placed.order.reference];
+      if (isOwn && !isBroken) return [];
+      const names =
+        partyOf(orders).length > 1 &&
+        html`<b>${texts.affects(passengers.map((id) => view.passenger(id)).join(', '))}</b>`;
+      const isListed = isOwn || legsOf(placed).some(({ reference }) => reference === at.reference);
+      const link = !isListed && html`<a href="${orderLink(view, at.reference)}">${texts.viewOrder}</a>`;
+      const { title, detail } = WARNINGS[kind];
+      return [
+        {
+          tone: 'bad',
+          isBroken,
+          title: texts[title],
+          detail: html`${texts[detail](trainNameOf(at))} ${names} ${link}`,
+        },
+      ];
+    },
+  );
+  // The order service also judges a journey that can be read only in part, and has the transfer rules that older orders do not record.
+  const reported = alerts[0]?.isBroken ? undefined : brokenAlert(view, placed);
+  return reported ? [{ ...reported, tone: 'bad', isBroken: true }, ...alerts] : alerts;
+}
+
 /** The script reloads the page as soon as it no longer has this link. */
 export const pollingLink = (view: View, { id }: BuyerOrder): Html =>
   html`<a href="${view.link(`/orders/${id}`)}" data-awaits-bank>${view.texts.checkAgain}</a>`;
 
-export function linkNotices(view: View, placed: BuyerOrder): Html {
+/** @param isComplete False if a linked order cannot be read, so that the page may lack a warning. */
+export function linkNotices(view: View, placed: BuyerOrder, isComplete = true): Html {
   const { texts } = view;
   const { order, links, confirming, booking } = placed;
   const old = links.find(({ relation }) => relation === 'replaces');
@@ -40,10 +95,11 @@ export function linkNotices(view: View, placed: BuyerOrder): Html {
     const text = kind === 'choice' ? texts.servedElsewhere : texts.changedFor(names);
     return notice('good', html`${text} <a href="${orderLink(view, reference)}">${texts.showNewTickets}</a>`);
   });
-  const missing = booking?.unanswered.length ?? 0;
+  const missing = booking?.unanswered.length || (isComplete ? 0 : 1);
   const outcome = order.money?.state === 'paid' ? texts.replacesOld : texts.changeNotMade;
   return html`${confirming && notice('plain', html`${texts.confirmingDetail} ${pollingLink(view, placed)}`)}
 ${missing > 0 && notice('warn', texts.ordersUnanswered(missing))}${successors}
+${order.correctedBy && notice('plain', html`${texts.corrected} <a href="${orderLink(view, order.correctedBy)}">${texts.showCorrection}</a>`)}
 ${old && notice('plain', html`${outcome} <a href="${orderLink(view, old.reference)}">${texts.showOldOrder}</a>`)}`;
 }
 

@@ -3,7 +3,7 @@
 import { html } from 'hono/html';
 import type { Order } from '../../../../client/index.js';
 import { type Trip, tripsOf } from '../../../sales/booking/journey.js';
-import { movedAmount } from '../../../sales/booking/links.js';
+import { movedAmount, successorsOf } from '../../../sales/booking/links.js';
 import { isChanged } from '../../../sales/order-view.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder } from '../../sales/sales.js';
@@ -57,10 +57,17 @@ async function itineraryRow(view: View, buyer: Buyer, legs: Trip<BuyerOrder>): P
   const { texts, format, nowMs } = view;
   const next = legs.find((leg) => leg.order.state === 'sold' && isUpcoming(leg, nowMs)) ?? legs[0]!;
   const orders = legs.map(({ order }) => order);
-  // The list does not report broken connections, so an itinerary is read if one of its trains has changed.
+  // The list does not report broken connections, so an itinerary is read if one of its trains or tickets has changed.
   const isDisturbed =
     isUpcoming(next, nowMs) &&
-    orders.some((order) => order.delay || order.boughtTimes || order.suspension || order.withdrawn);
+    orders.some(
+      (order) =>
+        order.delay ||
+        order.boughtTimes ||
+        order.suspension ||
+        order.withdrawn ||
+        successorsOf(order).length > 0,
+    );
   const read = isDisturbed ? await optional(view.shop.sales.order(buyer, next.id)) : undefined;
   const alert =
     (read && brokenAlert(view, read)) ??

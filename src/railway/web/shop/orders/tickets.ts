@@ -19,11 +19,19 @@ import { pageStatusOf } from '../pages/errors.js';
 import { icon } from '../parts/icons.js';
 import { departureDate, remarks, routeOf, timeline, trainsLink } from '../parts/journey.js';
 import { errorNotice, notice, render, steps, sumRow } from '../parts/layout.js';
-import { alertOf, brokenAlert, STATES, stateBadge } from '../parts/order-status.js';
+import { alertOf, STATES, stateBadge } from '../parts/order-status.js';
 import { ticketCard } from '../parts/ticket.js';
 import { CHANGE_NAMES } from '../texts/texts.js';
 import { type Html, optional, type View } from '../view.js';
-import { itineraryCard, journeyOf, legsOf, legTabs, linkNotices, replacementLink } from './linked.js';
+import {
+  itineraryCard,
+  legsOf,
+  legTabs,
+  linkedOrders,
+  linkNotices,
+  partyAlerts,
+  replacementLink,
+} from './linked.js';
 
 const NEXT_TRAINS_MAX = 3;
 
@@ -38,17 +46,17 @@ export async function ticketsPage(
   const isSold = order.state === 'sold';
   const state = placed.status;
   const legs = legsOf(placed);
-  const broken = brokenAlert(view, placed);
   const own = await alertOf(view, placed);
-  const alert = broken ?? own;
   const others = own?.tone === 'bad' ? await nextTrains(view, placed) : [];
-  const journey = placed.booking?.unanswered.length
-    ? undefined
-    : await optional(journeyOf(view, buyer, placed));
+  const linked = await readParty(view, buyer, placed);
+  const journey = legs.length > 0 ? linked : [placed];
   const stops = [order, ...legs, ...(journey ?? []).map((each) => each.order), ...others].flatMap(
     ({ from, to }) => [from, to],
   );
   await Promise.all([view.translate(stops), view.loadPassengers(buyer)]);
+  const warnings = await partyAlerts(view, placed, linked ?? []);
+  const broken = warnings.find(({ isBroken }) => isBroken);
+  const alert = broken ?? (isSold && own?.tone !== 'bad' ? warnings[0] : undefined) ?? own;
   const isOver = isSold && hasArrived(order, view.nowMs);
   const title =
     alert?.title ??
@@ -58,8 +66,8 @@ export async function ticketsPage(
 ${isSold && view.context.req.query('from') === 'bank' && steps(view, 'stepTicket')}
 <div class="row spread screen-only"><h1 class="${alert && `says-${alert.tone}`}">${title}</h1>${!alert && stateBadge(view, state)}</div>
 ${failure && errorNotice(view, failure)}
-${broken && [notice(broken.tone, broken.detail), itineraryCard(view, placed)]}
-${own && notice(own.tone, own.detail)}${replacementLink(view, order, 'button primary')}${linkNotices(view, placed)}
+${warnings.map(({ tone, detail }) => notice(tone, detail))}${broken && itineraryCard(view, placed)}
+${own && notice(own.tone, own.detail)}${replacementLink(view, order, 'button primary')}${linkNotices(view, placed, linked !== undefined)}
 ${isReseated && notice('warn', texts.reseated)}
 ${refundNotices(view, ...(journey ?? [placed]))}
 ${isSold && [legTabs(view, placed), tickets(view, placed, own !== undefined)]}${!broken && itineraryCard(view, placed)}
@@ -73,6 +81,14 @@ ${history(view, placed)}
     needs: [legs.length > 1 && 'legs'],
     status: failure ? pageStatusOf(failure) : 200,
   });
+}
+
+/** Returns the orders in which the party has or had tickets, or undefined if one cannot be read. */
+async function readParty(view: View, buyer: Buyer, placed: BuyerOrder): Promise<BuyerOrder[] | undefined> {
+  if (placed.booking?.unanswered.length) return undefined;
+  return placed.links.every(({ kind }) => kind === 'choice')
+    ? [placed]
+    : await optional(linkedOrders(view, buyer, placed));
 }
 
 export const downloadTicket = (view: View): Promise<Response> =>

@@ -1,7 +1,7 @@
 /** The state of an order as a buyer needs it. A cancelled or late train comes before the state of the order itself. */
 
 import { html } from 'hono/html';
-import { type Order, RailkvError } from '../../../../client/index.js';
+import { type Order, parseOrderReference, RailkvError } from '../../../../client/index.js';
 import { hasArrived } from '../../../../proto/expected-times.js';
 import { trainNameOf } from '../../../../proto/train-names.js';
 import { type OrderStatus, statusOf } from '../../../sales/booking/status.js';
@@ -93,9 +93,12 @@ export const byDeparture = (a: BuyerOrder, b: BuyerOrder): number =>
 
 /** Reports a broken connection for as long as the buyer can act on it. */
 export function brokenAlert({ texts }: View, { booking }: BuyerOrder): Alert | undefined {
-  const at = booking?.orders.find(({ reference }) => reference === booking.broken?.reference);
-  if (at === undefined || booking?.broken?.free.length === 0) return undefined;
-  return { tone: 'bad', title: texts.titleBroken, detail: texts.brokenDetail(trainNameOf(at)) };
+  if (!booking?.broken?.free.length) return undefined;
+  const { reference } = booking.broken;
+  // `booking.orders` follows one passenger, so it lacks a train to which only others have changed.
+  const at = booking.orders.find((order) => order.reference === reference);
+  const train = at ? trainNameOf(at) : (parseOrderReference(reference)?.train ?? '');
+  return { tone: 'bad', title: texts.titleBroken, detail: texts.brokenDetail(train) };
 }
 
 /** An order does not record whether its whole train was cancelled, or only a stop or a coach, so the train is looked up. */

@@ -57,6 +57,22 @@ export const BOOKING_TEXTS = {
       `${train} is cancelled or can no longer be reached in time. You can change or refund the affected tickets without a fee. They stay valid until you do.`,
     (train) => `${train} 已停运或无法及时换乘。相关车票可免费改签或退票，办理前仍然有效。`,
   ),
+  titlePartWithdrawn: both('A train of this booking is cancelled', '本次行程中有列车停运'),
+  partWithdrawn: both(
+    (train: string) => `The railway has cancelled the journey on ${train}, and refunds its fare.`,
+    (train) => `${train} 的行程已被铁路取消，票款将全额退还。`,
+  ),
+  titlePartSuspended: both('A train of this booking may be cancelled', '本次行程中有列车可能停运'),
+  partSuspended: both(
+    (train: string) => `${train} may be cancelled. Its tickets can be changed or refunded without a fee.`,
+    (train) => `${train} 可能停运，相关车票可免费改签或退票。`,
+  ),
+  affects: both(
+    (names: string) => `This affects ${names}.`,
+    (names) => `涉及乘车人：${names}。`,
+  ),
+  corrected: both('You have changed this reservation.', '该订单已修改。'),
+  showCorrection: both('Show the new reservation', '查看新订单'),
   changeFree: both('Change without a fee', '免费改签'),
   refundFree: both('Refund without a fee', '免费退票'),
   keepsOtherTrains: both('You keep your tickets for the other trains.', '其他各程车票不受影响。'),
