@@ -26,6 +26,11 @@ export const EVENTS = [
   'sale',
   'sale while keys fail',
   'checkout in one call',
+  'correction beside a waiter',
+  'refused correction',
+  'payment before a correction',
+  'payment after a correction',
+  'warning for a further passenger',
   'connection',
   'return trip',
   'sold-out leg',
@@ -71,6 +76,8 @@ export type Property =
   | 'RefundedTicketsEnd'
   | 'AllLegsOrNone'
   | 'ChangeLeavesOneTicket'
+  | 'CorrectionsKeepSeats'
+  | 'PagesWarnTheParty'
   | 'WaitersGoFirst'
   | 'OneChoiceIsSold'
   | 'LinksSettle'

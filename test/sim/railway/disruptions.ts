@@ -6,9 +6,11 @@ import { formatOrderReference } from '../../../src/client/index.js';
 import { statusOf } from '../../../src/railway/sales/booking/status.js';
 import { balanceOf } from '../../../src/railway/services/payments/sandbox/book.js';
 import type { SeededRandom } from '../seeded-random.js';
+import { Corrections } from './corrections.js';
 import { type Diary, ensure } from './diary.js';
 import type { Installation } from './installation.js';
 import { Operator, type Paths } from './operator.js';
+import { splitParty } from './party-pages.js';
 import { Passengers, type Ride, unless } from './passengers.js';
 import { StaticFeed } from './static-feed.js';
 import { fareOf, Journey, LAST_STOP, MINUTE_MS, makeNetwork } from './trains.js';
@@ -65,6 +67,11 @@ export class Disruptions {
     await this.#party(journeys.slice(0, 5));
     await this.#party(journeys.slice(5, 10));
     await this.#waiter(journeys.slice(10, 12));
+    const [diary, random] = [this.diary, this.#random];
+    const scene = { site, diary, random, passengers: this.#passengers, operator: this.#operator };
+    await splitParty(scene, journeys[15]!, journeys.slice(17, 20));
+    for (const ride of journeys.slice(13, 15).map((journey) => this.#rideOn(journey)))
+      await new Corrections(site, diary, random, (await this.#choice(ride)).offer, priceOf(ride)).live();
   }
 
   async #party(journeys: readonly Journey[]): Promise<void> {

@@ -81,7 +81,7 @@ export class Installation {
   restoredMs = 0;
   readonly #formerly: string[] = [];
   /** The clock of the bank and the clients. */
-  readonly #clock: NodeClock;
+  readonly clock: NodeClock;
   #client: RailkvClient | undefined;
   #services: ServiceProcess[] = [];
   #calls = 0;
@@ -101,15 +101,15 @@ export class Installation {
     this.processes = 1 + (seed % 2);
     this.cluster = new Cluster({ seed, nodes: 1, replicas: 1, ackQuorum: 1, sales: this.sales });
     this.driver = new TimeDriver(this.cluster.time);
-    this.#clock = new NodeClock(this.cluster.time);
-    this.bank = new BankInMemory(this.#clock, async ({ headers, body }) => {
+    this.clock = new NodeClock(this.cluster.time);
+    this.bank = new BankInMemory(this.clock, async ({ headers, body }) => {
       await this.#running.payments.takeWebhook({ provider: 'sandbox', headers, body: Buffer.from(body) });
       return { status: 200, headers: {}, body: '' };
     });
   }
 
   get nowMs(): number {
-    return this.#clock.wallMs();
+    return this.clock.wallMs();
   }
 
   /** An operator's client, whose calls let virtual time pass. */
@@ -162,7 +162,7 @@ export class Installation {
       time.skipTo(time.nowMs + wallMs - this.nowMs);
       return await this.driver.sleep(WAKING_MS);
     }
-    for (const clock of [this.#clock, this.#node.clock, ...this.#services.map((each) => each.clock)])
+    for (const clock of [this.clock, this.#node.clock, ...this.#services.map((each) => each.clock)])
       clock.offsetMs += jumpMs;
   }
 
@@ -225,7 +225,7 @@ export class Installation {
 
   async #startServices(): Promise<void> {
     const clock = new NodeClock(this.cluster.time);
-    clock.offsetMs = this.#clock.offsetMs;
+    clock.offsetMs = this.clock.offsetMs;
     const env = this.#env(clock);
     const railkv = this.#withFailingKeys(
       await this.#dial(new SimClientTransport(this.cluster), 'services', env),
@@ -321,7 +321,7 @@ export class Installation {
     this.restoredMs = this.nowMs;
     this.#formerly.push(lost.config.clusterId);
     const node = new SimNode(cluster, { ...lost.config, clusterId: `sim-${this.#formerly.length}` });
-    node.clock.offsetMs = this.#clock.offsetMs;
+    node.clock.offsetMs = this.clock.offsetMs;
     cluster.nodes[0] = node;
 
     const rows = new Map<string, Uint8Array>();
@@ -371,7 +371,7 @@ export class Installation {
       { id: 'railway', role: 'operator' },
       () => this.#running,
     );
-    const env = this.#env(this.#clock);
+    const env = this.#env(this.clock);
     this.#client = this.driver.client(await this.#dial(transport, 'railway', env));
   }
 
