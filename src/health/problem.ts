@@ -48,6 +48,7 @@ export const PROBLEM_KINDS = [
   'nothing-on-sale',
   'unpriced-sales',
   'window-short',
+  'room-misses-opening',
   'ambiguous-trains',
   'runs-unamended',
   'run-suspended',

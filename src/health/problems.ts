@@ -46,6 +46,7 @@ const NOTES: readonly string[] = [
   'nothing-on-sale',
   'unpriced-sales',
   'window-short',
+  'room-misses-opening',
   'run-suspended',
   'fares-missing',
   'fares-differ',

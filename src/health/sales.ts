@@ -12,6 +12,7 @@ import { isLevelHeld } from './level-hold.js';
 import { type Blocker, findBlocker } from './on-sale.js';
 import { askGivenUp, type OutboxView, startServices } from './outbox.js';
 import type { Problem } from './problem.js';
+import { missedOpenings } from './room-openings.js';
 import { type EmptyDates, findEmptyDates, windowShort } from './sale-window.js';
 import {
   askDisconnected,
@@ -37,6 +38,8 @@ export interface SalesView extends OutboxView {
   readonly unamended?: readonly AmbiguousTrains[];
   /** The runs with an unconfirmed cancellation. */
   readonly suspended?: readonly RunSummary[];
+  /** The notes about waiting rooms that miss the opening of a sale. */
+  readonly roomNotes?: readonly Problem[];
   /** The periodic jobs of the deployment. */
   readonly jobs?: readonly JobView[];
   /** Whether an operator holds the cluster level. Undefined if that could not be read. */
@@ -77,7 +80,9 @@ export async function viewSales(
     const unamended = await findAmbiguous(client, nowMs, call, UNAMENDED_KEYS);
     const maySuspend = view.nodes.some(({ status }) => (status?.clusterLevel ?? 0) >= LEVEL_OF.corrections);
     const suspended = maySuspend ? await findSuspended(client, lines, call) : [];
-    return { ...known, lines, blocker, emptyDates, ambiguous, unamended, suspended };
+    const rooms = view.cluster.sales === 'paid' ? (await client.rooms.settings(call)).rooms : [];
+    const roomNotes = await missedOpenings(client, rooms, { lines, nowMs, call });
+    return { ...known, lines, blocker, emptyDates, roomNotes, ambiguous, unamended, suspended };
   } catch (error) {
     if (!(error instanceof RailkvError)) throw error;
     return { ...known, lines, blocker: error };
@@ -88,7 +93,10 @@ const hasFares = ({ fares }: Line): boolean => fares !== undefined;
 
 /** Whether the problem only says how much is on sale, which is the railway's choice and not a fault. */
 export const isTimetableNote = ({ kind }: Problem): boolean =>
-  kind === 'nothing-on-sale' || kind === 'window-short' || kind === 'run-suspended';
+  kind === 'nothing-on-sale' ||
+  kind === 'window-short' ||
+  kind === 'run-suspended' ||
+  kind === 'room-misses-opening';
 
 export const salesProblems = (view: SalesView): Problem[] => [
   ...missingServices(view),
@@ -98,6 +106,7 @@ export const salesProblems = (view: SalesView): Problem[] => [
   ...unstartedBackup(view.nodes),
   ...expiringCertificates(view.services, clusterTimeMs(view)),
   ...timetableProblems(view),
+  ...(view.roomNotes ?? []),
   ...ambiguousProblems(view.ambiguous),
   ...unamendedProblems(view.unamended),
   ...suspensionProblems(view.suspended ?? [], clusterTimeMs(view)),

@@ -4,6 +4,11 @@ import type { pb } from './index.js';
 export const ROOM_ID_SHAPE = /^[A-Za-z0-9][A-Za-z0-9_-]{0,31}$/;
 /** The default ceiling of the admission rate, per second. It is about the rate of paid orders in docs/performance.md. */
 export const ROOM_RATE_DEFAULT = 400;
+/**
+ * A room can be postponed until this long before its opening, because an order service may draw the lottery with settings that are
+ * 10 s old, and its clock may be ahead.
+ */
+export const POSTPONE_BEFORE_MS = 15_000;
 
 /** The settings of a waiting room. Times are milliseconds since the epoch. */
 export interface RoomSettings {
@@ -15,7 +20,7 @@ export interface RoomSettings {
   readonly line?: string;
   /** When the room opens. A lottery then orders the buyers who have joined so far, and admission begins. */
   readonly opensMs: number;
-  /** From this time on, the runs are sold without a pass. */
+  /** From this time on, the runs are sold without a pass. It is in the distant future while `plannedEndsMs` is present. */
   readonly endsMs: number;
   /** The most buyers that are admitted per second. */
   readonly rateMax: number;
@@ -23,6 +28,10 @@ export interface RoomSettings {
   readonly sellers: readonly string[];
   /** Whether admission is paused. */
   readonly paused: boolean;
+  /** When the present pause began. Absent if it began below cluster level 29, where a pause does not move the end. */
+  readonly pausedMs?: number;
+  /** Present with `pausedMs`: the end without this pause. Resuming adds the time for which the open room was paused. */
+  readonly plannedEndsMs?: number;
   /** A number that tells apart rooms that had the same id. */
   readonly serial: number;
   /** When the room was created. */
@@ -38,6 +47,7 @@ export const roomSettingsFromWire = (wire: pb.RoomSettings.$Properties): RoomSet
   rateMax: wire.rateMax || ROOM_RATE_DEFAULT,
   sellers: wire.sellers ?? [],
   paused: wire.paused ?? false,
+  ...(wire.plannedEndsMs ? { pausedMs: wire.pausedMs ?? 0, plannedEndsMs: wire.plannedEndsMs } : {}),
   serial: wire.serial ?? 0,
   createdMs: wire.createdMs ?? 0,
 });
@@ -46,6 +56,12 @@ export const roomSettingsToWire = (room: RoomSettings): pb.RoomSettings.$Propert
   ...room,
   sellers: [...room.sellers],
 });
+
+/** Returns how long a paused room will admit buyers once it is resumed, or undefined if its end is fixed. */
+export const remainingMsOf = ({ opensMs, pausedMs = 0, plannedEndsMs }: RoomSettings): number | undefined =>
+  plannedEndsMs === undefined ? undefined : plannedEndsMs - Math.max(opensMs, pausedMs);
+
+export const plannedEndOf = ({ plannedEndsMs, endsMs }: RoomSettings): number => plannedEndsMs ?? endsMs;
 
 /**
  * Returns the waiting room in which a run is sold, or undefined if there is none. Rooms never overlap.

@@ -89,8 +89,9 @@ export const ENTRY_FORMAT_MAX = 20;
  * - 11: several new lines can share a group.
  * - 12: whether a continuous backup is expected, and the end of the stop of sales after a restore.
  * - 13: the transfers of stations, and whether a city is listed.
+ * - 14: a waiting room can be extended and postponed, and a pause moves its end.
  */
-export const PLACEMENT_FORMAT = 13;
+export const PLACEMENT_FORMAT = 14;
 
 // --- stored data ---
 
@@ -209,7 +210,7 @@ const LEVELS: readonly { readonly entry: number; readonly placement: number }[] 
   { entry: 18, placement: 13 },
   { entry: 18, placement: 13 },
   { entry: 19, placement: 13 },
-  { entry: 20, placement: 13 },
+  { entry: 20, placement: 14 },
 ];
 
 /** The cluster level that introduced each feature. A feature may be used once the cluster has reached that level. */
@@ -247,6 +248,7 @@ export const LEVEL_OF = {
   orderedRequests: 27,
   disruptions: 28,
   trainNames: 29,
+  roomTimes: 29,
   ttlRestarts: 29,
   holdCorrections: 29,
 } as const;

@@ -28,6 +28,7 @@ export function placementFormatOf(
     return 10;
   if (command.liftSalesStop != null) return 12;
   if (command.setLeaderZone != null) return 9;
+  if (command.changeRoom?.extend || command.changeRoom?.postpone || command.changeRoom?.movesEnd) return 14;
   if (command.changeRoom != null) return 7;
   if (command.recordFares != null) return 6;
   if ((command.bootstrap?.sales ?? command.setSettings?.settings?.sales ?? 0) !== 0) return 5;

@@ -111,3 +111,50 @@ it('is not proposed until every node supports it', () => {
   expect(refusedAt(LEVEL_OF.rooms - 1, command, [], 0)).toMatchObject({ reason: 'VERSION_TOO_OLD' });
   expect(refusedAt(LEVEL_OF.rooms, command, [], 0)).toBeUndefined();
 });
+
+it.each([
+  ['after the opening', 200_000, 20_000_000, ENDS_MS + 19_800_000],
+  ['across the opening', 50_000, 300_000, ENDS_MS + 200_000],
+  ['before the opening', 50_000, 60_000, ENDS_MS],
+])(
+  'keeps the time for admission through a pause %s, also if the commands are repeated',
+  (_, pausedMs, resumedMs, endsMs) => {
+    const machine = paid();
+    create(machine, { opensMs: 100_000 });
+    for (const ms of [pausedMs, resumedMs])
+      applyAt(machine, { changeRoom: { pause: 'spring', movesEnd: true } }, ms);
+    expect(create(machine, { opensMs: 100_000 })).toMatchObject({ room: { paused: true } });
+    for (const ms of [resumedMs, resumedMs + 9])
+      applyAt(machine, { changeRoom: { resume: 'spring', movesEnd: true } }, ms);
+    expect(machine.view.rooms).toMatchObject([{ paused: false, endsMs }]);
+  },
+);
+
+it.each<[pb.ChangeRoomRequest.$Properties, number, string]>([
+  [{ extend: { id: 'spring', timeMs: ENDS_MS - 1 } }, 5_000, 'give a later end'],
+  [{ extend: { id: 'spring', timeMs: 2 ** 53 - 1 } }, 5_000, 'within 400 days'],
+  [{ extend: { id: 'spring', timeMs: 2 * ENDS_MS } }, ENDS_MS, 'has ended'],
+  [{ postpone: { id: 'spring', timeMs: 99_999 } }, 5_000, 'give a later opening'],
+  [{ postpone: { id: 'spring', timeMs: 200_000 } }, 85_001, 'pause it instead'],
+])('refuses %j at %i ms', (changeRoom, timeMs, text) => {
+  const machine = paid();
+  create(machine, { opensMs: 100_000 });
+  expect(applyAt(machine, { changeRoom }, timeMs)).toMatchObject({ message: expect.stringContaining(text) });
+  expect(refusedAt(LEVEL_OF.roomTimes - 1, { changeRoom }, [], 0)).toMatchObject({
+    reason: 'VERSION_TOO_OLD',
+  });
+});
+
+it('postpones and extends a paused room once, even if the commands are repeated', () => {
+  const machine = paid();
+  create(machine, { opensMs: 100_000 });
+  const [before] = machine.view.rooms;
+  const postpone = { id: 'spring', timeMs: 300_000 };
+  const extend = { id: 'spring', timeMs: 2 * ENDS_MS };
+  for (const changeRoom of [{ pause: 'spring', movesEnd: true }, { postpone }, { postpone }])
+    applyAt(machine, { changeRoom });
+  expect(machine.view.rooms).toMatchObject([{ plannedEndsMs: ENDS_MS + 200_000 }]);
+  for (const changeRoom of [{ extend }, { extend }, { resume: 'spring' }])
+    applyAt(machine, { changeRoom }, 400_000);
+  expect(machine.view.rooms).toEqual([{ ...before, opensMs: 300_000, endsMs: 2 * ENDS_MS + 100_000 }]);
+});

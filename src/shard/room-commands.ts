@@ -1,12 +1,19 @@
 /**
- * Applies the commands that create, pause, resume and end waiting rooms. The settings of rooms are part of group 0's state, because
+ * Applies the commands that create, change and end waiting rooms. The settings of rooms are part of group 0's state, because
  * every node must refuse the purchases that would bypass a room (server/host/commands/gates.ts).
  */
 import { addDays, DAY_MS } from '../proto/dates.js';
 import type { pb } from '../proto/index.js';
 import { COMPONENT_BYTES_MAX } from '../proto/keys.js';
 import { CALLER_SHAPE } from '../proto/principal.js';
-import { ROOM_ID_SHAPE, type RoomSettings, roomSettingsFromWire } from '../proto/rooms.js';
+import {
+  POSTPONE_BEFORE_MS,
+  plannedEndOf,
+  ROOM_ID_SHAPE,
+  type RoomSettings,
+  remainingMsOf,
+  roomSettingsFromWire,
+} from '../proto/rooms.js';
 import type { PlacementAnswer } from './placement-answer.js';
 import { type PlacementRefusal, refuse } from './placement-check.js';
 import type { PlacementState } from './placement-state.js';
@@ -14,18 +21,22 @@ import type { PlacementState } from './placement-state.js';
 export const ROOMS_MAX = 16;
 const SELLERS_MAX = 32;
 const RATE_MAX = 100_000;
-/** A waiting room must end within this many days of its creation, so that a mistyped year does not restrict a sale permanently. */
+/** A waiting room must end within this many days of its last change, so that a mistyped year does not restrict a sale permanently. */
 const LIFE_DAYS_MAX = 400;
+const ENDS_TOO_LATE = `a waiting room must end within ${LIFE_DAYS_MAX} days`;
 
-/** Creates, pauses, resumes or ends a waiting room, idempotently. It also deletes the rooms whose end time has passed. */
+const latestEndMs = (timeMs: number): number => timeMs + LIFE_DAYS_MAX * DAY_MS;
+
+/** Creates, changes or ends a waiting room, idempotently. It also deletes the rooms whose end time has passed. */
 export function changeRoom(
   state: PlacementState,
-  { create, pause, resume, end }: pb.ChangeRoomRequest.$Properties,
+  change: pb.ChangeRoomRequest.$Properties,
   timeMs: number,
 ): PlacementAnswer {
+  const { create, pause, resume, end, extend, postpone } = change;
   const rooms = state.view.rooms.filter(({ endsMs }) => timeMs < endsMs);
   if (create != null) return createRoom(state, rooms, roomSettingsFromWire(create), timeMs);
-  const id = pause ?? resume ?? end;
+  const id = pause ?? resume ?? end ?? (extend ?? postpone)?.id;
   if (id == null) return refuse('INVALID_REQUEST', 'the request names no change to a waiting room');
   const found = rooms.find((room) => room.id === id);
   if (id === end)
@@ -36,12 +47,54 @@ export function changeRoom(
     );
   if (found === undefined)
     return refuse('ROOM_NOT_FOUND', `there is no waiting room ${id.slice(0, 32)}, or it has ended`);
-  const changed = { ...found, paused: id === pause };
+  const changed = changedRoom(found, change, timeMs);
+  if (typeof changed === 'string') return refuse('INVALID_REQUEST', changed);
   return stored(
     state,
     rooms.map((room) => (room === found ? changed : room)),
     changed,
   );
+}
+
+/** Returns the room after the change, or the reason why the change is invalid. */
+function changedRoom(
+  room: RoomSettings,
+  { pause, extend, postpone, movesEnd }: pb.ChangeRoomRequest.$Properties,
+  timeMs: number,
+): RoomSettings | string {
+  if (extend != null) return extended(room, extend.timeMs ?? 0, timeMs);
+  if (postpone != null) return postponed(room, postpone.timeMs ?? 0, timeMs);
+  if (pause == null) return resumed(room, timeMs);
+  if (!movesEnd || room.plannedEndsMs !== undefined) return { ...room, paused: true };
+  // A pause stores a distant end, because released programs decide by `endsMs` alone whether a room exists.
+  return { ...room, paused: true, pausedMs: timeMs, plannedEndsMs: room.endsMs, endsMs: latestEndMs(timeMs) };
+}
+
+function resumed(room: RoomSettings, timeMs: number): RoomSettings {
+  const { pausedMs, plannedEndsMs, ...rest } = room;
+  const remainingMs = remainingMsOf(room);
+  const endsMs = remainingMs === undefined ? room.endsMs : Math.max(timeMs, room.opensMs) + remainingMs;
+  return { ...rest, paused: false, endsMs };
+}
+
+function extended(room: RoomSettings, endsMs: number, timeMs: number): RoomSettings | string {
+  const plannedMs = plannedEndOf(room);
+  if (endsMs === plannedMs) return room;
+  if (endsMs < plannedMs)
+    return `waiting room ${room.id} lasts until ${new Date(plannedMs).toISOString()}: give a later end`;
+  if (endsMs > latestEndMs(timeMs)) return ENDS_TOO_LATE;
+  return room.plannedEndsMs === undefined
+    ? { ...room, endsMs }
+    : { ...room, plannedEndsMs: endsMs, endsMs: latestEndMs(timeMs) };
+}
+
+function postponed(room: RoomSettings, opensMs: number, timeMs: number): RoomSettings | string {
+  if (opensMs === room.opensMs) return room;
+  const opening = new Date(room.opensMs).toISOString();
+  if (timeMs > room.opensMs - POSTPONE_BEFORE_MS)
+    return `waiting room ${room.id} can be postponed only until ${POSTPONE_BEFORE_MS / 1_000} s before its lottery at ${opening}: pause it instead`;
+  if (opensMs < room.opensMs) return `waiting room ${room.id} opens at ${opening}: give a later opening`;
+  return extended({ ...room, opensMs }, plannedEndOf(room) + opensMs - room.opensMs, timeMs);
 }
 
 /**
@@ -100,8 +153,8 @@ const overlap = (a: RoomSettings, b: RoomSettings): boolean =>
   a.date === b.date && (a.line === undefined || b.line === undefined || a.line === b.line);
 
 /** The settings that the creator of a room chooses, in a form that can be compared. */
-const chosen = ({ id, date, line, opensMs, endsMs, rateMax, sellers }: RoomSettings): string =>
-  JSON.stringify([id, date, line, opensMs, endsMs, rateMax, sellers]);
+const chosen = ({ id, date, line, opensMs, endsMs, plannedEndsMs, rateMax, sellers }: RoomSettings): string =>
+  JSON.stringify([id, date, line, opensMs, plannedEndsMs ?? endsMs, rateMax, sellers]);
 
 function problemOf(room: RoomSettings, timeMs: number): string | undefined {
   const { id, date, line = '', opensMs, endsMs, rateMax, sellers } = room;
@@ -112,7 +165,7 @@ function problemOf(room: RoomSettings, timeMs: number): string | undefined {
   if (opensMs === 0 || endsMs <= opensMs)
     return 'a waiting room needs an opening time, and must end after it';
   if (endsMs <= timeMs) return 'the end time of the waiting room has already passed';
-  if (endsMs > timeMs + LIFE_DAYS_MAX * DAY_MS) return `a waiting room must end within ${LIFE_DAYS_MAX} days`;
+  if (endsMs > latestEndMs(timeMs)) return ENDS_TOO_LATE;
   if (rateMax > RATE_MAX) return `a waiting room admits at most ${RATE_MAX} buyers a second, not ${rateMax}`;
   if (sellers.length > SELLERS_MAX) return `a waiting room lists at most ${SELLERS_MAX} sellers`;
   if (!sellers.every((seller) => CALLER_SHAPE.test(seller)))

@@ -28,6 +28,7 @@ class Scene {
   rooms: RoomSettings[];
   decrements = 0;
   isStoreDown = false;
+  areSettingsDown = false;
 
   constructor(rateMax = 400) {
     const times = { createdMs: EPOCH_MS, opensMs: EPOCH_MS + OPENS_AFTER_MS, endsMs: EPOCH_MS + 7_200_000 };
@@ -64,7 +65,12 @@ class Scene {
         compareAndSet: remote(kv.compareAndSet),
         decrement: remote(decrement),
       },
-      rooms: { settings: remote(async () => ({ revision: 9, rooms: this.rooms })) },
+      rooms: {
+        settings: remote(async () => {
+          if (this.areSettingsDown) throw new RailkvError('UNREACHABLE', 'no node has the settings');
+          return { revision: 9, rooms: this.rooms };
+        }),
+      },
     };
     const rooms = new Rooms(store as unknown as RoomsStore, { clock, random, log: silentLogger });
     rooms.start();
@@ -357,4 +363,20 @@ describe('admission', () => {
     expect(await scene.admit(scene.b, 'b0', pass)).toBe('admitted');
     expect(scene.b.faults()).toEqual([]);
   });
+});
+
+it('draws no lottery with settings that are too old to show a postponement', async () => {
+  const scene = new Scene();
+  const openAfter = (ms: number): void => {
+    scene.rooms = scene.rooms.map((room) => ({ ...room, opensMs: EPOCH_MS + ms }));
+  };
+  openAfter(20_000);
+  const [pass] = await scene.join('early', 1);
+  scene.areSettingsDown = true;
+  openAfter(60_000);
+  await scene.run(30_000);
+  scene.areSettingsDown = false;
+  expect(await scene.admit(scene.a, 'early0', pass)).toBe('NOT_YOUR_TURN');
+  await scene.run(35_000);
+  expect(await scene.admit(scene.a, 'early0', pass)).toBe('admitted');
 });

@@ -106,7 +106,10 @@ export function fakeClient(apis: FakeApis): RailkvClient & { closed: boolean } {
     payments: strict<PaymentsApi>(apis.payments ?? {}, 'payments'),
     staff: strict(apis.staff ?? {}, 'staff'),
     itineraries: strict(apis.itineraries ?? {}, 'itineraries'),
-    rooms: strict(apis.rooms ?? {}, 'rooms'),
+    rooms: strict<RailkvClient['rooms']>(
+      { settings: () => Promise.resolve({ revision: 1, rooms: [] }), ...apis.rooms },
+      'rooms',
+    ),
     closed: false,
     close() {
       this.closed = true;

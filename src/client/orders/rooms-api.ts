@@ -18,16 +18,31 @@ export interface RoomsApi {
   create(room: NewRoom, options?: CallOptions): Promise<CreatedRoom>;
 
   /**
-   * Stops admitting buyers. Buyers can still join, and admitted buyers can still order.
+   * Stops admitting buyers. Buyers can still join, and admitted buyers can still order. From cluster level 29, a paused room does
+   * not run out.
    * @throws RailkvError ROOM_NOT_FOUND.
    */
   pause(id: string, options?: CallOptions): Promise<RoomSettings>;
 
   /**
-   * Admits buyers again.
+   * Admits buyers again, for the time that remained when the room was paused.
    * @throws RailkvError ROOM_NOT_FOUND.
    */
   resume(id: string, options?: CallOptions): Promise<RoomSettings>;
+
+  /**
+   * Gives a room a later end, and keeps its queue and passes. During a pause it sets `plannedEndsMs`. The call is idempotent.
+   * @param endsMs The new end, in milliseconds since the epoch.
+   * @throws RailkvError ROOM_NOT_FOUND, INVALID_REQUEST, or VERSION_TOO_OLD below cluster level 29.
+   */
+  extend(id: string, endsMs: number, options?: CallOptions): Promise<RoomSettings>;
+
+  /**
+   * Gives a room a later opening, moves its end equally, and keeps its passes. The call is idempotent.
+   * @param opensMs The new opening, in milliseconds since the epoch.
+   * @throws RailkvError ROOM_NOT_FOUND, INVALID_REQUEST from 15 s before the lottery, or VERSION_TOO_OLD below cluster level 29.
+   */
+  postpone(id: string, opensMs: number, options?: CallOptions): Promise<RoomSettings>;
 
   /** Deletes a room, so that its runs are sold without a pass. Returns undefined if there was no such room. */
   end(id: string, options?: CallOptions): Promise<RoomSettings | undefined>;

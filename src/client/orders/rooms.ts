@@ -39,11 +39,7 @@ export class Rooms implements RoomsApi {
 
   async create(room: NewRoom, options: CallOptions = {}): Promise<CreatedRoom> {
     const { id, date, line = '', opensMs, endsMs, rateMax, sellers = [] } = room;
-    for (const [field, value] of Object.entries({ opensMs, endsMs, rateMax: rateMax ?? 1 }))
-      if (!Number.isSafeInteger(value) || value < 1 || (field === 'rateMax' && value >= 2 ** 32))
-        throw new RailkvError('INVALID_REQUEST', `${field} must be a positive whole number, not ${value}`, {
-          metadata: { field },
-        });
+    checkNumbers({ opensMs, endsMs, rateMax: rateMax ?? 1 });
     const create = { id, date, line, opensMs, endsMs, rateMax: rateMax ?? 0, sellers: [...sellers] };
     const created = await this.#change({ create }, options);
     const { nodes } = await this.placement.cluster(this.context.readDeadline(options));
@@ -60,6 +56,18 @@ export class Rooms implements RoomsApi {
 
   async resume(id: string, options: CallOptions = {}): Promise<RoomSettings> {
     return roomSettingsFromWire((await this.#change({ resume: id }, options)).room ?? {});
+  }
+
+  async extend(id: string, endsMs: number, options: CallOptions = {}): Promise<RoomSettings> {
+    checkNumbers({ endsMs });
+    return roomSettingsFromWire((await this.#change({ extend: { id, timeMs: endsMs } }, options)).room ?? {});
+  }
+
+  async postpone(id: string, opensMs: number, options: CallOptions = {}): Promise<RoomSettings> {
+    checkNumbers({ opensMs });
+    return roomSettingsFromWire(
+      (await this.#change({ postpone: { id, timeMs: opensMs } }, options)).room ?? {},
+    );
   }
 
   async end(id: string, options: CallOptions = {}): Promise<RoomSettings | undefined> {
@@ -127,6 +135,12 @@ export class Rooms implements RoomsApi {
     options: CallOptions,
   ): Promise<pb.ChangeRoomResponse> {
     const deadline = this.context.commandDeadline(options);
+    if (change.extend || change.postpone)
+      await this.placement.requireLevel(
+        LEVEL_OF.roomTimes,
+        'the call changes the times of a waiting room',
+        deadline,
+      );
     await this.placement.requireLevel(LEVEL_OF.rooms, 'the call changes a waiting room', deadline);
     return await this.placement.write(PLACEMENT.changeRoom, change, deadline);
   }
@@ -146,4 +160,12 @@ export class Rooms implements RoomsApi {
     }
     return false;
   }
+}
+
+function checkNumbers(fields: Readonly<Record<string, number>>): void {
+  for (const [field, value] of Object.entries(fields))
+    if (!Number.isSafeInteger(value) || value < 1 || (field === 'rateMax' && value >= 2 ** 32))
+      throw new RailkvError('INVALID_REQUEST', `${field} must be a positive whole number, not ${value}`, {
+        metadata: { field },
+      });
 }

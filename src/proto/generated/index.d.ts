@@ -6939,6 +6939,12 @@ export namespace railkv {
             /** RoomSettings createdMs. */
             createdMs: number;
 
+            /** RoomSettings pausedMs. */
+            pausedMs: number;
+
+            /** RoomSettings plannedEndsMs. */
+            plannedEndsMs: number;
+
             /**
              * Creates a new RoomSettings instance using the specified properties.
              * @param [properties] Properties to set
@@ -7000,6 +7006,12 @@ export namespace railkv {
 
                 /** RoomSettings createdMs */
                 createdMs?: (number|null);
+
+                /** RoomSettings pausedMs */
+                pausedMs?: (number|null);
+
+                /** RoomSettings plannedEndsMs */
+                plannedEndsMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -7105,8 +7117,17 @@ export namespace railkv {
             /** ChangeRoomRequest end. */
             end?: (string|null);
 
+            /** ChangeRoomRequest extend. */
+            extend?: (railkv.v1.RoomTime|null);
+
+            /** ChangeRoomRequest postpone. */
+            postpone?: (railkv.v1.RoomTime|null);
+
+            /** ChangeRoomRequest movesEnd. */
+            movesEnd: boolean;
+
             /** ChangeRoomRequest change. */
-            change?: ("create"|"pause"|"resume"|"end");
+            change?: ("create"|"pause"|"resume"|"end"|"extend"|"postpone");
 
             /**
              * Creates a new ChangeRoomRequest instance using the specified properties.
@@ -7152,8 +7173,17 @@ export namespace railkv {
                 /** ChangeRoomRequest end */
                 end?: (string|null);
 
+                /** ChangeRoomRequest extend */
+                extend?: (railkv.v1.RoomTime.$Properties|null);
+
+                /** ChangeRoomRequest postpone */
+                postpone?: (railkv.v1.RoomTime.$Properties|null);
+
+                /** ChangeRoomRequest movesEnd */
+                movesEnd?: (boolean|null);
+
                 /** ChangeRoomRequest change */
-                change?: ("create"|"pause"|"resume"|"end");
+                change?: ("create"|"pause"|"resume"|"end"|"extend"|"postpone");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -7165,10 +7195,84 @@ export namespace railkv {
               pause?: string|null;
               resume?: string|null;
               end?: string|null;
+              extend?: railkv.v1.RoomTime.$Shape|null;
+              postpone?: railkv.v1.RoomTime.$Shape|null;
+              movesEnd?: boolean|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ change?: undefined; create?: null; pause?: null; resume?: null; end?: null }|{ change?: "create"; create: railkv.v1.RoomSettings.$Shape; pause?: null; resume?: null; end?: null }|{ change?: "pause"; create?: null; pause: string; resume?: null; end?: null }|{ change?: "resume"; create?: null; pause?: null; resume: string; end?: null }|{ change?: "end"; create?: null; pause?: null; resume?: null; end: string })
+              ({ change?: undefined; create?: null; pause?: null; resume?: null; end?: null; extend?: null; postpone?: null }|{ change?: "create"; create: railkv.v1.RoomSettings.$Shape; pause?: null; resume?: null; end?: null; extend?: null; postpone?: null }|{ change?: "pause"; create?: null; pause: string; resume?: null; end?: null; extend?: null; postpone?: null }|{ change?: "resume"; create?: null; pause?: null; resume: string; end?: null; extend?: null; postpone?: null }|{ change?: "end"; create?: null; pause?: null; resume?: null; end: string; extend?: null; postpone?: null }|{ change?: "extend"; create?: null; pause?: null; resume?: null; end?: null; extend: railkv.v1.RoomTime.$Shape; postpone?: null }|{ change?: "postpone"; create?: null; pause?: null; resume?: null; end?: null; extend?: null; postpone: railkv.v1.RoomTime.$Shape })
             );
+        }
+
+        /**
+         * Properties of a RoomTime.
+         * @deprecated Use railkv.v1.RoomTime.$Properties instead.
+         */
+        interface IRoomTime extends railkv.v1.RoomTime.$Properties {
+        }
+
+        /** Represents a RoomTime. */
+        class RoomTime {
+
+            /**
+             * Constructs a new RoomTime.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.RoomTime.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RoomTime id. */
+            id: string;
+
+            /** RoomTime timeMs. */
+            timeMs: number;
+
+            /**
+             * Creates a new RoomTime instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RoomTime instance
+             */
+            static create(properties: railkv.v1.RoomTime.$Shape): railkv.v1.RoomTime & railkv.v1.RoomTime.$Shape;
+            static create(properties?: railkv.v1.RoomTime.$Properties): railkv.v1.RoomTime;
+
+            /**
+             * Encodes the specified RoomTime message. Does not implicitly {@link railkv.v1.RoomTime.verify|verify} messages.
+             * @param message RoomTime message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.RoomTime.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RoomTime message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.RoomTime & railkv.v1.RoomTime.$Shape} RoomTime
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RoomTime & railkv.v1.RoomTime.$Shape;
+        }
+
+        namespace RoomTime {
+
+            /** Properties of a RoomTime. */
+            interface $Properties {
+
+                /** RoomTime id */
+                id?: (string|null);
+
+                /** RoomTime timeMs */
+                timeMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RoomTime. */
+            type $Shape = railkv.v1.RoomTime.$Properties;
         }
 
         /**

@@ -10,6 +10,7 @@ import { salesToWire } from '../../proto/placement-names.js';
 import type { Caller } from '../../proto/principal.js';
 import { roomSettingsToWire } from '../../proto/rooms.js';
 import { PLACEMENT } from '../../proto/services.js';
+import { LEVEL_OF } from '../../proto/versions.js';
 import { nodeToWire } from '../../shard/descriptor.js';
 import { checkRegisterLines } from '../../shard/placement-check.js';
 import { registrationAt } from '../../shard/placement-entry.js';
@@ -130,11 +131,12 @@ export class NodePlacementService implements PlacementService {
     changeRoom: pb.ChangeRoomRequest.$Properties,
     deadlineMs: number,
   ): Promise<pb.ChangeRoomResponse.$Properties> {
+    const movesEnd = placementLeader(this.node.core).machine.view.level >= LEVEL_OF.roomTimes;
     const { revision, room } = await changePlacement(
       this.node.core,
       'room',
       caller,
-      { changeRoom },
+      { changeRoom: { ...changeRoom, ...(movesEnd && { movesEnd }) } },
       deadlineMs,
     );
     return { revision, ...(room && { room: roomSettingsToWire(room) }) };

@@ -1,5 +1,7 @@
 /** Formats waiting rooms as text and JSON. A room has no queue figures if only its settings could be read. */
 import type { Room, RoomSettings } from '../../../client/index.js';
+import { remainingMsOf } from '../../../proto/rooms.js';
+import { formatElapsed } from '../../../text/format.js';
 import { isoIn } from '../../../text/time-zones.js';
 import type { Invocation } from '../../invocation.js';
 import type { Json } from '../../output/json.js';
@@ -15,6 +17,13 @@ function stateOf({ paused, opensMs }: Shown, { terminal }: Invocation): string {
   return terminal.now() < opensMs ? 'scheduled' : 'open';
 }
 
+function endOf(room: Shown, timezone: string): string {
+  const remainingMs = remainingMsOf(room);
+  return remainingMs === undefined
+    ? dateAndTime(timezone, room.endsMs)
+    : `after ${formatElapsed(remainingMs)} of further admission`;
+}
+
 export function roomJson(room: Shown, invocation: Invocation): Readonly<Record<string, Json>> {
   const { id, date, line = null, opensMs, endsMs, rateMax, sellers } = room;
   const queue = queueOf(room);
@@ -25,6 +34,7 @@ export function roomJson(room: Shown, invocation: Invocation): Readonly<Record<s
     line,
     opens: isoIn(invocation.timezone, opensMs),
     ends: isoIn(invocation.timezone, endsMs),
+    remainingMs: remainingMsOf(room) ?? null,
     rateMax,
     sellers,
     queue:
@@ -47,7 +57,7 @@ export function roomFacts(room: Shown, invocation: Invocation): string {
     ['state', stateOf(room, invocation)],
     ['trains', `${room.date}, ${room.line === undefined ? 'all lines' : `line ${room.line}`}`],
     ['opens', `${dateAndTime(timezone, room.opensMs)} (${timezone})`],
-    ['ends', dateAndTime(timezone, room.endsMs)],
+    ['ends', endOf(room, timezone)],
     ['sellers', room.sellers.join(', ') || 'none'],
     ['highest rate', `${room.rateMax} buyers a second`],
   ];
@@ -70,7 +80,7 @@ export function roomsTable(rooms: readonly Shown[], invocation: Invocation): str
     const figures = queue
       ? [queue.joined, queue.waiting, Math.round(queue.rate)].map(String)
       : ['-', '-', '-'];
-    const times = [room.opensMs, room.endsMs].map((ms) => dateAndTime(timezone, ms));
+    const times = [dateAndTime(timezone, room.opensMs), endOf(room, timezone)];
     return [room.id, stateOf(room, invocation), room.date, room.line ?? 'all', ...times, ...figures];
   });
   const columns = [

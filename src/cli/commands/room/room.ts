@@ -1,7 +1,9 @@
-/** `railkv room`: creates, shows, pauses, resumes and ends waiting rooms. */
+/** `railkv room`: creates, shows, pauses, resumes, extends, postpones and ends waiting rooms. */
 import type { Command } from 'commander';
 import { RailkvError, type Room, type RoomSettings } from '../../../client/index.js';
-import { ROOM_RATE_DEFAULT } from '../../../proto/rooms.js';
+import { missedOpenings } from '../../../health/room-openings.js';
+import { plannedEndOf, ROOM_RATE_DEFAULT } from '../../../proto/rooms.js';
+import { LEVEL_OF } from '../../../proto/versions.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { parseDate } from '../../../text/dates.js';
 import { UsageError } from '../../../text/usage-error.js';
@@ -20,6 +22,11 @@ interface CreateValues {
   readonly for: string;
   readonly rate: string;
   readonly seller?: readonly string[];
+}
+
+interface ExtendValues {
+  readonly by?: string;
+  readonly until?: string;
 }
 
 const HOW_IT_WORKS = `While a room exists, its trains are sold only to the buyers that it has admitted, and each buyer gets one order. Buyers who
@@ -84,16 +91,38 @@ open when their sale does. Dates and times are in --timezone (default Asia/Shang
       'Stop admitting buyers. Buyers keep their places, and admitted ones can still order.',
       'is paused',
     ],
-    ['resume', 'Admit buyers again after a pause.', 'is not paused'],
+    ['resume', 'Admit buyers again after a pause, for the time that remained.', 'is not paused'],
   ] as const) {
     const command = common(add(`${change} <id>`, description, [`railkv room ${change} spring`]));
     command.action((id: string) =>
       cli.run(command, 'changes', async (invocation) => {
         const changed = await (await invocation.client()).rooms[change](id, invocation.call);
-        return { human: `waiting room ${id} ${state}\n`, json: roomJson(changed, invocation) };
+        return report(`waiting room ${id} ${state}`, changed, invocation, pauseWarnings(changed));
       }),
     );
   }
+
+  const extend = add(
+    'extend <id>',
+    'Give a waiting room a later end. Buyers keep their places.',
+    ['railkv room extend spring --by 1h', "railkv room extend spring --until 'tomorrow 12:00'"],
+    'If the room is paused, the time of the pause is added to the new end when it is resumed.',
+  )
+    .option('--by <duration>', 'how much later the room ends')
+    .option('--until <time>', "when the room ends: '2026-12-01 12:00', 'tomorrow 12:00' or +3h");
+  common(extend).action((id: string, values: ExtendValues) =>
+    cli.run(extend, 'changes', (invocation) => extendRoom(id, values, invocation)),
+  );
+
+  const postpone = add(
+    'postpone <id>',
+    'Open a waiting room later, and move its end equally. Passes stay valid.',
+    ["railkv room postpone spring --opens 'tomorrow 10:00'"],
+    'A room can be postponed until 15 s before its opening, when the places are drawn. After that, use railkv room pause.',
+  ).requiredOption('--opens <time>', "when admission begins: '2026-12-01 10:00', 'tomorrow 10:00' or +2h");
+  common(postpone).action((id: string, { opens }: { readonly opens: string }) =>
+    cli.run(postpone, 'changes', (invocation) => postponeRoom(id, opens, invocation)),
+  );
 
   const end = add(
     'end <id>',
@@ -109,7 +138,7 @@ open when their sale does. Dates and times are in --timezone (default Asia/Shang
 async function createRoom(id: string, values: CreateValues, invocation: Invocation): Promise<Result> {
   const { line, seller: sellers = [] } = values;
   const date = parseDate(values.date, invocation.today);
-  const opensMs = openingOf(values.opens, invocation);
+  const opensMs = timeOf(values.opens, invocation);
   const endsMs = opensMs + parseDurationFlag(values.for);
   const rateMax = parseCount(values.rate, '--rate', 1, 100_000);
   if (line === '') throw new UsageError('--line is empty', 'name a line, or omit --line to cover all lines');
@@ -123,15 +152,70 @@ async function createRoom(id: string, values: CreateValues, invocation: Invocati
   );
   if (line !== undefined && !lines.some((each) => each.line === line))
     warnings.push(`there is no line ${line} yet: check the spelling with railkv line list`);
-  return {
-    human: `${invocation.colours.green('done')} created waiting room ${id}\n${roomFacts(room, invocation)}`,
-    aside: warnings.map((text) => `warning: ${text}\n`).join(''),
-    next: `watch the queue: railkv room show ${id}`,
-    json: { ...roomJson(room, invocation), warnings },
-  };
+  warnings.push(...(await openingWarnings(room, invocation)));
+  const title = `${invocation.colours.green('done')} created waiting room ${id}`;
+  return { ...report(title, room, invocation, warnings), next: `watch the queue: railkv room show ${id}` };
 }
 
-function openingOf(text: string, { terminal, timezone }: Invocation): number {
+async function extendRoom(id: string, { by, until }: ExtendValues, invocation: Invocation): Promise<Result> {
+  if ((by === undefined) === (until === undefined))
+    throw new UsageError(
+      'room extend needs either --by or --until',
+      'for example: railkv room extend spring --by 1h',
+    );
+  const byMs = by === undefined ? 0 : parseDurationFlag(by);
+  const untilMs = until === undefined ? undefined : timeOf(until, invocation);
+  const { rooms } = await invocation.client();
+  const endsMs = untilMs ?? plannedEndOf(named(id, (await rooms.settings(invocation.call)).rooms)) + byMs;
+  return await reportTimes('extended', await rooms.extend(id, endsMs, invocation.call), invocation);
+}
+
+async function postponeRoom(id: string, opens: string, invocation: Invocation): Promise<Result> {
+  const opensMs = timeOf(opens, invocation);
+  const { rooms } = await invocation.client();
+  return await reportTimes('postponed', await rooms.postpone(id, opensMs, invocation.call), invocation);
+}
+
+async function reportTimes(verb: string, room: RoomSettings, invocation: Invocation): Promise<Result> {
+  const title = `${invocation.colours.green('done')} ${verb} waiting room ${room.id}`;
+  return report(title, room, invocation, await openingWarnings(room, invocation));
+}
+
+const report = (
+  title: string,
+  room: RoomSettings,
+  invocation: Invocation,
+  warnings: readonly string[],
+): Result => ({
+  human: `${title}\n${roomFacts(room, invocation)}`,
+  aside: warnings.map((text) => `warning: ${text}\n`).join(''),
+  json: { ...roomJson(room, invocation), warnings },
+});
+
+const pauseWarnings = ({ paused, plannedEndsMs }: RoomSettings): string[] =>
+  paused && plannedEndsMs === undefined
+    ? [
+        `below cluster level ${LEVEL_OF.roomTimes} a paused room still ends at its time, and its trains are then sold without a pass`,
+      ]
+    : [];
+
+/** A failed read is only a warning, because the room has already been changed. */
+async function openingWarnings(room: RoomSettings, invocation: Invocation): Promise<string[]> {
+  const { call, terminal, timezone } = invocation;
+  const client = await invocation.client();
+  try {
+    const lines = await client.tickets.lines(call);
+    const missed = await missedOpenings(client, [room], { lines, nowMs: terminal.now(), timezone, call });
+    return missed.map(({ message, next }) => `${message}; ${next}`);
+  } catch (error) {
+    if (!(error instanceof RailkvError)) throw error;
+    return [
+      `the sale times of the room's trains could not be read (${error.reason}): railkv status compares them with the room`,
+    ];
+  }
+}
+
+function timeOf(text: string, { terminal, timezone }: Invocation): number {
   const nowMs = Math.round(terminal.now());
   if (text === 'now') return nowMs;
   const delay = /^\+(\S+)$/.exec(text)?.[1];
@@ -162,12 +246,17 @@ async function listRooms(invocation: Invocation): Promise<Result> {
   return { human: 'there are no waiting rooms\n', next: 'to create one: railkv room create --help', json };
 }
 
-async function showRoom(id: string, invocation: Invocation): Promise<Result> {
-  const room = (await readRooms(invocation)).find((each) => each.id === id);
+function named(id: string, rooms: readonly RoomSettings[]): RoomSettings {
+  const room = rooms.find((each) => each.id === id);
   if (room === undefined)
     throw new CommandFailed('ROOM_NOT_FOUND', `there is no waiting room ${id}, or it has ended`, {
       next: 'list the waiting rooms: railkv room list',
     });
+  return room;
+}
+
+async function showRoom(id: string, invocation: Invocation): Promise<Result> {
+  const room = named(id, await readRooms(invocation));
   return { human: `waiting room ${id}\n${roomFacts(room, invocation)}`, json: roomJson(room, invocation) };
 }
 

@@ -45,6 +45,8 @@ export class RoomQueue {
   readonly slowdowns: Record<Overload, number> = { store: 0, provider: 0, service: 0 };
   /** The overload that this process sees at present. */
   overload: Overload | undefined;
+  /** When `settings` were read, on the monotonic clock. */
+  settingsMs = Number.NEGATIVE_INFINITY;
   readonly #numbers: PassNumbers;
   readonly #sync = new SharedCall(() => this.#readAndAdvance());
   #state: QueueState | undefined;
@@ -176,7 +178,8 @@ export class RoomQueue {
       : newQueue(randomText(env.random), this.settings.rateMax);
     const { overload } = this;
     const proposedMs = env.clock.monotonicMs();
-    const advanced = hasOpened ? this.#advanced(read) : read;
+    // A postponement may have arrived during the read.
+    const advanced = hasOpened && env.clock.wallMs() >= this.settings.opensMs ? this.#advanced(read) : read;
     const next = overload === undefined || !hasOpened ? advanced : slowed(advanced, overload);
     if (found !== undefined && next === read) return read;
     const change = { expected: found?.value ?? null, value: JSON.stringify(next) };
@@ -192,6 +195,8 @@ export class RoomQueue {
     const joined = this.#numbers.highest;
     if (state.seed !== undefined)
       return paused || this.stillMs < STEP_MS ? state : stepped(state, joined, this.stillMs, rateMax);
+    // Old settings must not start the lottery, because the room may have been postponed since.
+    if (this.env.clock.monotonicMs() - this.settingsMs > COPY_MS_MAX) return state;
     // The seed is generated only after the number of lottery participants is fixed, so no buyer can know it when joining.
     const drawn = {
       ...state,

@@ -136,12 +136,12 @@ export class Rooms implements RoomsService, Worker, HasMetrics, HasFaults {
     const queue = this.#queueOf(wanted.run);
     if (queue === undefined) return undefined;
     checkSeller(caller, queue.settings);
-    const { id, endsMs } = queue.settings;
+    const { id, endsMs, paused } = queue.settings;
     const shown = passes?.find(({ room }) => room === id)?.pass ?? pass ?? '';
     if (shown === '' && !knowsRooms)
       throw new RailkvError(
         'SALE_CLOSED',
-        `until ${new Date(endsMs).toISOString()} this run is sold only through waiting room ${id}: join the room with a current version of railkv, and order with its pass`,
+        `until ${paused ? 'further notice' : new Date(endsMs).toISOString()} this run is sold only through waiting room ${id}: join the room with a current version of railkv, and order with its pass`,
         { metadata: { room: id } },
       );
     const { place, claimKey } = await queue.admit(buyer, shown);
@@ -244,6 +244,7 @@ export class Rooms implements RoomsService, Worker, HasMetrics, HasFaults {
     for (const room of rooms) {
       const queue = before.get(prefixOf(room)) ?? new RoomQueue(room, this.store.kv, this.env);
       queue.settings = room;
+      queue.settingsMs = startedMs;
       this.#queues.set(prefixOf(room), queue);
     }
     if ([...before.keys()].some((prefix) => !this.#queues.has(prefix)))

@@ -16,7 +16,10 @@ export const room = named(
       'open',
     ),
     opensAt: time('When the lots are drawn and admission begins, in UTC.', '2026-11-18T00:00:00+00:00'),
-    endsAt: time('From when the trains are sold without a pass, in UTC.', '2026-11-18T02:00:00+00:00'),
+    endsAt: time(
+      'From when the trains are sold without a pass, in UTC. A pause moves it to the distant future.',
+      '2026-11-18T02:00:00+00:00',
+    ),
     serving: count('Buyers with a place up to this one may order. It never falls.', 1_200),
     waiting: count('The number of places that are not admitted yet.', 18_800),
     rate: about(z.number().min(0), 'The number of buyers that are admitted in a second.', 100),

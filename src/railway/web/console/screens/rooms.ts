@@ -2,6 +2,7 @@
 import { html } from 'hono/html';
 import type { Room } from '../../../../client/index.js';
 import type { StateWord } from '../../../../health/node-state.js';
+import { remainingMsOf } from '../../../../proto/rooms.js';
 import { formatElapsed, formatRate } from '../../../../text/format.js';
 import { shellWord } from '../../../../text/shell-word.js';
 import type { RoomView } from '../lookups.js';
@@ -40,6 +41,11 @@ function details({ settings, queue }: RoomView, nowMs: number): Content {
     opensMs > nowMs
       ? `opens in ${formatElapsed(opensMs - nowMs)}`
       : `opened ${formatElapsed(nowMs - opensMs)} ago`;
+  const remainingMs = remainingMsOf(settings);
+  const end =
+    remainingMs === undefined
+      ? `in ${formatElapsed(Math.max(0, endsMs - nowMs))}`
+      : `after ${formatElapsed(remainingMs)} of further admission`;
   const commands = [
     paused
       ? `To admit buyers again: railkv room resume ${shellWord(id)}`
@@ -47,7 +53,7 @@ function details({ settings, queue }: RoomView, nowMs: number): Content {
     `To sell without a queue: railkv room end ${shellWord(id)}`,
   ];
   return [
-    html`<p class="note">Covers the runs of ${line ?? 'all lines'} on ${date}. It ${opening}, and ends in ${formatElapsed(Math.max(0, endsMs - nowMs))}.</p>`,
+    html`<p class="note">Covers the runs of ${line ?? 'all lines'} on ${date}. It ${opening}, and ends ${end}.</p>`,
     queue && progress(queue),
     html`<p class="note actions">${commands.map((text) => html`<span>${withCommands(text)}</span>`)}</p>`,
   ];
