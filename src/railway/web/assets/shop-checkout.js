@@ -215,6 +215,10 @@ async function awaitTurn(form) {
       const fields = page?.querySelector('[data-fields]');
       if (fields) form.querySelector('[data-fields]').replaceWith(fields);
     } else page = await fetchPage(form.dataset.queue);
+    const leave = page?.querySelector('[data-leave]');
+    if (leave) return openPage(leave.dataset.leave);
+    const trains = page?.querySelector('[data-trains]');
+    if (trains?.textContent) document.querySelector('[data-trains]')?.replaceWith(trains);
     const next = page?.querySelector('[data-poll-ms]');
     // A screen reader reads the status aloud each time that it is replaced.
     if (next?.textContent && next.textContent !== status.textContent) status.replaceChildren(next);

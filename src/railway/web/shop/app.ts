@@ -11,7 +11,7 @@ import { showBooking, showPending, submitBooking } from './checkout/booking.js';
 import { DraftStore } from './checkout/draft-store.js';
 import { confirmCancellation } from './checkout/payment.js';
 import { removePassenger, showPassengers } from './checkout/saved-passengers.js';
-import { showStanding } from './checkout/waiting-room.js';
+import { showStanding } from './checkout/waiting-page.js';
 import { showChange } from './orders/change.js';
 import { cancelOrder, goToBank, showOrder } from './orders/order.js';
 import { showOrders } from './orders/orders.js';

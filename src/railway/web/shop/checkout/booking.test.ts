@@ -1,6 +1,7 @@
 /** Tests the checkout as a browser without script uses it, on a simulated cluster. */
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { flatFares } from '../../../../../test/sim/order-services.js';
+import { runOf } from '../../../../../test/sim/split-world.js';
 import {
   FARE,
   headerIdentity,
@@ -16,6 +17,7 @@ import type { Buyer, Identity } from '../../gateway.js';
 import type { SessionKeys } from '../../identity/signed-cookie.js';
 import { shopApp } from '../app.js';
 import { Visitor } from '../testing/visitor.js';
+import { placeDelayMs } from './waiting-outlook.js';
 
 const TRAINS = `/en/trains?${new URLSearchParams(JOURNEY)}`;
 const RESERVE = 'Reserve and continue';
@@ -252,7 +254,7 @@ describe('a waiting room', () => {
   async function poll(who: Visitor): Promise<string> {
     const script = visitor();
     for (const cookie of who.cookies) script.cookies.set(...cookie);
-    return (await script.open(/data-queue="([^"]*)"/.exec(who.markup)![1]!.replace('&amp;', '&'))).markup;
+    return (await script.open(/data-queue="([^"]*)"/.exec(who.markup)![1]!.replaceAll('&amp;', '&'))).markup;
   }
 
   it('gives a pass when the form opens, and keeps the order and its key until the turn', async () => {
@@ -279,6 +281,120 @@ describe('a waiting room', () => {
     await sim.cluster.run(3_000);
     expect(await poll(alice)).toContain('data-submit');
     expect((await alice.press('Check again')).text).toContain('Your seats are reserved');
+  });
+
+  async function openSaleIn(ms: number): Promise<void> {
+    await sim.railway.tickets.setSaleTimes(runOf('G1'), {
+      opensMs: Math.round(sim.gateway.clock.wallMs()) + ms,
+    });
+    await sim.cluster.run(2_000);
+  }
+
+  it("waits for the station's later opening, and then sends in the order of the queue", async () => {
+    await openSaleIn(90_000);
+    await reserve('AAAAA1');
+    expect(alice.text).toMatch(/Places are drawn by lot on.*Tickets from VNP go on sale/);
+    const key = keyOf(alice, 'Check again');
+    await sim.cluster.run(25_000);
+    const late = await (await openForm(bob())).press(RESERVE, { document: 'BBBBB2' });
+    expect(await poll(alice)).not.toContain('data-submit');
+    expect((await alice.press('Check again')).text).toContain(QUEUE);
+    expect(keyOf(alice, 'Check again')).not.toBe(key);
+    await sim.cluster.run(58_000);
+    const delayOf = async (who: Visitor) =>
+      Number(/data-poll-ms="(\d+)" data-submit/.exec(await poll(who))?.[1]);
+    const delayMs = await delayOf(alice);
+    expect(await delayOf(late)).toBeGreaterThan(delayMs);
+    await sim.cluster.run(delayMs);
+    expect((await alice.press('Check again')).text).toContain('Your seats are reserved');
+  });
+
+  it('spreads any queue over at most 30 s after a later opening', () => {
+    expect([1, 50_001, 100_000].map((place) => Math.round(placeDelayMs(place, 100_000)))).toEqual([
+      0, 15_000, 30_000,
+    ]);
+  });
+
+  it('says that the room ends before the opening, and still orders then', async () => {
+    await openSaleIn(700_000);
+    await reserve('AAAAA1');
+    expect(alice.text).toContain('no priority');
+    await sim.railway.rooms.end('spring');
+    await sim.cluster.run(3_000);
+    expect((await alice.press('Check again')).text).toContain('no priority');
+    expect(await poll(alice)).not.toContain('data-submit');
+    await openSaleIn(1_000);
+    expect(await poll(alice)).toContain('data-submit');
+    expect((await alice.press('Check again')).text).toContain('Your seats are reserved');
+  });
+
+  it.each(['closed', 'suspended'])('waits while the sale is %s', async (state) => {
+    const [{ tickets }, run] = [sim.railway, runOf('G1')];
+    await reserve('AAAAA1');
+    await (state === 'closed' ? tickets.setSale(run, false) : tickets.suspendRun({ run, reason: 'Storm' }));
+    await sim.cluster.run(25_000);
+    expect((await alice.press('Check again')).text).toContain('waits until the sale resumes');
+    expect(await poll(alice)).not.toContain('data-submit');
+    await (state === 'closed' ? tickets.setSale(run, true) : tickets.resumeRun(run));
+    await sim.cluster.run(3_000);
+    expect(await poll(alice)).toContain('data-submit');
+    expect((await alice.press('Check again')).text).toContain('Your seats are reserved');
+  });
+
+  it('reports a changed and a cancelled train, and keeps the pass and passengers for another', async () => {
+    const [{ tickets }, run] = [sim.railway, runOf('G1')];
+    const page = await reserve('AAAAA1');
+    const pass = alice.cookies.get('railkv-pass-spring');
+    const stops = (await tickets.run(run)).stops.map((stop) => ({
+      ...stop,
+      arrivalS: stop.arrivalS + 420,
+      departureS: stop.departureS + 420,
+    }));
+    await tickets.amend({ run, baseVersion: 1, reason: 'Works', stops });
+    await sim.cluster.run(3_000);
+    expect(await poll(alice)).toMatch(/changed your train.*Works.*data-trains.*\d:\d7/s);
+    await tickets.cancelRun({ run, reason: 'Typhoon' });
+    await sim.cluster.run(25_000);
+    expect(await poll(alice)).toContain(`data-leave="${page}"`);
+    expect((await alice.open(page)).text).toMatch(/cannot place your order.*cancelled. Reason: Typhoon/);
+    await (await alice.follow('G3 Second class')).press(RESERVE);
+    expect(alice.text).toMatch(/Your seats are reserved.*AAA1/);
+    expect(alice.cookies.get('railkv-pass-spring')).toBe(pass);
+  });
+
+  it('says on the form that only the waiting page orders, and lets an older tab follow a newer one', async () => {
+    await reserve('AAAAA1');
+    const { markup } = alice;
+    expect((await alice.follow('Change passengers')).text).toContain('only while its waiting page is open');
+    await alice.press('Update the summary', { document: 'BBBBB2' });
+    alice.markup = markup;
+    expect((await alice.press('Check again')).text).toContain('changed in another tab');
+    await alice.press(RESERVE);
+    await sim.cluster.run(25_000);
+    alice.markup = markup;
+    expect(await poll(alice)).toContain('data-leave');
+    await alice.press('Check again');
+    expect(await ordersOfAlice()).toEqual([]);
+    expect((await alice.press('Check again')).text).toMatch(/Your seats are reserved.*BBB2/);
+  });
+
+  it('joins a room again that was ended and created again, and says so', async () => {
+    const page = await reserve('AAAAA1');
+    await sim.railway.rooms.create((await sim.railway.rooms.end('spring'))!);
+    await sim.cluster.run(3_000);
+    expect((await alice.open(page)).markup).toMatch(/data-submit.*The queue has restarted/s);
+    expect((await alice.press('Check again')).text).toContain('by lot');
+  });
+
+  it('keeps a waiting draft until a postponed opening', async () => {
+    const page = await reserve('AAAAA1');
+    const { clock } = sim.gateway;
+    const opensMs = Math.round(clock.wallMs()) + 3 * 86_400_000;
+    await sim.railway.rooms.postpone('spring', opensMs);
+    await sim.cluster.run(25_000);
+    expect((await alice.open(page)).markup).not.toContain('data-submit');
+    vi.spyOn(clock, 'wallMs').mockReturnValue(opensMs);
+    expect((await alice.open(page)).url).toBe(page);
   });
 
   it("replaces another buyer's pass", async () => {

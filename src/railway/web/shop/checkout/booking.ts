@@ -9,10 +9,11 @@ import { PASSENGERS_MAX } from '../../../../proto/passenger-choices.js';
 import { isLanguage } from '../../../sales/texts/language.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder } from '../../sales/sales.js';
-import { kindOf, ridesOf } from '../booking-form.js';
+import { kindOf } from '../booking-form.js';
 import { mayUseAddress } from '../pages/contact.js';
 import { logFault } from '../pages/errors.js';
 import { draftLink } from '../parts/booking-link.js';
+import { departureDate } from '../parts/journey.js';
 import { isRefusal, isUncertain } from '../texts/error-texts.js';
 import { optional, type View } from '../view.js';
 import { changeQuotePage } from './change-quote.js';
@@ -29,24 +30,27 @@ import {
 import { isSameForm } from './draft-store.js';
 import type { Draft } from './draft-types.js';
 import { passengersPage } from './passengers.js';
-import { joinEarly, pendingPage, placeWithPass, roomsOf } from './waiting-room.js';
+import { isTemporary } from './waiting-outlook.js';
+import { leftWaitNotice, pendingPage, successorLink } from './waiting-page.js';
+import { joinEarly, offersOf, placeWithPass } from './waiting-room.js';
 
 /**
  * The refusals after which the idempotency key is kept. A waiting room returns them before the key is looked up, so an earlier
  * attempt with that key may still have placed the order.
  */
 const LEAVE_KEY_OPEN: ReadonlySet<Reason> = new Set(['PASS_REQUIRED', 'ROOM_NOT_FOUND']);
-/** The refusals that a new key overcomes. They do not end a wait. */
-const NEED_NEW_KEY: ReadonlySet<Reason> = new Set(['ABANDONED', 'REQUEST_EXPIRED', 'RUN_CHANGING']);
 /** The least pause before a waiting order is sent again after a failure. */
 const RETRY_MS = 3_000;
+/** The pause is longer while the sale is stopped, because all admitted buyers retry, possibly for hours. */
+const CLOSED_RETRY_MS = 15_000;
 /** The script sets this request header to `submit`, or to `wait` if the waiting page sends the order by itself. */
 const SCRIPT_HEADER = 'railkv-script';
 
 export async function showBooking(view: View): Promise<Response> {
   const buyer = await view.buyer();
   const { draft, held } = await openDraft(view, buyer);
-  for (const room of await roomsOf(view, draft.rides ?? ridesOf(draft))) await joinEarly(view, buyer, room);
+  for (const offer of await offersOf(view, draft)) if (offer?.room) await joinEarly(view, buyer, offer.room);
+  view.alerts = leftWaitNotice(view, draft);
   return await formPage(view, buyer, draft, view.context.req.query('check') !== undefined, held);
 }
 
@@ -118,6 +122,8 @@ export async function submitBooking(view: View): Promise<Response> {
   if (edit !== null)
     return await toForm(view, editDraft(draft, edit), { language: /^language:(.*)/.exec(edit)?.[1] });
   if (checkDraft(view, draft) !== undefined) return await toForm(view, draft, { showsErrors: true });
+  const kept = keptDraft(view, draft.owner);
+  if (draft.waitId && kept && kept.waitId !== draft.waitId) return goTo(view, successorLink(view, kept));
   const isPending = form.has('pending');
   let buyer: Buyer | undefined;
   try {
@@ -130,16 +136,16 @@ export async function submitBooking(view: View): Promise<Response> {
   if (buyer?.name === draft.owner) return await order(view, buyer, draft);
   if (!isPending) return await toForm(view, draft);
   // The waiting page's own fields are ignored without a session, so that it cannot restore a draft that a sign-out has deleted.
-  const kept = buyer === undefined ? keptDraft(view, draft.owner) : undefined;
-  const waiting = kept && view.shop.drafts.buyerOf(kept);
+  const waiting = buyer === undefined && kept && view.shop.drafts.buyerOf(kept);
   return kept && waiting ? await order(view, waiting, kept) : goTo(view, draftLink(view, draft, '/wait'));
 }
 
 async function order(view: View, buyer: Buyer, submitted: Draft): Promise<Response> {
   const { gateway, drafts } = view.shop;
-  const rooms = (await roomsOf(view, submitted.rides ?? ridesOf(submitted))).map(({ id }) => id);
+  const offers = await offersOf(view, submitted);
+  const rooms = offers.flatMap((offer) => offer?.room?.id ?? []);
   const room = rooms[0] ?? submitted.room;
-  let draft = { ...submitted, room };
+  let draft = { ...submitted, room, date: room && offers[0] && departureDate(offers[0]) };
   try {
     if (!draft.isSaved) await saveDetails(view, buyer, draft);
     draft = { ...draft, isSaved: true };
@@ -192,14 +198,16 @@ async function afterFailure(
   const next = isFinal
     ? { ...draft, key: view.shop.gateway.newKey(), uncertain: false }
     : { ...draft, uncertain: draft.uncertain || isUncertain(error) };
-  if (isFinal && !(room !== undefined && NEED_NEW_KEY.has(reason)))
+  if (isFinal && !(room !== undefined && isTemporary(error)))
     return await toForm(
       view,
-      { ...next, room: undefined, pending: undefined, refusal: failureOf(error) },
+      { ...next, room: undefined, waitId: undefined, pending: undefined, refusal: failureOf(error) },
       { showsErrors: true },
     );
-  const retryAtMs = view.nowMs + Math.max(retryAfterMs, RETRY_MS);
-  const waiting = { ...next, room, pending: { ...failureOf(error), retryAtMs, wasSignedIn } };
+  const retryAtMs =
+    view.nowMs + Math.max(retryAfterMs, reason === 'SALE_CLOSED' ? CLOSED_RETRY_MS : RETRY_MS);
+  const waitId = room && (draft.waitId ?? view.shop.gateway.newKey());
+  const waiting = { ...next, room, waitId, pending: { ...failureOf(error), retryAtMs, wasSignedIn } };
   const isKept = view.shop.drafts.keep(view.context, waiting);
   // The waiting page updates itself from the response, because loading it again would need a session.
   if (!isKept || view.context.req.header(SCRIPT_HEADER) === 'wait') return await pendingPage(view, waiting);

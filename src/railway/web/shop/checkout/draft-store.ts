@@ -19,6 +19,8 @@ const DRAFTS_MAX = 4;
 const DRAFT_MS = 2 * 3_600_000;
 /** A draft that waits for its turn is kept longer, because a buyer may join a waiting room many hours before it opens. */
 const WAITING_MS = 24 * 3_600_000;
+/** A draft has document numbers, so it is not kept for an opening that is further ahead than this. */
+const AHEAD_MS_MAX = 30 * WAITING_MS;
 
 type KeptDraft = Draft & { readonly untilMs: number };
 
@@ -40,6 +42,21 @@ export class DraftStore {
   /** Returns the buyer's drafts, newest first. */
   of(context: Context, owner: string): readonly Draft[] {
     return this.#all(context).filter((draft) => draft.owner === owner);
+  }
+
+  /** Returns the drafts of a form whatever their owner, for a request without a session. Their input must not be shown. */
+  ofForm(context: Context, form: BookingForm): readonly Draft[] {
+    return this.#all(context).filter((draft) => isSameForm(draft, { ...form, owner: draft.owner }));
+  }
+
+  /**
+   * Keeps a waiting draft beyond its opening, which may have been postponed, and through a pause. It rarely writes the cookie,
+   * because a poll's response could overwrite a concurrent change in another tab.
+   */
+  prolong(context: Context, draft: Draft, opensMs: number): void {
+    const nowMs = this.gateway.clock.wallMs();
+    const untilMs = Math.min(Math.max(opensMs, nowMs), nowMs + AHEAD_MS_MAX) + WAITING_MS;
+    if ((draft.untilMs ?? 0) < untilMs - WAITING_MS / 2) this.keep(context, { ...draft, untilMs });
   }
 
   /**

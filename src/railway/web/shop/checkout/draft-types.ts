@@ -55,10 +55,14 @@ export interface Draft extends BookingForm {
   readonly uncertain?: boolean;
   /** The waiting room in which the order waits. */
   readonly room?: string | undefined;
+  /** Identifies one submission of the form, so that its waiting page notices when another tab replaces the draft. */
+  readonly waitId?: string | undefined;
 
   // Only the gateway sets the remaining fields. They are never read from a form.
   /** The folded part of the form whose button was pressed last, which stays open. */
   readonly unfolded?: 'seats' | 'classes';
+  /** The local date of departure of a waiting order, for which other trains are offered if its own can no longer be read. */
+  readonly date?: string | undefined;
   /** Why the last attempt was refused. */
   readonly refusal?: Failure | undefined;
   /** Set while the order must be sent again. */

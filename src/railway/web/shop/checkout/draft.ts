@@ -105,6 +105,7 @@ export function readDraft(view: View, form: URLSearchParams): Draft {
     email: stored === null ? undefined : { wanted: (form.get('email') ?? '').trim(), stored },
     replaces: form.get('replaces') ?? undefined,
     room: form.get('room') ?? undefined,
+    waitId: form.get('wait')?.slice(0, TYPED_LENGTH_MAX),
     ...(form.has('saved') && { isSaved: true }),
     ...(form.has('uncertain') && { uncertain: true }),
   };

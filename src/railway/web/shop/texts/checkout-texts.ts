@@ -52,6 +52,48 @@ export const CHECKOUT_TEXTS = {
   otherClasses: both('Other classes of this train', '本车次的其他席别'),
   nextTrains: both('The next trains', '后续车次'),
 
+  // Changes during a wait
+  roomDrawAt: both(
+    (when: string) => `Places are drawn by lot on ${when}, so arriving earlier or reloading does not help.`,
+    (when) => `将于 ${when} 随机抽签排序，提前进入或刷新页面不会改变顺序。`,
+  ),
+  opensLater: both(
+    (station: string) =>
+      `Tickets from ${station} go on sale at the time above. Turns begin then, in the order of the queue.`,
+    (station) => `${station}出发的车票将于上述时间起售，届时按排队顺序购票。`,
+  ),
+  roomEndsEarly: both(
+    'The queue does not last until this sale opens, so your place gives you no priority. Your turn comes at the opening.',
+    '排队在起售前结束，您的排位不再享有优先权。起售时即可提交订单。',
+  ),
+  roomRejoining: both(
+    'The queue has restarted, or your place is no longer valid. You get a new place, and your passengers are kept.',
+    '排队已重新开始或原排位已失效。您将重新排队，乘车人信息已保留。',
+  ),
+  waitStopped: both(
+    'The railway has stopped this sale for now. Your order waits until the sale resumes.',
+    '铁路方面已暂停售票，您的订单将等待至恢复售票。',
+  ),
+  waitAmended: both(
+    (why: string) => `The railway has changed your train. Your order is for the times below. Reason: ${why}`,
+    (why) => `您的车次已调整，订单以下方时刻为准。原因：${why}`,
+  ),
+  waitLost: both('We cannot place your order', '无法提交您的订单'),
+  passKept: both(
+    'Your passengers are kept. While the queue lasts, your place is valid for its other trains.',
+    '乘车人信息已保留。排队结束前，您的排位对本次发售的其他车次仍然有效。',
+  ),
+  trainsInstead: both('Other trains on this day', '当天其他车次'),
+  waitLeft: both(
+    'Your order is placed only while its waiting page is open. If you change this form, submit it again. Your place is kept.',
+    '只有排队页面保持打开，订单才会提交。如修改本表单，请重新提交。您的排位将保留。',
+  ),
+  backToWait: both('Back to the waiting page', '返回排队页面'),
+  waitEdited: both(
+    'Your order no longer waits, because it was changed in another tab. Submit this form to wait again. Your place is kept.',
+    '订单已在其他标签页中修改，不再等待提交。请重新提交本表单，您的排位将保留。',
+  ),
+
   // Correcting and cancelling a reservation
   changePassengers: both('Change passengers or seats', '修改乘车人或座位'),
   reservationKept: both(
