@@ -65,7 +65,33 @@ async function interrupted(office: BookingOffice, key: string): Promise<void> {
   expect(await office.free('G1', 'D1')).toEqual([4, 5]);
 }
 
+scene(
+  'a hold whose outcome was unknown is checked against the orders that were listed meanwhile',
+  async (office) => {
+    const { ledger } = office.services.railkv;
+    const hold = ledger.hold.bind(ledger);
+    const second = await office.beside();
+    vi.spyOn(ledger, 'hold').mockImplementationOnce(async (request) => {
+      await hold(request);
+      await second.orders.place({ ...ride('D1', 0, 1), passengers: ['bob'] });
+      throw new RailkvError('UNKNOWN', 'the response was lost');
+    });
+    const placing = office.orders.place({ ...ride('G1', 0, 1), passengers: ['ann'] });
+    expect(await refusalOf(placing)).toMatchObject({ reason: 'ORDER_LIMIT' });
+    expect(await office.free('G1', 'D1')).toEqual([5, 4]);
+  },
+);
+
 describe('an itinerary', () => {
+  scene('is listed, counted and can be cancelled if only its first leg was held', async (office) => {
+    const { orders } = office;
+    await interrupted(office, 'half');
+    const next = orders.place({ ...ride('G3', 0, 1), passengers: ['bob'] });
+    expect(await refusalOf(next)).toMatchObject({ reason: 'ORDER_LIMIT', limit: 'unpaid' });
+    await orders.cancel((await orders.list()).orders[0]!.order.reference);
+    expect(await office.free('G1', 'D1')).toEqual([5, 5]);
+  });
+
   scene('is sold with one payment, listed leg by leg, and refunded with one free refund', async (office) => {
     const { orders } = office;
     const placed = await orders.placeItinerary({ ...RETURN_TRIP, price: 4 * FARE });

@@ -22,7 +22,7 @@ import { contactKey } from '../contacts.js';
 import { lossNotices } from '../loss-notices.js';
 import { DifferenceBook } from '../payments/difference-book.js';
 import { decodePage, pagesAround, parsePageKey } from './list-page.js';
-import { finishStep, type OperationCall } from './operation-call.js';
+import { finishStep, operationCall } from './operation-call.js';
 import { decodeSavedPassengers, savedPassengersKey } from './saved-passengers.js';
 
 /** The highest limit of `ledger.listOutbox`. */
@@ -34,14 +34,14 @@ export interface ErasureParts {
   readonly railkv: Pick<RailkvClient, 'kv' | 'ledger'>;
   /** Reads an order, or returns undefined if it no longer exists. */
   readonly find: (reference: string, buyer: string, call: CallOptions) => Promise<Order | undefined>;
-  readonly clock: Pick<Clock, 'wallMs' | 'after'>;
+  readonly clock: Clock;
 }
 
 /** @throws RailkvError INVALID_REQUEST or BUYER_UNSETTLED, before anything is deleted */
 export async function eraseBuyer(
   parts: ErasureParts,
   request: pb.EraseBuyerRequest.$Properties,
-  call: OperationCall,
+  call: CallOptions,
 ): Promise<pb.BuyerErasure.$Properties> {
   const buyer = request.buyer ?? '';
   if (!CALLER_SHAPE.test(buyer))
@@ -69,9 +69,10 @@ export async function eraseBuyer(
         `nothing was erased, because ${buyer} has ${plural(unsettled.length, 'unsettled order')}, such as ${first.reference} (${first.cause})`,
         { metadata: { ...first } },
       );
+    // The caller's deadline does not apply from here on, because it would leave the buyer erased in part.
     for (const [name, rule] of Object.entries(SERVICE_RECORDS))
-      for (const key of await keysOf(kv, SERVICE_KEYS.from + name, rule, buyer, call))
-        await finishStep(parts.clock, call, () => kv.delete(key, call));
+      for (const key of await keysOf(kv, SERVICE_KEYS.from + name, rule, buyer, {}))
+        await finishStep(parts.clock, operationCall(parts.clock, {}), () => kv.delete(key));
   }
   const references = new Set([...pages.values()].flat());
   const dates = [...references].map((reference) => parseOrderReference(reference)?.date ?? '');

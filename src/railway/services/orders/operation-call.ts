@@ -9,13 +9,14 @@ import type { Clock } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
 
 /** This outlasts an election and the restart of a node. */
-export const FINISH_MS_MAX = 30_000;
+const FINISH_MS_MAX = 30_000;
 const RETRY_MS = 1_000;
 
 /** `timeoutMs` is the time that is left whenever it is read. A copy keeps the time that was left when it was made. */
 export interface OperationCall extends CallOptions {
+  readonly timeoutMs: number;
   /** Replaces the caller's deadline with the service's limit. Only the first call has an effect. */
-  readonly detach?: () => void;
+  readonly detach: () => void;
 }
 
 export function operationCall(clock: Pick<Clock, 'monotonicMs'>, call: CallOptions): OperationCall {
@@ -43,12 +44,12 @@ export async function finishStep<T>(
   call: OperationCall,
   step: () => Promise<T>,
 ): Promise<T> {
-  call.detach?.();
+  call.detach();
   for (let retries = FINISH_MS_MAX / RETRY_MS; ; retries -= 1) {
     try {
       return await step();
     } catch (error) {
-      const hasTime = retries > 0 && (call.timeoutMs ?? 0) > RETRY_MS;
+      const hasTime = retries > 0 && call.timeoutMs > RETRY_MS;
       if (!hasTime || !(error instanceof RailkvError) || isRefusal(error)) throw error;
     }
     await new Promise<void>((resume) => clock.after(RETRY_MS, resume));

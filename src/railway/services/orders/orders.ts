@@ -382,7 +382,7 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
     return eraseBuyer(
       { railkv, clock, find: (...order) => this.#steps.find(...order) },
       request,
-      operationCall(clock, this.#call(deadlineMs)),
+      this.#call(deadlineMs),
     );
   }
 

@@ -252,7 +252,7 @@ export class PlacingSteps {
   ): Promise<Order | undefined> {
     // The first attempt keeps the caller's deadline, so that the caller learns in time why a line takes no orders.
     const first = { ...call };
-    call.detach?.();
+    call.detach();
     try {
       return await this.#hold(intent, buyer, terms, first);
     } catch (doubt) {

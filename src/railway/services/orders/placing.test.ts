@@ -5,6 +5,7 @@ import { RailkvError } from '../../../proto/errors.js';
 import { DEFAULT_RULES } from '../../sales/rules/rules.js';
 import { NewOrders } from '../new-orders.js';
 import type { BuyerOrders } from './buyer-orders.js';
+import { operationCall } from './operation-call.js';
 import { Placing } from './placing.js';
 import { type PlacingParts, PlacingSteps } from './placing-steps.js';
 import type { RunPlans } from './run-plans.js';
@@ -55,7 +56,7 @@ function placing(order: () => Promise<unknown>, priceProblem?: string): Promise<
     'alice',
     { key: 'k1', purchase },
     tariff as unknown as Tariff,
-    {},
+    operationCall({ monotonicMs: () => 0 }, {}),
   );
 }
 

@@ -6,7 +6,7 @@
  * rejected.
  */
 
-import type { CallOptions, Order } from '../../../client/index.js';
+import type { Order } from '../../../client/index.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { pb } from '../../../proto/index.js';
 import { passengerIdRefusal } from '../../../proto/passenger-id.js';
@@ -17,6 +17,7 @@ import { refundTermsOf } from '../../sales/rules/rules.js';
 import type { NewOrders } from '../new-orders.js';
 import type { Turn } from '../rooms/turn.js';
 import type { Page } from './buyer-orders.js';
+import { finishStep, type OperationCall } from './operation-call.js';
 import { faresOf, holdMs, type OrderIntent } from './order-intent.js';
 import {
   type HoldTerms,
@@ -47,7 +48,7 @@ export class Placing {
     buyer: string,
     request: pb.PlaceRequest.$Properties,
     tariff: Tariff,
-    call: CallOptions,
+    call: OperationCall,
   ): Promise<Order> {
     const { rooms } = this.steps.parts;
     const intent = await this.steps.intentOf(
@@ -61,7 +62,7 @@ export class Placing {
     try {
       turn = await rooms.admit(caller, buyer, journeyOf(intent), request);
     } catch (refusal) {
-      return await this.#repeated(refusal, intent, buyer, call);
+      return await this.#repeated(refusal, intent, buyer, tariff, call);
     }
     const place = (): Promise<Order> => this.#place(buyer, intent, tariff, call, turn);
     return await (turn ? turn.conclude(rooms.watchOrder(buyer, place)) : place());
@@ -72,7 +73,7 @@ export class Placing {
     buyer: string,
     intent: OrderIntent,
     tariff: Tariff,
-    call: CallOptions,
+    call: OperationCall,
     turn?: Turn,
   ): Promise<Order> {
     let replaced: Order | undefined;
@@ -128,7 +129,7 @@ export class Placing {
         ? this.steps.hold(intent, buyer, terms, call)
         : this.#correct(replaced, intent, buyer, terms, call, turn));
     } catch (error) {
-      return await this.#repeated(error, intent, buyer, call);
+      return await this.#repeated(error, intent, buyer, tariff, call);
     }
     if (order === undefined) throw await this.steps.noSeats(intent, turn);
     const again = replaced === undefined ? checked : () => this.#reread(intent, buyer, call, checked);
@@ -143,7 +144,7 @@ export class Placing {
     intent: OrderIntent,
     buyer: string,
     terms: HoldTerms & { readonly room: number },
-    call: CallOptions,
+    call: OperationCall,
     turn: Turn | undefined,
   ): Promise<Order | undefined> {
     const { railkv, clock } = this.steps.parts;
@@ -153,7 +154,7 @@ export class Placing {
       if (!(error instanceof RailkvError) || error.reason !== 'VERSION_TOO_OLD') throw error;
     }
     // Below `LEVEL_OF.holdCorrections`, it takes two commands. Only the claim then stops a concurrent correction of the same order.
-    await release(railkv.tickets, old, { ...call, buyer });
+    await finishStep(clock, call, () => release(railkv.tickets, old, { ...call, buyer }));
     await turn?.claim([intent.reference], call);
     const leftMs = Math.max(1, (old.holdUntilMs ?? 0) - clock.wallMs());
     return await this.steps.hold(intent, buyer, { ...terms, holdMs: Math.min(terms.holdMs, leftMs) }, call);
@@ -166,7 +167,7 @@ export class Placing {
   async #reread(
     intent: OrderIntent,
     buyer: string,
-    call: CallOptions,
+    call: OperationCall,
     checked: () => Promise<Page>,
   ): Promise<Page> {
     const old = intent.replaces === '' ? undefined : await this.steps.find(intent.replaces, buyer, call);
@@ -175,13 +176,24 @@ export class Placing {
   }
 
   /** Handles a rejected attempt: returns an earlier attempt's order and adds it to the buyer's list. Throws if there is none. */
-  async #repeated(refusal: unknown, intent: OrderIntent, buyer: string, call: CallOptions): Promise<Order> {
+  async #repeated(
+    refusal: unknown,
+    intent: OrderIntent,
+    buyer: string,
+    tariff: Tariff,
+    call: OperationCall,
+  ): Promise<Order> {
     const newest = (): Promise<Page> =>
       this.#reread(intent, buyer, call, () => this.steps.newest(intent, buyer, call));
     const known = await this.#placedBefore(refusal, intent, buyer, call);
     const isFree = known.money === undefined;
+    // Other orders may have been listed while the outcome of this hold was unknown.
+    const checked = (): Promise<Page> =>
+      this.#reread(intent, buyer, call, async () =>
+        this.steps.checkLimits(await this.steps.newest(intent, buyer, call), intent, buyer, tariff, call),
+      );
     if (known.state === (isFree ? 'sold' : 'held'))
-      await this.steps.list(buyer, known, undefined, newest, call);
+      await this.steps.list(buyer, known, undefined, isFree ? newest : checked, call);
     // If a concurrent order took the same key, this order was cancelled (refunded, if free). `newest` then rejects the retry too.
     if (known.state === 'cancelled' || known.state === 'expired' || isFree) await newest();
     return known;
@@ -196,15 +208,17 @@ export class Placing {
     refusal: unknown,
     intent: OrderIntent,
     buyer: string,
-    call: CallOptions,
+    call: OperationCall,
   ): Promise<Order> {
     if (!(refusal instanceof RailkvError) || refusal.retry !== 'never') throw refusal;
     // Even a new key can be in use: a retry may have overtaken this attempt, or the hold itself was sent twice.
     const isInUse = refusal.reason === 'REQUEST_ID_REUSED';
     if (intent.keyUse === pb.KeyUse.KEY_USE_NEW && !isInUse) throw refusal;
-    const order = await this.steps.find(intent.reference, buyer, call).catch((error: unknown) => {
-      throw isInUse ? unknown(intent, error) : error;
-    });
+    const order = await this.steps[isInUse ? 'findPlaced' : 'find'](intent.reference, buyer, call).catch(
+      (error: unknown) => {
+        throw isInUse ? unknown(intent, error) : error;
+      },
+    );
     if (order === undefined) throw refusal;
     const isSingle = order.waitUntilMs === undefined && placedLinks(order).length === 0;
     if (!isSingle || !isOf(order, intent)) throw reused(order.reference);

@@ -127,7 +127,7 @@ export class TicketChanges {
       );
     }
     await claims.claim();
-    call.detach?.();
+    call.detach();
     await turn?.claim([intent.reference], call, booking);
     if (quote.toPay === 0) await this.#keepPayers(old, intent.from.departureMs, buyer, call);
     const links = (terms.links ?? []).map((link) => ({ ...link, booking }));
