@@ -34,8 +34,16 @@ export function readAssets(brand?: Brand): ReadonlyMap<string, Asset> {
   };
   for (const path of paths) {
     const contentType = CONTENT_TYPES[extname(path)];
-    if (contentType !== undefined) add(basename(path), contentType, readFileSync(path));
+    if (contentType !== undefined) add(basename(path), contentType, readAsset(path));
   }
   for (const [name, { contentType, bytes }] of brand ? brandFiles(brand) : []) add(name, contentType, bytes);
   return assets;
+}
+
+/** A stylesheet is served without its indentation and comment lines, which would count against a page's 50 KB. */
+function readAsset(path: string): Buffer {
+  const bytes = readFileSync(path);
+  return extname(path) === '.css'
+    ? Buffer.from(bytes.toString().replace(/^ *(\/\* [^*]*\*\/\n)?/gm, ''))
+    : bytes;
 }
