@@ -18,9 +18,10 @@ export const RANK = {
   draining: 4,
   decommissioning: 5,
   impaired: 6,
-  stopping: 7,
-  unreachable: 8,
-  lost: 9,
+  refusing: 7,
+  stopping: 8,
+  unreachable: 9,
+  lost: 10,
 } as const;
 export type Rank = (typeof RANK)[keyof typeof RANK];
 
@@ -34,6 +35,8 @@ export interface ReplicaFacts {
   readonly stopping?: boolean;
   /** The node's disk is slow, its clock is wrong, or it is the only slow node. */
   readonly impaired?: boolean;
+  /** As a leader, the node would refuse every command, whereas a slow one still sells. Only group leaders rank by this. */
+  readonly hasWrongClock?: boolean;
   readonly lowOnDisk: boolean;
   /** The node has no space for new data, or has even stopped appending. Only group leaders know this. */
   readonly diskFull?: boolean;
@@ -46,7 +49,8 @@ export function rankOf(facts: ReplicaFacts): Rank {
   if (facts.lost || facts.state === 'removed') return RANK.lost;
   if (facts.unreachable) return RANK.unreachable;
   if (facts.stopping) return RANK.stopping;
-  if (facts.impaired || facts.diskExhausted) return RANK.impaired;
+  if (facts.hasWrongClock || facts.diskExhausted) return RANK.refusing;
+  if (facts.impaired) return RANK.impaired;
   if (facts.state !== 'active') return RANK[facts.state];
   if (facts.diskFull) return RANK.diskFull;
   if (facts.lowOnDisk) return RANK.lowOnDisk;

@@ -1,4 +1,5 @@
 /** Builds a leader's view of its group, on which it plans changes (plan-change.ts) and chooses a successor (leadership.ts). */
+import { hasFault } from '../../../proto/node-condition.js';
 import { replicaId } from '../../../raft/ids.js';
 import { lacksLinks, type Rank, rankOf } from '../../../shard/replica-ranking.js';
 import type { NodeView } from '../node-view.js';
@@ -22,7 +23,7 @@ export function rankOn(own: RankingNode, group: number, node: string): Rank {
     state: view.node(node)?.state ?? 'active',
     lost: !unreachable && !liveness.responds(node, group),
     unreachable: unreachable || condition.diskHung,
-    impaired: condition.impaired || liveness.isOff(node),
+    hasWrongClock: hasFault(condition.stated, 'clock') || liveness.isOff(node),
     behind: liveness.isSlow(node),
   });
 }
