@@ -412,7 +412,7 @@ export function isOf(order: Order, { plan, from, to, passengers, class: asked }:
   );
 }
 
-export const isListed = (intent: OrderIntent, page: Page): boolean =>
+export const isListed = (intent: Pick<OrderIntent, 'reference'>, page: Page): boolean =>
   ordersOf(page).some(({ reference }) => reference === intent.reference);
 
 /**

@@ -16,7 +16,7 @@ import { sum } from '../../sales/rules/refund-quote.js';
 import { refundTermsOf } from '../../sales/rules/rules.js';
 import type { NewOrders } from '../new-orders.js';
 import type { Turn } from '../rooms/turn.js';
-import type { Page } from './buyer-orders.js';
+import { entryOf, type Page } from './buyer-orders.js';
 import { finishStep, type OperationCall } from './operation-call.js';
 import { faresOf, holdMs, type OrderIntent } from './order-intent.js';
 import {
@@ -124,6 +124,11 @@ export class Placing {
         throw soldOut(intent);
       page = await checked();
       if (isListed(intent, page)) throw reused(intent.reference);
+      // The correction inherits the old order's place within the limits, which that order has only once it is listed.
+      if (replaced !== undefined && !isListed(replaced, page)) {
+        await this.steps.parts.listed.add(buyer, page, entryOf(replaced), checked, call);
+        page = await checked();
+      }
       if (turn !== undefined) await turn.claim([intent.reference], call, replaced?.reference);
       order = await (replaced === undefined
         ? this.steps.hold(intent, buyer, terms, call)

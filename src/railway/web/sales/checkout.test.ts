@@ -1,6 +1,7 @@
 /** Tests the abilities behind the checkout, through the HTTP API: corrections, saved passengers, terms and free passengers. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { OrderServices } from '../../../../test/sim/order-services.js';
+import { runOf } from '../../../../test/sim/split-world.js';
 import {
   FARE,
   headerIdentity,
@@ -8,9 +9,11 @@ import {
   type SimGateway,
   simGateway,
 } from '../../../../test/web/sim-gateway.js';
+import type { Order } from '../../../client/index.js';
 import { pb } from '../../../proto/index.js';
 import { LEVEL_OF, VERSIONS } from '../../../proto/versions.js';
 import { readRules } from '../../sales/rules/rules.js';
+import { TURN_MS_MAX } from '../../services/orders/buyer-turns.js';
 import { apiApp } from '../api/app.js';
 import type { BuyerOrder, OrderPassenger, OrderRequest } from './sales.js';
 
@@ -133,6 +136,33 @@ describe('the correction of an unpaid order', () => {
       'held',
       'cancelled',
     ]);
+  });
+
+  it('does not take an order past the limit by overtaking its listing', async () => {
+    const { services } = sim;
+    const other = await OrderServices.start(sim.cluster, services);
+    const { ledger } = services.railkv;
+    const hold = ledger.hold.bind(ledger);
+    const stalled: Order[] = [];
+    ledger.hold = async (request) => {
+      const order = await hold(request);
+      stalled.push(order);
+      await new Promise<void>((resume) => services.clock.after(2 * TURN_MS_MAX, resume));
+      return order;
+    };
+    const order = ({ orders, byMs }: OrderServices, key: string, replaces = '') => {
+      const purchase = { run: runOf('G1'), toStop: 3, class: 'second', passengers: [{ passengerId: key }] };
+      return orders.place({ id: 'alice', role: 'buyer' }, { key, purchase, replaces }, byMs);
+    };
+    const first = order(services, 'first');
+    await sim.cluster.run(TURN_MS_MAX);
+    const placed = Promise.allSettled([first, order(services, 'correction', stalled[0]!.reference)]);
+    await sim.cluster.run(1_000);
+    const second = Promise.allSettled([order(other, 'second')]);
+    await sim.cluster.run(3 * TURN_MS_MAX);
+    await Promise.all([placed, second]);
+    const held = (await sim.sales.orders(ALICE)).orders.filter(({ status }) => status === 'held');
+    expect(held.map((each) => each.order.orderId)).toEqual(['correction']);
   });
 
   it('keeps its seats in a waiting room, and gets no further seat before the waitlist', async () => {
