@@ -309,6 +309,21 @@ describe('a waiting room', () => {
     expect((await alice.press('Check again')).text).toContain('Your seats are reserved');
   });
 
+  it.each(['Check again', RESERVE])('does not let "%s" skip the delay of a place', async (button) => {
+    const { clock } = sim.gateway;
+    const opensMs = clock.wallMs() + 90_000;
+    await openSaleIn(90_000);
+    await sim.cluster.run(25_000);
+    for (let count = 0; count < 40; count += 1) await sim.sales.rooms.join({ name: `b${count}` }, 'spring');
+    await reserve('AAAAA1');
+    if (button === RESERVE) await alice.follow('Change passengers');
+    await sim.cluster.run(opensMs + 500 - clock.wallMs());
+    await alice.press(button);
+    expect(await ordersOfAlice()).toEqual([]);
+    await sim.cluster.run(Number(/data-poll-ms="(\d+)" data-submit/.exec(alice.markup)![1]));
+    expect((await alice.press('Check again')).text).toContain('Your seats are reserved');
+  });
+
   it('spreads any queue over at most 30 s after a later opening', () => {
     expect([1, 50_001, 100_000].map((place) => Math.round(placeDelayMs(place, 100_000)))).toEqual([
       0, 15_000, 30_000,

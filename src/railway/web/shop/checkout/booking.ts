@@ -30,7 +30,7 @@ import {
 import { isSameForm } from './draft-store.js';
 import type { Draft } from './draft-types.js';
 import { passengersPage } from './passengers.js';
-import { isTemporary } from './waiting-outlook.js';
+import { isAheadOfPlace, isTemporary } from './waiting-outlook.js';
 import { leftWaitNotice, pendingPage, successorLink } from './waiting-page.js';
 import { joinEarly, offersOf, placeWithPass } from './waiting-room.js';
 
@@ -149,6 +149,8 @@ async function order(view: View, buyer: Buyer, submitted: Draft): Promise<Respon
   try {
     if (!draft.isSaved) await saveDetails(view, buyer, draft);
     draft = { ...draft, isSaved: true };
+    if (await isAheadOfPlace(view, offers))
+      throw new RailkvError('NOT_YOUR_TURN', 'earlier places order first');
     const { id, order: placed } = await placeWithPass(view, buyer, draft, rooms);
     const travellers = draft.travellers.map((each, at) => ({
       ...each,

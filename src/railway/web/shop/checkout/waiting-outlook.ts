@@ -44,7 +44,7 @@ export async function outlookOf(view: View, rides: readonly Ride[], room: string
       ? { ride: rides[at]!, error }
       : [],
   );
-  const [latest] = offers.toSorted((a, b) => (b.opensMs ?? 0) - (a.opensMs ?? 0));
+  const latest = latestOf(offers);
   const saleMs = latest?.opensMs ?? 0;
   let queue = await queueOf(view, room);
   // The trains of one order can be in several rooms.
@@ -53,6 +53,22 @@ export async function outlookOf(view: View, rides: readonly Ride[], room: string
   const opensMs = Math.max(saleMs, typeof queue === 'string' ? 0 : queue.room.opensMs);
   return { offers, lost, queue, latest, opensMs, sendMs: sendingTime(queue, saleMs) };
 }
+
+/** Whether an order around a later opening comes before the time of its place. An earlier order is left to the service to check. */
+export async function isAheadOfPlace(
+  view: View,
+  offers: readonly (OfferDetail | undefined)[],
+): Promise<boolean> {
+  const { room, opensMs = 0 } = latestOf(offers) ?? {};
+  if (!room || opensMs <= room.opensMs || Math.abs(view.nowMs - opensMs) > CLOCK_MARGIN_MS + SPREAD_MS_MAX)
+    return false;
+  const queue = await queueOf(view, room.id);
+  return typeof queue !== 'string' && view.nowMs < sendingTime(queue, opensMs);
+}
+
+/** Returns the train whose sale opens last. */
+const latestOf = (offers: readonly (OfferDetail | undefined)[]): OfferDetail | undefined =>
+  offers.toSorted((a, b) => (b?.opensMs ?? 0) - (a?.opensMs ?? 0))[0];
 
 function sendingTime(queue: Queue, saleMs: number): number {
   if (typeof queue === 'string') return saleMs + CLOCK_MARGIN_MS;
