@@ -70,9 +70,11 @@ export async function eraseBuyer(
         { metadata: { ...first } },
       );
     // The caller's deadline does not apply from here on, because it would leave the buyer erased in part.
+    const finish = <T>(step: () => Promise<T>): Promise<T> =>
+      finishStep(parts.clock, operationCall(parts.clock, {}), step);
     for (const [name, rule] of Object.entries(SERVICE_RECORDS))
-      for (const key of await keysOf(kv, SERVICE_KEYS.from + name, rule, buyer, {}))
-        await finishStep(parts.clock, operationCall(parts.clock, {}), () => kv.delete(key));
+      for (const key of await finish(() => keysOf(kv, SERVICE_KEYS.from + name, rule, buyer, {})))
+        await finish(() => kv.delete(key));
   }
   const references = new Set([...pages.values()].flat());
   const dates = [...references].map((reference) => parseOrderReference(reference)?.date ?? '');
