@@ -83,6 +83,17 @@ scene(
 );
 
 describe('an itinerary', () => {
+  scene('reports its sold-out leg even if the lists become unavailable meanwhile', async (office) => {
+    await office.fill('D1');
+    const { kv, tickets } = office.services.railkv;
+    const cancel = tickets.cancel.bind(tickets);
+    vi.spyOn(tickets, 'cancel').mockImplementation((...call) => {
+      vi.spyOn(kv, 'get').mockRejectedValue(new RailkvError('NO_LEADER', 'no leader'));
+      return cancel(...call);
+    });
+    expect(await refusalOf(office.orders.placeItinerary(TRIP))).toMatchObject({ reason: 'SOLD_OUT' });
+  });
+
   scene('is listed, counted and can be cancelled if only its first leg was held', async (office) => {
     const { orders } = office;
     await interrupted(office, 'half');

@@ -268,11 +268,15 @@ export class Bookings {
 
   /** Cancels the primary, and releases the seats of its secondaries. */
   async #abandon({ caller, buyer, call }: Attempt, reference: string): Promise<void> {
-    const { railkv, listed, clock } = this.steps.parts;
+    const { railkv, listed, clock, log } = this.steps.parts;
     await finishStep(clock, call, () => release(railkv.tickets, { reference }, { ...call, buyer }));
     const primary = await this.steps.find(reference, buyer, call);
     if (primary !== undefined) await this.settle(caller, buyer, primary, call);
-    await finishStep(clock, call, () => listed.exempt(buyer, reference, call));
+    await finishStep(clock, call, () => listed.exempt(buyer, reference, call)).catch((error: unknown) => {
+      // The seats are released, so the caller must get the refusal and not this error.
+      if (!(error instanceof RailkvError)) throw error;
+      log.warn({ reference, err: error }, 'refused booking may count as a cancelled order');
+    });
   }
 }
 
