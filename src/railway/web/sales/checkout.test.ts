@@ -13,9 +13,11 @@ import type { Order } from '../../../client/index.js';
 import { pb } from '../../../proto/index.js';
 import { LEVEL_OF, VERSIONS } from '../../../proto/versions.js';
 import { readRules } from '../../sales/rules/rules.js';
-import { TURN_MS_MAX } from '../../services/orders/buyer-turns.js';
 import { apiApp } from '../api/app.js';
 import type { BuyerOrder, OrderPassenger, OrderRequest } from './sales.js';
+
+/** After this time, the order service begins a buyer's next order. */
+const TURN_MS_MAX = 2_000;
 
 const ALICE = { name: 'alice' };
 
