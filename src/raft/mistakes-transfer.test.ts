@@ -35,3 +35,14 @@ test('a transfer to a replica that does not know yet that it was promoted would 
   network.settle();
   expect(network.leader?.id).toBe(3);
 });
+
+test('a transfer to a replica that has become unreachable blocks no proposals', () => {
+  const network = new Network({ voters: 3 });
+  network.elect(1);
+  network.passes = ({ to }) => to !== 3;
+  expect(network.node(1).transferLeader(3)).toBe('ok');
+  network.node(1).reportUnreachable(3);
+  const next = network.propose(1, 'sale');
+  network.settle();
+  expect(network.node(1).appliedIndex).toBe(next);
+});
