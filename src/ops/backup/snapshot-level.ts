@@ -5,8 +5,8 @@ import { FIRST_LEVEL, manifestFormatOf, VERSIONS } from '../../proto/versions.js
 import { takePlacementRows } from '../../server/recovery/restore.js';
 import { decodeHead, HEAD_ROW } from '../../shard/placement-rows.js';
 import { CommandFailed } from '../../text/command-failed.js';
-import { readGroup } from './group-file.js';
-import { fileOf, type Manifest, writeManifest } from './manifest.js';
+import { verifyGroup } from './group-file.js';
+import { type Manifest, writeManifest } from './manifest.js';
 
 function levelOf(placementRows: ReadonlyMap<string, Uint8Array>): number {
   const head = placementRows.get(HEAD_ROW);
@@ -16,8 +16,9 @@ function levelOf(placementRows: ReadonlyMap<string, Uint8Array>): number {
 /** Writes the manifest beside the group files. It reads the level from them, because the level may rise during a save. */
 export async function finishSnapshot(directory: string, manifest: Manifest): Promise<void> {
   const rows = new Map<string, Uint8Array>();
-  for await (const chunk of readGroup(directory, { file: fileOf(PLACEMENT_GROUP) }))
-    takePlacementRows(rows, chunk);
+  const placement = manifest.groups.find(({ group }) => group === PLACEMENT_GROUP);
+  if (placement !== undefined)
+    await verifyGroup(directory, placement, (chunk) => takePlacementRows(rows, chunk));
   writeManifest(directory, manifest, manifestFormatOf(levelOf(rows)));
 }
 
