@@ -51,13 +51,14 @@ function placing(order: () => Promise<unknown>, priceProblem?: string): Promise<
   };
   const purchase = { run: RUN, toStop: 1, class: 'second', passengers: [{ passengerId: 'alice' }] };
   const tariff = { rules: DEFAULT_RULES };
-  return new Placing(new PlacingSteps(parts), new NewOrders(parts.clock)).place(
+  const placed = new Placing(new PlacingSteps(parts), new NewOrders(parts.clock)).place(
     { id: 'alice', role: 'buyer' },
     'alice',
     { key: 'k1', purchase },
     tariff as unknown as Tariff,
-    operationCall({ monotonicMs: () => 0 }, {}),
+    operationCall(parts.clock, {}),
   );
+  return parts.clock.run(placed);
 }
 
 describe('a key that is already in the order list of its buyer', () => {
