@@ -23,6 +23,9 @@ import { applyHunks, type FilePatch, PatchError } from './patch.js';
 /** The script that runs in each copy of the tree. */
 const ENTRY = 'test/sim/planted/try-seeds.js';
 
+/** The simulation of interrupted orders uses a fixture of test/node. */
+const FOLDERS = ['src', 'test/sim', 'test/node'];
+
 /** The options of tsconfig.json, adapted for compiling single files: the output is an ES module regardless of any package.json. */
 const OPTIONS: ts.CompilerOptions = {
   target: ts.ScriptTarget.ES2022,
@@ -41,13 +44,12 @@ export class Workshop {
   constructor(project: string) {
     this.#root = mkdtempSync(join(tmpdir(), 'railkv-planted-'));
     const copy = join(this.#root, 'sound');
-    for (const folder of ['src', 'test/sim'])
-      cpSync(join(project, folder), join(copy, folder), { recursive: true });
+    for (const folder of FOLDERS) cpSync(join(project, folder), join(copy, folder), { recursive: true });
     cpSync(join(project, 'package.json'), join(this.#root, 'package.json'));
     for (const folder of ['node_modules', 'examples'])
       symlinkSync(join(project, folder), join(this.#root, folder));
     this.sound = new Bench(copy);
-    for (const folder of ['src', 'test/sim']) compileAll(copy, join(copy, folder));
+    for (const folder of FOLDERS) compileAll(copy, join(copy, folder));
   }
 
   /**
