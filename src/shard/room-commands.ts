@@ -1,6 +1,6 @@
 /**
  * Applies the commands that create, change and end waiting rooms. The settings of rooms are part of group 0's state, because
- * every node must refuse the purchases that would bypass a room (server/host/commands/gates.ts).
+ * every node must refuse the purchases that would bypass a room (server/host/commands/command-checks.ts).
  */
 import { addDays, DAY_MS } from '../proto/dates.js';
 import type { pb } from '../proto/index.js';

@@ -49,9 +49,9 @@ async function keys(): Promise<string[]> {
 /** Lets time pass quickly, by pausing every node for all but a few seconds of each hour. */
 async function passHours(hours: number): Promise<void> {
   for (let hour = 0; hour < hours; hour += 1) {
-    for (const node of cluster.live()) node.clock.gate.pause();
+    for (const node of cluster.live()) node.clock.runQueue.pause();
     await cluster.run(HOUR - 2_000);
-    for (const node of cluster.live()) node.clock.gate.resume();
+    for (const node of cluster.live()) node.clock.runQueue.resume();
     await cluster.run(2_000);
   }
 }

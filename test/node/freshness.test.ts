@@ -78,7 +78,7 @@ it.each([
     await cluster.run(100);
   }
   cluster.network.unclog(leader.id, behind.id);
-  behind.clock.gate.slow(5);
+  behind.clock.runQueue.slow(5);
   let old = 0;
   for (let look = 0; look < 200; look += 1) {
     const { asOf } = await cluster.readRun(behind, { routed: { group: group! }, run: RUN });

@@ -126,9 +126,9 @@ it('a machine that was paused during a write does not blame its disk', async () 
   const follower = cluster.nodes.find((node) => node !== leader)!;
   follower.store.stalledUntilMs = cluster.time.nowMs + 5_500;
   await cluster.execute(group, purchase(cluster.time.nowMs, 'paused'));
-  follower.clock.gate.pause();
+  follower.clock.runQueue.pause();
   await cluster.run(5_000);
-  follower.clock.gate.resume();
+  follower.clock.runQueue.resume();
   await cluster.run(5_000);
   expect((await status()).found).toEqual([]);
   expect(follower.running.isCutOff()).toBe(false);

@@ -103,7 +103,7 @@ describe('a lock', () => {
       locks.push(await driver.drive(client.kv.lock(`job${n}`, { ttlMs: 5_000 })));
       await driver.sleep(290);
     }
-    (await cluster.waitForLeader(1)).clock.gate.pause();
+    (await cluster.waitForLeader(1)).clock.runQueue.pause();
     await driver.sleep(8_000);
     expect(locks.filter(({ signal }) => signal.aborted)).toEqual([]);
   });

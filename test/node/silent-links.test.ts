@@ -141,11 +141,11 @@ describe('a client that knows the old leader and still reaches it', () => {
   it('buys although the old leader, on a busy machine, is slow to step down', async () => {
     await begin();
     // Stall the old leader repeatedly. A delayed turn of the event loop counts as only one tick, however long the delay.
-    const { gate } = old.clock;
+    const { runQueue } = old.clock;
     const stall = (): void => {
-      gate.pause();
+      runQueue.pause();
       cluster.time.at(cluster.time.nowMs + 800, () => {
-        gate.resume();
+        runQueue.resume();
         cluster.time.at(cluster.time.nowMs + 40, stall);
       });
     };

@@ -36,9 +36,9 @@ function starve({ clock }: SimNode, leastMs: number, mostMs: number): void {
   const { time, random } = cluster;
   const stall = (): void => {
     if (isOver) return;
-    clock.gate.pause();
+    clock.runQueue.pause();
     time.at(time.nowMs + random.between(leastMs, mostMs), () => {
-      clock.gate.resume();
+      clock.runQueue.resume();
       time.at(time.nowMs + 150, stall);
     });
   };
@@ -77,7 +77,7 @@ it('two concurrent candidates do not split the vote when disks have just become 
   const others = cluster.nodes.filter((other) => other !== node);
   const led = ledBy(node);
   const next = led.map((group) => node.replica(group)!.term + 1);
-  node.clock.gate.pause();
+  node.clock.runQueue.pause();
   for (const { store } of others) store.weather = { syncMsMin: 800, syncMsMax: 900, readMsMax: 0 };
   cluster.network.weather = { ...CALM, delayMsMin: 150, delayMsMax: 200 };
   const heirOf = (group: number) =>

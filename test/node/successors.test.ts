@@ -89,9 +89,9 @@ it('a silent leader is replaced by elapsed time, however late the ticks of the e
   let stalls = true;
   for (const { clock } of cluster.live()) {
     const stall = (): void => {
-      clock.gate.pause();
+      clock.runQueue.pause();
       cluster.time.at(cluster.time.nowMs + 350, () => {
-        clock.gate.resume();
+        clock.runQueue.resume();
         if (stalls) cluster.time.at(cluster.time.nowMs + 10, stall);
       });
     };
@@ -106,9 +106,9 @@ it('a process that pauses briefly keeps all its leaderships', async () => {
   const node = await spread();
   const led = ledBy(node);
   const terms = led.map((group) => node.replica(group)?.term);
-  node.clock.gate.pause();
+  node.clock.runQueue.pause();
   await cluster.run(800);
-  node.clock.gate.resume();
+  node.clock.runQueue.resume();
   await cluster.run(3_000);
   expect(led.map((group) => node.replica(group)?.isLeader)).not.toContain(false);
   expect(led.map((group) => node.replica(group)?.term)).toEqual(terms);

@@ -9,7 +9,7 @@ import type { CallMetadata, ClientTransport } from '../../src/client/client-tran
 import { GrpcTransport } from '../../src/client/grpc/grpc-transport.js';
 import type { SecurityOptions } from '../../src/client/options.js';
 import { Admission } from '../../src/edge/admission/admission.js';
-import { clientGate, SecureIdentity, tokenKeysOf } from '../../src/edge/grpc/secure-identity.js';
+import { clientTlsPolicy, SecureIdentity, tokenKeysOf } from '../../src/edge/grpc/secure-identity.js';
 import { testEnv } from '../../src/edge/grpc/testing.js';
 import type { AuditLine } from '../../src/edge/identity/audit.js';
 import type { RailkvError } from '../../src/proto/errors.js';
@@ -164,7 +164,7 @@ export async function serve(): Promise<Served> {
     limits: { ...DEFAULT_LIMITS, drain: 0 },
     audit: (line) => served.audit.push(line),
     security: {
-      policy: clientGate(served.tls, 'main', (_, why) => served.failures.push(why)),
+      policy: clientTlsPolicy(served.tls, 'main', (_, why) => served.failures.push(why)),
       identity,
     },
   });

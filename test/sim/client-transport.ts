@@ -64,7 +64,7 @@ class Connection {
     const { network } = this.cluster;
     if (this.#swallowed(CLIENTS, this.node.id) || this.#loses(lost)) return;
     const enter = (): void => {
-      if (this.intact) this.node.clock.gate.pass(() => this.intact && arrive());
+      if (this.intact) this.node.clock.runQueue.pass(() => this.intact && arrive());
       else this.#reset(lost);
     };
     network.carry(CLIENTS, this.node.id, enter, true);

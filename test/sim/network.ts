@@ -3,8 +3,8 @@
  * direction delivers bytes in order, like a connection, unless a network fault overrides that.
  */
 import type { Message } from '../../src/raft/message.js';
-import type { Gate } from './gate.js';
 import { SimTransport } from './peer-transport.js';
+import type { RunQueue } from './run-queue.js';
 import type { SeededRandom } from './seeded-random.js';
 import type { NodeClock, VirtualTime } from './virtual-clock.js';
 
@@ -185,7 +185,7 @@ export class SimNetwork {
       return;
     }
     const enter = (): void => {
-      if (this.reach(from, to) === end && end.live) end.gate.pass(() => arrive(end));
+      if (this.reach(from, to) === end && end.live) end.runQueue.pass(() => arrive(end));
     };
     if ((weather.corruptChance ?? 0) > 0 && random.chance(weather.corruptChance ?? 0)) {
       this.corrupted += 1;
@@ -224,9 +224,9 @@ export class SimNetwork {
    * Resolves when a call has reached `to` and its process handles it. Never resolves if that process is dead or unreachable,
    * which the caller's connection detects.
    */
-  async travel(from: string, to: string, gate: Gate): Promise<void> {
+  async travel(from: string, to: string, runQueue: RunQueue): Promise<void> {
     await new Promise<void>((resolve) => {
-      if (!this.isCut(from, to)) this.carry(from, to, () => gate.pass(resolve), false);
+      if (!this.isCut(from, to)) this.carry(from, to, () => runQueue.pass(resolve), false);
     });
   }
 

@@ -12,8 +12,8 @@ import type {
   PeerHandlers,
   PeerTransport,
 } from '../../src/server/peer-transport.js';
-import type { Gate } from './gate.js';
 import type { SimNetwork } from './network.js';
+import type { RunQueue } from './run-queue.js';
 import type { NodeClock } from './virtual-clock.js';
 
 /** The keepalive timeout: how long a call waits for an unresponsive peer before it fails. */
@@ -44,8 +44,8 @@ export class SimTransport implements PeerTransport {
     private readonly clock: NodeClock,
   ) {}
 
-  get gate(): Gate {
-    return this.clock.gate;
+  get runQueue(): RunQueue {
+    return this.clock.runQueue;
   }
 
   start(handlers: PeerHandlers): Promise<void> {
@@ -173,7 +173,7 @@ export class SimTransport implements PeerTransport {
         const next = await this.#unlessLost(node, end, async () => {
           const chunk = await chunks.next();
           const bytes = chunk.done === true ? undefined : pb.SnapshotChunk.encode(chunk.value).finish();
-          await network.travel(node, nodeId, this.gate);
+          await network.travel(node, nodeId, this.runQueue);
           return bytes;
         });
         if (next === undefined) return;
@@ -192,7 +192,7 @@ export class SimTransport implements PeerTransport {
     const bytes = await this.#unlessLost(node, end, async () => {
       const delta = await end.handlers.pullPlacement(request);
       const encoded = pb.PlacementDelta.encode(delta).finish();
-      await this.network.travel(node, this.nodeId, this.gate);
+      await this.network.travel(node, this.nodeId, this.runQueue);
       return encoded;
     });
     return pb.PlacementDelta.decode(bytes);
@@ -204,7 +204,7 @@ export class SimTransport implements PeerTransport {
       await new Promise<void>((resolve) => this.clock.after(RESET_MS, resolve));
       throw unreachable(node);
     }
-    await this.#unlessLost(node, end, () => this.network.travel(this.nodeId, node, end.gate));
+    await this.#unlessLost(node, end, () => this.network.travel(this.nodeId, node, end.runQueue));
     if (!end.live) throw unreachable(node);
     return end;
   }

@@ -1,5 +1,5 @@
 /**
- * A simulated machine: a persistent disk and a succession of processes, each with its own clock, gate and transport. A process
+ * A simulated machine: a persistent disk and a succession of processes, each with its own clock, run queue and transport. A process
  * ends by a power cut, by its own decision, or gracefully.
  */
 
@@ -62,7 +62,7 @@ export class SimNode implements NodeView {
     this.store = new SimDisk(cluster.time, this.#random.fork(), {
       durable: (groups) => cluster.emit({ kind: 'durable', node: this.id, whole: false, groups }),
       boundary: (at, operation) => this.#crashAt(`${at} a ${operation.kind} of ${operation.target}`),
-      pass: (run) => this.clock.gate.pass(run),
+      pass: (run) => this.clock.runQueue.pass(run),
     });
   }
 
@@ -83,7 +83,7 @@ export class SimNode implements NodeView {
   }
 
   get paused(): boolean {
-    return this.up && this.clock.gate.paused;
+    return this.up && this.clock.runQueue.paused;
   }
 
   get clockOffsetMs(): number {

@@ -461,8 +461,8 @@ class Simulation implements World {
       node.store.stalledUntilMs = 0;
       node.disk.capacityBytes = ROOM_AGAIN_BYTES;
       node.clock.setRight();
-      node.clock.gate.slow(0);
-      node.clock.gate.resume();
+      node.clock.runQueue.slow(0);
+      node.clock.runQueue.resume();
     }
     this.emit({ kind: 'calm' });
     this.#keeper.startAll();

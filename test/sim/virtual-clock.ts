@@ -4,8 +4,8 @@
  * it dies.
  */
 import type { Clock, Timer } from '../../src/env/env.js';
-import { Gate } from './gate.js';
 import { drainMicrotasks } from './microtasks.js';
+import { RunQueue } from './run-queue.js';
 
 interface Slot {
   readonly atMs: number;
@@ -166,7 +166,7 @@ export const EPOCH_MS = Date.UTC(2026, 11, 1);
 
 /** The clock of one process. After `kill`, none of its timers fires. */
 export class NodeClock implements Clock {
-  readonly gate: Gate;
+  readonly runQueue: RunQueue;
   /** An offset that applies to the wall clock, but not to the monotonic clock. */
   offsetMs = 0;
   #rate = 1;
@@ -175,7 +175,7 @@ export class NodeClock implements Clock {
   #elapsed = 0;
 
   constructor(private readonly time: VirtualTime) {
-    this.gate = new Gate(time);
+    this.runQueue = new RunQueue(time);
     this.#since = time.nowMs;
     this.#elapsed = time.nowMs;
   }
@@ -211,18 +211,20 @@ export class NodeClock implements Clock {
   }
 
   after(delayMs: number, callback: () => void): Timer {
-    return this.time.at(this.time.nowMs + Math.max(0, delayMs) / this.#rate, () => this.gate.pass(callback));
+    return this.time.at(this.time.nowMs + Math.max(0, delayMs) / this.#rate, () =>
+      this.runQueue.pass(callback),
+    );
   }
 
   soon(callback: () => void): void {
-    this.time.soon(() => this.gate.pass(callback));
+    this.time.soon(() => this.runQueue.pass(callback));
   }
 
   kill(): void {
-    this.gate.close();
+    this.runQueue.close();
   }
 
   get dead(): boolean {
-    return this.gate.closed;
+    return this.runQueue.closed;
   }
 }

@@ -16,7 +16,7 @@ import { rejectOversized } from './oversized-requests.js';
 import { addReflection } from './reflection.js';
 import { RequestTimeout } from './request-timeout.js';
 import type { SecureIdentity } from './secure-identity.js';
-import type { GatePolicy } from './tls-gate.js';
+import type { TlsPolicy } from './tls-terminator.js';
 
 export interface CallListenerLimits extends ContextLimits {
   readonly clientConnections: number;
@@ -45,7 +45,7 @@ export interface CallListenerParts {
 }
 
 export interface ClientSecurity {
-  readonly policy: GatePolicy;
+  readonly policy: TlsPolicy;
   readonly identity: SecureIdentity;
 }
 

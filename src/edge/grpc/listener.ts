@@ -14,7 +14,7 @@ import {
 import type { Env } from '../../env/env.js';
 import { formatAddress, parseAddress } from '../address.js';
 import { RefusingServer } from './refusing-server.js';
-import { formatPeer, type GatePolicy, type PresentedCertificate, TlsGate } from './tls-gate.js';
+import { formatPeer, type PresentedCertificate, type TlsPolicy, TlsTerminator } from './tls-terminator.js';
 
 export interface ListenerLimits {
   readonly connections: number;
@@ -56,7 +56,7 @@ export class ListenError extends Error {
 const SESSION_MEMORY_MIB = 64;
 
 interface Tls {
-  readonly gate: TlsGate;
+  readonly terminator: TlsTerminator;
   readonly refusing: RefusingServer;
 }
 
@@ -77,7 +77,7 @@ export class GrpcListener {
     private readonly limits: ListenerLimits,
     private readonly whenFull: FullWarning,
     options: ServerOptions = {},
-    policy?: GatePolicy,
+    policy?: TlsPolicy,
   ) {
     this.server = new Server({
       'grpc.max_concurrent_streams': limits.streams,
@@ -106,9 +106,9 @@ export class GrpcListener {
     return this.#shown.get(peer)?.shown;
   }
 
-  #guard(policy: GatePolicy): Tls {
+  #guard(policy: TlsPolicy): Tls {
     const refusing = new RefusingServer();
-    const gate = new TlsGate(
+    const terminator = new TlsTerminator(
       policy,
       {
         welcome: (socket, shown) => {
@@ -127,7 +127,7 @@ export class GrpcListener {
       },
       this.limits.silentMs,
     );
-    return { gate, refusing };
+    return { terminator, refusing };
   }
 
   /** Marks a connection whose CA was removed, so that its calls fail with that reason, and closes it after `distrustedMs`. */
@@ -186,7 +186,7 @@ export class GrpcListener {
       if (this.#sockets.size === 0) this.#onEmpty?.();
     });
     if (this.#tls === undefined) this.#injector.injectConnection(socket);
-    else this.#tls.gate.accept(socket);
+    else this.#tls.terminator.accept(socket);
   }
 
   #turnAway(socket: Socket): void {

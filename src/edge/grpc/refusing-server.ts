@@ -16,7 +16,7 @@ import { RailkvError } from '../../proto/errors.js';
 import { withNothingRead } from '../../proto/nothing-read.js';
 import { failureFromError } from '../../proto/status-details.js';
 import { grpcStatus } from './call-status.js';
-import { formatPeer } from './tls-gate.js';
+import { formatPeer } from './tls-terminator.js';
 
 /** A rejected connection stays open long enough to receive the error, but too briefly to tie up the listener. */
 const AGE_MS_MAX = 2_000;

@@ -10,7 +10,7 @@ import { timeInDoubt } from '../identity/peer-time.js';
 import type { TlsSource } from '../identity/tls-source.js';
 import { expired, readToken, type TokenClaims } from '../identity/token.js';
 import type { CallerIdentity, IncomingCall } from './call-context.js';
-import { type GatePolicy, isDateFault, type PresentedCertificate } from './tls-gate.js';
+import { isDateFault, type PresentedCertificate, type TlsPolicy } from './tls-terminator.js';
 
 export interface SecureIdentityParts {
   /** The name of this cluster. */
@@ -122,12 +122,12 @@ function succeeds(check: () => unknown): boolean {
 }
 
 /** The TLS policy of the client listener. It accepts a caller certificate of this cluster from any trusted CA, or no certificate. */
-export function clientGate(
+export function clientTlsPolicy(
   source: TlsSource,
   cluster: string,
-  failed: GatePolicy['failed'],
+  failed: TlsPolicy['failed'],
   dissentingMs?: SecureIdentityParts['dissentingMs'],
-): GatePolicy {
+): TlsPolicy {
   return {
     source,
     minVersion: 'TLSv1.2',

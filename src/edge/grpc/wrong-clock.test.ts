@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import type { RailkvError } from '../../proto/errors.js';
 import { PeerTime } from '../identity/peer-time.js';
 import type { TlsSource } from '../identity/tls-source.js';
-import { clientGate, SecureIdentity } from './secure-identity.js';
+import { clientTlsPolicy, SecureIdentity } from './secure-identity.js';
 
 const HOUR = 3_600_000;
 const NOW = 1_000 * HOUR;
@@ -49,7 +49,7 @@ function listener() {
       return (error as RailkvError).retry;
     }
   };
-  return { own, present, gate: clientGate({} as TlsSource, 'main', () => {}, dissentingMs) };
+  return { own, present, policy: clientTlsPolicy({} as TlsSource, 'main', () => {}, dissentingMs) };
 }
 
 describe.each(['token', 'certificate'] as const)('a %s', (kind) => {
@@ -76,9 +76,9 @@ describe.each(['token', 'certificate'] as const)('a %s', (kind) => {
 });
 
 it('a handshake that rejects the dates of a certificate sends the client elsewhere only if the clock is in doubt', () => {
-  const { own, gate } = listener();
+  const { own, policy } = listener();
   const retries = () =>
-    ['has expired', 'is not valid yet', 'was not signed by a CA'].map((why) => gate.unaccepted(why).retry);
+    ['has expired', 'is not valid yet', 'was not signed by a CA'].map((why) => policy.unaccepted(why).retry);
   expect(retries()).toEqual(['never', 'never', 'never']);
   own.errorMs = 8 * HOUR;
   expect(retries()).toEqual(['elsewhere', 'elsewhere', 'never']);

@@ -120,10 +120,10 @@ export class NodeAdminService implements AdminService {
   ): AsyncIterable<pb.SnapshotChunk.$Properties> {
     const group = request.group ?? 0;
     const minIndex = request.minIndex ?? 0;
-    const { host, gates, exports } = this.node.core;
+    const { host, checks, exports } = this.node.core;
     const { clock } = this.node.core.env;
     const replica = host.get(group);
-    if (replica === undefined) throw gates.absent(group);
+    if (replica === undefined) throw checks.absent(group);
     if (request.confirmed === true) await confirm(replica, clock.monotonicMs() + CATCH_UP_MS);
     await waitForApplied(replica, Math.max(minIndex, replica.catchUp()), CATCH_UP_MS, clock);
     yield* exports.serve({
@@ -236,10 +236,10 @@ function groupStatus(core: NodeCore, replica: HostedReplica): pb.GroupStatus.$Pr
     replicas: encodeMembers(meta.members),
     asleep: replica.asleep,
     dispute: replica.divergence ?? '',
-    refusal: (replica.isLeader && replica.group !== 0 && core.gates.blocker(replica)?.message) || '',
+    refusal: (replica.isLeader && replica.group !== 0 && core.checks.blocker(replica)?.message) || '',
     lagging: laggingVoters(core, replica),
     spaceRefusal:
-      (replica.isLeader && replica.group !== 0 && core.gates.spaceBlocker(replica)?.message) || '',
+      (replica.isLeader && replica.group !== 0 && core.checks.spaceBlocker(replica)?.message) || '',
     nextDeadlineMs: replica.machine.nextDeadlineMs() ?? 0,
     timeMs: replica.machine.timeMs,
     migratingKeys:

@@ -89,8 +89,8 @@ const notYet = (group: number, why: string): RailkvError =>
 
 function leaderHere(core: NodeCore, group: number): HostedReplica {
   const replica = core.host.get(group);
-  if (replica === undefined) throw core.gates.absent(group);
-  if (!replica.isLeader) throw core.gates.notLeader(replica);
+  if (replica === undefined) throw core.checks.absent(group);
+  if (!replica.isLeader) throw core.checks.notLeader(replica);
   if (core.stopping)
     throw new RailkvError('SHUTTING_DOWN', 'this node is shutting down: retry on the next leader');
   if (!replica.isCurrentLeader)

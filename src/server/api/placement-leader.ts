@@ -26,7 +26,7 @@ export function placementHere({ placement, view, config }: NodeCore): PlacementR
 /** @throws RailkvError NOT_PLACEMENT, NOT_LEADER, NO_LEADER, SHUTTING_DOWN */
 export function placementLeader(core: NodeCore): PlacementReplica {
   const replica = placementHere(core);
-  if (!replica.isLeader) throw core.gates.notLeader(replica);
+  if (!replica.isLeader) throw core.checks.notLeader(replica);
   if (core.stopping) throw new RailkvError('SHUTTING_DOWN', 'this node is shutting down: try another');
   if (!replica.isCurrentLeader || !replica.machine.bootstrapped)
     throw new RailkvError('NO_LEADER', 'group 0 has only just elected its leader: try again', {

@@ -8,8 +8,8 @@ import type { NodeCore } from '../host/node/node-core.js';
  * and group 0 holds no tickets or key-value data. That case gets its own message, but also the reason GROUP_NOT_FOUND, because
  * clients react to that reason by fetching the correct route.
  */
-export function unservedGroup({ gates }: Pick<NodeCore, 'gates'>, group: number): RailkvError {
-  if (group !== PLACEMENT_GROUP) return gates.absent(group);
+export function unservedGroup({ checks }: Pick<NodeCore, 'checks'>, group: number): RailkvError {
+  if (group !== PLACEMENT_GROUP) return checks.absent(group);
   return new RailkvError(
     'GROUP_NOT_FOUND',
     'the request has no routed.group: set it to the group that Placement.GetRoutes returns for the line or key',

@@ -29,7 +29,7 @@ export async function* scrub(
     const damage = core.damaged.get(group);
     if (replica !== undefined) yield* scrubReplica(core, replica);
     else if (damage !== undefined) yield { group, done: true, damage };
-    else if (asked.length > 0) throw core.gates.absent(group);
+    else if (asked.length > 0) throw core.checks.absent(group);
   }
 }
 

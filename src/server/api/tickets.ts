@@ -104,9 +104,9 @@ export class NodeTicketsService implements TicketsService {
   }
 
   #submitAgain(submission: Submission, item: pb.SequencedCommand.$Properties): void {
-    const { registry, gates } = this.node.core;
+    const { registry, checks } = this.node.core;
     const proposals = registry.tickets(groupOf(item));
-    if (proposals === undefined) throw gates.absent(groupOf(item));
+    if (proposals === undefined) throw checks.absent(groupOf(item));
     proposals.submit({ ...submission, commands: [item] });
   }
 
@@ -232,7 +232,7 @@ export class NodeTicketsService implements TicketsService {
         missing: () => missingPreview(machine, amend),
         read: () => ({
           ...previewAmend(machine, amend, core.liveness.clusterWallMs(), core.view.level),
-          notifies: core.gates.recordsOrderChanges,
+          notifies: core.checks.recordsOrderChanges,
         }),
       })),
     );

@@ -1,6 +1,6 @@
 /** Builds the TLS policy and the caller authentication of a client listener from its certificate and key files. */
 import type { ClientSecurity } from '../../edge/grpc/call-listener.js';
-import { clientGate, SecureIdentity } from '../../edge/grpc/secure-identity.js';
+import { clientTlsPolicy, SecureIdentity } from '../../edge/grpc/secure-identity.js';
 import type { PeerTime } from '../../edge/identity/peer-time.js';
 import type { Env } from '../../env/env.js';
 import type { CredentialFiles } from './credential-files.js';
@@ -16,7 +16,7 @@ export function clientSecurity(
   peerTime?: PeerTime,
 ): ClientSecurity {
   return {
-    policy: clientGate(
+    policy: clientTlsPolicy(
       credentials.client,
       cluster,
       (from, why) => env.log.info({ from, why }, 'refused a connection to the client listener'),

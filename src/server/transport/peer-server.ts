@@ -15,7 +15,7 @@ import { splitDelta } from '../../shard/placement-parts.js';
 import type { HelloRefusal, PeerHandlers } from '../peer-transport.js';
 import { errorFromRefusal, helloOf, protocolError } from './handshake.js';
 import { PEER_KEEPALIVE, WINDOW_BYTES } from './peer-channel.js';
-import { checkShown, type PeerTls, peerGate } from './peer-tls.js';
+import { checkShown, type PeerTls, peerTlsPolicy } from './peer-tls.js';
 
 export const PEER_CONNECTIONS_MAX = 1_024; // each peer opens two
 const STREAMS_MAX = 256;
@@ -61,7 +61,7 @@ export class PeerServer {
       },
       PEER_KEEPALIVE,
       tls &&
-        peerGate(tls, (from, why) =>
+        peerTlsPolicy(tls, (from, why) =>
           env.log.warn({ from, why }, 'refused a connection to the peer listener'),
         ),
     );

@@ -5,7 +5,7 @@
 
 import { createSecureContext, type PeerCertificate } from 'node:tls';
 import { type ChannelCredentials, credentials } from '@grpc/grpc-js';
-import type { GatePolicy, PresentedCertificate } from '../../edge/grpc/tls-gate.js';
+import type { PresentedCertificate, TlsPolicy } from '../../edge/grpc/tls-terminator.js';
 import type { TlsSource } from '../../edge/identity/tls-source.js';
 import type { RailkvError } from '../../proto/errors.js';
 import { describePrincipal, type Principal, principalOfNames } from '../../proto/principal.js';
@@ -20,7 +20,7 @@ export interface PeerTls {
 
 const REMEDY = 'create one with railkv cert node, from the peer-ca of this cluster';
 
-export function peerGate({ source, cluster }: PeerTls, failed: GatePolicy['failed']): GatePolicy {
+export function peerTlsPolicy({ source, cluster }: PeerTls, failed: TlsPolicy['failed']): TlsPolicy {
   return {
     source,
     minVersion: 'TLSv1.3',

@@ -46,9 +46,9 @@ export class BackupTransport extends SimClientTransport {
     const broken = new RailkvError('UNREACHABLE', `the stream from ${address} broke`);
     const node = nodes.find((each) => each.address === address && each.transport?.live === true);
     if (node === undefined) throw broken;
-    const { gate } = node.clock;
+    const { runQueue } = node.clock;
     const chunks = node.services.admin.scanReplica(request as object)[Symbol.asyncIterator]();
-    const close = (): void => gate.pass(() => void chunks.return?.().catch(() => undefined));
+    const close = (): void => runQueue.pass(() => void chunks.return?.().catch(() => undefined));
     for (let silence: { cancel(): void } | undefined; ; ) {
       const next = await new Promise<IteratorResult<unknown>>((resolve, reject) => {
         silence?.cancel();
@@ -59,7 +59,7 @@ export class BackupTransport extends SimClientTransport {
           reject(broken);
         });
         if (!network.isCut(CLIENTS, node.id))
-          time.at(time.nowMs + 1, () => gate.pass(() => void chunks.next().then(resolve, reject)));
+          time.at(time.nowMs + 1, () => runQueue.pass(() => void chunks.next().then(resolve, reject)));
       });
       if (next.done === true) return;
       yield method.responseDeserialize(method.responseSerialize(next.value as R));

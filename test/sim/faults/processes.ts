@@ -158,18 +158,18 @@ export const stop: Begin = (context) => {
 export const pause: Begin = (context) => {
   const node = context.random.chance(0.5) ? pickLeader(context) : pickUp(context);
   if (node === undefined || node.paused) return undefined;
-  const { gate } = node.clock;
-  gate.pause();
+  const { runQueue } = node.clock;
+  runQueue.pause();
   context.tell(`${node.id} for ${context.forMs} ms`);
-  return () => gate.resume();
+  return () => runQueue.resume();
 };
 
 export const slow: Begin = (context) => {
   const node = pickUp(context);
   if (node === undefined) return undefined;
-  const { gate } = node.clock;
+  const { runQueue } = node.clock;
   const costMs = context.random.pick([0.2, 1, 5, 20]);
-  gate.slow(costMs);
+  runQueue.slow(costMs);
   context.tell(`${node.id}, ${costMs} ms for everything`);
-  return () => gate.slow(0);
+  return () => runQueue.slow(0);
 };

@@ -57,12 +57,12 @@ export const LASTING_FAULTS: Readonly<
     return on(node);
   },
   'slow process': ({ cluster: { time }, node, random }) => {
-    const { gate } = node.clock;
+    const { runQueue } = node.clock;
     const pauses = random.fork();
     const starve = (): void => {
-      gate.pause();
+      runQueue.pause();
       time.at(time.nowMs + pauses.between(1_500, 1_800), () => {
-        gate.resume();
+        runQueue.resume();
         time.at(time.nowMs + 150, starve);
       });
     };

@@ -16,7 +16,7 @@ import { NO_CONTACT } from '../../../proto/order-reports.js';
 import { type Contact, type Contacts, UnreadableContact } from '../contacts.js';
 import type { HasMetrics, MetricSample, Worker } from '../services.js';
 import { Attempts } from './attempts.js';
-import { BatchGate } from './batch-gate.js';
+import { BatchBarrier } from './batch-barrier.js';
 import type { Channel } from './channel.js';
 import { attemptKey, type Delivery } from './delivery.js';
 import { type Message, messagesOf } from './message.js';
@@ -48,7 +48,7 @@ export interface NotifierParts {
 
 export class Notifier implements Worker, HasMetrics {
   readonly #attempts: Attempts;
-  readonly #recordGate: BatchGate;
+  readonly #recordBarrier: BatchBarrier;
   #subscription: Subscription | undefined;
   #stopping = false;
   readonly #pausing = new Set<() => void>();
@@ -59,7 +59,7 @@ export class Notifier implements Worker, HasMetrics {
   constructor(private readonly parts: NotifierParts) {
     const { clock, random } = parts.env;
     this.#attempts = new Attempts(clock, random, parts.pauseMsMax);
-    this.#recordGate = new BatchGate(clock, RECORD_INTERVAL_MS);
+    this.#recordBarrier = new BatchBarrier(clock, RECORD_INTERVAL_MS);
   }
 
   start(): void {
@@ -78,7 +78,7 @@ export class Notifier implements Worker, HasMetrics {
   async stop(): Promise<void> {
     this.#stopping = true;
     this.parts.delivery.close();
-    this.#recordGate.open();
+    this.#recordBarrier.open();
     for (const resume of [...this.#pausing]) resume();
     await this.#subscription?.stop();
   }
@@ -162,7 +162,7 @@ export class Notifier implements Worker, HasMetrics {
   }
 
   async #record(reference: string, buyer: string, result: NotificationResult): Promise<void> {
-    await this.#recordGate.pass();
+    await this.#recordBarrier.pass();
     await this.parts.ledger.recordNotification(reference, result, { buyer });
   }
 

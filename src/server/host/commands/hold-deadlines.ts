@@ -8,7 +8,7 @@ import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { DeadlineHeap } from './deadline-heap.js';
 import { NO_WAITER } from './entry-waiter.js';
-import { appendRefusal, type SpaceView } from './space-gate.js';
+import { appendRefusal, type SpaceView } from './space-check.js';
 
 /**
  * The delay before another attempt to propose an expiry entry. An attempt fails if the group cannot accept or store an entry, or if this

@@ -7,13 +7,13 @@
  */
 import { LEVEL_OF, REVISIONS_ENTRY_FORMAT } from '../../../proto/versions.js';
 import type { NodeView } from '../node-view.js';
+import type { CommandChecks } from './command-checks.js';
 import { NO_WAITER } from './entry-waiter.js';
-import type { Gates } from './gates.js';
 import type { TicketReplica } from './proposals.js';
 
 export interface MigratingNode extends Pick<NodeView, 'env' | 'view'> {
   readonly registry: { led(): Iterable<TicketReplica> };
-  readonly gates: Pick<Gates, 'blocker'>;
+  readonly checks: Pick<CommandChecks, 'blocker'>;
 }
 
 /** The most groups that one sweep makes count revisions. Each is woken and writes an entry, so thousands must not begin together. */
@@ -36,12 +36,12 @@ export class KeyMigration {
   }
 
   #beginRevisions(): void {
-    const { registry, gates, env } = this.node;
+    const { registry, checks, env } = this.node;
     let left = SWEEP_GROUPS_MAX;
     for (const replica of registry.led()) {
       const { machine, inFlight } = replica;
       if (!machine.lacksRevisions || !machine.canSplitKeys || inFlight.unapplied > 0) continue;
-      if (!replica.isCurrentLeader || gates.blocker(replica) !== undefined) continue;
+      if (!replica.isCurrentLeader || checks.blocker(replica) !== undefined) continue;
       replica.propose(
         machine.migrationEntry(Math.floor(env.clock.wallMs()), REVISIONS_ENTRY_FORMAT),
         NO_WAITER,
@@ -54,14 +54,14 @@ export class KeyMigration {
   tick(): void {
     const replica = this.#replica;
     if (replica === undefined || this.#isStepPending) return;
-    const { env, gates } = this.node;
+    const { env, checks } = this.node;
     const { machine, group } = replica;
     if (machine.canSplitKeys || !replica.isCurrentLeader) {
       if (machine.canSplitKeys) env.log.info({ group }, 'plain keys migrated');
       this.#replica = undefined;
       return;
     }
-    if (gates.blocker(replica) !== undefined) return;
+    if (checks.blocker(replica) !== undefined) return;
     const ended = (): void => {
       this.#isStepPending = false;
     };

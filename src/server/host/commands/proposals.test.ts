@@ -7,7 +7,7 @@ import { testEnv } from '../../../store/testing/world.js';
 import { NOT_AFTER_AHEAD_MS_MAX } from '../../../store/tickets/limits.js';
 import { HOST_LIMITS } from '../node-config.js';
 import { DigestTurn } from '../replica/digest-turn.js';
-import type { Gates } from './gates.js';
+import type { CommandChecks } from './command-checks.js';
 import { Proposals, type TicketReplica } from './proposals.js';
 
 const RUN = { line: 'jinghu', train: 'G1', date: '2026-12-01' };
@@ -49,7 +49,7 @@ function soldOut(queuedCommandsMax: number) {
     readIndex: (read: { ready(): void; failed(why: string): void }) => reads.push(read),
     stir: () => {},
   };
-  const gates = {
+  const checks = {
     blocker: () => undefined,
     spaceBlocker: () => undefined,
     notLeader: () => new RailkvError('NOT_LEADER', 'another leads'),
@@ -60,9 +60,9 @@ function soldOut(queuedCommandsMax: number) {
     recordsOrderChanges: false,
     commandFormat: () => 1,
     latestMs: () => 0,
-  } as unknown as Gates;
+  } as unknown as CommandChecks;
   const limits = { ...HOST_LIMITS, queuedCommandsMax };
-  const proposals = new Proposals(replica as unknown as TicketReplica, testEnv(), limits, gates);
+  const proposals = new Proposals(replica as unknown as TicketReplica, testEnv(), limits, checks);
   const outcomes: pb.Outcome.$Properties[] = [];
   const submit = (sequence: number, maybeDone = false): void =>
     proposals.submit({
@@ -73,7 +73,7 @@ function soldOut(queuedCommandsMax: number) {
       deadlineMs: Number.POSITIVE_INFINITY,
       reply: (part) => outcomes.push(...part),
     });
-  return { replica, proposals, gates, reads, outcomes, submit };
+  return { replica, proposals, checks, reads, outcomes, submit };
 }
 
 describe('refusals from memory', () => {
@@ -161,14 +161,14 @@ describe('a GetOutcome command', () => {
       machine: { state: { timeMs: 9_000_000_000_000 } },
       stir: () => {},
     };
-    const gates = {
+    const checks = {
       blocker: () => undefined,
       spaceBlocker: () => undefined,
       outcomeBlocker: () => blocker,
       levelBlocker: () => undefined,
       paymentBlocker: () => undefined,
-    } as unknown as Gates;
-    const proposals = new Proposals(replica as unknown as TicketReplica, testEnv(), HOST_LIMITS, gates);
+    } as unknown as CommandChecks;
+    const proposals = new Proposals(replica as unknown as TicketReplica, testEnv(), HOST_LIMITS, checks);
     const ask = async (askedNotAfterMs: number): Promise<string> => {
       const outcomes: pb.Outcome.$Properties[] = [];
       const getOutcome = { run: RUN, askedRequestId: 'x', askedNotAfterMs };
@@ -191,12 +191,12 @@ describe('a GetOutcome command', () => {
 
 describe('a command that may already have run', () => {
   it('is rejected until the state of group 0 is known, if its result may have been deleted', async () => {
-    const { replica, proposals, gates, outcomes, submit } = soldOut(9);
+    const { replica, proposals, checks, outcomes, submit } = soldOut(9);
     const unheard = new RailkvError('NO_LEADER', 'not yet');
     const refused = async (change: { forgottenMs: number; isCurrentLeader: boolean; heard: boolean }) => {
       replica.machine.state = { timeMs: 1_000, forgottenMs: change.forgottenMs };
       replica.isCurrentLeader = change.isCurrentLeader;
-      gates.outcomeBlocker = () => (change.heard ? undefined : unheard);
+      checks.outcomeBlocker = () => (change.heard ? undefined : unheard);
       const { size } = proposals;
       submit(1, true);
       await Promise.resolve();
@@ -237,7 +237,7 @@ describe('an entry', () => {
         return log.answer;
       },
     };
-    const gates = {
+    const checks = {
       blocker: () => undefined,
       spaceBlocker: () => undefined,
       outcomeBlocker: () => undefined,
@@ -245,8 +245,8 @@ describe('an entry', () => {
       paymentBlocker: () => undefined,
       commandFormat: () => format,
       latestMs: () => 10_000,
-    } as unknown as Gates;
-    const proposals = new Proposals(replica as unknown as TicketReplica, testEnv(), HOST_LIMITS, gates);
+    } as unknown as CommandChecks;
+    const proposals = new Proposals(replica as unknown as TicketReplica, testEnv(), HOST_LIMITS, checks);
     const submit = (sequence: number, maybeDone = false): void =>
       proposals.submit({
         caller: 'alice',

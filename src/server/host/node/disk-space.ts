@@ -1,7 +1,7 @@
 /**
  * Tracks the free space on the data directory's disk, in three stages.
  * - `low`: the node transfers its leaderships to nodes that have more space.
- * - `full`: it has no space for new data (see `commands/space-gate.ts`), and it frees all the space that it can.
+ * - `full`: it has no space for new data (see `commands/space-check.ts`), and it frees all the space that it can.
  * - `exhausted`: it stops appending entries, because LevelDB needs the rest to compact and to start.
  *
  * A node can write more between two polls than separates these stages. The last two therefore depend on an estimate: the result of the

@@ -2,14 +2,14 @@
  * Detects that a node is cut off, which means that it can neither commit nor forward a command for any group. A fault that all nodes
  * share, such as overload or one group without a quorum, does not count, because a caller would gain nothing at another node.
  */
-import type { Gates } from '../commands/gates.js';
+import type { CommandChecks } from '../commands/command-checks.js';
 import type { NodeView } from '../node-view.js';
 
 export class Isolation {
   /** When a check first found no group, on the monotonic clock. */
   #sinceMs: number | undefined;
 
-  constructor(private readonly node: NodeView & { readonly gates: Gates }) {}
+  constructor(private readonly node: NodeView & { readonly checks: CommandChecks }) {}
 
   /** Call it periodically. The finding must last for an election timeout, because after a stall the peers' frames are still unread. */
   isCutOff(): boolean {
@@ -24,7 +24,7 @@ export class Isolation {
   }
 
   #reachesGroup(): boolean {
-    const { liveness, view, host, gates } = this.node;
+    const { liveness, view, host, checks } = this.node;
     const reachesMost = (members: readonly { readonly node: string }[]): boolean =>
       2 * members.filter(({ node }) => liveness.isInContact(node)).length > members.length;
     if (reachesMost(view.nodes().filter(({ state }) => state !== 'removed'))) return true;
@@ -34,7 +34,7 @@ export class Isolation {
       // A quiesced leader that only receives does not learn that it was deposed.
       const inContact = replicas.filter(({ node, learner }) => !learner && liveness.isInContact(node)).length;
       if (replica?.isLeader)
-        return inContact >= replica.meta.configuration.ackQuorum && gates.blocker(replica) === undefined;
+        return inContact >= replica.meta.configuration.ackQuorum && checks.blocker(replica) === undefined;
       return replica?.leaderNode !== undefined && liveness.isInContact(replica.leaderNode);
     });
   }

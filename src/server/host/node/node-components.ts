@@ -5,7 +5,7 @@ import type { GroupId } from '../../../raft/ids.js';
 import type { PlacementView } from '../../../shard/placement-view.js';
 import type { NodeStore } from '../../../store/node-store.js';
 import type { RowCache } from '../../../store/state/row-cache.js';
-import type { Gates } from '../commands/gates.js';
+import type { CommandChecks } from '../commands/command-checks.js';
 import type { HoldDeadlines } from '../commands/hold-deadlines.js';
 import type { KeyMigration } from '../commands/key-migration.js';
 import type { GroupChanges } from '../membership/group-changes.js';
@@ -47,7 +47,7 @@ export interface NodeComponents {
   readonly liveness: PeerLiveness;
   readonly oldCopies: OldCopies;
   readonly neighbours: Neighbours;
-  readonly gates: Gates;
+  readonly checks: CommandChecks;
   readonly deadlines: HoldDeadlines;
   readonly keyMigration: KeyMigration;
   readonly outbox: OutboxDispatcher;

@@ -11,7 +11,7 @@ import { RowCache } from '../../../store/state/row-cache.js';
 import type { PeerTransport } from '../../peer-transport.js';
 import { OrderCounts } from '../../traffic/order-counts.js';
 import type { ClusterMemory } from '../cluster-memory.js';
-import { Gates } from '../commands/gates.js';
+import { CommandChecks } from '../commands/command-checks.js';
 import { HoldDeadlines } from '../commands/hold-deadlines.js';
 import { KeyMigration } from '../commands/key-migration.js';
 import { GroupChanges } from '../membership/group-changes.js';
@@ -91,7 +91,7 @@ export class NodeCore implements NodeComponents {
   readonly neighbours: Neighbours;
   readonly isolation: Isolation = new Isolation(this);
 
-  readonly gates: Gates;
+  readonly checks: CommandChecks;
   readonly deadlines: HoldDeadlines;
   readonly keyMigration: KeyMigration;
   readonly outbox: OutboxDispatcher;
@@ -138,7 +138,7 @@ export class NodeCore implements NodeComponents {
     this.neighbours = new Neighbours(this, transport, memory);
     this.host = new GroupHost(this, store.log, this.versions);
 
-    this.gates = new Gates(this);
+    this.checks = new CommandChecks(this);
     this.deadlines = new HoldDeadlines(this);
     this.keyMigration = new KeyMigration(this);
     this.outbox = new OutboxDispatcher(this);

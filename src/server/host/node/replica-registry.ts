@@ -68,7 +68,7 @@ export class ReplicaRegistry {
 
   #openTickets(common: Opening): TicketReplica {
     const { group } = common.meta;
-    const { env, config, gates, cache } = this.node;
+    const { env, config, checks, cache } = this.node;
     const halt = (error: unknown): void => replica.halt(`its changes cannot be encoded: ${describe(error)}`);
     const random = (): number => env.random.next();
     const replica: Replica<pb.Answer.$Properties, TicketMachine> = new Replica({
@@ -77,7 +77,7 @@ export class ReplicaRegistry {
         new TicketMachine({ group, store, range: rangeOf(store.meta), cache: cache.owner(halt), random }),
       epochChanged: (machine, meta) => machine.setRange(rangeOf(meta)),
     });
-    const proposals = new Proposals(replica, env, config.limits, gates);
+    const proposals = new Proposals(replica, env, config.limits, checks);
     replica.source = proposals;
     this.#proposals.set(group, proposals);
     return replica;

@@ -23,7 +23,7 @@ export interface PresentedCertificate {
   readonly distrusted?: true;
 }
 
-export interface GatePolicy {
+export interface TlsPolicy {
   readonly source: TlsSource;
   readonly minVersion: 'TLSv1.2' | 'TLSv1.3';
   /**
@@ -40,7 +40,7 @@ export interface GatePolicy {
   failed(from: string, why: string): void;
 }
 
-export interface GateEvents {
+export interface TlsEvents {
   welcome(socket: TLSSocket, shown: PresentedCertificate | undefined): void;
   /** The connection is rejected. Its first call should fail with the given error. */
   refuse(socket: Socket, error: RailkvError): void;
@@ -51,14 +51,14 @@ export interface GateEvents {
 const TLS_HANDSHAKE = 0x16;
 const HTTP2_PREFACE = 0x50; // the P of PRI * HTTP/2.0
 
-export class TlsGate {
+export class TlsTerminator {
   readonly #server: Server;
   /** The open, accepted connections that presented a certificate. */
   readonly #accepted = new Set<TLSSocket>();
 
   constructor(
-    private readonly policy: GatePolicy,
-    private readonly events: GateEvents,
+    private readonly policy: TlsPolicy,
+    private readonly events: TlsEvents,
     handshakeTimeoutMs: number,
   ) {
     this.#server = createServer({
@@ -164,7 +164,7 @@ export function formatPeer(socket: Pick<Socket, 'remoteAddress' | 'remotePort'>)
 const EXPIRED = 'has expired';
 const NOT_YET_VALID = 'is not valid yet';
 
-/** Whether the reason that `GatePolicy.unaccepted` receives depends on this machine's clock. */
+/** Whether the reason that `TlsPolicy.unaccepted` receives depends on this machine's clock. */
 export const isDateFault = (reason: string): boolean => reason === EXPIRED || reason === NOT_YET_VALID;
 
 function why(code: unknown): string {

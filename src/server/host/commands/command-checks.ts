@@ -20,9 +20,9 @@ import { levelNeeded } from '../../../store/tickets/commands/command-levels.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { siblingRoutes } from '../replica/siblings.js';
-import { appendRefusal, newDataRefusal, type SpaceView } from './space-gate.js';
+import { appendRefusal, newDataRefusal, type SpaceView } from './space-check.js';
 
-export class Gates {
+export class CommandChecks {
   constructor(
     private readonly node: NodeView & {
       readonly disk: SpaceView['disk'];

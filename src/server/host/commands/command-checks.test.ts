@@ -11,13 +11,13 @@ import {
 } from '../../../proto/versions.js';
 import type { PlacementView } from '../../../shard/placement-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
-import { Gates } from './gates.js';
+import { CommandChecks } from './command-checks.js';
 
-type GatesNode = ConstructorParameters<typeof Gates>[0];
+type CheckedNode = ConstructorParameters<typeof CommandChecks>[0];
 
-const knowing = (revision: number, level: number): Gates => {
+const knowing = (revision: number, level: number): CommandChecks => {
   const view = { revision, level } as PlacementView;
-  return new Gates({ config: { nodeId: 'n1' }, view } as unknown as GatesNode);
+  return new CommandChecks({ config: { nodeId: 'n1' }, view } as unknown as CheckedNode);
 };
 
 describe('a leader', () => {
@@ -33,12 +33,12 @@ describe('a leader', () => {
   });
 
   it('sells to buyers only if no payment is required, and waits until it knows that', () => {
-    const selling = (revision: number, sales: string, addresses: string[] = []): Gates =>
-      new Gates({
+    const selling = (revision: number, sales: string, addresses: string[] = []): CommandChecks =>
+      new CommandChecks({
         config: { nodeId: 'n1' },
         view: { revision, sales },
         outbox: { consumers: { addresses } },
-      } as unknown as GatesNode);
+      } as unknown as CheckedNode);
     const buyer = { role: 'buyer', seller: '' } as const;
     const buying = { purchase: {} };
     expect(selling(7, 'told').paymentBlocker(true, buyer, buying)).toBeUndefined();
@@ -107,7 +107,7 @@ describe('a leader', () => {
       raft: { configuration: { voters: ids } },
       members: new Map(ids.map((id) => [id, { node: `n${id}` }])),
     };
-    const gates = new Gates(node as unknown as GatesNode);
-    expect(gates.latestMs(replica as unknown as HostedReplica, 10)).toBe(latestMs);
+    const checks = new CommandChecks(node as unknown as CheckedNode);
+    expect(checks.latestMs(replica as unknown as HostedReplica, 10)).toBe(latestMs);
   });
 });

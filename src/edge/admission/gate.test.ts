@@ -1,7 +1,7 @@
 /** Offers requests to gates at fixed rates, in front of a model of a store, on a virtual clock. */
 import { expect, it } from 'vitest';
-import { VirtualClock } from '../../src/client/testing/virtual-clock.js';
-import { Gate, type GatePolicy } from '../../src/edge/admission/gate.js';
+import { VirtualClock } from '../../client/testing/virtual-clock.js';
+import { Gate, type GatePolicy } from './gate.js';
 
 const POLICY = { floor: 16, targetMs: 400, waitingMax: 128, waitMsMax: 1_000 };
 const STEP_MS = 50;

@@ -4,9 +4,9 @@
  */
 import type { Clock, Timer } from '../../../env/env.js';
 
-export class BatchGate {
+export class BatchBarrier {
   #waiting: (() => void)[] = [];
-  /** Undefined while the gate is idle. */
+  /** Undefined while the barrier is idle. */
   #interval: Timer | undefined;
   #isOpen = false;
 

@@ -1,10 +1,10 @@
 /**
- * The gate through which timers, frames and disk completions reach a process. A paused process gets them in order when it
+ * The queue through which timers, frames and disk completions reach a process. A paused process gets them in order when it
  * resumes, a slow one gets each with a delay, and a dead one gets none.
  */
 import type { VirtualTime } from './virtual-clock.js';
 
-export class Gate {
+export class RunQueue {
   #closed = false;
   #paused = false;
   /** The virtual time that each callback takes, in ms. 0 means no delay. */
