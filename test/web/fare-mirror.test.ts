@@ -116,9 +116,12 @@ class Scene {
 
   async pass(seconds: number): Promise<void> {
     for (let round = 0; round < 4 * seconds; round += 1) {
-      await this.mirror.refresh(() => {
-        this.counts.walks += 1;
-        return this.runs;
+      await this.mirror.refresh({
+        dates: () => [...new Set(this.runs.map(({ run }) => run.date))],
+        on: (date) => {
+          this.counts.walks += 1;
+          return this.runs.filter(({ run }) => run.date === date);
+        },
       });
       await this.clock.advance(250);
     }
@@ -156,8 +159,27 @@ it('equal tables are computed and sent once, without reading a run, although far
   await scene.pass(5);
   expect([scene.mirror.status, scene.amounts]).toEqual(['current', [100]]);
   // Each line has three kinds of day: Sundays, the days before them, and the rest.
-  expect(scene.counts).toEqual({ asked: 40, sent: 2, computed: 6, runReads: 0, walks: 2 });
+  expect(scene.counts).toEqual({
+    asked: 40,
+    sent: 2,
+    computed: 6,
+    runReads: 0,
+    walks: 2 * (3 + DATES.length),
+  });
   expect(new Set(scene.runs.map(({ fares }) => fares)).size).toBe(2);
+});
+
+it('a new run and its retries walk only its own date', async () => {
+  const scene = await new Scene().start(100);
+  await scene.pass(2);
+  Object.assign(scene.counts, { asked: 0, walks: 0 });
+  scene.lineDown = 'shore';
+  scene.runs.push(runOf('shore', DATES[3]!));
+  scene.mirror.invalidate(DATES[3]);
+  await scene.pass(2);
+  scene.lineDown = '';
+  await scene.pass(20);
+  expect([scene.amounts, scene.counts.asked, scene.counts.walks]).toEqual([[100], 3, 3]);
 });
 
 it('fares and rules stay while no service responds, and a restart reloads nothing', async () => {

@@ -81,6 +81,7 @@ export const webSchema = z
         changesPerBuyer: count(1),
         changesPerSeller: count(100),
         viewMemory: limit({ kind: 'size', default: 256 * 2 ** 20, min: 2 ** 20, max: 2 * 2 ** 30 }),
+        viewWait: limit({ kind: 'duration', default: 60_000, min: 1_000, max: 3_600_000 }),
         idle: limit({ kind: 'duration', default: 65_000, min: 1_000, max: 3_600_000 }),
       })
       .prefault({}),

@@ -3,7 +3,7 @@
  * the timetable. Such rows matter because, if a fixed fare has a mistyped station, the journey is silently priced by distance
  * instead.
  */
-import type { CallOptions, RailkvClient, RunDetail, RunSummary } from '../../client/index.js';
+import type { CallOptions, RailkvClient, RunDetail, RunKey } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';
 import { timedStops } from '../timetable/fares/fare-coverage.js';
 import { classKey } from './class-names.js';
@@ -50,45 +50,42 @@ export interface CheckOptions {
 
 const UNPRICED_MAX = 10_000;
 
-/** @throws RailkvError if the cluster does not respond */
-export async function checkFares(fares: Fares, runs: Runs, options: CheckOptions): Promise<FareReport> {
+export interface LineReport extends Pick<FareReport, 'journeys' | 'unpriced' | 'unpricedCount'> {
+  readonly classes: ReadonlySet<string>;
+  /** The number of runs that were checked. */
+  readonly runs: number;
+}
+
+/**
+ * Checks a run of every published train, including the suspended ones.
+ * @throws RailkvError if the cluster does not respond
+ */
+export function checkFares(fares: Fares, runs: Runs, options: CheckOptions): Promise<FareReport> {
+  const check = async (line: string): Promise<LineReport> =>
+    await checkLine(fares, plansOf(runs, await variantsOf(runs, line, options), options.call));
+  return checkLines(fares, check, options.progress);
+}
+
+/** Combines the reports of the lines that have fares. */
+export async function checkLines(
+  fares: Fares,
+  check: (line: string) => Promise<LineReport>,
+  progress?: CheckOptions['progress'],
+): Promise<FareReport> {
   const covered = fares.lines;
   const ids = fares.names.lines.map(({ line }) => line);
   const linesWithFares = ids.filter((id) => covered.has(id));
-  const classes = new Map<string, Set<string>>();
+  const classes = new Map<string, ReadonlySet<string>>();
   const unpriced: UnpricedJourney[] = [];
   let journeys = 0;
   let unpricedCount = 0;
   for (const [at, line] of linesWithFares.entries()) {
-    /**
-     * For each journey seen so far, whether it was reported as unpriced. A journey with a fare on one train may still lack one on
-     * another.
-     */
-    const seen = new Map<string, boolean>();
-    for await (const plan of plansOf(runs, line, options))
-      for (const journey of journeysOf(plan))
-        for (const className of journey.classes) {
-          classes.set(line, (classes.get(line) ?? new Set<string>()).add(className));
-          const { train, from, to } = journey;
-          const name = JSON.stringify([from.station, to.station, className]);
-          if (seen.get(name) === true) continue;
-          const quote = fares.quote(journey, className);
-          seen.set(name, quote.kind === 'missing' || quote.kind === 'conflict');
-          if (quote.kind === 'fare' || quote.kind === 'not-sold') continue;
-          unpricedCount += 1;
-          if (unpriced.length < UNPRICED_MAX)
-            unpriced.push({
-              line,
-              train,
-              from: from.name,
-              to: to.name,
-              class: className,
-              kind: quote.kind,
-              why: quote.why,
-            });
-        }
-    journeys += seen.size;
-    options.progress?.(at + 1, linesWithFares.length);
+    const report = await check(line);
+    classes.set(line, report.classes);
+    unpriced.push(...report.unpriced.slice(0, UNPRICED_MAX - unpriced.length));
+    unpricedCount += report.unpricedCount;
+    journeys += report.journeys;
+    progress?.(at + 1, linesWithFares.length);
   }
   return {
     linesWithFares,
@@ -100,16 +97,51 @@ export async function checkFares(fares: Fares, runs: Runs, options: CheckOptions
   };
 }
 
-/**
- * Yields one run of each train. Yields a further run for each variant of the train that has other termini or another number of
- * stops.
- */
-async function* plansOf(runs: Runs, line: string, { call, nowMs }: CheckOptions): AsyncGenerator<RunDetail> {
-  const variants = new Map<string, RunSummary['run']>();
+export async function checkLine(fares: Fares, plans: AsyncIterable<RunDetail>): Promise<LineReport> {
+  const classes = new Set<string>();
+  const unpriced: UnpricedJourney[] = [];
+  let unpricedCount = 0;
+  /**
+   * For each journey seen so far, whether it was reported as unpriced. A journey with a fare on one train may still lack one on
+   * another.
+   */
+  const seen = new Map<string, boolean>();
+  let runs = 0;
+  for await (const plan of plans) {
+    runs += 1;
+    for (const journey of journeysOf(plan))
+      for (const className of journey.classes) {
+        classes.add(className);
+        const { line, train, from, to } = journey;
+        const name = JSON.stringify([from.station, to.station, className]);
+        if (seen.get(name) === true) continue;
+        const quote = fares.quote(journey, className);
+        seen.set(name, quote.kind === 'missing' || quote.kind === 'conflict');
+        if (quote.kind === 'fare' || quote.kind === 'not-sold') continue;
+        unpricedCount += 1;
+        const { kind, why } = quote;
+        if (unpriced.length < UNPRICED_MAX)
+          unpriced.push({ line, train, from: from.name, to: to.name, class: className, kind, why });
+      }
+  }
+  return { classes, runs, journeys: seen.size, unpriced, unpricedCount };
+}
+
+/** Returns one run of each train, and a further run for each variant that has other termini or another number of stops. */
+async function variantsOf(runs: Runs, line: string, { call, nowMs }: CheckOptions): Promise<RunKey[]> {
+  const variants = new Map<string, RunKey>();
   for await (const { run, fromName, toName, stops, closedStops, arrivalMs } of runs.runs(line, call))
     if (arrivalMs > nowMs)
       variants.set(JSON.stringify([run.train, fromName, toName, stops, closedStops]), run);
-  for (const run of variants.values())
+  return [...variants.values()];
+}
+
+export async function* plansOf(
+  runs: Pick<Runs, 'run'>,
+  keys: readonly RunKey[],
+  call?: CallOptions,
+): AsyncGenerator<RunDetail> {
+  for (const run of keys)
     try {
       yield await runs.run(run, { ...call, read: 'stale' });
     } catch (error) {
@@ -132,7 +164,7 @@ function* journeysOf({
         yield { line, train, from, to, classes };
 }
 
-/** @param classes The classes of each line. A line without runs is absent, so no class is reported as unknown on it. */
+/** @param classes The classes of each line. A line without runs has none, so no class is reported as unknown on it. */
 function unmatchedRows(
   { table, names }: Fares,
   classes: ReadonlyMap<string, ReadonlySet<string>>,

@@ -7,10 +7,21 @@ import type { Clock, Logger } from '../../../env/env.js';
 import { PeriodicTask } from '../../../env/periodic-task.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { plural } from '../../../text/format.js';
-import { checkFares, describeUnpriced, type FareReport, type Runs } from '../../fares/check-fares.js';
+import {
+  checkLine,
+  checkLines,
+  describeUnpriced,
+  type FareReport,
+  type LineReport,
+  plansOf,
+  type Runs,
+  type UnpricedJourney,
+} from '../../fares/check-fares.js';
 import type { FareTable } from '../../fares/fare-table.js';
+import type { Fares } from '../../fares/fares.js';
 import type { Catalogue } from '../../fares/timetable-names.js';
 import type { Fault, HasFaults, Worker } from '../services.js';
+import type { LineSchedules } from './line-schedules.js';
 import type { Pricing } from './pricing.js';
 import type { Tariff } from './tariff.js';
 
@@ -19,9 +30,19 @@ const PAUSE_MS_MAX = 60_000;
 /** The pause after a check is at least this many times its duration, so that a large timetable does not keep the nodes busy. */
 const IDLE_FACTOR = 20;
 const EXAMPLES = 3;
+/** A line with unchanged schedules is checked again after this long, because the schedules do not show a change of coaches. */
+const REPORT_MS = 3_600_000;
+
+interface CheckedLine {
+  /** Identifies the fares and the runs that were checked. */
+  readonly key: string;
+  readonly untilMs: number;
+  readonly report: LineReport;
+}
 
 export interface FareWatchParts {
-  readonly tickets: Catalogue & Runs;
+  readonly tickets: Catalogue & Pick<Runs, 'run'>;
+  readonly schedules: LineSchedules;
   readonly pricing: Pricing;
   readonly tariff: () => Tariff;
   readonly clock: Clock;
@@ -32,6 +53,7 @@ export class FareWatch implements Worker, HasFaults {
   #faults: readonly Fault[] = [];
   readonly #poller: PeriodicTask;
   #checked: { readonly table: FareTable; readonly lines: number } | undefined;
+  readonly #lines = new Map<string, CheckedLine>();
   #changedMs = 0;
   #dueMs = 0;
 
@@ -68,11 +90,13 @@ export class FareWatch implements Worker, HasFaults {
     const { fares: table, isSample } = tariff();
     const lines = (await tickets.lines()).length;
     const beganMs = clock.monotonicMs();
+    if (this.#checked?.table !== table) this.#lines.clear();
     if (this.#checked?.table !== table || this.#checked.lines !== lines) this.#changedMs = beganMs;
     else if (beganMs < this.#dueMs) return;
     this.#checked = { table, lines };
     try {
-      const report = await checkFares(await pricing.refresh(table), tickets, { nowMs: clock.wallMs() });
+      const fares = await pricing.refresh(table);
+      const report = await checkLines(fares, (line) => this.#checkLine(fares, line));
       // Fare rows that match no train are not a fault before the first import, or if they belong to the sample fares, whose
       // timetable may not have been imported.
       this.#report(faultsOf(lines === 0 || isSample === true ? { ...report, unmatchedRows: [] } : report));
@@ -83,6 +107,24 @@ export class FareWatch implements Worker, HasFaults {
     }
   }
 
+  /** Checks the last run of each schedule, so that the cost does not grow with the dates. An unchanged line reads no run. */
+  async #checkLine(fares: Fares, line: string): Promise<LineReport> {
+    const { tickets, schedules, clock } = this.parts;
+    const current = (await schedules.read(line, {})).filter(
+      ({ dayStartsMs, stops }) =>
+        (dayStartsMs.at(-1) ?? 0) + 1_000 * (stops.at(-1)?.arrivalS ?? 0) > clock.wallMs(),
+    );
+    const runs = current.map(({ train, dates }) => ({ line, train, date: dates.at(-1)! }));
+    const key = JSON.stringify([fares.hash, runs, current.map(({ id }) => id)]);
+    const known = this.#lines.get(line);
+    if (known?.key === key && clock.monotonicMs() < known.untilMs) return known.report;
+    const whole = await checkLine(fares, plansOf(tickets, runs));
+    const report = { ...whole, unpriced: examplesOf(whole.unpriced) };
+    if (whole.runs === runs.length)
+      this.#lines.set(line, { key, untilMs: clock.monotonicMs() + REPORT_MS, report });
+    return report;
+  }
+
   #report(faults: readonly Fault[]): void {
     for (const { kind, cause } of faults)
       if (!this.#faults.some((known) => known.cause === cause))
@@ -90,6 +132,12 @@ export class FareWatch implements Worker, HasFaults {
     this.#faults = faults;
   }
 }
+
+const examplesOf = (unpriced: readonly UnpricedJourney[]): UnpricedJourney[] =>
+  [
+    ...unpriced.filter(({ kind }) => kind === 'conflict'),
+    ...unpriced.filter(({ kind }) => kind !== 'conflict'),
+  ].slice(0, EXAMPLES);
 
 function faultsOf({ unmatchedRows, unpriced, unpricedCount }: FareReport): readonly Fault[] {
   const faults: Fault[] = [];
@@ -102,13 +150,9 @@ function faultsOf({ unmatchedRows, unpriced, unpricedCount }: FareReport): reado
     });
   }
   if (unpricedCount > 0) {
-    const conflictsFirst = [
-      ...unpriced.filter(({ kind }) => kind === 'conflict'),
-      ...unpriced.filter(({ kind }) => kind !== 'conflict'),
-    ];
     faults.push({
       kind: 'fares-missing',
-      cause: `${plural(unpricedCount, 'journey')} cannot be sold for lack of one clear fare: ${conflictsFirst.slice(0, EXAMPLES).map(describeUnpriced).join('; ')}`,
+      cause: `${plural(unpricedCount, 'journey')} cannot be sold for lack of one clear fare: ${examplesOf(unpriced).map(describeUnpriced).join('; ')}`,
       next: 'list the journeys with railkv fares check, and give each a fare, or "-" if it is not for sale',
     });
   }

@@ -23,12 +23,15 @@ export class LineSchedules {
   /** @returns undefined unless the last read of the line listed the run with this schedule */
   find({ line, train, date }: RunKey, id: string): DatedSchedule | undefined {
     const schedule = this.#lines.get(line)?.schedules.get(`${id} ${train}`);
-    const dayStartMs = schedule?.dayStartsMs[schedule.dates.indexOf(date)];
+    const dayStartMs = schedule?.dayStartsMs[positionOf(date, schedule.dates)];
     return schedule === undefined || dayStartMs === undefined ? undefined : { schedule, dayStartMs };
   }
 
-  /** @throws RailkvError if the line does not exist or does not respond */
-  async read(line: string, call: CallOptions): Promise<void> {
+  /**
+   * Returns the line's schedules. Only the pages that have changed are transferred.
+   * @throws RailkvError if the line does not exist or does not respond
+   */
+  async read(line: string, call: CallOptions): Promise<readonly TrainSchedule[]> {
     const pages = await this.source.timetable(line, { ...call, known: this.#lines.get(line)?.pages ?? [] });
     const all = pages.flatMap(({ schedules }) => schedules);
     if (all.length === 0) this.#lines.delete(line);
@@ -37,5 +40,17 @@ export class LineSchedules {
         pages,
         schedules: new Map(all.map((each) => [`${each.id} ${each.train}`, each])),
       });
+    return all;
   }
+}
+
+/** Finds a date among sorted dates by binary search. Returns -1 if it is absent. */
+function positionOf(date: string, dates: readonly string[]): number {
+  let [low, high] = [0, dates.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (dates[middle]! < date) low = middle + 1;
+    else high = middle;
+  }
+  return dates[low] === date ? low : -1;
 }

@@ -96,10 +96,11 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
   constructor(private readonly options: OrdersOptions) {
     const { railkv, tariff, clock, log } = options;
     const pricing = new Pricing(railkv.tickets, tariff().isSample);
-    this.#fareWatch = new FareWatch({ tickets: railkv.tickets, pricing, tariff, clock, log });
+    const schedules = new LineSchedules(railkv.itineraries);
+    this.#fareWatch = new FareWatch({ tickets: railkv.tickets, schedules, pricing, tariff, clock, log });
     const plans = new RunPlans(railkv.tickets, clock);
     this.#quotes = new FareQuotes(plans, pricing);
-    this.#tables = new FareTables(new LineSchedules(railkv.itineraries), plans, pricing, clock);
+    this.#tables = new FareTables(schedules, plans, pricing, clock);
     this.#listed = new BuyerOrders(railkv.kv);
     const soldOut = new SoldOutJourneys(railkv.tickets);
     this.#admission = new OrderAdmission(soldOut, () => options.payments.confirmations, clock);

@@ -1,10 +1,11 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { VirtualClock } from '../../../client/testing/virtual-clock.js';
 import { silentLogger } from '../../../env/env.js';
 import type { FareTable } from '../../fares/fare-table.js';
 import { FakeTimetable } from '../../fares/testing/fare-fixtures.js';
 import { DEFAULT_RULES } from '../../sales/rules/rules.js';
 import { FareWatch } from './fare-watch.js';
+import { LineSchedules } from './line-schedules.js';
 import { Pricing } from './pricing.js';
 import type { Plan } from './run-plans.js';
 
@@ -42,14 +43,43 @@ it('a failed lookup fails its order, and the next order tries again', async () =
   expect((await pricing.faresFor(TABLE, planOf('lake', 'ELM'))).table).toBe(TABLE);
 });
 
+function startWatch(isSample: boolean, dates = ['2030-01-01']) {
+  const [tickets, clock] = [new FakeTimetable(), new VirtualClock()];
+  const tariff = () => ({ fares: TABLE, rules: DEFAULT_RULES, isSample });
+  const train = { train: 'T1', stops: [], timezone: 'UTC', dates };
+  const schedules = new LineSchedules({
+    timetable: async (line) => [
+      { hash: '', schedules: [{ ...train, line, dayStartsMs: dates.map(Date.parse) }] },
+    ],
+  });
+  const watch = new FareWatch({
+    tickets,
+    schedules,
+    pricing: new Pricing(tickets),
+    tariff,
+    clock,
+    log: silentLogger,
+  });
+  watch.start();
+  return { tickets, clock, watch };
+}
+
+it('the periodic check reads one run of a schedule, and none while the timetable is unchanged', async () => {
+  const dates = ['2030-01-01', '2030-01-02'];
+  const { tickets, clock, watch } = startWatch(false, dates);
+  const reads = vi.spyOn(tickets, 'run');
+  await clock.advance(300_000);
+  dates.push('2030-01-03');
+  await clock.advance(300_000);
+  expect(reads.mock.calls.map(([{ date }]) => date)).toEqual(['2030-01-02', '2030-01-03']);
+  await watch.stop();
+});
+
 it.each([
   [false, ['fares-unmatched', 'fares-missing']],
   [true, ['fares-missing']],
 ])('the service reports mismatches until the timetable matches (sample: %s)', async (isSample, kinds) => {
-  const [tickets, clock] = [new FakeTimetable(), new VirtualClock()];
-  const tariff = () => ({ fares: TABLE, rules: DEFAULT_RULES, isSample });
-  const watch = new FareWatch({ tickets, pricing: new Pricing(tickets), tariff, clock, log: silentLogger });
-  watch.start();
+  const { tickets, clock, watch } = startWatch(isSample);
   await clock.advance(5_000);
   expect(watch.faults().map(({ kind }) => kind)).toEqual(kinds);
   tickets.stationsOf['shore'] = SHORE;

@@ -70,7 +70,11 @@ export interface GatewayOptions extends IdentitySettings {
   readonly certificate: (() => ServerCertificate) | undefined;
   readonly brand?: Brand | undefined;
   readonly trustedProxies: readonly string[];
-  readonly limits: ListenerLimits & IdentitySettings['limits'] & { readonly viewMemory?: number | undefined };
+  readonly limits: ListenerLimits &
+    IdentitySettings['limits'] & {
+      readonly viewMemory?: number | undefined;
+      readonly viewWait?: number | undefined;
+    };
 }
 
 export interface RunningGateway {
@@ -214,7 +218,7 @@ class GatewayRun {
     const blocker = (): Refusal | undefined => (watch.notReady === undefined ? undefined : NO_CLUSTER);
     const { identity, auth } = shopIdentity(gateway, this.options);
     this.#view = new SearchView(gateway, this.options.limits.viewMemory);
-    this.#viewLoaded = this.#view.start();
+    this.#viewLoaded = this.#view.start(this.options.limits.viewWait);
     const catalogue = new Catalogue(gateway, this.#view);
     registerViewMetrics(catalogue, this.#metrics.registry);
     const sales = new Sales(gateway, catalogue, (name) => this.#metrics.shed(name));

@@ -1,5 +1,6 @@
 /** Reads from the nodes and the services the data that the view lacks. All reads share one budget, and equal ones share their result for a second. */
 import {
+  type Offer,
   RailkvError,
   type ReadCallOptions,
   type Room,
@@ -9,7 +10,9 @@ import {
   type Station,
   type StationLines,
   type Trip,
+  type TripFares,
 } from '../../../client/index.js';
+import { pairAt } from '../../../proto/stop-pairs.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { offerIdOf } from '../../sales/ids.js';
 import { type LineDates, lineDates } from '../../sales/search/no-trains.js';
@@ -61,7 +64,9 @@ export class DirectReads {
     });
     this.#sources = {
       railkv,
-      fares: async (offers) => (await railkv.orders.fares(offers, SERVICE_CALL).catch(ignoreRefusal)) ?? [],
+      fares: async (offers) =>
+        (await railkv.orders.fares(offers, SERVICE_CALL).catch(ignoreRefusal)) ??
+        offers.map((offer) => this.#faresInView(offer)),
       rooms: () => view.rooms.list,
       call: SUPPLEMENT,
       datesOf: (line) => this.#datesOf(line),
@@ -143,6 +148,12 @@ export class DirectReads {
       list: await read(),
     }));
     return { ...list, ageMs: list.ageMs + Math.ceil(clock.monotonicMs() - readMs) };
+  }
+
+  /** The plan must be the same, because an amendment can renumber the stops. */
+  #faresInView({ run, from, to, planVersion = 0 }: Offer): TripFares | undefined {
+    const live = this.view.find(run);
+    return live?.planVersion === planVersion ? live.fares?.table[pairAt(from.stop, to.stop)] : undefined;
   }
 
   /** The view is preferred, because a node would have to list all runs of the line. */

@@ -22,7 +22,7 @@ const CHECK_CALL = { timeoutMs: 2_000 } as const;
 /** Services that have just started can miss a few checks, so only this many in a row show that they are away. */
 const FAILED_CHECKS_MAX = 4;
 const LOAD_CALL = { timeoutMs: 8_000 } as const;
-/** A round sends one request at a time, and begins none after this time or this many runs. */
+/** A round sends one request at a time, and begins none after this time. It walks no further date once it has this many runs. */
 const ROUND_MS = 1_000;
 const ROUND_RUNS_MAX = 16_384;
 /** The backoff of a run that got no table. It keeps a line that does not respond from holding up the others. */
@@ -34,6 +34,8 @@ const DISTINCT_FARES_MAX = 50_000;
 const TABLE_BYTES = 256;
 const CELL_BYTES = 8;
 const FARE_BYTES = 512;
+/** Unused tables are released when the tables have grown by this factor, because finding them takes a walk over all runs. */
+const RELEASE_GROWTH = 1.5;
 
 export interface RunFares {
   /** The fares of each journey, by `pairAt`. Equal tables are one object. */
@@ -48,6 +50,13 @@ export interface PricedRun {
   readonly planVersion: number;
   readonly state: RunAvailability;
   fares: RunFares | undefined;
+}
+
+export interface DatedRuns {
+  /** Returns the dates of origin, the most urgent first. */
+  dates(): readonly string[];
+  /** Returns the runs of a date that can have a table. */
+  on(date: string): Iterable<PricedRun>;
 }
 
 export class FareMirror {
@@ -65,8 +74,11 @@ export class FareMirror {
   #checkDueMs = -Infinity;
   /** When the runs are walked next. It is -Infinity while work is left, and Infinity if every run has a current table. */
   #walkDueMs = -Infinity;
+  /** When each date is walked next. A date without an entry is due. */
+  readonly #dateDueMs = new Map<string, number>();
   #isLoading = false;
   #tableBytes = 0;
+  #usedBytes = 0;
 
   constructor(private readonly gateway: Pick<Gateway, 'railkv' | 'clock' | 'log'>) {}
 
@@ -91,26 +103,25 @@ export class FareMirror {
     return this.#issuers.transferRules;
   }
 
-  /** The estimated size in memory. The tables of dropped runs are released by the next walk. */
+  /** The estimated size in memory, including the unused tables that have not been released yet. */
   get bytes(): number {
     return this.#tableBytes + FARE_BYTES * this.#distinct.size;
   }
 
-  /** Makes the next round walk the runs. Call it when the view has gained runs. */
-  invalidate(): void {
+  /** Makes the next round walk the runs of one date, or of all dates. Call it when the view has gained runs. */
+  invalidate(date?: string): void {
+    if (date === undefined) this.#dateDueMs.clear();
+    else this.#dateDueMs.delete(date);
     this.#walkDueMs = -Infinity;
   }
 
-  /**
-   * Runs one background round, which never rejects. Rounds must not overlap.
-   * @param runs Returns all runs that can have a table, the most urgent first.
-   */
-  async refresh(runs: () => Iterable<PricedRun>): Promise<void> {
+  /** Runs one background round, which never rejects. Rounds must not overlap. */
+  async refresh(runs: DatedRuns): Promise<void> {
     const { clock } = this.gateway;
     if (clock.monotonicMs() >= this.#checkDueMs) await this.#check();
     if (this.#contact !== 'responding' || clock.monotonicMs() < this.#walkDueMs) return;
     this.#isLoading = this.#walkDueMs === -Infinity;
-    const wanted = this.#walk(runs());
+    const wanted = this.#walk(runs);
     const endMs = clock.monotonicMs() + ROUND_MS;
     while (wanted.length > 0 && clock.monotonicMs() < endMs) {
       const batch = this.#batchOf(wanted);
@@ -121,7 +132,9 @@ export class FareMirror {
       }
       wanted.splice(0, answered);
     }
-    if (wanted.length > 0) this.invalidate();
+    for (const { run } of wanted) this.invalidate(run.date);
+    if (this.#walkDueMs > -Infinity && this.#tableBytes > RELEASE_GROWTH * this.#usedBytes)
+      this.#release(runs);
     this.#isLoading = false;
   }
 
@@ -154,31 +167,46 @@ export class FareMirror {
     }
   }
 
-  /** Returns the runs to load in this round, and releases the tables that no run has. */
-  #walk(runs: Iterable<PricedRun>): PricedRun[] {
+  /** Returns the runs to load in this round, from the dates that are due. */
+  #walk(runs: DatedRuns): PricedRun[] {
     const nowMs = this.gateway.clock.monotonicMs();
     const [wanted, retried]: [PricedRun[], PricedRun[]] = [[], []];
-    const used = new Set<RunFares['table']>();
-    this.#walkDueMs = Infinity;
-    for (const run of runs) {
-      if (run.fares !== undefined) used.add(run.fares.table);
-      if (run.fares !== undefined && this.#issuers.isInForce(run.fares.edition)) continue;
-      const retry = this.#retries.get(run);
-      if (retry !== undefined && retry.dueMs > nowMs) this.#walkBy(retry.dueMs);
-      else if (wanted.length + retried.length === ROUND_RUNS_MAX) this.invalidate();
-      else (retry === undefined ? wanted : retried).push(run);
+    const before = new Map(this.#dateDueMs);
+    this.#dateDueMs.clear();
+    for (const date of runs.dates()) {
+      const dueMs = before.get(date) ?? -Infinity;
+      const isWalked = dueMs <= nowMs && wanted.length < ROUND_RUNS_MAX;
+      this.#dateDueMs.set(date, isWalked ? Infinity : dueMs);
+      for (const run of isWalked ? runs.on(date) : []) {
+        if (run.fares !== undefined && this.#issuers.isInForce(run.fares.edition)) continue;
+        const retry = this.#retries.get(run);
+        if (retry === undefined) wanted.push(run);
+        else if (retry.dueMs <= nowMs && retried.length < ROUND_RUNS_MAX) retried.push(run);
+        else this.#walkBy(date, retry.dueMs);
+      }
     }
-    for (const index of [this.#byHash, this.#bySchedule])
-      for (const [key, { table }] of index) if (!used.has(table)) index.delete(key);
-    this.#tableBytes = [...used].reduce((sum, table) => sum + bytesOf(table), 0);
+    this.#walkDueMs = Math.min(...this.#dateDueMs.values());
     return [...wanted, ...retried.sort((a, b) => this.#retries.get(a)!.dueMs - this.#retries.get(b)!.dueMs)];
   }
 
-  /** Services of release 0.5 fail a whole request if one line does not respond, so a retry asks them for one line only. */
-  #batchOf(wanted: readonly PricedRun[]): PricedRun[] {
+  /** Releases the tables that no run has. */
+  #release(runs: DatedRuns): void {
+    const used = new Set<RunFares['table']>();
+    for (const date of runs.dates()) for (const { fares } of runs.on(date)) if (fares) used.add(fares.table);
+    for (const index of [this.#byHash, this.#bySchedule])
+      for (const [key, { table }] of index) if (!used.has(table)) index.delete(key);
+    this.#usedBytes = [...used].reduce((sum, table) => sum + bytesOf(table), 0);
+    this.#tableBytes = this.#usedBytes;
+  }
+
+  /** Services of release 0.5 fail a whole request if one line does not respond, so a retry asks them for one line only, whose runs move to the front. */
+  #batchOf(wanted: PricedRun[]): PricedRun[] {
     if (this.#issuers.allHaveHashes) return wanted.slice(0, SCHEDULED_FARE_TABLES_MAX);
+    const { line } = wanted[0]!.run;
+    if (this.#retries.has(wanted[0]!))
+      wanted.sort((a, b) => Number(b.run.line === line) - Number(a.run.line === line));
     const batch = wanted.slice(0, FARE_TABLES_MAX);
-    const end = batch.findIndex((each) => this.#retries.has(each) && each.run.line !== batch[0]!.run.line);
+    const end = batch.findIndex((each) => this.#retries.has(each) && each.run.line !== line);
     return end < 0 ? batch : batch.slice(0, end);
   }
 
@@ -240,10 +268,11 @@ export class FareMirror {
     const waitMs = before === undefined ? RETRY_MS_MIN : Math.min(RETRY_MS_MAX, 2 * before.waitMs);
     const dueMs = this.gateway.clock.monotonicMs() + waitMs;
     this.#retries.set(run, { dueMs, waitMs });
-    this.#walkBy(dueMs);
+    this.#walkBy(run.run.date, dueMs);
   }
 
-  #walkBy(dueMs: number): void {
+  #walkBy(date: string, dueMs: number): void {
+    this.#dateDueMs.set(date, Math.min(this.#dateDueMs.get(date) ?? -Infinity, dueMs));
     this.#walkDueMs = Math.min(this.#walkDueMs, dueMs);
   }
 

@@ -93,13 +93,16 @@ describe('a gateway', () => {
     expect(await isInView('2027-02-01')).toBe(true);
   });
 
-  it('is ready after a minute at the latest, although no node responds', async () => {
+  it.each([
+    [60, undefined],
+    [90, 90_000],
+  ])('is ready after %i s at the latest, although no node responds', async (seconds, waitMs) => {
     world = await SearchWorld.start(1);
     const { cluster, gateway } = world.sim;
     for (const { id } of cluster.nodes) cluster.network.cut(CLIENTS, id);
     const sinceMs = gateway.clock.monotonicMs();
-    await world.restartGateway();
-    expect(Math.ceil((gateway.clock.monotonicMs() - sinceMs) / 1_000)).toBe(60);
+    await world.sim.drive(world.sim.newView().start(waitMs));
+    expect(Math.ceil((gateway.clock.monotonicMs() - sinceMs) / 1_000)).toBe(seconds);
   });
 
   it.each(['timetable', 'availability'] as const)(
@@ -161,8 +164,26 @@ describe('a gateway', () => {
     );
   });
 
-  it('answers from its view throughout a split', async () => {
+  const stopServices = (): void => {
+    for (const method of ['fares', 'fareTables'] as const)
+      vi.spyOn(world.sim.services.orders, method).mockRejectedValue(new RailkvError('SERVER_BUSY', 'busy'));
+  };
+
+  it('keeps the other prices of a list if a train is published while the services are down', async () => {
     world = await SearchWorld.start(1);
+    const prices = async () =>
+      (await world.sim.sales.search(QUERY)).offers.map(({ run, fares }) => ({ train: run.train, fares }));
+    const before = await prices();
+    expect(before[0]?.fares).toBeDefined();
+    stopServices();
+    await world.publish({ line: 'east', train: 'new', date: QUERY.date }, [...'AC'], 36_000);
+    await world.sleep(2_000);
+    expect(new Set(await prices())).toEqual(new Set([...before, { train: 'new' }]));
+  });
+
+  it.each(['up', 'down'])('answers from its view throughout a split, with the services %s', async (state) => {
+    world = await SearchWorld.start(1);
+    if (state === 'down') stopServices();
     const { cluster } = world.sim.railway;
     const [key, before] = [trainKey('east', 'T'), await trains()];
     const [route] = await cluster.routes({ keys: [key] });

@@ -10,7 +10,8 @@ import { isCalendarDate } from '../../../text/dates.js';
 import { type CachedTimetable, TimetableCache } from '../../sales/timetable/timetable-cache.js';
 import type { Gateway } from '../gateway.js';
 import { orUndefined } from './background-read.js';
-import { FareMirror } from './fare-mirror.js';
+import { FareHandover } from './fare-handover.js';
+import { type DatedRuns, FareMirror } from './fare-mirror.js';
 import { type FollowedDate, FollowedDates } from './followed-dates.js';
 import { hasTables, type LineRuns, type LiveRun, TravelDate } from './line-runs.js';
 import type { Present } from './live-offer.js';
@@ -20,8 +21,10 @@ import { TimetableIndex } from './timetable-index.js';
 const BYTES_DEFAULT = 256 * 1_024 * 1_024;
 const POLL_MS = 250;
 const ROOMS = { everyMs: 500, timeoutMs: 2_000 } as const;
-/** A gateway is ready after this long, even if its first dates have not loaded. */
-export const START_MS_MAX = 60_000;
+/** By default, a gateway is ready after this long, even if its first dates have not loaded. */
+const START_MS_DEFAULT = 60_000;
+/** While dates load, the other dates are checked for runs without fares only this often. */
+const ALL_FARES_MS = 10_000;
 /** The start waits this long for lines whose timetable cannot be read. */
 const UNREAD_LINES_MS = 20_000;
 /** The start gives up on at most this share of the lines. If more fail, the nodes are probably still starting. */
@@ -52,15 +55,18 @@ export class SearchView {
   readonly #timetables: TimetableCache;
   readonly #dates: FollowedDates;
   readonly #seats: SeatMirror;
+  readonly #handover: FareHandover;
   readonly #tasks: readonly PeriodicTask[];
   readonly #days = new LRUCache<string, TravelDate>({
     max: AVAILABILITY_MAX.dates,
     memoMethod: (date) => new TravelDate(date),
   });
+  #loadingDates: readonly FollowedDate[] = [];
+  #allFaresDueMs = Infinity;
   #timetableReadMs = -Infinity;
   #timetableChangedMs = -Infinity;
   /** Defined until the first dates have loaded. */
-  #starting: { readonly sinceMs: number; readonly end: () => void } | undefined;
+  #starting: { readonly sinceMs: number; readonly waitMs: number; readonly end: () => void } | undefined;
 
   /** @param bytesMax The limit on the memory of the runs. */
   constructor(
@@ -72,23 +78,28 @@ export class SearchView {
     this.#timetables = new TimetableCache(railkv, gateway);
     this.#dates = new FollowedDates(clock, bytesMax);
     this.#seats = new SeatMirror(gateway, this.#dates, this.#timetables, {
-      runAdded: () => this.fares.invalidate(),
+      runAdded: (date?: string) => (date === undefined ? this.#runAdded() : this.fares.invalidate(date)),
       timetableChanged: () => {
         this.#timetableChangedMs = clock.monotonicMs();
       },
     });
+    this.#handover = new FareHandover(this.#seats.groups, this.#dates);
+    const runs: DatedRuns = {
+      dates: () => this.#dates.all.map(({ date }) => date),
+      on: (date) => this.#runsOn(date),
+    };
     this.#tasks = [
       new PeriodicTask(clock, POLL_MS, () => this.#refreshTimetable()),
       new PeriodicTask(clock, POLL_MS, () => this.#refreshSeats()),
-      new PeriodicTask(clock, POLL_MS, () => this.fares.refresh(() => this.#runs())),
+      new PeriodicTask(clock, POLL_MS, () => this.fares.refresh(runs)),
       new PeriodicTask(clock, ROOMS.everyMs, () => this.#refreshRooms()),
     ];
   }
 
-  /** Resolves once the nearest dates have loaded with their fares, and after START_MS_MAX at the latest. */
-  start(): Promise<void> {
+  /** Resolves once the nearest dates have loaded with their fares, and after `waitMs` at the latest. */
+  start(waitMs = START_MS_DEFAULT): Promise<void> {
     return new Promise((end) => {
-      this.#starting = { sinceMs: this.gateway.clock.monotonicMs(), end };
+      this.#starting = { sinceMs: this.gateway.clock.monotonicMs(), waitMs, end };
       for (const task of this.#tasks) task.start({ immediately: true });
     });
   }
@@ -185,10 +196,12 @@ export class SearchView {
     if (timetable !== undefined)
       this.#dates.update(timetable.index, this.#seats, this.#starting !== undefined);
     this.#seats.poll(timetable?.lines ?? []);
+    this.#handover.update(timetable?.lines ?? []);
+    this.#trackLoading();
     if (this.#starting === undefined) return;
     const elapsedMs = Math.round(this.gateway.clock.monotonicMs() - this.#starting.sinceMs);
     const isLoaded = this.#isLoaded(elapsedMs);
-    if (!isLoaded && elapsedMs + POLL_MS < START_MS_MAX) return;
+    if (!isLoaded && elapsedMs + POLL_MS < this.#starting.waitMs) return;
     if (isLoaded) this.gateway.log.info({ ...this.status, elapsedMs }, 'view loaded');
     else
       this.gateway.log.warn({ ...this.status, elapsedMs }, 'view is still loading, reporting ready anyway');
@@ -209,10 +222,23 @@ export class SearchView {
     return this.#dates.isFull(seats.bytes) || !this.#dates.all.some((date) => seats.isLoading(date));
   }
 
-  *#runs(): Generator<LiveRun> {
-    for (const { date } of this.#dates.all)
-      for (const { lines } of this.#seats.groups.all)
-        for (const runs of lines.values()) yield* runs.on(date).filter(hasTables);
+  /** A run of an unknown date most probably belongs to a date that is loading. */
+  #runAdded(): void {
+    for (const { date } of this.#loadingDates) this.fares.invalidate(date);
+    this.#allFaresDueMs = Math.min(this.#allFaresDueMs, this.gateway.clock.monotonicMs() + ALL_FARES_MS);
+  }
+
+  #trackLoading(): void {
+    this.#loadingDates = this.#dates.all.filter((date) => this.#seats.isLoading(date));
+    const delayMs = this.#allFaresDueMs - this.gateway.clock.monotonicMs();
+    if (delayMs === Infinity || (delayMs > 0 && this.#loadingDates.length > 0)) return;
+    this.#allFaresDueMs = Infinity;
+    this.fares.invalidate();
+  }
+
+  *#runsOn(date: string): Generator<LiveRun> {
+    for (const { lines } of this.#seats.groups.all)
+      for (const runs of lines.values()) yield* runs.on(date).filter(hasTables);
   }
 
   async #refreshRooms(): Promise<void> {
