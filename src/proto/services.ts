@@ -68,25 +68,28 @@ export type ServedAll<Methods extends Readonly<Record<string, Codecs>>> = {
 export type ServedEncoded<Method extends Codecs> = (...call: Parameters<Served<Method>>) => Promise<Buffer>;
 
 /**
- * The priority class of a request, from the first to be shed to the one that is never shed.
+ * The class of a request. Gateways, services and nodes share these names, and each has its own priorities (docs/overload.md).
+ * - `publish`: the publication of a run. It is admitted like a sale, and then delayed while the node is selling.
  * - `bulk`: a read of a whole line or date. It is delayed while the node is selling.
  * - `wait`: a read that may wait for a change. It is admitted like a query but not counted, because it uses no CPU while it waits.
  * - `query`: a search or a scan. Queries may fill only four fifths of the limit, so that sales continue during a flood of queries.
  * - `poll`: a gateway's request for the seats that have changed.
  * - `read`: a read of one run, order or key, such as a sale needs.
+ * - `sold-out`: an order for seats that look sold out. The leader still decides it.
  * - `sale`: a command that takes seats or adds work.
  * - `route`: a lookup of nodes or routes. It is rate-limited like a query but never shed, because a client needs it before it can
  *   send a `settle` request. It is not counted, so that lookups that wait for group 0 cannot displace sales.
  * - `settle`: a command that frees resources or resolves an unknown outcome. It is counted but never rejected.
  */
-export type Work = 'bulk' | 'wait' | 'query' | 'poll' | 'read' | 'sale' | 'route' | 'settle';
+export type Work = ReadWork | 'publish' | 'sold-out' | 'sale' | 'route' | 'settle';
+type ReadWork = 'bulk' | 'wait' | 'query' | 'poll' | 'read';
 
 export interface RpcRules {
   readonly roles: Roles;
   /** Set if each call is recorded in the audit log, with its result. */
   readonly audited?: true;
-  /** The method's class at a node. The default is `settle`, because an overloaded cluster must stay manageable. */
-  readonly work?: Work;
+  /** `carried` means that each command or call inside the request has its own class, which `workOfCall` finds. */
+  readonly work: Work | 'carried';
   /**
    * Set if the method also travels in the batches of Tickets.QueryStream or Calls.Stream. It is `personal` if the response depends on
    * the caller. A method with large responses is not batched, because it would block the responses behind it.
@@ -129,46 +132,41 @@ const serverStream = ofShape('serverStream');
 const bidi = ofShape('bidi');
 
 /** Returns a variant of a method for a handler whose responses are already encoded. */
-export const withEncodedResponse = <Req, DReq extends Req, Res, DRes extends Res>({
-  path,
-  requestStream,
-  responseStream,
-  requestSerialize,
-  requestDeserialize,
-}: Method<Req, DReq, Res, DRes>): Method<Req, DReq, Buffer, Buffer> => ({
-  path,
-  requestStream,
-  responseStream,
-  requestSerialize,
-  requestDeserialize,
+export const withEncodedResponse = <Req, DReq extends Req, Res, DRes extends Res>(
+  method: Method<Req, DReq, Res, DRes> & RpcRules,
+): Method<Req, DReq, Buffer, Buffer> & RpcRules => ({
+  ...method,
   responseSerialize: (bytes) => bytes,
   responseDeserialize: (bytes) => bytes,
 });
 
+const SEARCHES: RpcRules = { roles: SEARCHERS, work: 'query' };
+const LOOKS_UP: RpcRules = { roles: SEARCHERS, work: 'query', batched: 'shared' };
+const READS_LINE: RpcRules = { roles: SEARCHERS, work: 'bulk', batched: 'shared' };
+const CUSTOMER_ASKS: RpcRules = { roles: CUSTOMERS, work: 'query' };
+const CUSTOMER_BUYS: RpcRules = { roles: CUSTOMERS, batched: 'personal', work: 'sale' };
+const WRITES_KEYS: RpcRules = { roles: KEY_WRITERS, work: 'sale' };
+// Administration has the class `settle`, because an overloaded cluster must stay manageable.
+const INSPECTS: RpcRules = { roles: WATCHERS, work: 'settle' };
+const ADMINISTERS: RpcRules = { roles: OPERATORS, audited: true, work: 'settle' };
+const CORRECTS: RpcRules = { roles: SERVICES, audited: true, work: 'settle' };
+const BETWEEN_NODES: RpcRules = { roles: [], work: 'settle' };
+
 export const TICKETS = {
   // COMMANDS decides which commands these two methods may carry. A role that may send no command may not call them at all.
-  execute: unary('Tickets/Execute', pb.ExecuteRequest, pb.Outcome, { roles: SENDERS }),
-  executeStream: bidi('Tickets/ExecuteStream', pb.CommandBatch, pb.OutcomeBatch, { roles: SENDERS }),
-  queryLine: unary('Tickets/QueryLine', pb.QueryLineRequest, pb.QueryLineResponse, {
-    roles: SEARCHERS,
-    work: 'query',
-    batched: 'shared',
+  execute: unary('Tickets/Execute', pb.ExecuteRequest, pb.Outcome, { roles: SENDERS, work: 'carried' }),
+  executeStream: bidi('Tickets/ExecuteStream', pb.CommandBatch, pb.OutcomeBatch, {
+    roles: SENDERS,
+    work: 'carried',
   }),
+  queryLine: unary('Tickets/QueryLine', pb.QueryLineRequest, pb.QueryLineResponse, LOOKS_UP),
   getRun: unary('Tickets/GetRun', pb.GetRunRequest, pb.GetRunResponse, {
     roles: SEARCHERS,
     work: 'read',
     batched: 'shared',
   }),
-  listRuns: unary('Tickets/ListRuns', pb.ListRunsRequest, pb.ListRunsResponse, {
-    roles: SEARCHERS,
-    work: 'bulk',
-    batched: 'shared',
-  }),
-  getTimetable: unary('Tickets/GetTimetable', pb.GetTimetableRequest, pb.GetTimetableResponse, {
-    roles: SEARCHERS,
-    work: 'bulk',
-    batched: 'shared',
-  }),
+  listRuns: unary('Tickets/ListRuns', pb.ListRunsRequest, pb.ListRunsResponse, READS_LINE),
+  getTimetable: unary('Tickets/GetTimetable', pb.GetTimetableRequest, pb.GetTimetableResponse, READS_LINE),
   readAvailability: unary(
     'Tickets/ReadAvailability',
     pb.ReadAvailabilityRequest,
@@ -184,12 +182,17 @@ export const TICKETS = {
   listOrders: unary('Tickets/ListOrders', pb.ListOrdersRequest, pb.ListOrdersResponse, {
     roles: STAFF,
     audited: true,
+    work: 'settle',
   }),
   previewAmend: unary('Tickets/PreviewAmend', pb.PreviewAmendRequest, pb.PreviewAmendResponse, {
     roles: PUBLISHERS,
+    work: 'settle',
   }),
   // Each query on the stream is checked against the permissions of its own method.
-  queryStream: bidi('Tickets/QueryStream', pb.QueryBatch, pb.ReplyBatch, { roles: EVERY_ROLE }),
+  queryStream: bidi('Tickets/QueryStream', pb.QueryBatch, pb.ReplyBatch, {
+    roles: EVERY_ROLE,
+    work: 'carried',
+  }),
 } as const;
 
 export const KV = {
@@ -224,14 +227,11 @@ export const CHANGES = {
 // COMMANDS therefore decide the permissions and the audit records.
 
 export const KEYS = {
-  put: unary('Keys/Put', pb.PutKeyRequest, pb.PutKeyResponse, { roles: KEY_WRITERS, work: 'sale' }),
+  put: unary('Keys/Put', pb.PutKeyRequest, pb.PutKeyResponse, WRITES_KEYS),
   get: unary('Keys/Get', pb.GetKeyRequest, pb.GetKeyResponse, { roles: KEY_READERS, work: 'read' }),
-  delete: unary('Keys/Delete', pb.DeleteKeyRequest, pb.DeleteKeyResponse, {
-    roles: KEY_WRITERS,
-    work: 'sale',
-  }),
+  delete: unary('Keys/Delete', pb.DeleteKeyRequest, pb.DeleteKeyResponse, WRITES_KEYS),
   scan: unary('Keys/Scan', pb.ScanKeysRequest, pb.ScanKeysResponse, { roles: KEY_READERS, work: 'query' }),
-  txn: unary('Keys/Txn', pb.TxnRequest, pb.TxnResponse, { roles: KEY_WRITERS, work: 'sale' }),
+  txn: unary('Keys/Txn', pb.TxnRequest, pb.TxnResponse, WRITES_KEYS),
   watch: serverStream('Keys/Watch', pb.WatchKeysRequest, pb.WatchKeysResponse, {
     roles: KEY_READERS,
     work: 'wait',
@@ -241,16 +241,16 @@ export const KEYS = {
 const RUN_SENDERS = SENDERS.filter((role) => role !== 'keys');
 
 export const SALES_CALLS = {
-  search: unary('Sales/Search', pb.SearchTrainsRequest, pb.SearchTrainsResponse, {
-    roles: SEARCHERS,
-    work: 'query',
-  }),
+  search: unary('Sales/Search', pb.SearchTrainsRequest, pb.SearchTrainsResponse, SEARCHES),
   buy: unary('Sales/Buy', pb.BuyTicketsRequest, pb.TicketOrder, { roles: RUN_SENDERS, work: 'sale' }),
   getOrder: unary('Sales/GetOrder', pb.GetTicketOrderRequest, pb.TicketOrder, {
     roles: TICKETS.getOrder.roles,
     work: 'read',
   }),
-  refund: unary('Sales/Refund', pb.RefundTicketsRequest, pb.TicketOrder, { roles: RUN_SENDERS }),
+  refund: unary('Sales/Refund', pb.RefundTicketsRequest, pb.TicketOrder, {
+    roles: RUN_SENDERS,
+    work: 'settle',
+  }),
 } as const;
 
 /** The unary typed calls. */
@@ -269,123 +269,111 @@ export const PLACEMENT_CATALOGUE = {
     work: 'route',
     batched: 'shared',
   }),
-  liftSalesStop: unary('Placement/LiftSalesStop', pb.LiftSalesStopRequest, pb.LiftSalesStopResponse, {
-    roles: SERVICES,
-    audited: true,
-  }),
-  recordFares: unary('Placement/RecordFares', pb.RecordFaresRequest, pb.RecordFaresResponse, {
-    roles: SERVICES,
-    audited: true,
-  }),
+  liftSalesStop: unary(
+    'Placement/LiftSalesStop',
+    pb.LiftSalesStopRequest,
+    pb.LiftSalesStopResponse,
+    CORRECTS,
+  ),
+  recordFares: unary('Placement/RecordFares', pb.RecordFaresRequest, pb.RecordFaresResponse, CORRECTS),
   changeRoom: unary('Placement/ChangeRoom', pb.ChangeRoomRequest, pb.ChangeRoomResponse, {
     roles: PUBLISHERS,
     audited: true,
+    work: 'settle',
   }),
   registerLines: unary('Placement/RegisterLines', pb.RegisterLinesRequest, pb.RegisterLinesResponse, {
     roles: PUBLISHERS,
     audited: true,
     work: 'sale',
   }),
-  findStations: unary('Placement/FindStations', pb.FindStationsRequest, pb.FindStationsResponse, {
-    roles: SEARCHERS,
-    work: 'query',
-    batched: 'shared',
-  }),
-  listLines: unary('Placement/ListLines', pb.ListLinesRequest, pb.ListLinesResponse, {
-    roles: SEARCHERS,
-    work: 'query',
-    batched: 'shared',
-  }),
+  findStations: unary('Placement/FindStations', pb.FindStationsRequest, pb.FindStationsResponse, LOOKS_UP),
+  listLines: unary('Placement/ListLines', pb.ListLinesRequest, pb.ListLinesResponse, LOOKS_UP),
 } as const;
 
 /** The methods of the Placement service that administer the cluster. Only the leader of group 0 serves them. */
 export const PLACEMENT_OPERATIONS = {
-  listNodes: unary('Placement/ListNodes', pb.ListNodesRequest, pb.ListNodesResponse, { roles: WATCHERS }),
-  getNode: unary('Placement/GetNode', pb.GetNodeRequest, pb.GetNodeResponse, { roles: WATCHERS }),
-  joinCluster: unary('Placement/JoinCluster', pb.JoinClusterRequest, pb.JoinClusterResponse, {
-    roles: OPERATORS,
-    audited: true,
-  }),
-  setNodeLabels: unary('Placement/SetNodeLabels', pb.SetNodeLabelsRequest, pb.SetNodeLabelsResponse, {
-    roles: OPERATORS,
-    audited: true,
-  }),
-  drainNode: unary('Placement/DrainNode', pb.ChangeNodeRequest, pb.ChangeNodeResponse, {
-    roles: OPERATORS,
-    audited: true,
-  }),
-  undrainNode: unary('Placement/UndrainNode', pb.ChangeNodeRequest, pb.ChangeNodeResponse, {
-    roles: OPERATORS,
-    audited: true,
-  }),
-  decommissionNode: unary('Placement/DecommissionNode', pb.ChangeNodeRequest, pb.ChangeNodeResponse, {
-    roles: OPERATORS,
-    audited: true,
-  }),
-  recommissionNode: unary('Placement/RecommissionNode', pb.ChangeNodeRequest, pb.ChangeNodeResponse, {
-    roles: OPERATORS,
-    audited: true,
-  }),
-  listOperators: unary('Placement/ListOperators', pb.ListOperatorsRequest, pb.ListOperatorsResponse, {
-    roles: WATCHERS,
-  }),
-  getOperator: unary('Placement/GetOperator', pb.GetOperatorRequest, pb.GetOperatorResponse, {
-    roles: WATCHERS,
-  }),
-  cancelOperator: unary('Placement/CancelOperator', pb.CancelOperatorRequest, pb.CancelOperatorResponse, {
-    roles: OPERATORS,
-    audited: true,
-  }),
-  setMaintenance: unary('Placement/SetMaintenance', pb.SetMaintenanceRequest, pb.SetMaintenanceResponse, {
-    roles: OPERATORS,
-    audited: true,
-  }),
-  setLeaderZone: unary('Placement/SetLeaderZone', pb.SetLeaderZoneRequest, pb.SetLeaderZoneResponse, {
-    roles: OPERATORS,
-    audited: true,
-  }),
-  getSettings: unary('Placement/GetSettings', pb.GetSettingsRequest, pb.GetSettingsResponse, {
-    roles: WATCHERS,
-  }),
-  setSettings: unary('Placement/SetSettings', pb.SetSettingsRequest, pb.SetSettingsResponse, {
-    roles: OPERATORS,
-    audited: true,
-  }),
-  setReplication: unary('Placement/SetReplication', pb.SetReplicationRequest, pb.SetReplicationResponse, {
-    roles: OPERATORS,
-    audited: true,
-  }),
-  explainGroup: unary('Placement/ExplainGroup', pb.ExplainGroupRequest, pb.ExplainGroupResponse, {
-    roles: WATCHERS,
-  }),
+  listNodes: unary('Placement/ListNodes', pb.ListNodesRequest, pb.ListNodesResponse, INSPECTS),
+  getNode: unary('Placement/GetNode', pb.GetNodeRequest, pb.GetNodeResponse, INSPECTS),
+  joinCluster: unary('Placement/JoinCluster', pb.JoinClusterRequest, pb.JoinClusterResponse, ADMINISTERS),
+  setNodeLabels: unary(
+    'Placement/SetNodeLabels',
+    pb.SetNodeLabelsRequest,
+    pb.SetNodeLabelsResponse,
+    ADMINISTERS,
+  ),
+  drainNode: unary('Placement/DrainNode', pb.ChangeNodeRequest, pb.ChangeNodeResponse, ADMINISTERS),
+  undrainNode: unary('Placement/UndrainNode', pb.ChangeNodeRequest, pb.ChangeNodeResponse, ADMINISTERS),
+  decommissionNode: unary(
+    'Placement/DecommissionNode',
+    pb.ChangeNodeRequest,
+    pb.ChangeNodeResponse,
+    ADMINISTERS,
+  ),
+  recommissionNode: unary(
+    'Placement/RecommissionNode',
+    pb.ChangeNodeRequest,
+    pb.ChangeNodeResponse,
+    ADMINISTERS,
+  ),
+  listOperators: unary(
+    'Placement/ListOperators',
+    pb.ListOperatorsRequest,
+    pb.ListOperatorsResponse,
+    INSPECTS,
+  ),
+  getOperator: unary('Placement/GetOperator', pb.GetOperatorRequest, pb.GetOperatorResponse, INSPECTS),
+  cancelOperator: unary(
+    'Placement/CancelOperator',
+    pb.CancelOperatorRequest,
+    pb.CancelOperatorResponse,
+    ADMINISTERS,
+  ),
+  setMaintenance: unary(
+    'Placement/SetMaintenance',
+    pb.SetMaintenanceRequest,
+    pb.SetMaintenanceResponse,
+    ADMINISTERS,
+  ),
+  setLeaderZone: unary(
+    'Placement/SetLeaderZone',
+    pb.SetLeaderZoneRequest,
+    pb.SetLeaderZoneResponse,
+    ADMINISTERS,
+  ),
+  getSettings: unary('Placement/GetSettings', pb.GetSettingsRequest, pb.GetSettingsResponse, INSPECTS),
+  setSettings: unary('Placement/SetSettings', pb.SetSettingsRequest, pb.SetSettingsResponse, ADMINISTERS),
+  setReplication: unary(
+    'Placement/SetReplication',
+    pb.SetReplicationRequest,
+    pb.SetReplicationResponse,
+    ADMINISTERS,
+  ),
+  explainGroup: unary('Placement/ExplainGroup', pb.ExplainGroupRequest, pb.ExplainGroupResponse, INSPECTS),
 } as const;
 
 export const PLACEMENT = { ...PLACEMENT_CATALOGUE, ...PLACEMENT_OPERATIONS } as const;
 
 export const ADMIN = {
-  nodeStatus: unary('Admin/NodeStatus', pb.NodeStatusRequest, pb.NodeStatusResponse, { roles: WATCHERS }),
+  nodeStatus: unary('Admin/NodeStatus', pb.NodeStatusRequest, pb.NodeStatusResponse, INSPECTS),
   // It returns every row, including passenger data.
-  scanReplica: serverStream('Admin/ScanReplica', pb.ScanReplicaRequest, pb.SnapshotChunk, {
-    roles: OPERATORS,
-    audited: true,
-  }),
-  changeGroup: unary('Admin/ChangeGroup', pb.ChangeGroupRequest, pb.ChangeGroupResponse, {
-    roles: OPERATORS,
-    audited: true,
-  }),
-  recover: unary('Admin/Recover', pb.RecoverRequest, pb.RecoverResponse, { roles: OPERATORS, audited: true }),
-  nodeTraffic: unary('Admin/NodeTraffic', pb.NodeTrafficRequest, pb.NodeTrafficResponse, { roles: WATCHERS }),
-  scrub: serverStream('Admin/Scrub', pb.ScrubRequest, pb.ScrubProgress, { roles: OPERATORS, audited: true }),
-  mark: unary('Admin/Mark', pb.MarkRequest, pb.MarkResponse, { roles: OPERATORS, audited: true }),
+  scanReplica: serverStream('Admin/ScanReplica', pb.ScanReplicaRequest, pb.SnapshotChunk, ADMINISTERS),
+  changeGroup: unary('Admin/ChangeGroup', pb.ChangeGroupRequest, pb.ChangeGroupResponse, ADMINISTERS),
+  recover: unary('Admin/Recover', pb.RecoverRequest, pb.RecoverResponse, ADMINISTERS),
+  nodeTraffic: unary('Admin/NodeTraffic', pb.NodeTrafficRequest, pb.NodeTrafficResponse, INSPECTS),
+  scrub: serverStream('Admin/Scrub', pb.ScrubRequest, pb.ScrubProgress, ADMINISTERS),
+  mark: unary('Admin/Mark', pb.MarkRequest, pb.MarkResponse, ADMINISTERS),
   // It returns every command, including passenger data.
-  readLog: unary('Admin/ReadLog', pb.ReadLogRequest, pb.ReadLogResponse, { roles: OPERATORS, audited: true }),
+  readLog: unary('Admin/ReadLog', pb.ReadLogRequest, pb.ReadLogResponse, ADMINISTERS),
 } as const;
 
 /** The outbox API, through which the payment and notification services get pending payments, refunds and notifications from nodes. */
 export const OWED = {
-  follow: bidi('Owed/Follow', pb.FollowRequest, pb.OwedBatch, { roles: SERVICES }),
+  follow: bidi('Owed/Follow', pb.FollowRequest, pb.OwedBatch, { roles: SERVICES, work: 'settle' }),
   // It lists the orders of all buyers.
-  listOwed: unary('Owed/ListOwed', pb.ListOwedRequest, pb.ListOwedResponse, { roles: SERVICES }),
+  listOwed: unary('Owed/ListOwed', pb.ListOwedRequest, pb.ListOwedResponse, {
+    roles: SERVICES,
+    work: 'settle',
+  }),
 } as const;
 
 /** Passes a call to a leader that the client cannot reach. Every node serves it. */
@@ -393,118 +381,128 @@ export const FORWARDING = {
   // Both nodes check the call against the permissions of its own method.
   forward: unary('Forwarding/Forward', pb.ForwardRequest, pb.ForwardResponse, {
     roles: [...SENDERS, 'reader'],
+    work: 'carried',
   }),
 } as const;
 
 // The following methods belong to the service processes, which check the ownership of orders themselves (acting-for.ts).
 
 export const ORDERS = {
-  fares: unary('Orders/Fares', pb.FaresRequest, pb.FaresResponse, { roles: SEARCHERS }),
-  fareTables: unary('Orders/FareTables', pb.FareTablesRequest, pb.FareTablesResponse, { roles: SEARCHERS }),
-  place: unary('Orders/Place', pb.PlaceRequest, pb.PlacedOrder, { roles: CUSTOMERS, batched: 'personal' }),
+  fares: unary('Orders/Fares', pb.FaresRequest, pb.FaresResponse, SEARCHES),
+  fareTables: unary('Orders/FareTables', pb.FareTablesRequest, pb.FareTablesResponse, SEARCHES),
+  place: unary('Orders/Place', pb.PlaceRequest, pb.PlacedOrder, CUSTOMER_BUYS),
   identifyPassengers: unary(
     'Orders/IdentifyPassengers',
     pb.IdentifyPassengersRequest,
     pb.IdentifyPassengersResponse,
-    { roles: [...REFUNDERS, 'staff'], batched: 'personal' },
+    { roles: [...REFUNDERS, 'staff'], batched: 'personal', work: 'query' },
   ),
-  get: unary('Orders/Get', pb.GetPlacedRequest, pb.PlacedOrder, { roles: REFUNDERS, batched: 'personal' }),
-  list: unary('Orders/List', pb.ListPlacedRequest, pb.ListPlacedResponse, { roles: REFUNDERS }),
-  cancel: unary('Orders/Cancel', pb.GetPlacedRequest, pb.PlacedOrder, { roles: REFUNDERS }),
-  quoteRefund: unary('Orders/QuoteRefund', pb.QuoteRefundRequest, pb.RefundQuote, { roles: REFUNDERS }),
-  refund: unary('Orders/Refund', pb.RefundPlacedRequest, pb.PlacedOrder, { roles: REFUNDERS }),
-  quoteChange: unary('Orders/QuoteChange', pb.QuoteChangeRequest, pb.ChangeQuote, { roles: CUSTOMERS }),
+  get: unary('Orders/Get', pb.GetPlacedRequest, pb.PlacedOrder, {
+    roles: REFUNDERS,
+    batched: 'personal',
+    work: 'query',
+  }),
+  list: unary('Orders/List', pb.ListPlacedRequest, pb.ListPlacedResponse, {
+    roles: REFUNDERS,
+    work: 'query',
+  }),
+  cancel: unary('Orders/Cancel', pb.GetPlacedRequest, pb.PlacedOrder, { roles: REFUNDERS, work: 'settle' }),
+  quoteRefund: unary('Orders/QuoteRefund', pb.QuoteRefundRequest, pb.RefundQuote, {
+    roles: REFUNDERS,
+    work: 'query',
+  }),
+  refund: unary('Orders/Refund', pb.RefundPlacedRequest, pb.PlacedOrder, {
+    roles: REFUNDERS,
+    work: 'settle',
+  }),
+  quoteChange: unary('Orders/QuoteChange', pb.QuoteChangeRequest, pb.ChangeQuote, CUSTOMER_ASKS),
   refundInFull: unary('Orders/RefundInFull', pb.RefundInFullRequest, pb.PlacedOrder, {
     roles: [...SERVICES, 'clerk'],
     audited: true,
+    work: 'settle',
   }),
-  setContact: unary('Orders/SetContact', pb.Contact, pb.Contact, { roles: CUSTOMERS, batched: 'personal' }),
-  getContact: unary('Orders/GetContact', pb.GetContactRequest, pb.Contact, { roles: CUSTOMERS }),
-  listPassengers: unary('Orders/ListPassengers', pb.ListPassengersRequest, pb.SavedPassengers, {
-    roles: CUSTOMERS,
-  }),
+  setContact: unary('Orders/SetContact', pb.Contact, pb.Contact, CUSTOMER_BUYS),
+  getContact: unary('Orders/GetContact', pb.GetContactRequest, pb.Contact, CUSTOMER_ASKS),
+  listPassengers: unary('Orders/ListPassengers', pb.ListPassengersRequest, pb.SavedPassengers, CUSTOMER_ASKS),
   updatePassengers: unary('Orders/UpdatePassengers', pb.UpdatePassengersRequest, pb.SavedPassengers, {
     roles: CUSTOMERS,
+    work: 'sale',
   }),
-  eraseBuyer: unary('Orders/EraseBuyer', pb.EraseBuyerRequest, pb.BuyerErasure, {
-    roles: SERVICES,
-    audited: true,
-  }),
+  eraseBuyer: unary('Orders/EraseBuyer', pb.EraseBuyerRequest, pb.BuyerErasure, CORRECTS),
 } as const;
 
 export const ROOMS = {
-  list: unary('Rooms/List', pb.ListRoomsRequest, pb.ListRoomsResponse, { roles: SEARCHERS }),
-  join: unary('Rooms/Join', pb.JoinRoomRequest, pb.JoinRoomResponse, {
-    roles: CUSTOMERS,
-    batched: 'personal',
-  }),
+  list: unary('Rooms/List', pb.ListRoomsRequest, pb.ListRoomsResponse, SEARCHES),
+  // It is no `query`, because a gateway sends the joins of all its buyers, and would exceed its rate limit for queries.
+  join: unary('Rooms/Join', pb.JoinRoomRequest, pb.JoinRoomResponse, CUSTOMER_BUYS),
 } as const;
 
 export const ITINERARIES = {
-  plan: unary('Itineraries/Plan', pb.PlanItinerariesRequest, pb.PlanItinerariesResponse, {
-    roles: SEARCHERS,
-  }),
+  plan: unary('Itineraries/Plan', pb.PlanItinerariesRequest, pb.PlanItinerariesResponse, SEARCHES),
 } as const;
 
 export const PAYMENTS = {
+  // It is never refused, because a buyer who holds seats must be able to pay for them under any load.
   begin: unary('Payments/Begin', pb.GetPlacedRequest, pb.PaymentWay, {
     roles: CUSTOMERS,
     batched: 'personal',
+    work: 'settle',
   }),
-  look: unary('Payments/Look', pb.GetPlacedRequest, pb.PlacedOrder, { roles: CUSTOMERS }),
-  payBackAgain: unary('Payments/PayBackAgain', pb.GetPlacedRequest, pb.PlacedOrder, {
-    roles: SERVICES,
-    audited: true,
-  }),
-  reconcile: serverStream('Payments/Reconcile', pb.ReconcileRequest, pb.ReconcileProgress, {
-    roles: SERVICES,
-    audited: true,
-  }),
+  look: unary('Payments/Look', pb.GetPlacedRequest, pb.PlacedOrder, CUSTOMER_ASKS),
+  payBackAgain: unary('Payments/PayBackAgain', pb.GetPlacedRequest, pb.PlacedOrder, CORRECTS),
+  reconcile: serverStream('Payments/Reconcile', pb.ReconcileRequest, pb.ReconcileProgress, CORRECTS),
   listDifferences: unary('Payments/ListDifferences', pb.ListDifferencesRequest, pb.ListDifferencesResponse, {
     roles: SERVICES,
+    work: 'settle',
   }),
-  closeDifference: unary('Payments/CloseDifference', pb.CloseDifferenceRequest, pb.CloseDifferenceResponse, {
-    roles: SERVICES,
-    audited: true,
-  }),
-  closeRefunds: unary('Payments/CloseRefunds', pb.CloseRefundsRequest, pb.PlacedOrder, {
-    roles: SERVICES,
-    audited: true,
-  }),
-  resumeSales: unary('Payments/ResumeSales', pb.ResumeSalesRequest, pb.ResumeSalesResponse, {
-    roles: SERVICES,
-    audited: true,
-  }),
+  closeDifference: unary(
+    'Payments/CloseDifference',
+    pb.CloseDifferenceRequest,
+    pb.CloseDifferenceResponse,
+    CORRECTS,
+  ),
+  closeRefunds: unary('Payments/CloseRefunds', pb.CloseRefundsRequest, pb.PlacedOrder, CORRECTS),
+  resumeSales: unary('Payments/ResumeSales', pb.ResumeSalesRequest, pb.ResumeSalesResponse, CORRECTS),
 } as const;
 
 export const NOTIFICATIONS = {
   listMessages: unary('Notifications/ListMessages', pb.ListMessagesRequest, pb.ListMessagesResponse, {
     roles: SALES,
+    work: 'query',
   }),
-  resend: unary('Notifications/Resend', pb.ResendRequest, pb.Message, { roles: SERVICES, audited: true }),
+  resend: unary('Notifications/Resend', pb.ResendRequest, pb.Message, CORRECTS),
 } as const;
 
 /** A stream that carries many unary calls in batches. Every order, payment and notification service process serves it. */
 export const CALLS = {
   // Each call on the stream is checked against the permissions of its own method.
-  stream: bidi('Calls/Stream', pb.QueryBatch, pb.ReplyBatch, { roles: [...REFUNDERS, 'staff'] }),
+  stream: bidi('Calls/Stream', pb.QueryBatch, pb.ReplyBatch, {
+    roles: [...REFUNDERS, 'staff'],
+    work: 'carried',
+  }),
 } as const;
 
 /** The status of a service process. Every such process serves it. */
 export const MONITORING = {
-  serviceStatus: unary('Monitoring/ServiceStatus', pb.ServiceStatusRequest, pb.ServiceStatusResponse, {
-    roles: WATCHERS,
-  }),
+  serviceStatus: unary(
+    'Monitoring/ServiceStatus',
+    pb.ServiceStatusRequest,
+    pb.ServiceStatusResponse,
+    INSPECTS,
+  ),
 } as const;
 
 /** The node-to-node API. It is served only on the peer listener. */
 export const PEER = {
-  exchange: bidi('Peer/Exchange', pb.PeerFrame, pb.PeerFrame, { roles: [] }),
-  pullSnapshot: serverStream('Peer/PullSnapshot', pb.PullSnapshotRequest, pb.SnapshotChunk, { roles: [] }),
-  pullPlacement: unary('Peer/PullPlacement', pb.PullPlacementRequest, pb.PlacementDelta, { roles: [] }),
-  pullPlacementParts: serverStream('Peer/PullPlacementParts', pb.PullPlacementRequest, pb.PlacementDelta, {
-    roles: [],
-  }),
+  exchange: bidi('Peer/Exchange', pb.PeerFrame, pb.PeerFrame, BETWEEN_NODES),
+  pullSnapshot: serverStream('Peer/PullSnapshot', pb.PullSnapshotRequest, pb.SnapshotChunk, BETWEEN_NODES),
+  pullPlacement: unary('Peer/PullPlacement', pb.PullPlacementRequest, pb.PlacementDelta, BETWEEN_NODES),
+  pullPlacementParts: serverStream(
+    'Peer/PullPlacementParts',
+    pb.PullPlacementRequest,
+    pb.PlacementDelta,
+    BETWEEN_NODES,
+  ),
 } as const;
 
 /** The services of a node's client listener, by full name. */

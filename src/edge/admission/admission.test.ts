@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { PLACEMENT } from '../../proto/services.js';
+import { workOfCall } from '../grpc/method-handlers.js';
 import { Admission } from './admission.js';
 import { workOf } from './command-kind.js';
 import { NodeLimit } from './node-limit.js';
@@ -39,7 +40,7 @@ function refusal(run: () => void): RailkvError {
 it.each(['getCluster', 'getRoutes'] as const)('admits %s on a full node, within the rate limit', (method) => {
   const { made } = admission({ queriesBurst: 1 });
   made.begin('buyers', 80);
-  const call = () => made.admit(PLACEMENT[method].work ?? 'settle', 'administrator');
+  const call = () => made.admit(workOfCall(PLACEMENT[method]), 'administrator');
   expect(call()).toBe(false);
   expect(made.stats().inFlight).toBe(80);
   expect(refusal(call).reason).toBe('RATE_LIMITED');

@@ -19,13 +19,15 @@ const BEHIND_MS = 100;
 const FLOODED_MS = 1_000;
 
 /** All refusals share one error, because capturing a stack trace costs more than the refusal. */
-const BUSY = new RailkvError(
+export const BUSY = new RailkvError(
   'SERVER_BUSY',
   'more requests of this kind arrive than can be served: repeat the same request in a second',
   { retryAfterMs: 1_000 },
 );
 
 export interface GatePolicy extends DelayPolicy, QueueLimits {
+  /** If set, the limits are fixed: `floor` requests run in each partition, and this many in all, even if they are overdue. */
+  readonly runningMax?: number;
   /** The gates of higher classes. While one is behind, this class gets only its floor. */
   readonly yieldsTo?: readonly Gate[];
   /** Returns how much work of a higher class is in progress without a gate. It lowers the limit, down to the floor. */
@@ -82,6 +84,11 @@ export class Gate {
     return this.clock.monotonicMs() - this.#refusedMs < FLOODED_MS;
   }
 
+  waitingIn(key: string): number {
+    const partition = this.#partitions.get(key);
+    return partition ? partition.requests - partition.running : 0;
+  }
+
   /**
    * Refuses a request of a flood if it could only displace one that is waiting. A caller asks before it does the work that precedes
    * `run`, such as authentication, because that work alone can use up the CPU.
@@ -132,7 +139,7 @@ export class Gate {
     this.#queue.expire(nowMs);
     if (this.#queue.length === 0) return;
     for (const permit of this.#timely) {
-      if (nowMs - permit.beganMs <= this.#limit.overdueMs) break;
+      if (this.policy.runningMax || nowMs - permit.beganMs <= this.#limit.overdueMs) break;
       this.#release(permit);
     }
     const limit = this.#currentLimit(nowMs);
@@ -150,13 +157,14 @@ export class Gate {
   }
 
   #currentLimit(nowMs: number): number {
-    const { floor, yieldsTo, backlog } = this.policy;
+    const { floor, yieldsTo, backlog, runningMax } = this.policy;
     const limit = this.#limit.current(nowMs) - (backlog?.() ?? 0);
-    return yieldsTo?.some(({ isBehind }) => isBehind) ? floor : Math.max(floor, limit);
+    return runningMax || yieldsTo?.some(({ isBehind }) => isBehind) ? floor : Math.max(floor, limit);
   }
 
   /** Whether the partitions other than the busiest are below the limit together. */
   #hasCapacity(limit: number): boolean {
+    if (this.policy.runningMax) return this.#timely.size < this.policy.runningMax;
     for (const { timely } of this.#partitions.values()) if (this.#timely.size - timely < limit) return true;
     return false;
   }

@@ -9,7 +9,11 @@ function queueOf(searches: number, costMs: number) {
   const due: (() => void)[] = [];
   const [started, shed]: [number[], number[]] = [[], []];
   const queue = new SliceQueue(
-    { monotonicMs: () => nowMs, soon: (callback) => void due.push(callback) },
+    {
+      monotonicMs: () => nowMs,
+      soon: (callback) => void due.push(callback),
+      after: () => expect.unreachable(),
+    },
     WAITING_MAX,
   );
   for (let n = 0; n < searches; n += 1)
@@ -68,4 +72,22 @@ it('serves the newest search once the queue is congested, and sheds those that h
   const { started, shed, drain } = queueOf(5, 0.6 * WAIT_MS_MAX);
   await drain();
   expect({ started, shed }).toEqual({ started: [0, 4], shed: [1, 2, 3] });
+});
+
+it('pauses as long as it computes, refuses work beyond its limit, and outlives a failure', async () => {
+  let nowMs = 0;
+  const after = (ms: number, fire: () => void) => {
+    const atMs = nowMs + ms;
+    setImmediate(() => {
+      nowMs = Math.max(nowMs, atMs);
+      fire();
+    });
+    return { cancel: () => {} };
+  };
+  const queue = new SliceQueue({ monotonicMs: () => nowMs, after, soon: setImmediate }, 4);
+  const [displaced, ...ends] = Array.from({ length: 5 }, () => queue.run(() => (nowMs += 10)));
+  await expect(displaced).rejects.toMatchObject({ reason: 'SERVER_BUSY' });
+  expect(await Promise.all(ends)).toEqual([10, 30, 50, 70]);
+  await expect(queue.run(() => JSON.parse(''))).rejects.toThrow();
+  expect(await queue.run(() => 'done')).toBe('done');
 });

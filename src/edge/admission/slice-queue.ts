@@ -5,6 +5,7 @@
  */
 
 import type { Clock } from '../../env/env.js';
+import { BUSY } from './gate.js';
 import { Slices } from './slices.js';
 import { WaitQueue } from './wait-queue.js';
 
@@ -19,13 +20,21 @@ type Decide = (isAdmitted: boolean) => void;
 export class SliceQueue {
   readonly #waiting: WaitQueue<Decide>;
   readonly #slices: Slices;
+  /** The monotonic time before which no further slice begins. */
+  #freeMs = -Infinity;
 
   constructor(
-    private readonly clock: Pick<Clock, 'monotonicMs' | 'soon'>,
+    private readonly clock: Pick<Clock, 'monotonicMs' | 'soon' | 'after'>,
     waitingMax: number,
   ) {
     this.#waiting = new WaitQueue({ waitingMax, waitMsMax: WAIT_MS_MAX }, (decide) => decide(false));
-    this.#slices = new Slices(clock, {
+    const soon = (step: () => void): void => {
+      const pauseMs = this.#freeMs - clock.monotonicMs();
+      if (pauseMs > 0) clock.after(pauseMs, step);
+      else clock.soon(step);
+    };
+    const paced = { monotonicMs: () => clock.monotonicMs(), soon };
+    this.#slices = new Slices(paced, {
       tasksPerMs: TASKS_PER_MS,
       ready: () => this.#waiting.length,
       startNext: (nowMs) => {
@@ -37,6 +46,22 @@ export class SliceQueue {
 
   get length(): number {
     return this.#waiting.length;
+  }
+
+  /**
+   * Runs a computation that may outlast a slice, and then pauses for as long as it took, so that other work keeps half of the time.
+   * @throws RailkvError SERVER_BUSY without having called `compute`, or the error of `compute`.
+   */
+  run<Result>(compute: () => Result): Promise<Result> {
+    const timed = async (): Promise<Result> => {
+      const startMs = this.clock.monotonicMs();
+      const result = compute();
+      this.#freeMs = Math.max(this.#freeMs, startMs) + 2 * (this.clock.monotonicMs() - startMs);
+      return result;
+    };
+    return new Promise((resolve, reject) =>
+      this.add((hasTurn) => (hasTurn ? resolve(timed()) : reject(BUSY))),
+    );
   }
 
   add(decide: Decide): void {

@@ -7,6 +7,7 @@
  */
 import type { Clock } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
+import type { Work } from '../../proto/services.js';
 import type { AdmissionLimits } from './admission.js';
 import { CallerQueues } from './caller-queues.js';
 import { Slices } from './slices.js';
@@ -31,12 +32,9 @@ const CLASSES = {
   query: { weight: 8, places: 64, placesInSale: 16 },
   bulk: { weight: 1, places: 64, placesInSale: 4, delayMsMax: 500 },
   publish: { weight: 1, places: Infinity, placesInSale: 2, delayMsMax: 1_500 },
-} as const satisfies Record<string, ClassPolicy>;
+} as const satisfies Partial<Record<Work, ClassPolicy>>;
 
-export type QueuedClass = keyof typeof CLASSES;
-
-export const isQueued = (work: string | undefined): work is QueuedClass =>
-  work !== undefined && work in CLASSES;
+export const isQueued = (work: string): work is Job['work'] => work in CLASSES;
 
 /** A read is refused after this wait, unless `eventLoopDelay` is longer. */
 const WAIT_MS_MAX = 1_000;
@@ -62,7 +60,7 @@ const BUSY = new RailkvError(
 );
 
 export interface Job {
-  readonly work: QueuedClass;
+  readonly work: keyof typeof CLASSES;
   readonly caller: string;
   /** Wall-clock milliseconds. After this time the job is refused instead of begun. */
   readonly deadlineMs: number;
@@ -101,7 +99,7 @@ export class WorkScheduler {
   constructor(
     private readonly clock: Clock,
     private readonly limits: Pick<AdmissionLimits, 'eventLoopDelay' | 'inFlightMax'>,
-    private readonly onRefused: (work: QueuedClass) => void = () => {},
+    private readonly onRefused: (work: Work) => void = () => {},
   ) {
     this.#byClass = new Map(Object.entries(CLASSES).map(([name, policy]) => [name, this.#newLane(policy)]));
     this.#lanes = [...this.#byClass.values()];

@@ -3,18 +3,15 @@
 
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
-import type { Work } from '../../proto/services.js';
-import { queryName, TICKETS } from '../../proto/services.js';
+import { queryName, type Rpc, TICKETS } from '../../proto/services.js';
 import { failureOf } from '../failure.js';
 import { authoriseCall } from '../identity/permissions.js';
 import { type BatchStream, REPLY_BYTES, type TakeBatch } from './batch-streams.js';
 import type { CallContext } from './call-context.js';
-import { decodeRequest, type HandlerParts } from './method-handlers.js';
+import { decodeRequest, type HandlerParts, workOfCall } from './method-handlers.js';
 
 /** A unary method that a stream may carry. The method must not require auditing, because streams do not write to the audit log. */
-export interface StreamedMethod {
-  readonly path: string;
-  readonly work: Work;
+export interface StreamedMethod extends Pick<Rpc, 'path' | 'work'> {
   /** Starts one call, and later invokes exactly one of the two callbacks. */
   begin(
     context: CallContext,
@@ -78,7 +75,7 @@ class CallsOfStream {
         throw new RailkvError('NOT_IMPLEMENTED', `this stream does not carry ${name}: make a unary call`);
       authoriseCall(caller.role, path);
       const deadlineMs = timeoutMs ? contexts.within(timeoutMs) : contexts.defaultDeadline();
-      admitted = admission.admit(method.work, caller.id, caller.role);
+      admitted = admission.admit(workOfCall(method), caller.id, caller.role);
       method.begin({ path, caller, deadlineMs }, request?.length ? (request as Buffer) : NO_MESSAGE, {
         done: (response) => reply({ response }),
         failed,

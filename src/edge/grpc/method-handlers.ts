@@ -12,10 +12,12 @@ import type {
 } from '@grpc/grpc-js';
 import type { Clock, Logger } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
+import { FORWARDABLE } from '../../proto/forwarding.js';
 import type { pb } from '../../proto/index.js';
-import type { Method, Work } from '../../proto/services.js';
+import { type Method, type Rpc, type RpcRules, TICKETS, type Work } from '../../proto/services.js';
 import { whyUndecodable } from '../../proto/why-undecodable.js';
 import type { Admission } from '../admission/admission.js';
+import { workOf } from '../admission/command-kind.js';
 import { failureOf } from '../failure.js';
 import { type Audit, type AuditedAct, auditedRequest } from '../identity/audit.js';
 import type { CallContext, CallContexts } from './call-context.js';
@@ -71,6 +73,16 @@ export function decodeRequest<Request>(decode: (bytes: Buffer) => Request, bytes
   }
 }
 
+/** Returns the class of a call. Only Execute and Forward need the decoded request, because they are admitted like their content. */
+export function workOfCall({ path, work }: Pick<Rpc, 'path' | 'work'>, decoded?: unknown): Work {
+  if (work !== 'carried') return work;
+  if (path === TICKETS.execute.path) return workOf((decoded as pb.ExecuteRequest).command);
+  const { method, request } = decoded as pb.ForwardRequest;
+  const inner = FORWARDABLE.get(method);
+  if (inner?.work !== 'carried') return inner?.work ?? 'query';
+  return workOfCall(inner, decodeRequest(inner.requestDeserialize, Buffer.from(request)));
+}
+
 /** Reports that a caller has cancelled its call or lost its connection, or that the deadline has passed. */
 export interface Cancellable {
   once(event: 'cancelled', listener: () => void): unknown;
@@ -78,8 +90,7 @@ export interface Cancellable {
 
 export function unaryHandler<Request, Decoded extends Request, Response, DecodedResponse extends Response>(
   parts: HandlerParts,
-  method: Method<Request, Decoded, Response, DecodedResponse>,
-  work: Work | ((request: Decoded) => Work),
+  method: Method<Request, Decoded, Response, DecodedResponse> & RpcRules,
   run: (
     context: CallContext,
     request: Decoded,
@@ -111,7 +122,7 @@ export function unaryHandler<Request, Decoded extends Request, Response, Decoded
       const request = decodeRequest(method.requestDeserialize, call.request);
       const from = call.getPeer();
       audited = auditedRequest(method.path, context.caller, from, request);
-      const kind = typeof work === 'function' ? work(request) : work;
+      const kind = workOfCall(method, request);
       isSale = kind === 'sale';
       const isCounted = admission.admit(kind, context.caller.id, context.caller.role);
       if (isCounted) admitted = context.caller.id;
@@ -138,8 +149,7 @@ export function serverStreamHandler<
   DecodedResponse extends Response,
 >(
   parts: HandlerParts,
-  method: Method<Request, Decoded, Response, DecodedResponse>,
-  work: Work,
+  method: Method<Request, Decoded, Response, DecodedResponse> & RpcRules,
   run: (
     context: CallContext,
     request: Decoded,
@@ -160,6 +170,7 @@ export function serverStreamHandler<
         const context = parts.contexts.of(call);
         const request = decodeRequest(method.requestDeserialize, call.request);
         audited = auditedRequest(method.path, context.caller, call.getPeer(), request);
+        const work = workOfCall(method, request);
         if (parts.admission.admit(work, context.caller.id, context.caller.role)) admitted = context.caller.id;
         const { contexts } = parts;
         const encode = (response: Response): Buffer => {

@@ -4,24 +4,15 @@
  */
 
 import type { UntypedHandleCall } from '@grpc/grpc-js';
-import { workOf } from '../../edge/admission/command-kind.js';
 import { BatchStreams } from '../../edge/grpc/batch-streams.js';
 import { CallListener, type CallListenerParts } from '../../edge/grpc/call-listener.js';
-import {
-  decodeRequest,
-  type HandlerParts,
-  serverStreamHandler,
-  unaryHandler,
-} from '../../edge/grpc/method-handlers.js';
-import { FORWARDABLE } from '../../proto/forwarding.js';
+import { type HandlerParts, serverStreamHandler, unaryHandler } from '../../edge/grpc/method-handlers.js';
 import { pb } from '../../proto/index.js';
-import type { Work } from '../../proto/services.js';
 import {
   CLIENT_SERVICES,
   FORWARDING,
-  type Method,
   OWED,
-  RPCS,
+  type Rpc,
   TICKETS,
   TYPED_CALLS,
   withEncodedResponse,
@@ -37,8 +28,6 @@ export interface ClientServerParts extends CallListenerParts {
   readonly limits: Limits;
   readonly refused?: CommandParts['refused'];
 }
-
-type AnyMethod = Method<unknown, unknown, unknown, unknown>;
 
 /** The callers of these services depend on the node's peers, and choose another node only by its health status. */
 const TYPED_SERVICES: readonly (keyof typeof CLIENT_SERVICES)[] = ['railkv.v1.Keys', 'railkv.v1.Sales'];
@@ -58,10 +47,7 @@ export class ClientServer {
     });
     const { handlers } = this.#listener;
     const ofStreams = new Map<string, UntypedHandleCall>();
-    const streams = (
-      { path }: AnyMethod,
-      taker: ConstructorParameters<typeof BatchStreams>[3],
-    ): BatchStreams => {
+    const streams = ({ path }: Rpc, taker: ConstructorParameters<typeof BatchStreams>[3]): BatchStreams => {
       const made = new BatchStreams(path, handlers, limits, taker);
       ofStreams.set(path, made.handler);
       return made;
@@ -70,7 +56,7 @@ export class ClientServer {
     this.#queries = streams(TICKETS.queryStream, takeQueries(handlers, relay));
     this.#followed = streams(OWED.follow, takeConsumers(relay));
     for (const methods of Object.values(CLIENT_SERVICES)) {
-      const named = Object.entries<AnyMethod>(methods).map(([name, method]) => [
+      const named = Object.entries<Rpc>(methods).map(([name, method]) => [
         name,
         ofStreams.get(method.path) ?? relayed(handlers, relay, method),
       ]);
@@ -108,43 +94,25 @@ export class ClientServer {
   }
 }
 
-const workOfMethod = (path: string): Work => RPCS.get(path)?.work ?? 'settle';
-
-const commandWork = (request: unknown): Work => workOf((request as pb.ExecuteRequest).command);
-
-/** A forwarded call is admitted like the call that it carries. */
-function forwardedWork({ method, request }: pb.ForwardRequest): Work {
-  const path = FORWARDABLE.get(method)?.path;
-  if (path !== TICKETS.execute.path) return path === undefined ? 'query' : workOfMethod(path);
-  return commandWork(decodeRequest(TICKETS.execute.requestDeserialize, Buffer.from(request)));
-}
-
 /** Adds the caller's address to a request, for the audit log of the node that runs it. */
 const withAddress = (asked: pb.ForwardRequest.$Properties, from: string): Buffer =>
   Buffer.from(pb.ForwardedCall.encode({ asked, from }).finish());
 
-function relayed(parts: HandlerParts, relay: Relay, given: AnyMethod): UntypedHandleCall {
+function relayed(parts: HandlerParts, relay: Relay, given: Rpc): UntypedHandleCall {
   if (given === FORWARDING.forward)
-    return unaryHandler(
-      parts,
-      withEncodedResponse(FORWARDING.forward),
-      forwardedWork,
-      (context, asked, _, from, call) => relay.unary(context, withAddress(asked, from), call),
+    return unaryHandler(parts, withEncodedResponse(FORWARDING.forward), (context, asked, _, from, call) =>
+      relay.unary(context, withAddress(asked, from), call),
     );
   const method = withEncodedResponse(given);
-  const work = workOfMethod(method.path);
   if (method.responseStream)
-    return serverStreamHandler(parts, method, work, (context, _, request, ended) =>
+    return serverStreamHandler(parts, method, (context, _, request, ended) =>
       relay.serverStream(context, request, ended),
     );
   if (TYPED_CALLS.some(({ path }) => path === method.path))
-    return unaryHandler(parts, method, work, (context, _, request, from, call) =>
+    return unaryHandler(parts, method, (context, _, request, from, call) =>
       relay.unary(context, withAddress({ request }, from), call),
     );
-  return unaryHandler(
-    parts,
-    method,
-    given === TICKETS.execute ? commandWork : work,
-    (context, _, request, _from, call) => relay.unary(context, request, call),
+  return unaryHandler(parts, method, (context, _, request, _from, call) =>
+    relay.unary(context, request, call),
   );
 }

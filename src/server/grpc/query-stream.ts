@@ -12,13 +12,10 @@ import type { Relay } from '../relay/relay.js';
 const READ_AHEAD = 256;
 
 export function takeQueries(parts: HandlerParts, relay: Relay): (stream: BatchStream) => TakeBatch {
-  const methods = [...QUERIES].map(
-    (path): StreamedMethod => ({
-      path,
-      work: RPCS.get(path)?.work ?? 'query',
-      begin: (...call) => relay.begin(...call),
-    }),
-  );
+  const begin: StreamedMethod['begin'] = (...call) => relay.begin(...call);
+  const methods = [...RPCS.values()]
+    .filter(({ path }) => QUERIES.has(path))
+    .map((rpc) => ({ ...rpc, begin }));
   const takerOf = takeCalls(parts, TICKETS.queryStream.path, methods);
   return (stream) => {
     const take = takerOf(stream);

@@ -2,6 +2,7 @@
 import { Admission } from '../../../src/edge/admission/admission.js';
 import { workOf } from '../../../src/edge/admission/command-kind.js';
 import { WorkScheduler } from '../../../src/edge/admission/work-scheduler.js';
+import { workOfCall } from '../../../src/edge/grpc/method-handlers.js';
 import { pb } from '../../../src/proto/index.js';
 import { ADMIN, type Rpc, TICKETS, type Work } from '../../../src/proto/services.js';
 import { DEFAULT_LIMITS } from '../../../src/server/config/limits.js';
@@ -17,7 +18,7 @@ interface Request {
   readonly bytes: Buffer;
 }
 
-const call = (rpc: Rpc, request: object = {}, work: Work = rpc.work ?? 'settle'): Request => ({
+const call = (rpc: Rpc, request: object = {}, work: Work = workOfCall(rpc)): Request => ({
   path: rpc.path,
   work,
   bytes: rpc.requestSerialize(request),

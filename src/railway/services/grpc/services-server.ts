@@ -15,17 +15,17 @@ import { type StreamedMethod, takeCalls } from '../../../edge/grpc/call-stream.j
 import { decodeRequest, serverStreamHandler, unaryHandler } from '../../../edge/grpc/method-handlers.js';
 import { actingFor } from '../../../edge/identity/acting-for.js';
 import type { RailkvError } from '../../../proto/errors.js';
-import type { Caller } from '../../../proto/principal.js';
-import type { Work } from '../../../proto/services.js';
 import {
   CALLS,
   ITINERARIES,
-  type Method,
   MONITORING,
   NOTIFICATIONS,
   ORDERS,
   PAYMENTS,
   ROOMS,
+  type Rpc,
+  type Served,
+  type ServedAll,
   STREAMED_CALLS,
 } from '../../../proto/services.js';
 import type { Rooms } from '../rooms/rooms.js';
@@ -57,9 +57,6 @@ export interface ServicesServerParts extends CallListenerParts {
   readonly certificateUntilMs?: (() => number) | undefined;
 }
 
-/** A handler for each method of a service. */
-type Handlers<Methods> = Readonly<Record<keyof Methods, UntypedHandleCall>>;
-
 export class ServicesServer {
   readonly #listener: CallListener;
   readonly #streams: BatchStreams;
@@ -80,31 +77,21 @@ export class ServicesServer {
     ];
     const listener = new CallListener(parts, names, () => this.#streams.sweep());
     this.#listener = listener;
-    if (orders) listener.add(ORDERS, this.#ordersHandlers(orders, payments !== undefined));
-    // `Join` has the admission class 'sale', not 'query'. A gateway sends the joins of all its buyers, and would exceed its rate
-    // limit for queries.
-    if (orders && rooms)
-      listener.add(ROOMS, {
-        list: this.#serve(ROOMS.list, 'query', (caller, request) => rooms.list(caller, request)),
-        join: this.#serve(ROOMS.join, 'sale', (caller, request) => rooms.join(caller, request)),
-      });
-    if (itineraries)
-      listener.add(ITINERARIES, {
-        plan: this.#serve(ITINERARIES.plan, 'query', (...call) => itineraries.plan(...call)),
-      });
-    if (payments) listener.add(PAYMENTS, this.#paymentsHandlers(payments, rooms));
-    if (notifications) listener.add(NOTIFICATIONS, this.#notificationsHandlers(notifications));
+    if (orders) this.#add(ORDERS, orders, this.#orderHandlers(orders, payments !== undefined));
+    if (orders && rooms) this.#add(ROOMS, rooms);
+    if (itineraries) this.#add(ITINERARIES, itineraries);
+    if (payments) this.#addPayments(payments, rooms);
+    if (notifications) this.#add(NOTIFICATIONS, notifications);
     const services = Object.entries({ orders, payments, notifications }).flatMap(([name, service]) =>
       service ? [name] : [],
     );
-    // The admission class 'settle' is exempt from load shedding, so an overloaded process still reports its status.
-    listener.add(MONITORING, {
-      serviceStatus: this.#serve(MONITORING.serviceStatus, 'settle', async () => ({
+    this.#add(MONITORING, {
+      serviceStatus: async () => ({
         services,
         faults: [...parts.faults()],
         certificateUntilMs: parts.certificateUntilMs?.() ?? 0,
         ...orders?.tariffStatus?.(),
-      })),
+      }),
     });
     const { handlers } = listener;
     const { path } = CALLS.stream;
@@ -135,72 +122,37 @@ export class ServicesServer {
     return this.#listener.figures();
   }
 
-  #ordersHandlers(orders: OrdersService, servesPayments: boolean): Handlers<typeof ORDERS> {
+  #orderHandlers(orders: OrdersService, servesPayments: boolean): Partial<ServedAll<typeof ORDERS>> {
     return {
-      fares: this.#serve(ORDERS.fares, 'query', (...call) => orders.fares(...call)),
-      fareTables: this.#serve(ORDERS.fareTables, 'query', (...call) => orders.fareTables(...call)),
-      place: this.#serve(ORDERS.place, 'sale', (caller, request, deadlineMs) => {
+      place: (caller, request, deadlineMs) => {
         // Without a payment in the response, the caller begins it at a process that can.
         if (request.pay && (!servesPayments || this.parts.refusal?.('provider'))) request.pay = null;
         return orders.place(caller, request, deadlineMs);
-      }),
-      identifyPassengers: this.#serve(ORDERS.identifyPassengers, 'query', (...call) =>
-        orders.identifyPassengers(...call),
-      ),
-      get: this.#serve(ORDERS.get, 'query', (caller, request, deadlineMs) => {
+      },
+      get: (caller, request, deadlineMs) => {
         const refusal = request.skipProvider ? undefined : this.parts.refusal?.('provider');
         if (refusal !== undefined && request.needsProvider) throw refusal;
         if (refusal !== undefined) request.skipProvider = true;
         return orders.get(caller, request, deadlineMs);
-      }),
-      list: this.#serve(ORDERS.list, 'query', (...call) => orders.list(...call)),
-      cancel: this.#serve(ORDERS.cancel, 'settle', (...call) => orders.cancel(...call)),
-      quoteRefund: this.#serve(ORDERS.quoteRefund, 'query', (...call) => orders.quoteRefund(...call)),
-      quoteChange: this.#serve(ORDERS.quoteChange, 'query', (...call) => orders.quoteChange(...call)),
-      refund: this.#serve(ORDERS.refund, 'settle', (...call) => orders.refund(...call)),
-      refundInFull: this.#serve(ORDERS.refundInFull, 'settle', (...call) => orders.refundInFull(...call)),
-      setContact: this.#serve(ORDERS.setContact, 'sale', (...call) => orders.setContact(...call)),
-      getContact: this.#serve(ORDERS.getContact, 'query', (...call) => orders.getContact(...call)),
-      listPassengers: this.#serve(ORDERS.listPassengers, 'query', (...call) =>
-        orders.listPassengers(...call),
-      ),
-      updatePassengers: this.#serve(ORDERS.updatePassengers, 'sale', (...call) =>
-        orders.updatePassengers(...call),
-      ),
-      eraseBuyer: this.#serve(ORDERS.eraseBuyer, 'settle', (...call) => orders.eraseBuyer(...call)),
+      },
     };
   }
 
-  /**
-   * `Payments.Begin` has the class 'settle', which is exempt from load shedding, because a buyer who holds seats must be able to pay
-   * for them under any load.
-   */
-  #paymentsHandlers(payments: PaymentsService, rooms: ServedHere['rooms']): Handlers<typeof PAYMENTS> {
-    return {
-      begin: this.#serve(PAYMENTS.begin, 'settle', async (caller, request, deadlineMs) => {
+  #addPayments(payments: PaymentsService, rooms: ServedHere['rooms']): void {
+    const { reconcile, ...unary } = PAYMENTS;
+    this.#add(unary, payments, {
+      begin: async (caller, request, deadlineMs) => {
         const begin = async () => await this.#withProvider(payments).begin(caller, request, deadlineMs);
         // The name is checked first, because a buyer could otherwise hide an overload among calls under invented names.
         return await (rooms ? rooms.watchPayment(actingFor(caller, request.buyer).caller, begin) : begin());
-      }),
-      look: this.#serve(PAYMENTS.look, 'query', (...call) => this.#withProvider(payments).look(...call)),
-      payBackAgain: this.#serve(PAYMENTS.payBackAgain, 'settle', (...call) =>
-        this.#withProvider(payments).payBackAgain(...call),
-      ),
-      listDifferences: this.#serve(PAYMENTS.listDifferences, 'settle', (...call) =>
-        payments.listDifferences(...call),
-      ),
-      closeDifference: this.#serve(PAYMENTS.closeDifference, 'settle', (...call) =>
-        payments.closeDifference(...call),
-      ),
-      closeRefunds: this.#serve(PAYMENTS.closeRefunds, 'settle', (...call) => payments.closeRefunds(...call)),
-      resumeSales: this.#serve(PAYMENTS.resumeSales, 'settle', (...call) => payments.resumeSales(...call)),
-      reconcile: serverStreamHandler(
-        this.#listener.handlers,
-        PAYMENTS.reconcile,
-        'settle',
-        ({ caller }, request) => this.#withProvider(payments).reconcile(caller, request),
-      ),
-    };
+      },
+      look: (...call) => this.#withProvider(payments).look(...call),
+      payBackAgain: (...call) => this.#withProvider(payments).payBackAgain(...call),
+    });
+    const handler = serverStreamHandler(this.#listener.handlers, reconcile, ({ caller }, request) =>
+      this.#withProvider(payments).reconcile(caller, request),
+    );
+    this.#listener.add({ reconcile }, { reconcile: handler });
   }
 
   /** @throws RailkvError SERVER_BUSY if the process cannot reach the nodes or the provider. */
@@ -210,21 +162,21 @@ export class ServicesServer {
     return payments;
   }
 
-  #notificationsHandlers(notifications: NotificationsService): Handlers<typeof NOTIFICATIONS> {
-    return {
-      listMessages: this.#serve(NOTIFICATIONS.listMessages, 'query', (...call) =>
-        notifications.listMessages(...call),
-      ),
-      resend: this.#serve(NOTIFICATIONS.resend, 'settle', (...call) => notifications.resend(...call)),
-    };
+  /** Serves each row of a table with the service's method of the same name, unless `overrides` has one. */
+  #add<Table extends Readonly<Record<string, Rpc>>>(
+    table: Table,
+    service: NoInfer<ServedAll<Table>>,
+    overrides: NoInfer<Partial<ServedAll<Table>>> = {},
+  ): void {
+    const handlers = Object.entries(table).map(([name, method]) => {
+      const owner = (name in overrides ? overrides : service) as Record<string, Served<Rpc>>;
+      return [name, this.#serve(method, (...call) => owner[name]!(...call))];
+    });
+    this.#listener.add(table, Object.fromEntries(handlers));
   }
 
   /** Makes the unary handler of a method, and also serves the method on the batching stream (`Calls.Stream`) if STREAMED_CALLS lists it. */
-  #serve<Request, Decoded extends Request, Response, DecodedResponse extends Response>(
-    method: Method<Request, Decoded, Response, DecodedResponse>,
-    work: Work,
-    serve: (caller: Caller, request: Decoded, deadlineMs: number) => Promise<Response>,
-  ): UntypedHandleCall {
+  #serve(method: Rpc, serve: Served<Rpc>): UntypedHandleCall {
     const { path, requestDeserialize, responseSerialize } = method;
     const needsNodes = path !== MONITORING.serviceStatus.path;
     const run: typeof serve = async (caller, request, deadlineMs) => {
@@ -234,15 +186,14 @@ export class ServicesServer {
     };
     if (STREAMED_CALLS.has(path))
       this.#streamed.push({
-        path,
-        work,
+        ...method,
         begin: ({ caller, deadlineMs }, bytes, { done, failed }) => {
           run(caller, decodeRequest(requestDeserialize, bytes), deadlineMs)
             .then(responseSerialize)
             .then(done, failed);
         },
       });
-    return unaryHandler(this.#listener.handlers, method, work, ({ caller, deadlineMs }, request) =>
+    return unaryHandler(this.#listener.handlers, method, ({ caller, deadlineMs }, request) =>
       run(caller, request, deadlineMs),
     );
   }

@@ -1,5 +1,6 @@
 /** The Itineraries service, which plans journeys with changes. */
 
+import { SliceQueue } from '../../../edge/admission/slice-queue.js';
 import type { Env } from '../../../env/env.js';
 import type { pb } from '../../../proto/index.js';
 import type { Caller } from '../../../proto/principal.js';
@@ -7,14 +8,16 @@ import type { TransferRules } from '../../sales/rules/transfer-rules.js';
 import { Planner } from '../../sales/timetable/planner.js';
 import { TimetableCache, type TimetableSource } from '../../sales/timetable/timetable-cache.js';
 import type { Fault, HasFaults, ItinerariesService } from '../services.js';
-import { PacedQueue } from './paced-queue.js';
+
+/** The searches wait in a queue, so that the orders of the same process never wait behind a burst of them. */
+const WAITING_MAX = 64;
 
 export class Itineraries implements ItinerariesService, HasFaults {
   readonly #planner: Planner;
 
   /** @param rules returns the rules in force, as the same object until they change */
   constructor(source: TimetableSource, rules: () => TransferRules, env: Pick<Env, 'clock' | 'log'>) {
-    const queue = new PacedQueue(env.clock);
+    const queue = new SliceQueue(env.clock, WAITING_MAX);
     this.#planner = new Planner(new TimetableCache(source, env), rules, (compute) => queue.run(compute));
   }
 

@@ -3,11 +3,10 @@
  * except the settling of linked orders, so a slow provider does not lower the limit.
  */
 import type { CallOptions } from '../../../client/index.js';
-import { Gate } from '../../../edge/admission/gate.js';
+import { OrderGates } from '../../../edge/admission/order-gates.js';
 import type { Clock } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { pb } from '../../../proto/index.js';
-import { hasReason } from '../../sales/public-error.js';
 import { BuyerTurns } from './buyer-turns.js';
 import type { SoldOutJourneys } from './sold-out-journeys.js';
 
@@ -21,11 +20,10 @@ const DRAIN_MS = 3_000;
 const DRAIN_POLL_MS = 50;
 
 export class OrderAdmission {
-  /** The number of refused orders in each class. */
+  /** The number of refused orders, by the metric's label of their class. */
   readonly refused = { order: 0, 'sold-out': 0 };
   readonly #turns: BuyerTurns;
-  readonly #orders: Gate;
-  readonly #soldOut: Gate;
+  readonly #gates: OrderGates;
   #running = 0;
 
   /** @param confirmations Returns the number of payments that are being recorded in the store. */
@@ -35,19 +33,8 @@ export class OrderAdmission {
     private readonly clock: Clock,
   ) {
     this.#turns = new BuyerTurns(clock);
-    this.#orders = new Gate(
-      { ...ORDERS, backlog: confirmations, onRefused: () => this.refused.order++ },
-      clock,
-    );
-    this.#soldOut = new Gate(
-      {
-        ...SOLD_OUT,
-        yieldsTo: [this.#orders],
-        isResult: (error) => hasReason(error, 'SOLD_OUT'),
-        onRefused: () => this.refused['sold-out']++,
-      },
-      clock,
-    );
+    const limits = { sale: { ...ORDERS, backlog: confirmations }, soldOut: SOLD_OUT };
+    this.#gates = new OrderGates(limits, clock, (work) => this.refused[work === 'sale' ? 'order' : work]++);
   }
 
   /**
@@ -63,7 +50,7 @@ export class OrderAdmission {
     const { purchaseWithChoices, purchase, itinerary, waitlist, change, replaces } = request;
     const single = purchaseWithChoices ?? purchase;
     const first = single ?? itinerary?.legs?.[0] ?? waitlist?.choices?.[0] ?? change?.purchase;
-    const gate = single && !replaces && this.#looksSoldOut(single) ? this.#soldOut : this.#orders;
+    const gate = single && !replaces && this.#looksSoldOut(single) ? this.#gates.soldOut : this.#gates.sale;
     this.#running += 1;
     try {
       return await this.#turns.take(buyer, call, (left) => {

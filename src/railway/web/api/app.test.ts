@@ -15,7 +15,7 @@ import type { Json } from './resources.js';
 const SEARCH = '/offers?from=VNP&to=AOH&date=2026-12-02';
 
 let sim: SimGateway;
-let app: Hono;
+let app: Pick<Hono, 'request'>;
 let offer: string;
 beforeEach(async () => {
   sim = await simGateway({ publicUrl: 'https://tickets.example/shop' });

@@ -1,7 +1,8 @@
 /** The HTTP API: the operations under `/v1`, the OpenAPI document and the reference page. docs/http.md is its manual. */
-import { type Context, Hono } from 'hono';
+import type { Context } from 'hono';
 import type { Gateway, Identity } from '../gateway.js';
 import type { Refusal } from '../http/request-guard.js';
+import { type RoutedApp, type RouteWork, routedApp } from '../http/routes.js';
 import type { Sales } from '../sales/sales.js';
 import type { KeyAccess } from './key-access.js';
 import { openApiDocument } from './openapi.js';
@@ -15,16 +16,18 @@ const DOCUMENTS_MAX_AGE_S = 300;
 interface Route {
   readonly method: string;
   readonly path: string;
+  readonly work: RouteWork;
   readonly isPublic: boolean;
   readonly handle: (context: Context) => Response | Promise<Response>;
 }
 
 /** The listener in front of the application applies the security headers and the limits on bodies and addresses. */
-export function apiApp(gateway: Gateway, sales: Sales, identity: Identity, keys?: KeyAccess): Hono {
+export function apiApp(gateway: Gateway, sales: Sales, identity: Identity, keys?: KeyAccess): RoutedApp {
   const { publicUrl, basePath } = gateway;
   const routes: readonly Route[] = [
-    ...OPERATIONS.map(({ method, path, maxAgeS, handler }) => ({
+    ...OPERATIONS.map(({ method, path, work, maxAgeS, handler }) => ({
       method,
+      work,
       path: `/v1${path.replace('{id}', ':id')}`,
       isPublic: maxAgeS !== undefined,
       handle: handler({ gateway, sales, identity, keys }),
@@ -34,12 +37,12 @@ export function apiApp(gateway: Gateway, sales: Sales, identity: Identity, keys?
     ...['/v1', '/v1/'].map((path) => ({
       method: 'GET',
       path,
+      work: 'read' as const,
       isPublic: false,
       handle: (context: Context) => context.redirect(`${basePath}/v1/docs`),
     })),
   ];
-  const app = new Hono();
-  for (const { method, path, handle } of routes) app.on(method, path, handle);
+  const app = routedApp(routes.map(({ method, path, work, handle }) => [method, path, work, handle]));
   // `notFound` is used instead of a catch-all route, because hono is faster when a request matches only one handler.
   app.notFound((context) => unmatched(gateway, routes, context));
   app.onError((error) => problemResponse(gateway, error));
@@ -62,7 +65,7 @@ function document(path: string, contentType: string, render: () => string): Rout
     body ??= new PublicBody(render(), DOCUMENTS_MAX_AGE_S, contentType);
     return body.respond(context);
   };
-  return { method: 'GET', path, isPublic: true, handle };
+  return { method: 'GET', path, work: 'read', isPublic: true, handle };
 }
 
 /** Responds to an unknown path, to a method that the path lacks, and to OPTIONS. */

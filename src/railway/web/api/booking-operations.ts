@@ -14,6 +14,7 @@ export const BOOKING_OPERATIONS: readonly Operation[] = [
     operationId: 'placeItinerary',
     method: 'POST',
     path: '/itinerary-orders',
+    work: 'sale',
     tag: TAG,
     summary: 'Order an itinerary or a return trip',
     description:
@@ -29,6 +30,7 @@ export const BOOKING_OPERATIONS: readonly Operation[] = [
     operationId: 'joinWaitlist',
     method: 'POST',
     path: '/waitlist-orders',
+    work: 'sale',
     tag: TAG,
     summary: 'Join the waitlist',
     description:
@@ -50,6 +52,7 @@ export const BOOKING_OPERATIONS: readonly Operation[] = [
     operationId: 'quoteChange',
     method: 'GET',
     path: '/orders/{id}/change-quote',
+    work: 'read',
     tag: TAG,
     summary: 'Quote a change of tickets',
     description:
@@ -69,6 +72,7 @@ export const BOOKING_OPERATIONS: readonly Operation[] = [
     operationId: 'changeOrder',
     method: 'POST',
     path: '/orders/{id}/change',
+    work: 'sale',
     tag: TAG,
     summary: 'Change tickets',
     description:

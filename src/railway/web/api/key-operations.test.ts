@@ -9,7 +9,7 @@ import { KeyAccess } from './key-access.js';
 import type { Json } from './resources.js';
 
 let sim: SimGateway;
-let app: Hono;
+let app: Pick<Hono, 'request'>;
 beforeAll(async () => {
   sim = await simGateway({ nodes: 3, replicas: 3, ackQuorum: 2 });
   const { clock } = sim.gateway;

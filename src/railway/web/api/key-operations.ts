@@ -88,6 +88,7 @@ export const KEY_OPERATIONS: readonly Operation[] = [
     operationId: 'getKey',
     method: 'GET',
     path: '/key',
+    work: 'read',
     summary: 'Read a key',
     description:
       'Returns the latest acknowledged value. The operations on keys need a token with the role `keys`, and a gateway with `web.plainKeys`.',
@@ -105,6 +106,7 @@ export const KEY_OPERATIONS: readonly Operation[] = [
     operationId: 'putKey',
     method: 'PUT',
     path: '/key',
+    work: 'sale',
     summary: 'Write a key',
     description:
       'Sets the value. With `If-None-Match: *` and `ttlMs` it takes a lock, whose fencing token is the revision.',
@@ -123,6 +125,7 @@ export const KEY_OPERATIONS: readonly Operation[] = [
     operationId: 'deleteKey',
     method: 'DELETE',
     path: '/key',
+    work: 'sale',
     summary: 'Delete a key',
     description: 'Deletes the key if it exists. With the fencing token in `If-Match` it releases a lock.',
     query: schemas.keyQuery,
@@ -138,6 +141,7 @@ export const KEY_OPERATIONS: readonly Operation[] = [
     operationId: 'watchKeys',
     method: 'GET',
     path: '/keys',
+    work: 'read',
     summary: 'List and watch keys',
     description:
       'Returns the existing keys, or with a cursor the keys that have changed since. Repeat it with each new cursor: until `caughtUp` to list keys, or with `wait` to watch them (long polling).',
@@ -160,6 +164,7 @@ export const KEY_OPERATIONS: readonly Operation[] = [
     operationId: 'runTransaction',
     method: 'POST',
     path: '/transactions',
+    work: 'sale',
     summary: 'Run a transaction',
     description:
       'Checks the conditions, and then runs `success` or `failure` atomically. A condition that does not hold is not an error. Different keys must begin with the same tag in braces, such as `{acct7}`.',

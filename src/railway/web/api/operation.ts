@@ -13,6 +13,7 @@ import { acceptedLanguage, type Language } from '../../sales/texts/language.js';
 import { requireSold, type TicketFile, type TicketStyle } from '../../sales/ticket/ticket-document.js';
 import type { Buyer, Gateway, Identity } from '../gateway.js';
 import { downloadResponse } from '../http/download.js';
+import type { RouteWork } from '../http/routes.js';
 import type { BuyerOrder, Sales } from '../sales/sales.js';
 import type { KeyAccess } from './key-access.js';
 import { problemResponse } from './problem.js';
@@ -33,6 +34,7 @@ interface Description {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
   /** The path below `/v1`. It may contain `{id}`. */
   readonly path: string;
+  readonly work: RouteWork;
   readonly tag: string;
   readonly summary: string;
   readonly description: string;
@@ -193,6 +195,7 @@ export function orderFile(
   return {
     ...description,
     method: 'GET',
+    work: 'read',
     tag: 'Orders',
     query: fileQuery,
     handler:

@@ -34,6 +34,7 @@ export const OPERATIONS: readonly Operation[] = [
   publicRead({
     operationId: 'findStations',
     path: '/stations',
+    work: 'read',
     tag: 'Search',
     summary: 'Find stations',
     description: 'Returns the stations that match a text. Use it to suggest stations while a buyer types.',
@@ -47,6 +48,7 @@ export const OPERATIONS: readonly Operation[] = [
   publicRead({
     operationId: 'searchOffers',
     path: '/offers',
+    work: 'query',
     tag: 'Search',
     summary: 'Search for trains',
     description:
@@ -62,6 +64,7 @@ export const OPERATIONS: readonly Operation[] = [
   publicRead({
     operationId: 'searchItineraries',
     path: '/itineraries',
+    work: 'query',
     tag: 'Search',
     summary: 'Search for journeys with changes',
     description:
@@ -82,6 +85,7 @@ export const OPERATIONS: readonly Operation[] = [
   publicRead({
     operationId: 'getOffer',
     path: '/offers/{id}',
+    work: 'read',
     tag: 'Search',
     summary: 'Get an offer',
     description: 'Returns one offer with all stops of its train.',
@@ -94,6 +98,7 @@ export const OPERATIONS: readonly Operation[] = [
   publicRead({
     operationId: 'getSeatMap',
     path: '/offers/{id}/seats',
+    work: 'read',
     tag: 'Search',
     summary: 'Get the seat map',
     description: "Returns the seats that are free for the offer's journey. The map reserves nothing.",
@@ -106,6 +111,7 @@ export const OPERATIONS: readonly Operation[] = [
   publicRead({
     operationId: 'getTerms',
     path: '/terms',
+    work: 'read',
     tag: 'Search',
     summary: 'Get the terms of sale',
     description: 'Returns the refund fees and the conditions of reduced fares. Show them before the payment.',
@@ -124,6 +130,7 @@ export const OPERATIONS: readonly Operation[] = [
     operationId: 'placeOrder',
     method: 'POST',
     path: '/orders',
+    work: 'sale',
     tag: 'Orders',
     summary: 'Place an order',
     description:
@@ -138,6 +145,7 @@ export const OPERATIONS: readonly Operation[] = [
     operationId: 'listOrders',
     method: 'GET',
     path: '/orders',
+    work: 'read',
     tag: 'Orders',
     summary: 'List orders',
     description:
@@ -151,6 +159,7 @@ export const OPERATIONS: readonly Operation[] = [
     operationId: 'getOrder',
     method: 'GET',
     path: '/orders/{id}',
+    work: 'read',
     tag: 'Orders',
     summary: 'Get an order',
     description:
@@ -185,6 +194,7 @@ export const OPERATIONS: readonly Operation[] = [
     operationId: 'payOrder',
     method: 'POST',
     path: '/orders/{id}/payment',
+    work: 'settle',
     tag: 'Orders',
     summary: 'Start the payment',
     description: "Returns the payment provider's page for a held order. Every call returns the same payment.",
@@ -209,6 +219,7 @@ export const OPERATIONS: readonly Operation[] = [
     operationId: 'cancelOrder',
     method: 'POST',
     path: '/orders/{id}/cancel',
+    work: 'settle',
     tag: 'Orders',
     summary: 'Cancel an unpaid order',
     description:
@@ -221,6 +232,7 @@ export const OPERATIONS: readonly Operation[] = [
     operationId: 'quoteRefund',
     method: 'GET',
     path: '/orders/{id}/refund-quote',
+    work: 'read',
     tag: 'Refunds',
     summary: 'Quote a refund',
     description: 'Returns the fee and the amount that a refund would yield now. It changes nothing.',
@@ -234,6 +246,7 @@ export const OPERATIONS: readonly Operation[] = [
     operationId: 'refundOrder',
     method: 'POST',
     path: '/orders/{id}/refund',
+    work: 'settle',
     tag: 'Refunds',
     summary: 'Refund tickets',
     description:
@@ -248,6 +261,7 @@ export const OPERATIONS: readonly Operation[] = [
   publicRead({
     operationId: 'getRoom',
     path: '/rooms/{id}',
+    work: 'read',
     tag: 'Waiting rooms',
     summary: 'Get a waiting room',
     description:
@@ -262,6 +276,7 @@ export const OPERATIONS: readonly Operation[] = [
     operationId: 'joinRoom',
     method: 'POST',
     path: '/rooms/{id}/passes',
+    work: 'sale',
     tag: 'Waiting rooms',
     summary: 'Join the queue',
     description:
@@ -274,6 +289,7 @@ export const OPERATIONS: readonly Operation[] = [
     operationId: 'getStanding',
     method: 'GET',
     path: '/rooms/{id}/standing',
+    work: 'read',
     tag: 'Waiting rooms',
     summary: 'Get the place of a pass',
     description:
@@ -287,6 +303,7 @@ export const OPERATIONS: readonly Operation[] = [
     operationId: 'listSavedPassengers',
     method: 'GET',
     path: '/passengers',
+    work: 'read',
     tag: 'Saved passengers',
     summary: 'List the saved passengers',
     description:
@@ -299,6 +316,7 @@ export const OPERATIONS: readonly Operation[] = [
     operationId: 'updateSavedPassengers',
     method: 'POST',
     path: '/passengers',
+    work: 'sale',
     tag: 'Saved passengers',
     summary: 'Save or remove passengers',
     description:
@@ -312,6 +330,7 @@ export const OPERATIONS: readonly Operation[] = [
     operationId: 'getContact',
     method: 'GET',
     path: '/contact',
+    work: 'read',
     tag: 'Contact',
     summary: 'Get the contact details',
     description: "Returns where the buyer's notifications are sent.",
@@ -323,6 +342,7 @@ export const OPERATIONS: readonly Operation[] = [
     operationId: 'updateContact',
     method: 'PUT',
     path: '/contact',
+    work: 'sale',
     tag: 'Contact',
     summary: 'Change the contact details',
     description:

@@ -1,6 +1,7 @@
 /** The operator console: read-only pages about one cluster. The process that mounts it adds authentication and the security headers. */
-import { type Context, Hono } from 'hono';
+import type { Context } from 'hono';
 import type { Gateway } from '../gateway.js';
+import { type Route, type RoutedApp, routedApp } from '../http/routes.js';
 import type { MetricsSource } from './gateway-load.js';
 import { type Frame, renderPage } from './layout.js';
 import { Lookups } from './lookups.js';
@@ -64,8 +65,7 @@ export function consoleApp(
   poller: ClusterPoller,
   signOutUrl?: string,
   shops: readonly MetricsSource[] = [],
-): Hono {
-  const app = new Hono();
+): RoutedApp {
   const lookups = new Lookups(gateway, shops);
   const link: Page['link'] = (path, query) => linkTo(gateway.basePath, path, query);
   const frameOf = ({ req }: Context): Frame => ({
@@ -82,22 +82,25 @@ export function consoleApp(
   const respondWithError = (context: Context, screen: Screen) =>
     respond(context, screen, { ...frameOf(context), path: '/', query: {} });
 
-  for (const [route, render] of Object.entries(SCREENS))
-    app.get(route, async (context) => {
-      await poller.watch();
-      const frame = frameOf(context);
-      const status = frame.reading.value;
-      if (status === undefined) return respond(context, UNREAD);
-      return respond(
-        context,
-        await render({ ...frame, poller, lookups, status, nowMs: gateway.clock.wallMs() }),
-        frame,
-      );
-    });
-  app.post('/doctor', async (context) => {
+  const show = async (context: Context, render: (typeof SCREENS)[string]): Promise<Response> => {
+    await poller.watch();
+    const frame = frameOf(context);
+    const status = frame.reading.value;
+    if (status === undefined) return respond(context, UNREAD);
+    return respond(
+      context,
+      await render({ ...frame, poller, lookups, status, nowMs: gateway.clock.wallMs() }),
+      frame,
+    );
+  };
+  const runDoctor = async (context: Context): Promise<Response> => {
     await lookups.doctor.refresh(DOCTOR_PAUSE_MS);
     return context.redirect(link('/doctor'), 303);
-  });
+  };
+  const screens = Object.entries(SCREENS).map(
+    ([path, render]): Route => ['GET', path, 'read', (context) => show(context, render)],
+  );
+  const app = routedApp([...screens, ['POST', '/doctor', 'sale', runDoctor]]);
   app.notFound((context) => respondWithError(context, NOT_FOUND));
   app.onError((error, context) => {
     gateway.log.error({ err: error, path: context.req.path }, 'console page failed');

@@ -1,5 +1,6 @@
 /** Serves the stylesheets, scripts and images of the shop and the console at `/assets/NAME`, from memory. */
-import { Hono } from 'hono';
+import type { Context } from 'hono';
+import { type RoutedApp, routedApp } from './routes.js';
 
 export interface Asset {
   readonly contentType: string;
@@ -9,9 +10,9 @@ export interface Asset {
   readonly gzipped: Uint8Array;
 }
 
-export function assetsApp(assets: ReadonlyMap<string, Asset>): Hono {
-  return new Hono().get('/assets/:name', (context) => {
-    const asset = assets.get(context.req.param('name'));
+export function assetsApp(assets: ReadonlyMap<string, Asset>): RoutedApp {
+  const serve = (context: Context): Response | Promise<Response> => {
+    const asset = assets.get(context.req.param('name') ?? '');
     if (asset === undefined) return context.notFound();
     // The ETag is weak, because the compressed and the plain body share it.
     const tag = `"${asset.version}"`;
@@ -22,5 +23,6 @@ export function assetsApp(assets: ReadonlyMap<string, Asset>): Hono {
     return new Response(gzip ? asset.gzipped : asset.bytes, {
       headers: { ...headers, 'content-type': asset.contentType, ...(gzip && { 'content-encoding': 'gzip' }) },
     });
-  });
+  };
+  return routedApp([['GET', '/assets/:name', 'read', serve]]);
 }

@@ -6,6 +6,7 @@ import { type Context, Hono } from 'hono';
 import { RailkvError } from '../../../proto/errors.js';
 import { ADMIN } from '../../../proto/services.js';
 import type { Buyer, Gateway } from '../gateway.js';
+import type { RoutedApp } from '../http/routes.js';
 import { type SessionKeys, SignedCookie } from './signed-cookie.js';
 import { bearerToken, claimsOf, TokenSignIn, type VerifyToken } from './token-sign-in.js';
 
@@ -14,13 +15,13 @@ const ROLES = [...new Set(['reader' as const, ...ADMIN.nodeStatus.roles])];
 
 export interface GuardedConsole {
   /** The routes under /auth. */
-  readonly auth: Hono;
+  readonly auth: RoutedApp;
   /** The console, which answers 401 with the sign-in form until the visitor has signed in. */
-  readonly pages: Pick<Hono, 'fetch' | 'router'>;
+  readonly pages: Pick<RoutedApp, 'fetch' | 'routeOf'>;
 }
 
 export function guardConsole(
-  pages: Hono,
+  pages: RoutedApp,
   gateway: Gateway,
   verify: VerifyToken,
   keys: SessionKeys,
@@ -42,5 +43,5 @@ export function guardConsole(
     }
     return await pages.fetch(context.req.raw, context.env);
   });
-  return { auth: signIn.app(), pages: { fetch: guard.fetch, router: pages.router } };
+  return { auth: signIn.app(), pages: { fetch: guard.fetch, routeOf: pages.routeOf } };
 }

@@ -3,6 +3,7 @@ import { generateKeyPairSync, sign } from 'node:crypto';
 import { Hono } from 'hono';
 import { describe, expect, it } from 'vitest';
 import { SecureIdentity } from '../../../edge/grpc/secure-identity.js';
+import { routedApp } from '../http/routes.js';
 import { guardConsole } from './console-guard.js';
 import { safeReturnPath } from './return-path.js';
 import { SESSION_MS } from './signed-cookie.js';
@@ -131,9 +132,11 @@ describe('a visitor who signs in with a token', () => {
 });
 
 describe('the console of a secure cluster', () => {
-  const inner = new Hono().all('*', (context) => context.text('secret'));
+  const inner = routedApp([['ALL', '*', 'read', (context) => context.text('secret')]]);
   const { auth, pages } = guardConsole(inner, testGateway().gateway, verifyToken, [KEY]);
-  const app = new Hono().route('/', auth).mount('/', (request) => pages.fetch(request));
+  const app = new Hono()
+    .all('/auth/*', ({ req }) => auth.fetch(req.raw))
+    .mount('/', (request) => pages.fetch(request));
 
   it('shows the sign-in form until a role that may view nodes has signed in', async () => {
     const browser = new Browser();

@@ -3,11 +3,12 @@
  * cookie, so the gateway that finishes it need not be the one that began it.
  */
 import { createHmac } from 'node:crypto';
-import { type Context, Hono } from 'hono';
+import type { Context } from 'hono';
 import { deleteCookie, getCookie, setCookie } from 'hono/cookie';
 import { html } from 'hono/html';
 import { describe } from '../../../env/describe.js';
 import type { Buyer, Gateway } from '../gateway.js';
+import { type RoutedApp, routedApp } from '../http/routes.js';
 import {
   type Account,
   type FlowSecrets,
@@ -115,11 +116,12 @@ export class OidcSignIn {
   }
 
   /** Returns the routes under /auth. */
-  app(): Hono {
-    return new Hono()
-      .get('/auth/sign-in', (context) => this.#begin(context))
-      .get('/auth/callback', (context) => this.#finish(context))
-      .post('/auth/sign-out', (context) => this.#signOut(context));
+  app(): RoutedApp {
+    return routedApp([
+      ['GET', '/auth/sign-in', 'read', (context) => this.#begin(context)],
+      ['GET', '/auth/callback', 'read', (context) => this.#finish(context)],
+      ['POST', '/auth/sign-out', 'sale', (context) => this.#signOut(context)],
+    ]);
   }
 
   #attemptsOf(context: Context): Promise<{ cookie: SignedCookie<Attempt>; attempt: Attempt | undefined }[]> {

@@ -2,11 +2,12 @@
  * Chooses how the shop and the API authenticate buyers. Programs send a token on a secure cluster and a name on an insecure one.
  * Visitors sign in at the identity provider if there is one, with a token if the cluster is secure, and otherwise not at all.
  */
-import type { Context, Hono } from 'hono';
+import type { Context } from 'hono';
 import { actingFor } from '../../../edge/identity/acting-for.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { Buyer, Gateway, Identity } from '../gateway.js';
 import { isSafeMethod } from '../http/request-guard.js';
+import type { RoutedApp } from '../http/routes.js';
 import { ChangeLimits, type ChangeRates } from './change-limits.js';
 import type { OidcSettings } from './identity-provider.js';
 import { BUYER_HEADER, localIdentity } from './local-identity.js';
@@ -28,7 +29,7 @@ export interface IdentitySettings {
 export interface ShopIdentity {
   readonly identity: Identity;
   /** The routes under /auth, if visitors sign in. */
-  readonly auth?: Hono;
+  readonly auth?: RoutedApp;
 }
 
 export function shopIdentity(gateway: Gateway, settings: IdentitySettings): ShopIdentity {

@@ -3,12 +3,13 @@
  * an identity provider. The browser gets a session cookie and does not store the token, because a stolen token would also be valid at
  * the nodes.
  */
-import { type Context, Hono } from 'hono';
+import type { Context } from 'hono';
 import { html } from 'hono/html';
 import type { TokenClaims } from '../../../edge/identity/token.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { CallerRole } from '../../../proto/principal.js';
 import type { Buyer, Gateway } from '../gateway.js';
+import { type RoutedApp, routedApp } from '../http/routes.js';
 import { safeReturnPath } from './return-path.js';
 import { signInPage } from './sign-in-page.js';
 import { clearVisitorCookies, SESSION_MS, type SignedCookie } from './signed-cookie.js';
@@ -41,15 +42,17 @@ export class TokenSignIn {
   ) {}
 
   /** Returns the routes under /auth. */
-  app(): Hono {
-    return new Hono()
-      .get('/auth/sign-in', (context) => this.form(context, 200, context.req.query('returnTo')))
-      .post('/auth/sign-in', (context) => this.#signIn(context))
-      .post('/auth/sign-out', (context) => {
-        this.session.clear(context);
-        clearVisitorCookies(context);
-        return context.redirect(`${this.gateway.basePath}/`, 303);
-      });
+  app(): RoutedApp {
+    const signOut = (context: Context): Response => {
+      this.session.clear(context);
+      clearVisitorCookies(context);
+      return context.redirect(`${this.gateway.basePath}/`, 303);
+    };
+    return routedApp([
+      ['GET', '/auth/sign-in', 'read', (context) => this.form(context, 200, context.req.query('returnTo'))],
+      ['POST', '/auth/sign-in', 'sale', (context) => this.#signIn(context)],
+      ['POST', '/auth/sign-out', 'sale', signOut],
+    ]);
   }
 
   form(context: Context, status: 200 | 401, returnTo: unknown, fault?: string): Response | Promise<Response> {

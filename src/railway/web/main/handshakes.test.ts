@@ -13,7 +13,10 @@ it('begins a handshake only in its slice, and closes the connection that a full 
   const server = createServer({ cert, key }, (socket) => socket.end('served')).listen(0, '127.0.0.1');
   onTestFinished(() => void server.close());
   const slices: (() => void)[] = [];
-  const queue = new SliceQueue({ monotonicMs: () => 0, soon: (step) => void slices.push(step) }, 1);
+  const queue = new SliceQueue(
+    { monotonicMs: () => 0, soon: (step) => void slices.push(step), after: () => expect.unreachable() },
+    1,
+  );
   let refused = 0;
   queueHandshakes(server, queue, 600_000, () => refused++);
   await once(server, 'listening');

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type IncomingHttpHeaders, request } from 'node:http';
 import { connect } from 'node:net';
 import { gunzipSync } from 'node:zlib';
-import { Hono } from 'hono';
+import type { Context } from 'hono';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { until } from '../../../../test/until.js';
 import { WAIT_MS_MAX } from '../../../edge/admission/slice-queue.js';
@@ -13,6 +13,7 @@ import type { Gateway } from '../gateway.js';
 import { assetsApp } from '../http/assets.js';
 import { REPLAY_MS } from '../http/replay-cache.js';
 import { NO_CLUSTER } from '../http/request-guard.js';
+import { routedApp } from '../http/routes.js';
 import { refusalPage } from '../shop/pages/errors.js';
 import { readAssets } from './asset-files.js';
 import { type ListenerLimits, type Mount, WebListener } from './web-listener.js';
@@ -49,22 +50,31 @@ async function serve(
   const counted = (headers: Record<string, string>) => () =>
     new Response(Buffer.from(String(++state.calls)), { headers: { ...headers } });
   const PUBLIC = { 'cache-control': 'public, max-age=1' };
-  const api = new Hono()
-    .get('/v1/public', counted(PUBLIC))
-    .get('/v1/offers', counted(PUBLIC))
-    .get('/v1/private', counted({}))
-    .get('/v1/varies', counted({ ...PUBLIC, vary: 'accept-language' }))
-    .get('/v1/cookie', counted({ ...PUBLIC, 'set-cookie': 'a=b' }))
-    .post('/v1/echo', async (context) => context.text(await context.req.text()));
-  const pages = new Hono()
-    .get('/', (context) => context.text(`home ${context.req.query('q')}`))
-    .get('/orders/:id', (context) => context.text(context.req.path))
-    .get('/redirect', (context) => context.redirect(`/${'x'.repeat(Number(context.req.query('bytes')))}`))
-    .on('GET', ['/slow', '/en/trains'], async (context) => {
-      await new Promise<void>((resolve) => state.waiting.push(resolve));
-      return context.text('done');
-    })
-    .post('/form', (context) => context.text('posted'));
+  const api = routedApp([
+    ['GET', '/v1/public', 'read', counted(PUBLIC)],
+    ['GET', '/v1/offers', 'query', counted(PUBLIC)],
+    ['GET', '/v1/private', 'read', counted({})],
+    ['GET', '/v1/varies', 'read', counted({ ...PUBLIC, vary: 'accept-language' })],
+    ['GET', '/v1/cookie', 'read', counted({ ...PUBLIC, 'set-cookie': 'a=b' })],
+    ['POST', '/v1/echo', 'sale', async (context) => context.text(await context.req.text())],
+  ]);
+  const slow = async (context: Context) => {
+    await new Promise<void>((resolve) => state.waiting.push(resolve));
+    return context.text('done');
+  };
+  const pages = routedApp([
+    ['GET', '/', 'read', (context) => context.text(`home ${context.req.query('q')}`)],
+    ['GET', '/orders/:id', 'read', (context) => context.text(context.req.path)],
+    [
+      'GET',
+      '/redirect',
+      'read',
+      (context) => context.redirect(`/${'x'.repeat(Number(context.req.query('bytes')))}`),
+    ],
+    ['GET', '/slow', 'read', slow],
+    ['GET', '/en/trains', 'query', slow],
+    ['POST', '/form', 'sale', (context) => context.text('posted')],
+  ]);
   const metrics = new WebMetrics();
   const limits = { connections: 100, requestsInProgress: 100, requestsPerAddress: 100, ...options.limits };
   const warnings: object[] = [];

@@ -11,7 +11,6 @@ import {
 } from 'node:http';
 import { createServer as createSecureServer, Server as SecureServer } from 'node:https';
 import { getRequestListener } from '@hono/node-server';
-import type { Hono } from 'hono';
 import { formatAddress, isLoopback, parseAddress } from '../../../edge/address.js';
 import { ClassShares } from '../../../edge/admission/class-shares.js';
 import { SliceQueue } from '../../../edge/admission/slice-queue.js';
@@ -19,9 +18,9 @@ import { listenError } from '../../../edge/grpc/listener.js';
 import type { ServerCertificate } from '../../../edge/http/http-server.js';
 import { readBody } from '../../../edge/http/incoming-message.js';
 import type { Clock, Logger } from '../../../env/env.js';
+import type { Work } from '../../../proto/services.js';
 import { withHeaderLimit } from '../http/header-limit.js';
 import { ReplayCache } from '../http/replay-cache.js';
-import { classOf, REQUEST_CLASSES, type RequestClass } from '../http/request-class.js';
 import {
   BODY_BYTES_MAX,
   BODY_TOO_LARGE,
@@ -32,6 +31,7 @@ import {
   RequestGuard,
   SEARCH_SHED,
 } from '../http/request-guard.js';
+import { ROUTE_CLASSES, type RoutedApp } from '../http/routes.js';
 import { securityHeaders } from '../http/security-headers.js';
 import { ACCEPTORS, addAcceptors } from './acceptors.js';
 import { queueHandshakes } from './handshakes.js';
@@ -65,7 +65,7 @@ export interface Mount {
   readonly name: string;
   /** A first path segment such as `/v1`, or empty for all remaining paths. */
   readonly prefix: string;
-  readonly app: Pick<Hono, 'fetch' | 'router'>;
+  readonly app: Pick<RoutedApp, 'fetch' | 'routeOf'>;
   /** Set for the API. A change then needs no `Origin` header, and public responses may be served from the replay cache. */
   readonly forPrograms?: true;
   /** Returns the refusal that every request gets while the application cannot work. */
@@ -83,7 +83,7 @@ export interface ListenerEvents {
   replayed(app: string, route: string): void;
   refused(cause: Refusal['cause'] | 'connections'): void;
   /** A request was refused because of overload. It is also reported to `refused`. */
-  shed(name: RequestClass): void;
+  shed(work: Work): void;
 }
 
 /** The default backlog of Node.js. */
@@ -126,7 +126,7 @@ export class WebListener {
   readonly #searches: SliceQueue;
   readonly #headers: ReturnType<typeof securityHeaders>;
   #mounts: readonly Mounted[] = [];
-  readonly #inProgress: ClassShares<RequestClass>;
+  readonly #inProgress: ClassShares<Work>;
   #acceptors: readonly { close(): void }[] = [];
   #connections = 0;
   #isClosing = false;
@@ -182,7 +182,7 @@ export class WebListener {
     this.#replays = new ReplayCache(clock);
     const newQueue = (): SliceQueue => new SliceQueue(clock, Math.ceil(limits.connections * WAITING_SHARE));
     this.#searches = newQueue();
-    this.#inProgress = new ClassShares(REQUEST_CLASSES, limits.requestsInProgress);
+    this.#inProgress = new ClassShares(ROUTE_CLASSES, limits.requestsInProgress);
     this.#headers = securityHeaders(publicUrl);
     server.on('request', (request, response) => this.#receive(request, response));
     if (server instanceof SecureServer)
@@ -288,20 +288,22 @@ export class WebListener {
       if (!mount.forPrograms) form = rawBody;
     }
     const startedMs = this.clock.monotonicMs();
-    const name = classOf(method, url);
-    const isSearch = name === 'search';
+    const [verb, pattern, work = isSafeMethod(method) ? 'read' : 'sale'] =
+      mount.app.routeOf(method, url) ?? [];
+    const isSearch = work === 'query';
     const hasTurn = !isSearch || (await new Promise<boolean>((decide) => this.#searches.add(decide)));
     if (isSearch && request.socket.destroyed) return;
-    if (!hasTurn || !this.#inProgress.tryBegin(name)) {
-      this.events.shed(name);
+    if (!hasTurn || !this.#inProgress.tryBegin(work)) {
+      this.events.shed(work);
       return this.#refuse(request, response, hasTurn ? BUSY : SEARCH_SHED, mount, form);
     }
     try {
       await mount.handle(request, response);
     } finally {
-      this.#inProgress.end(name);
+      this.#inProgress.end(work);
     }
-    const route = routeOf(mount, method, url);
+    // The label is the route's pattern and never the path, so that visitors cannot create metric labels.
+    const route = verb ? `${verb} ${pattern}` : 'other';
     const { statusCode: status, headers, body } = response;
     this.events.responded(mount.name, route, status, this.clock.monotonicMs() - startedMs);
     if (isReplayable) this.#replays.offer(url, route, { status, headers, body });
@@ -376,15 +378,4 @@ function withoutPrefix(url: string, prefix: string): string | undefined {
   if (!owns(prefix, url)) return undefined;
   const rest = url.slice(prefix.length);
   return rest.startsWith('/') ? rest : `/${rest}`;
-}
-
-/** Names the route by its pattern and never by the path, so that visitors cannot create metric labels. */
-function routeOf({ app }: Mount, method: string, url: string): string {
-  const query = url.indexOf('?');
-  const [matches] = app.router.match(
-    method === 'HEAD' ? 'GET' : method,
-    query < 0 ? url : url.slice(0, query),
-  );
-  for (const [[, route]] of matches) if (route.method !== 'ALL') return `${route.method} ${route.path}`;
-  return 'other';
 }

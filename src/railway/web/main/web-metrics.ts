@@ -1,10 +1,12 @@
 /** The Prometheus metrics of a gateway. docs/metrics.md lists the names. */
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
-import { REQUEST_CLASSES, type RequestClass } from '../http/request-class.js';
-import type { OrderClass } from '../sales/order-gates.js';
+import type { Work } from '../../../proto/services.js';
+import { ROUTE_CLASSES } from '../http/routes.js';
 import type { ListenerEvents } from './web-listener.js';
 
 const SECONDS = [0.001, 0.005, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10];
+/** These two classes were released under other labels. */
+const LABELS: Partial<Record<Work, string>> = { sale: 'order', query: 'search' };
 
 export class WebMetrics implements ListenerEvents {
   readonly registry = new Registry();
@@ -31,7 +33,7 @@ export class WebMetrics implements ListenerEvents {
   #replays = 0;
 
   constructor() {
-    for (const name of [...REQUEST_CLASSES, 'sold-out']) this.#shed.inc({ class: name }, 0);
+    for (const work of [...ROUTE_CLASSES, 'sold-out'] as const) this.shed(work, 0);
     collectDefaultMetrics({ register: this.registry });
     // promtool rejects gauges whose names end in `_total`. The gauges without that suffix have the same counts, by type.
     for (const kind of ['handles', 'requests', 'resources'])
@@ -90,8 +92,8 @@ export class WebMetrics implements ListenerEvents {
     this.responded(app, route, 200, 0);
   }
 
-  shed(name: RequestClass | OrderClass): void {
-    this.#shed.inc({ class: name });
+  shed(work: Work, count = 1): void {
+    this.#shed.inc({ class: LABELS[work] ?? work }, count);
   }
 
   refused(cause: string): void {

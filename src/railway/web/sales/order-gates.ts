@@ -1,12 +1,11 @@
 /** The gateway's limits on new orders. They are tighter than the order service's, because a refusal costs least here. */
-import { Gate } from '../../../edge/admission/gate.js';
+import type { Gate } from '../../../edge/admission/gate.js';
+import { OrderGates } from '../../../edge/admission/order-gates.js';
 import type { Clock } from '../../../env/env.js';
+import type { Work } from '../../../proto/services.js';
 import { tripOfOfferId } from '../../sales/ids.js';
-import { hasReason } from '../../sales/public-error.js';
 import type { Catalogue } from './catalogue.js';
 import type { Ride } from './types.js';
-
-export type OrderClass = 'order' | 'sold-out';
 
 /** The facts that decide at which gate an order waits. */
 export interface NewOrder {
@@ -25,31 +24,13 @@ const ORDERS = { floor: 16, targetMs: 100, waitingMax: 512, waitMsMax: 2_000, co
 const ADMITTED = { ...ORDERS, floor: 128, targetMs: 800 } as const;
 const SOLD_OUT = { floor: 32, targetMs: 25, waitingMax: 32, waitMsMax: 1_000 } as const;
 
-export class OrderGates {
-  readonly #gates: Record<'order' | 'admitted' | 'soldOut', Gate>;
-
+export class GatewayGates extends OrderGates {
   constructor(
     clock: Clock,
     private readonly catalogue: Catalogue,
-    onRefused: (name: OrderClass) => void,
+    onRefused: (work: Work) => void,
   ) {
-    const order = new Gate({ ...ORDERS, onRefused: () => onRefused('order') }, clock);
-    const admitted = new Gate({ ...ADMITTED, onRefused: () => onRefused('order') }, clock);
-    const soldOut = new Gate(
-      {
-        ...SOLD_OUT,
-        yieldsTo: [order, admitted],
-        isResult: (error) => hasReason(error, 'SOLD_OUT'),
-        onRefused: () => onRefused('sold-out'),
-      },
-      clock,
-    );
-    this.#gates = { order, admitted, soldOut };
-  }
-
-  /** True if new orders are being refused, so that `refusesEarly` is worth asking. */
-  get isFlooded(): boolean {
-    return Object.values(this.#gates).some((gate) => gate.isFlooded);
+    super({ sale: ORDERS, admitted: ADMITTED, soldOut: SOLD_OUT }, clock, onRefused);
   }
 
   /** Counts and reports the refusal of an order that has no chance of admission. @throws RailkvError RUN_NOT_FOUND */
@@ -64,12 +45,11 @@ export class OrderGates {
 
   /** The view only chooses the gate, because a refund may have freed a seat, and a repeated request may own the last one. */
   #gateOf({ rides, seats, passes }: NewOrder): Gate {
-    const { catalogue } = this;
-    const { order, admitted, soldOut } = this.#gates;
+    const { catalogue, sale, admitted, soldOut } = this;
     if (rides.some((ride) => catalogue.looksSoldOut(ride.offer, ride.class, seats))) return soldOut;
     return passes.some((pass) => rides.some(({ offer }) => catalogue.looksAdmitted(offer, pass)))
       ? admitted
-      : order;
+      : sale;
   }
 }
 

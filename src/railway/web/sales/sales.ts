@@ -26,6 +26,7 @@ import {
 import { isLoopback } from '../../../edge/address.js';
 import { DOCUMENT_SHAPE } from '../../../proto/passenger-document.js';
 import { isPassOf } from '../../../proto/room-pass.js';
+import type { Work } from '../../../proto/services.js';
 import { readJourney } from '../../sales/booking/journey.js';
 import { orderIdOf, referenceOfOrderId, tripOfOfferId } from '../../sales/ids.js';
 import { awaitsProvider, type ReadOrder, viewOrder } from '../../sales/order-view.js';
@@ -39,7 +40,7 @@ import { type TicketStyle, ticketStyle } from '../../sales/ticket/ticket-documen
 import type { Buyer, Gateway } from '../gateway.js';
 import { type CacheCounters, LoadCache } from '../search/load-cache.js';
 import type { Catalogue } from './catalogue.js';
-import { type NewOrder, type OrderClass, OrderGates } from './order-gates.js';
+import { GatewayGates, type NewOrder } from './order-gates.js';
 import type {
   BookingRequest,
   BuyerOrder,
@@ -77,15 +78,15 @@ export class Sales {
   readonly #nextPollMs = new LRUCache<string, number>({ max: POLLED_ORDERS_MAX });
   readonly #catalogue: Catalogue;
   readonly #terms: LoadCache<SaleTerms>;
-  readonly gates: OrderGates;
+  readonly gates: GatewayGates;
   readonly rooms: WaitingRooms;
 
   constructor(
     private readonly gateway: Gateway,
     catalogue: Catalogue,
-    onRefused: (name: OrderClass) => void = () => {},
+    onRefused: (work: Work) => void = () => {},
   ) {
-    this.gates = new OrderGates(gateway.clock, catalogue, onRefused);
+    this.gates = new GatewayGates(gateway.clock, catalogue, onRefused);
     this.rooms = new WaitingRooms(gateway, catalogue);
     this.#catalogue = catalogue;
     this.#terms = new LoadCache(gateway.clock, { ttlMs: TERMS_MS, bytesMax: 65_536, bytesOf: () => 0 });

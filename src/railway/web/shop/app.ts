@@ -2,9 +2,10 @@
  * The ticket shop: pages that are rendered on the server and work without JavaScript. Every path begins with its language. A form posts
  * to the address of the page that shows it, so the language link and a sign-in can always lead back to the current address.
  */
-import { type Context, Hono } from 'hono';
+import type { Context } from 'hono';
 import { LANGUAGES } from '../../sales/texts/language.js';
 import type { Gateway, Identity } from '../gateway.js';
+import { type Route, type RoutedApp, routedApp } from '../http/routes.js';
 import type { SessionKeys } from '../identity/signed-cookie.js';
 import type { Sales } from '../sales/sales.js';
 import { showBooking, showPending, submitBooking } from './checkout/booking.js';
@@ -35,7 +36,7 @@ export function shopApp(
   sales: Sales,
   identity: Identity,
   keys: SessionKeys = ['no sign-in'],
-): Hono {
+): RoutedApp {
   const shop = { gateway, sales, identity, drafts: new DraftStore(gateway, keys) };
   const starters = new Starters(shop);
   const serve = (handler: Handler) => async (context: Context) => {
@@ -53,33 +54,34 @@ export function shopApp(
       view.hasTrialFares = await trialNotice.isDue();
       return await handler(view);
     };
-  const routes: readonly (readonly [method: string, path: string, handler: Handler])[] = [
-    ['GET', '', toFirstPage],
-    ['GET', '/', priced((view) => showSearch(view, starters))],
-    ['GET', '/stations', suggestStations],
-    ['GET', '/trains', priced((view) => showTrains(view, starters))],
-    ['GET', '/book/:offer', priced(showBooking)],
-    ['POST', '/book/:offer', priced(submitBooking)],
-    ['GET', '/book/:offer/wait', priced(showPending)],
-    ['GET', '/book/:offer/queue', priced(showStanding)],
-    ['GET', '/orders', priced(showOrders)],
-    ['GET', '/orders/:id', priced(showOrder)],
-    ['POST', '/orders/:id', priced(cancelOrder)],
-    ['GET', '/orders/:id/cancel', priced(confirmCancellation)],
-    ['GET', '/orders/:id/pay', goToBank],
-    ['GET', '/orders/:id/ticket', downloadTicket],
-    ['GET', '/orders/:id/calendar', downloadCalendarEntry],
-    ['GET', '/orders/:id/change', priced(showChange)],
-    ['GET', '/orders/:id/refund', priced(showRefund)],
-    ['POST', '/orders/:id/refund', priced(confirmRefund)],
-    ['GET', '/passengers', showPassengers],
-    ['POST', '/passengers', removePassenger],
-    ['GET', '/contact', showContact],
-    ['POST', '/contact', saveContact],
+  const routes: readonly Route<Handler>[] = [
+    ['GET', '', 'read', toFirstPage],
+    ['GET', '/', 'read', priced((view) => showSearch(view, starters))],
+    ['GET', '/stations', 'read', suggestStations],
+    ['GET', '/trains', 'query', priced((view) => showTrains(view, starters))],
+    ['GET', '/book/:offer', 'read', priced(showBooking)],
+    ['POST', '/book/:offer', 'sale', priced(submitBooking)],
+    ['GET', '/book/:offer/wait', 'read', priced(showPending)],
+    ['GET', '/book/:offer/queue', 'read', priced(showStanding)],
+    ['GET', '/orders', 'read', priced(showOrders)],
+    ['GET', '/orders/:id', 'read', priced(showOrder)],
+    ['POST', '/orders/:id', 'settle', priced(cancelOrder)],
+    ['GET', '/orders/:id/cancel', 'read', priced(confirmCancellation)],
+    ['GET', '/orders/:id/pay', 'settle', goToBank],
+    ['GET', '/orders/:id/ticket', 'read', downloadTicket],
+    ['GET', '/orders/:id/calendar', 'read', downloadCalendarEntry],
+    ['GET', '/orders/:id/change', 'read', priced(showChange)],
+    ['GET', '/orders/:id/refund', 'read', priced(showRefund)],
+    ['POST', '/orders/:id/refund', 'settle', priced(confirmRefund)],
+    ['GET', '/passengers', 'read', showPassengers],
+    ['POST', '/passengers', 'sale', removePassenger],
+    ['GET', '/contact', 'read', showContact],
+    ['POST', '/contact', 'sale', saveContact],
   ];
-  const app = new Hono().get('/', serve(toFirstPage)).notFound(serve(notFoundPage));
-  for (const language of LANGUAGES)
-    for (const [method, path, handler] of routes) app.on(method, `/${language}${path}`, serve(handler));
+  const inLanguage = (language: string): Route[] =>
+    routes.map(([method, path, work, handler]) => [method, `/${language}${path}`, work, serve(handler)]);
+  const app = routedApp([['GET', '/', 'read', serve(toFirstPage)], ...LANGUAGES.flatMap(inLanguage)]);
+  app.notFound(serve(notFoundPage));
   return app;
 }
 

@@ -2,11 +2,12 @@
  * The staff site: pages for conductors, clerks and dispatchers. They are rendered on the server, and only the camera needs JavaScript.
  * A form posts to the address of its own page, so the language link and a sign-in can always lead back to it.
  */
-import { type Context, Hono } from 'hono';
+import type { Context } from 'hono';
 import { html } from 'hono/html';
 import { RailkvError } from '../../../client/index.js';
 import { describe } from '../../../env/describe.js';
 import { LANGUAGES } from '../../sales/texts/language.js';
+import { type Route, type RoutedApp, routedApp } from '../http/routes.js';
 import { safeReturnPath } from '../identity/return-path.js';
 import { field, message, notice } from '../shop/parts/layout.js';
 import { showCheck } from './check.js';
@@ -18,22 +19,7 @@ import { refund, showRefund } from './refund.js';
 import { Timetable } from './timetable.js';
 import { showTrains } from './trains.js';
 
-const ROUTES: readonly (readonly [path: string, task: Task, get: Handler | undefined, post?: Handler])[] = [
-  ['/trains', 'view', showTrains],
-  ['/trains/run', 'view', showTrain],
-  ['/trains/run', 'dispatch', undefined, reportDelay],
-  ['/trains/resume', 'dispatch', showTrain, liftSuspension],
-  ['/trains/cancel', 'dispatch', previewCancellation, cancelTrain],
-  ['/trains/check', 'check', showCheck, showCheck],
-  ['/trains/passengers', 'list', showPassengers],
-  ['/orders', 'list', findOrders, findOrders],
-  ['/orders/order', 'list', showOrder],
-  ['/orders/order', 'refund', undefined, correctOrder],
-  ['/orders/ticket', 'refund', downloadTicket],
-  ['/orders/refund', 'refund', showRefund, refund],
-];
-
-export function staffApp(site: StaffSite): Hono {
+export function staffApp(site: StaffSite): RoutedApp {
   const timetable = new Timetable(site.gateway);
   const serve = (handler: (page: Page) => Response | Promise<Response>) => async (context: Context) => {
     const form = new URLSearchParams(context.req.method === 'POST' ? await context.req.text() : '');
@@ -55,16 +41,34 @@ export function staffApp(site: StaffSite): Hono {
   const first = guarded('view', (page) =>
     page.redirect(page.employee?.role === 'clerk' ? '/orders' : '/trains'),
   );
-  const app = new Hono().get('/', first).notFound(serve(notFoundPage));
-  for (const language of LANGUAGES) {
-    app.on('GET', [`/${language}`, `/${language}/`], first);
-    app.on(['GET', 'POST'], `/${language}/sign-in`, serve(signIn));
-    app.post(`/${language}/sign-out`, serve(signOut));
-    for (const [path, task, get, post] of ROUTES) {
-      if (get) app.get(`/${language}${path}`, guarded(task, get));
-      if (post) app.post(`/${language}${path}`, guarded(task, post));
-    }
-  }
+  const routes: readonly Route[] = [
+    ['GET', '', 'read', first],
+    ['GET', '/', 'read', first],
+    ['GET', '/sign-in', 'read', serve(signIn)],
+    ['POST', '/sign-in', 'sale', serve(signIn)],
+    ['POST', '/sign-out', 'sale', serve(signOut)],
+    ['GET', '/trains', 'query', guarded('view', showTrains)],
+    ['GET', '/trains/run', 'read', guarded('view', showTrain)],
+    ['POST', '/trains/run', 'sale', guarded('dispatch', reportDelay)],
+    ['GET', '/trains/resume', 'read', guarded('dispatch', showTrain)],
+    ['POST', '/trains/resume', 'sale', guarded('dispatch', liftSuspension)],
+    ['GET', '/trains/cancel', 'read', guarded('dispatch', previewCancellation)],
+    ['POST', '/trains/cancel', 'sale', guarded('dispatch', cancelTrain)],
+    ['GET', '/trains/check', 'read', guarded('check', showCheck)],
+    ['POST', '/trains/check', 'sale', guarded('check', showCheck)],
+    ['GET', '/trains/passengers', 'read', guarded('list', showPassengers)],
+    ['GET', '/orders', 'read', guarded('list', findOrders)],
+    ['POST', '/orders', 'sale', guarded('list', findOrders)],
+    ['GET', '/orders/order', 'read', guarded('list', showOrder)],
+    ['POST', '/orders/order', 'settle', guarded('refund', correctOrder)],
+    ['GET', '/orders/ticket', 'read', guarded('refund', downloadTicket)],
+    ['GET', '/orders/refund', 'read', guarded('refund', showRefund)],
+    ['POST', '/orders/refund', 'settle', guarded('refund', refund)],
+  ];
+  const inLanguage = (language: string): Route[] =>
+    routes.map(([method, path, ...rest]) => [method, `/${language}${path}`, ...rest]);
+  const app = routedApp([['GET', '/', 'read', first], ...LANGUAGES.flatMap(inLanguage)]);
+  app.notFound(serve(notFoundPage));
   return app;
 }
 

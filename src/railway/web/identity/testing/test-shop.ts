@@ -47,7 +47,7 @@ export function testShop(settings: Partial<IdentitySettings> = {}) {
     ...settings,
   });
   const app = new Hono()
-    .route('/', auth)
+    .all('/auth/*', ({ req }) => auth.fetch(req.raw))
     .get('/buyer', async (context) => context.json((await identity.buyerOfSession(context)) ?? null))
     .all('/v1', async (context) => context.json(await identity.buyerOfHeaders(context)))
     .onError((error, context) => context.json(error instanceof RailkvError ? error.reason : String(error)));

@@ -21,7 +21,7 @@ export class Visitor {
   readonly cookies = new Map<string, string>();
 
   constructor(
-    private readonly app: Hono,
+    private readonly app: Pick<Hono, 'request'>,
     private readonly headers: Record<string, string> = {},
   ) {}
 
