@@ -7,7 +7,11 @@ import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { RailkvError, type Reason } from '../../src/client/index.js';
+import { silentLogger } from '../../src/env/env.js';
+import { problemResponse } from '../../src/railway/web/api/problem.js';
 import { TestProvider } from '../../src/railway/web/identity/testing/test-provider.js';
 import { Browser } from '../../src/railway/web/identity/testing/test-shop.js';
 import { freePorts } from '../cluster/node-processes.js';
@@ -31,7 +35,9 @@ async function startNginx(
     stdio: 'pipe',
   });
   const site = config
-    .replace(/10\.0\.0\.2(\d):7500/g, (_, number) => new URL(gateways[number - 1] ?? '').host)
+    .replace(/server 10\.0\.0\.21:7500(.*\n).*\n/g, (_, options) =>
+      gateways.map((url) => `server ${new URL(url).host}${options}`).join(''),
+    )
     .replace('listen 80', `listen 127.0.0.1:${http}`)
     .replace('listen 443', `listen 127.0.0.1:${https}`)
     .replaceAll('/etc/nginx', folder);
@@ -81,23 +87,44 @@ async function startNginx(
   return { request: send, log: () => log };
 }
 
-/** Starts nginx with two connections for searches to each of two servers. They pass requests with a query to `search`, and accept the others. */
+/** Starts nginx in front of servers that pass requests with a query to `handle`, and accept the others. */
 async function startWithFakeGateways(
-  search: (response: ServerResponse, gateway: number) => void,
-): ReturnType<typeof startNginx> {
+  handle: (response: ServerResponse, gateway: number) => void,
+  count: number,
+  edit = (config: string): string => config,
+) {
   const folder = mkdtempSync(join(tmpdir(), 'railkv-nginx-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  const ports = await freePorts(4);
-  const gateways = ports.slice(2).map(async (port, at) => {
-    const server = createServer(({ url }, response) =>
-      url?.includes('?') ? search(response, at) : response.end(),
+  const ports = await freePorts(2 + count);
+  const servers = ports
+    .slice(2)
+    .map((port, at) =>
+      createServer(({ url }, response) =>
+        url?.includes('?') ? handle(response, at) : response.end(),
+      ).listen(port, '127.0.0.1'),
     );
-    onTestFinished(() => server.close().closeAllConnections());
-    await once(server.listen(port, '127.0.0.1'), 'listening');
-    return `http://127.0.0.1:${port}`;
-  });
-  const config = readDeployed('nginx.conf').replace(/max_conns=\d+/g, 'max_conns=2');
-  return startNginx(folder, ports, await Promise.all(gateways), config);
+  const stop = (...gateways: number[]): void => {
+    for (const at of gateways) servers[at]?.close().closeAllConnections();
+  };
+  onTestFinished(() => stop(...servers.keys()));
+  await Promise.all(servers.map((server) => once(server, 'listening')));
+  // nginx remembers a failure throughout a test, so that the counts of attempts do not depend on time.
+  const config = edit(readDeployed('nginx.conf').replace(/fail_timeout=\w+/g, 'fail_timeout=1h'));
+  const urls = ports.slice(2).map((port) => `http://127.0.0.1:${port}`);
+  return { ...(await startNginx(folder, ports, urls, config)), stop };
+}
+
+/** Compares an error of nginx with the gateway's response for the same reason. */
+async function expectProblem(response: Response, reason: Reason, base = ''): Promise<void> {
+  const own = problemResponse(
+    { publicUrl: `https://tickets.example${base}`, log: silentLogger },
+    new RailkvError(reason, ''),
+  );
+  expect(response.status).toBe(own.status);
+  expect(await response.json()).toEqual({ ...((await own.json()) as object), detail: expect.any(String) });
+  for (const name of ['content-type', 'cache-control', 'retry-after'])
+    expect(response.headers.get(name)).toBe(own.headers.get(name));
+  expect(response.headers.get('access-control-allow-origin')).toBe('*');
 }
 
 describe.skipIf(lacksNginx)('nginx', () => {
@@ -108,36 +135,171 @@ describe.skipIf(lacksNginx)('nginx', () => {
     '/tickets/zh/trains?from=A',
   ];
 
-  it('retries a refused search at the other gateway, and marks neither as down', async () => {
-    let refusing = [0, 1];
-    let attempts = 0;
+  const WRITES = ['POST', 'PUT', 'DELETE'];
+
+  it('retries a search once while all gateways refuse, and marks none as down', async () => {
+    let status = 503;
+    const attempts: number[] = [];
     const site = await startWithFakeGateways((response, gateway) => {
-      attempts += 1;
-      response.writeHead(refusing.includes(gateway) ? 503 : 200).end('from a gateway');
-    });
-    for (const path of SEARCHES) {
-      const response = await site.request(path, {});
-      expect([response.status, await response.text()]).toEqual([503, 'from a gateway']);
-    }
-    expect(attempts).toBe(2 * SEARCHES.length);
-    for (refusing of [[0], [1]])
-      for (const path of SEARCHES) expect((await site.request(path, {})).status).toBe(200);
+      attempts.push(gateway);
+      response.writeHead(status).end('from a gateway');
+    }, 4);
+    const searchAll = async (): Promise<number[]> => {
+      for (const path of SEARCHES) {
+        const response = await site.request(path, {});
+        expect([response.status, await response.text()]).toEqual([status, 'from a gateway']);
+      }
+      return attempts.splice(0);
+    };
+    // Discovering that a gateway refuses takes one further attempt.
+    expect(await searchAll()).toHaveLength(2 * SEARCHES.length + 4);
+    expect(await searchAll()).toHaveLength(2 * SEARCHES.length);
+    for (status of [200, 429]) expect((await searchAll()).sort((a, b) => a - b)).toEqual([0, 1, 2, 3]);
   });
 
-  it('forwards a payment while searches hold all of their connections, and refuses a further search', async () => {
+  it('finds the one healthy gateway beside one that is stopped and two that refuse', async () => {
+    const site = await startWithFakeGateways(
+      (response, gateway) => response.writeHead(gateway === 3 ? 200 : 503).end(),
+      4,
+    );
+    site.stop(0);
+    const statuses: number[] = [];
+    for (let turn = 0; turn < 30; turn += 1)
+      statuses.push((await site.request('/v1/offers?from=A', {})).status);
+    expect(statuses.filter((status) => status !== 200).length).toBeLessThanOrEqual(2);
+    expect(new Set(statuses.slice(10))).toEqual(new Set([200]));
+  });
+
+  it.each(['GET', ...WRITES])(
+    'passes a %s by stopped gateways, and refuses it if all are stopped',
+    async (method) => {
+      const site = await startWithFakeGateways(
+        (response) => response.req.pipe(response),
+        4,
+        (config) => config.replace(/keepalive \d+;/g, ''),
+      );
+      const [path, body] = [
+        method === 'GET' ? '/v1/offers?from=A' : '/v1/key?name=a',
+        method.startsWith('P') ? '{}' : '',
+      ];
+      site.stop(1, 2);
+      for (let turn = 0; turn < 4; turn += 1) {
+        const response = await site.request(path, { method, body });
+        expect([response.status, await response.text()]).toEqual([200, body]);
+      }
+      site.stop(0, 3);
+      await expectProblem(await site.request(path, { method, body }), 'SERVER_BUSY');
+    },
+  );
+
+  it('sends one search to a silent gateway, and repeats it elsewhere after the timeout', async () => {
+    let unanswered = 0;
+    const site = await startWithFakeGateways(
+      (response, gateway) => (gateway === 0 ? unanswered++ : response.end()),
+      3,
+      (config) => config.replaceAll('read_timeout 15s', 'read_timeout 3s'),
+    );
+    for (const path of [...SEARCHES, ...SEARCHES]) expect((await site.request(path, {})).status).toBe(200);
+    expect(unanswered).toBe(1);
+  });
+
+  it.each(['crashes', 'stays silent'])(
+    'never repeats a write whose gateway %s, and reports an unknown outcome',
+    async (fault) => {
+      const received: unknown[] = [];
+      const site = await startWithFakeGateways(
+        (response) => {
+          received.push(response.req.method);
+          if (fault === 'crashes') response.destroy();
+        },
+        6,
+        (config) => config.replace('read_timeout 30s', 'read_timeout 1s'),
+      );
+      for (const method of WRITES)
+        await expectProblem(await site.request('/v1/key?name=a', { method }), 'UNKNOWN');
+      expect(received).toEqual(WRITES);
+    },
+  );
+
+  it('forwards a payment while searches hold all of their connections, and refuses as the API does', async () => {
     const waiting: ServerResponse[] = [];
-    const site = await startWithFakeGateways((response) => waiting.push(response));
-    const searches = SEARCHES.map((path) => site.request(path, {}));
+    const site = await startWithFakeGateways(
+      (response) => waiting.push(response),
+      2,
+      (config) =>
+        config.replace(/max_conns=\d+/g, 'max_conns=2').replace('railkv_addresses 200', 'railkv_addresses 8'),
+    );
+    const held = SEARCHES.map((path) => site.request(path, {}));
     await expect.poll(() => waiting.length, { timeout: 60_000 }).toBe(4);
-    const { status, headers } = await site.request('/v1/offers?from=B', {});
-    expect([status, headers.get('retry-after')]).toEqual([503, '1']);
+    await expectProblem(await site.request('/tickets/v1/offers?from=B', {}), 'SERVER_BUSY', '/tickets');
+    const { status, headers } = await site.request('/en/trains?from=B', {});
+    expect([status, headers.get('content-type'), headers.get('retry-after')]).toEqual([
+      503,
+      'text/plain',
+      '1',
+    ]);
     expect((await site.request('/v1/orders/a/payment', { method: 'POST' })).status).toBe(200);
+    const large = { method: 'POST', headers: { 'content-length': '2000000' } };
+    await expectProblem(await site.request('/v1/orders', large), 'MESSAGE_TOO_LARGE');
+    const cookies = await site.request('/v1/orders', { headers: { cookie: 'x'.repeat(17_000) } });
+    expect([cookies.status, await cookies.json()]).toMatchObject([431, { reason: 'MESSAGE_TOO_LARGE' }]);
+
+    held.push(...SEARCHES.map(() => site.request('/v1/stations?q=A', {})));
+    await expect.poll(() => waiting.length, { timeout: 60_000 }).toBe(8);
+    await expectProblem(await site.request('/v1/offers?from=B', {}), 'RATE_LIMITED');
+    for (const method of WRITES)
+      await expectProblem(await site.request('/v1/key', { method }), 'RATE_LIMITED');
     for (const response of waiting) response.end();
-    for (const response of await Promise.all(searches)) expect(response.status).toBe(200);
+    for (const response of await Promise.all(held)) expect(response.status).toBe(200);
   });
 });
 
 describe.skipIf(lacksNginx)('behind nginx, the shop', () => {
+  it('answers 95 % of the searches while four gateways restart two at a time', {
+    tags: ['campaign'],
+  }, async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'railkv-nginx-'));
+    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+    const cluster = await startWebCluster();
+    onTestFinished(() => cluster.stop());
+    const ports = await freePorts(6);
+    const gateways = await Promise.all(
+      ports.slice(2).map((port) => cluster.addGateway('--shop', `127.0.0.1:${port}`)),
+    );
+    const site = await startNginx(
+      folder,
+      ports,
+      gateways.map(({ shop }) => shop),
+    );
+    const date = new Date(Date.now() + 2 * 86_400_000).toISOString().slice(0, 10);
+    const search = async (): Promise<boolean> => {
+      const response = await site.request(
+        `/v1/offers?${new URLSearchParams({ from: '北京南', to: '上海虹桥', date })}`,
+        {},
+      );
+      return response.ok && ((await response.json()) as { data: unknown[] }).data.length > 0;
+    };
+    expect(await search()).toBe(true);
+    const searches: Promise<boolean>[] = [];
+    const load = setInterval(() => searches.push(search().catch(() => false)), 50);
+    onTestFinished(() => clearInterval(load));
+    for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
+      await Promise.all(
+        gateways.splice(0, 2).map(async ({ shop, process }) => {
+          process.child.kill(signal);
+          await process.ended;
+          await cluster.addGateway('--shop', new URL(shop).host);
+        }),
+      );
+      // The manual asks for this pause, in which nginx tries the restarted gateways again.
+      await sleep(3_000);
+    }
+    clearInterval(load);
+    const found = (await Promise.all(searches)).filter(Boolean).length;
+    process.stdout.write(`${found} of ${searches.length} searches succeeded\n`);
+    expect(found / searches.length).toBeGreaterThanOrEqual(0.95);
+  });
+
   it('signs a visitor in and out, survives long addresses and many cookies, and outlives a gateway', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'railkv-nginx-'));
     onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
