@@ -59,6 +59,8 @@ export const manifestSchema = z.object({
   units: z.array(z.string()),
   /** The URLs at which units other than nodes report their readiness. */
   probes: z.record(z.string(), z.string()).default({}),
+  /** How long a gateway may load its view before it is ready. */
+  viewWaitMs: z.number().optional(),
   /** The hosts that this machine's processes bind, and that other machines dial. */
   dialled: z.array(z.string()).default([]),
   nodes: z.array(node),

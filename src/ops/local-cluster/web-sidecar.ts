@@ -25,7 +25,7 @@ export interface WebSidecarOptions {
   readonly say: (text: string) => void;
 }
 
-/** A gateway may load its view for 60 s before it is ready. */
+/** The time for a start, in addition to the configured time for which a gateway may load its view. */
 const START_TIMEOUT_MS = 120_000;
 const STOP_TIMEOUT_MS = 15_000;
 const STDERR_KEPT_MAX = 4_096;
@@ -118,7 +118,7 @@ export class WebSidecar {
         onRestart: (_, pid) => say(`the web gateway was restarted, as process ${pid ?? '?'}\n`),
       });
       this.#supervisor.start();
-      void wait(START_TIMEOUT_MS).then(() =>
+      void wait(START_TIMEOUT_MS + (file.config.web?.limits.viewWait ?? 0)).then(() =>
         resolve({ failure: `the web gateway is still starting: read ${log}` }),
       );
     });

@@ -167,7 +167,13 @@ export async function installMachine(options: InstallOptions): Promise<InstallRe
     ...manifest.probes,
     ...Object.fromEntries(manifest.nodes.map((node) => [unitOf(node), `http://${node.http}/readyz`])),
   };
-  const plan = { units, probes, restarted, changesCluster: options.replacesData };
+  const plan = {
+    units,
+    probes,
+    viewWaitMs: manifest.viewWaitMs ?? 0,
+    restarted,
+    changesCluster: options.replacesData,
+  };
   const waiting = await new UnitStarter(target, plan, options.waiter).start();
   const needsRestart = running.some((unit) => {
     const state = target.stateOf(unit);

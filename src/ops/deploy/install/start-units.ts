@@ -28,6 +28,8 @@ export interface UnitPlan {
   readonly units: readonly string[];
   /** The URLs at which units report their readiness. */
   readonly probes: Readonly<Record<string, string>>;
+  /** How long a gateway may load its view. The units get at least twice that time to become ready. */
+  readonly viewWaitMs: number;
   /** The running units to restart, one at a time. */
   readonly restarted: readonly string[];
   /** Whether the units move to another cluster, whose nodes may not run yet. */
@@ -76,6 +78,7 @@ export class UnitStarter {
     const { target, waiter } = this;
     const invocations = new Map(units.map((unit) => [unit, target.stateOf(unit)?.invocation]));
     const beganMs = waiter.now();
+    const readyMs = Math.max(READY_MS, 2 * this.plan.viewWaitMs);
     let startingMs = beganMs;
     for (let round = 0; ; round++) {
       const unready: (WaitingUnit & ProcessState)[] = [];
@@ -85,8 +88,8 @@ export class UnitStarter {
       }
       const blocking = unready.find(({ state }) => mustBeReady || state === 'starting');
       if (blocking !== undefined) startingMs = waiter.now();
-      if (blocking !== undefined && startingMs - beganMs >= READY_MS)
-        throw this.#failure(blocking.unit, `is not ready after ${READY_MS / 1_000} s: ${blocking.why}`);
+      if (blocking !== undefined && startingMs - beganMs >= readyMs)
+        throw this.#failure(blocking.unit, `is not ready after ${readyMs / 1_000} s: ${blocking.why}`);
       if (unready.length === 0 || waiter.now() - startingMs >= PEERS_MS)
         return unready.map(({ unit, why }) => ({ unit, why }));
       if (round === 0) waiter.progress(`waiting for ${unready.map(({ unit }) => unit).join(', ')}`);

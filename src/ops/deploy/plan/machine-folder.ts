@@ -65,6 +65,7 @@ export function writeMachineFolder(contents: MachineContents, sources: FolderSou
     directories: [...contents.directories],
     units: contents.units,
     probes: contents.probes,
+    viewWaitMs: deployment.config.web?.limits.viewWait,
     dialled: machinesOf(deployment).length > 1 ? [...contents.dialled] : [],
     nodes,
     seeds: deployment.config.nodes.map(({ client }) => client),
