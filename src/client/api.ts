@@ -419,11 +419,16 @@ export interface ClusterApi {
    * Streams one replica as raw protobuf chunks. A cluster snapshot is made of these chunks.
    * @param options.confirmed Makes the export linearizable: it includes every write that was acknowledged before the call.
    * @param options.minIndex The least applied index of the export. Unlike `confirmed`, it does not wake an idle group.
+   * @param options.urgent Keeps a busy node from slowing the export in favour of its requests.
    */
   exportReplica(
     node: string,
     group: number,
-    options?: CallOptions & { readonly confirmed?: boolean; readonly minIndex?: number },
+    options?: CallOptions & {
+      readonly confirmed?: boolean;
+      readonly minIndex?: number;
+      readonly urgent?: boolean;
+    },
   ): AsyncIterable<pb.SnapshotChunk>;
 
   /** Returns the log positions of one node's replicas, and pins their logs. Backups use it. It is not retried. */

@@ -21,6 +21,7 @@ import { MemoryTarget, seededStore } from '../../src/ops/backup/continuous/testi
 import { LogGap, LogTail } from '../../src/ops/backup/log/log-tail.js';
 import { verifyDirectory } from '../../src/ops/backup/verify.js';
 import { DAY_MS } from '../../src/proto/dates.js';
+import { BackgroundPace } from '../../src/server/host/state/background-pace.js';
 import { ServicesTransport } from '../sim/services-transport.js';
 import { runOf } from '../sim/split-world.js';
 import { NodeClock } from '../sim/virtual-clock.js';
@@ -126,6 +127,33 @@ it('writes one segment a minute for an idle cluster, and still reports a short l
   await sim.sleep(100_000);
   expect(target.objects.size).toBe(before + 1);
   expect(running.shipper.report.lagMs).toBeLessThan(2_000);
+});
+
+it('lets busy nodes slow the daily base, but not one that is missing or requested', async () => {
+  const pauses = vi.spyOn(BackgroundPace.prototype, 'pauseAfter');
+  await nextDay();
+  expect(pauses).toHaveBeenCalledWith(expect.anything(), 'bulk');
+  pauses.mockClear();
+  const daily = (await choose()).base.number;
+  await sim.cluster.finish(client.kv.put(BASE_REQUEST_KEY, 'now'));
+  await sim.sleep(5_000);
+  expect((await choose()).base.number).toBeGreaterThan(daily);
+  running.stop();
+  const empty = seededStore(new MemoryTarget(), 'tickets', sim.cluster.random.fork());
+  running = start(empty);
+  await sim.sleep(5_000);
+  expect((await choose({}, empty)).base.pieces).toBe(1);
+  expect(pauses.mock.calls.length).toBe(0);
+});
+
+it('stops slowing the export of a group before its call would time out', async () => {
+  running.stop();
+  const pauses = vi.spyOn(BackgroundPace.prototype, 'pauseAfter');
+  const chunks = sim.cluster.nodes[0]!.services.admin.scanReplica({ group: 0 })[Symbol.asyncIterator]();
+  await sim.drive(chunks.next());
+  await sim.cluster.run(181_000);
+  await sim.drive(chunks.next());
+  expect(pauses.mock.calls.length).toBe(0);
 });
 
 it('ships a backlog and a base that are larger than an object', async () => {

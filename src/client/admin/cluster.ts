@@ -139,11 +139,20 @@ export class ClusterCalls implements ClusterApi {
   async *exportReplica(
     node: string,
     group: number,
-    options: CallOptions & { readonly confirmed?: boolean; readonly minIndex?: number } = {},
+    options: CallOptions & {
+      readonly confirmed?: boolean;
+      readonly minIndex?: number;
+      readonly urgent?: boolean;
+    } = {},
   ): AsyncGenerator<pb.SnapshotChunk, void, undefined> {
     const deadline = this.context.readDeadline({ timeoutMs: SCAN_TIMEOUT_MS, ...options });
     const address = await this.#address(node, deadline);
-    const request = { group, confirmed: options.confirmed ?? false, minIndex: options.minIndex ?? 0 };
+    const request = {
+      group,
+      confirmed: options.confirmed ?? false,
+      minIndex: options.minIndex ?? 0,
+      ...(options.urgent && { urgent: true }),
+    };
     yield* this.context.transport.serverStream(
       address,
       ADMIN.scanReplica,

@@ -24,6 +24,7 @@ const ATTEMPTS = 3;
 /**
  * @param minIndex The least index at which to save each group, which wakes no group. A group that is not listed, or that has to be saved
  *   again, is read linearizably instead.
+ * @param isUrgent Whether busy nodes must export at full speed. It is called for each group, because a save can become urgent.
  * @returns the groups, sorted by id
  */
 export async function saveGroups(
@@ -31,12 +32,14 @@ export async function saveGroups(
   client: RailkvClient,
   minIndex: ReadonlyMap<number, { readonly index: number }>,
   write: GroupWriter,
+  isUrgent: () => boolean = () => false,
 ): Promise<SavedGroup[]> {
   const saved = new Map<number, SavedGroup>();
   const save = async (group: number, seen: (chunk: Chunk) => void): Promise<void> => {
     const index = saved.has(group) ? undefined : minIndex.get(group)?.index;
     const freshness = index === undefined ? { confirmed: true } : { minIndex: index };
-    const read = (node: string) => write(group, client.cluster.exportReplica(node, group, freshness), seen);
+    const read = (node: string) =>
+      write(group, client.cluster.exportReplica(node, group, { ...freshness, urgent: isUrgent() }), seen);
     saved.set(group, await fromAnyReplica(client, group, read));
   };
   for (let pass = 0; pass < PASSES_MAX; pass += 1) {

@@ -2254,6 +2254,9 @@ export namespace railkv {
             /** ScanReplicaRequest confirmed. */
             confirmed: boolean;
 
+            /** ScanReplicaRequest urgent. */
+            urgent: boolean;
+
             /**
              * Creates a new ScanReplicaRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -2294,6 +2297,9 @@ export namespace railkv {
 
                 /** ScanReplicaRequest confirmed */
                 confirmed?: (boolean|null);
+
+                /** ScanReplicaRequest urgent */
+                urgent?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

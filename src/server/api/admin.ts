@@ -126,11 +126,14 @@ export class NodeAdminService implements AdminService {
     if (replica === undefined) throw checks.absent(group);
     if (request.confirmed === true) await confirm(replica, clock.monotonicMs() + CATCH_UP_MS);
     await waitForApplied(replica, Math.max(minIndex, replica.catchUp()), CATCH_UP_MS, clock);
-    yield* exports.serve({
-      group,
-      replicaId: 0,
-      minIndex: Math.max(minIndex, replica.applied.index),
-    });
+    yield* exports.serve(
+      {
+        group,
+        replicaId: 0,
+        minIndex: Math.max(minIndex, replica.applied.index),
+      },
+      request.urgent === true,
+    );
   }
 
   /**

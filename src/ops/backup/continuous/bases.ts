@@ -58,6 +58,7 @@ export async function writePieces(
   number: number,
   positions: Positions,
   retry: Retry,
+  isUrgent: () => boolean,
 ): Promise<Pick<Base, 'pieces' | 'pieceBytes' | 'sizes'> & { groups: PlacedFile[] }> {
   const offsets = new Map<number, number>();
   let parts: Uint8Array[] = [];
@@ -78,10 +79,16 @@ export async function writePieces(
   };
   const quiet = { progress: () => ({ update() {}, stop() {} }) };
   try {
-    const saved = await saveGroups(quiet, client, positions, (group, chunks, seen) => {
-      offsets.set(group, bytes);
-      return encodeGroupFile(group, chunks, put, seen);
-    });
+    const saved = await saveGroups(
+      quiet,
+      client,
+      positions,
+      (group, chunks, seen) => {
+        offsets.set(group, bytes);
+        return encodeGroupFile(group, chunks, put, seen);
+      },
+      isUrgent,
+    );
     await flush();
     const groups = saved.map((each) => ({ ...each, offset: offsets.get(each.group)! }));
     return { pieces: uploads.length, pieceBytes: OBJECT_BYTES, sizes: await Promise.all(uploads), groups };

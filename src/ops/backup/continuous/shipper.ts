@@ -125,6 +125,11 @@ export class Shipper {
     return base?.series === this.#writer?.last.series ? base : undefined;
   }
 
+  /** True if no new point can be restored without a new base, or an operator waits for one. */
+  get #isBaseUrgent(): boolean {
+    return this.#base === undefined || this.#isBaseRequested;
+  }
+
   async #resume(): Promise<void> {
     const { client, env } = this.parts;
     const { manifests, last } = await readContents(this.#patient);
@@ -242,7 +247,7 @@ export class Shipper {
     while (this.#watch.checkedMs === -Infinity) await this.#sleep(POLL_MS);
     const { clock } = this.parts.env;
     for (let pauseMs = ROUND_MS, failedMs = -Infinity; ; await this.#sleep(POLL_MS)) {
-      const isUrgent = this.#base === undefined || this.#isBaseRequested;
+      const isUrgent = this.#isBaseUrgent;
       const waitMs = Math.min(pauseMs, isUrgent ? RETRY_MS_MAX : BASE_RETRY_MS_MAX);
       if (!(isUrgent || this.#watch.isBaseDue) || clock.monotonicMs() < failedMs + waitMs) continue;
       this.#savingAfter = this.#ownNumber;
@@ -272,7 +277,14 @@ export class Shipper {
     const { number, series, writtenMs: beganMs } = last;
     const retry = this.#retrying('base', BASE_RETRY_MS_MAX);
     const { defaultReplicas: replicas, defaultAckQuorum: ackQuorum } = await client.cluster.describe();
-    const { groups, ...pieces } = await writePieces(store, client, number, positions, retry);
+    const { groups, ...pieces } = await writePieces(
+      store,
+      client,
+      number,
+      positions,
+      retry,
+      () => isRequested || this.#isBaseUrgent,
+    );
     const covering = (): Point | undefined => {
       const isCovered = groups.every(({ group, index, recoveryEpoch }) => {
         const position = writer.positions.get(group);

@@ -8,9 +8,12 @@ import type { NodeView } from '../node-view.js';
 import type { BackgroundPace } from './background-pace.js';
 import type { Checkpoints } from './checkpoints.js';
 
+/** A backup's export is slowed only for this long, because the SDK ends the call after ten minutes. */
+const SLOWED_MS_MAX = 180_000;
+
 export class SnapshotExports {
   constructor(
-    private readonly node: Pick<NodeView, 'host'>,
+    private readonly node: Pick<NodeView, 'host' | 'env'>,
     private readonly checkpoints: Checkpoints,
     private readonly pace: BackgroundPace,
   ) {}
@@ -18,9 +21,13 @@ export class SnapshotExports {
   /**
    * Streams the state as of the latest checkpoint. A new checkpoint is written first if the latest one is too old for the
    * request.
+   * @param isUrgent Exempts a backup's export from the pauses of a busy node.
    * @throws RailkvError GROUP_NOT_FOUND, REPLICA_DAMAGED, READ_TOO_OLD, REPLICA_REMOVED
    */
-  async *serve(request: pb.PullSnapshotRequest.$Properties): AsyncIterable<pb.SnapshotChunk.$Properties> {
+  async *serve(
+    request: pb.PullSnapshotRequest.$Properties,
+    isUrgent = false,
+  ): AsyncIterable<pb.SnapshotChunk.$Properties> {
     const group = request.group ?? 0;
     const minIndex = request.minIndex ?? 0;
     /** The receiving replica, or 0 if the receiver is not a member of the group. */
@@ -53,11 +60,14 @@ export class SnapshotExports {
       throw new RailkvError('GROUP_NOT_FOUND', `the replica of group ${group} on this node has stopped`);
     const pin = await replica.state.pinSnapshot();
     const releaseLog = this.checkpoints.keepLogAfter(group, pin.metadata.index);
+    const { clock } = this.node.env;
+    const slowedUntilMs = isUrgent ? -Infinity : clock.monotonicMs() + SLOWED_MS_MAX;
     let whole = false;
     try {
       for await (const chunk of pin.chunks()) {
         yield chunk;
-        await this.pace.pauseAfter(chunk, to > 0 ? 'replica' : 'bulk');
+        if (to > 0 || clock.monotonicMs() < slowedUntilMs)
+          await this.pace.pauseAfter(chunk, to > 0 ? 'replica' : 'bulk');
       }
       whole = true;
     } finally {
