@@ -259,7 +259,7 @@ it('a service has no query rate, and is still refused at the limit of the node',
 
 describe('a node that completes 300 of 1,200 offered sales a second', () => {
   /** Returns the mean wait of the last 20 s of a minute. */
-  function flood(inFlightMin: number) {
+  function flood(inFlightMin: number, everyMs = 10) {
     const { made, clock } = admission({ inFlightMin, inFlightMax: 65_536, eventLoopDelay: 150 });
     const queue: number[] = [];
     const waits: number[] = [];
@@ -268,7 +268,7 @@ describe('a node that completes 300 of 1,200 offered sales a second', () => {
       if (admitted < 12) made.refuse('sale', 12 - admitted);
       made.begin('shop', admitted);
       queue.push(...Array(admitted).fill(clock.now));
-      for (const beganMs of queue.splice(0, 3)) {
+      for (const beganMs of queue.splice(0, clock.now % everyMs === 0 ? (3 * everyMs) / 10 : 0)) {
         made.release('shop', 1, clock.now - beganMs);
         if (clock.now >= 40_000) waits.push(clock.now - beganMs);
       }
@@ -285,6 +285,10 @@ describe('a node that completes 300 of 1,200 offered sales a second', () => {
       made.salesCapacity('shop');
     }
     expect(made.stats().limit).toBe(8_192);
+  });
+
+  it('bounds the wait if the sales end in bursts, between which intervals are empty', () => {
+    expect(flood(0, 800).waitMs).toBeLessThan(1_700);
   });
 
   it('keeps a configured inFlightMin', () => {

@@ -122,7 +122,7 @@ export class NodeLimit {
     const nowMs = this.nowMs();
     const elapsedMs = nowMs - this.#updatedMs;
     if (elapsedMs < UPDATE_INTERVAL_MS) return;
-    this.#sales?.update(elapsedMs);
+    this.#sales?.update(elapsedMs, this.#running > 0);
     const inTime = Math.ceil((this.#finished * this.delayMsMax) / elapsedMs);
     // While only reads are refused, the limit falls as they drain, because those of a burst would otherwise leave no capacity for sales.
     const draining =
