@@ -48,6 +48,10 @@ export class SliceQueue {
     return this.#waiting.length;
   }
 
+  get isCongested(): boolean {
+    return this.#waiting.isCongested(this.clock.monotonicMs());
+  }
+
   /**
    * Runs a computation that may outlast a slice, and then pauses for as long as it took, so that other work keeps half of the time.
    * @throws RailkvError SERVER_BUSY without having called `compute`, or the error of `compute`.

@@ -71,6 +71,7 @@ async function serve(
       'read',
       (context) => context.redirect(`/${'x'.repeat(Number(context.req.query('bytes')))}`),
     ],
+    ['GET', '/congested', 'read', (context) => context.text(`${context.env.incoming.areSearchesCongested}`)],
     ['GET', '/slow', 'read', slow],
     ['GET', '/en/trains', 'query', slow],
     ['POST', '/form', 'sale', (context) => context.text('posted')],
@@ -319,6 +320,18 @@ describe('a search', () => {
     expect(state.calls).toBe(0);
     expect(await searchAfter(WAIT_MS_MAX)).toMatchObject({ status: 200, headers: secure });
     expect(await metrics()).toContain('railkv_web_refusals_total{cause="busy"} 2');
+  });
+
+  it('is reported to the other pages while it has waited for long', async () => {
+    const steps: (() => void)[] = [];
+    const { send, text, state } = await serve({ soon: (step) => void steps.push(step) });
+    const search = send('/v1/offers');
+    await until(() => steps.length > 0);
+    state.nowMs += 1_000;
+    const during = await text('/congested');
+    steps[0]?.();
+    await search;
+    expect([during, await text('/congested')]).toEqual(['200 true', '200 undefined']);
   });
 
   it('leaves a quarter of the requests in progress to other requests', async () => {

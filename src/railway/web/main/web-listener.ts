@@ -31,7 +31,7 @@ import {
   RequestGuard,
   SEARCH_SHED,
 } from '../http/request-guard.js';
-import { ROUTE_CLASSES, type RoutedApp } from '../http/routes.js';
+import { type LoadHint, ROUTE_CLASSES, type RoutedApp } from '../http/routes.js';
 import { securityHeaders } from '../http/security-headers.js';
 import { ACCEPTORS, addAcceptors } from './acceptors.js';
 import { queueHandshakes } from './handshakes.js';
@@ -297,6 +297,8 @@ export class WebListener {
       this.events.shed(work);
       return this.#refuse(request, response, hasTurn ? BUSY : SEARCH_SHED, mount, form);
     }
+    if (!isSearch && this.#searches.isCongested)
+      Object.assign(request, { areSearchesCongested: true } satisfies LoadHint);
     try {
       await mount.handle(request, response);
     } finally {

@@ -70,7 +70,7 @@ export function shopApp(
     ['GET', '/orders/:id/pay', 'settle', goToBank],
     ['GET', '/orders/:id/ticket', 'read', downloadTicket],
     ['GET', '/orders/:id/calendar', 'read', downloadCalendarEntry],
-    ['GET', '/orders/:id/change', 'read', priced(showChange)],
+    ['GET', '/orders/:id/change', 'query', priced(showChange)],
     ['GET', '/orders/:id/refund', 'read', priced(showRefund)],
     ['POST', '/orders/:id/refund', 'settle', priced(confirmRefund)],
     ['GET', '/passengers', 'read', showPassengers],

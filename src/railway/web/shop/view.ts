@@ -5,7 +5,9 @@ import { RailkvError, type SavedPassenger, type Station, stationName } from '../
 import { FORMAT_IN, type Format } from '../../sales/texts/format.js';
 import { acceptedLanguage, isLanguage, type Language } from '../../sales/texts/language.js';
 import type { Buyer, Gateway, Identity } from '../gateway.js';
+import type { LoadHint } from '../http/routes.js';
 import type { Sales } from '../sales/sales.js';
+import type { OfferList, OfferQuery } from '../sales/types.js';
 import type { DraftStore } from './checkout/draft-store.js';
 import { TEXTS_IN, type Texts } from './texts/texts.js';
 
@@ -124,6 +126,15 @@ export class View {
     const found = await Promise.all(codes.map((code) => optional(this.shop.sales.station(code))));
     const stations = found.filter((each) => each !== undefined);
     this.#stations = new Map(stations.map((station) => [station.code, station]));
+  }
+
+  /**
+   * Searches for the trains that a page of a higher class only suggests. Returns undefined if the search fails, or while the search
+   * queue is congested, because the page should neither overtake that queue nor wait in it.
+   */
+  async suggestTrains(query: OfferQuery): Promise<OfferList | undefined> {
+    const hint: LoadHint | undefined = this.context.env?.incoming;
+    return hint?.areSearchesCongested ? undefined : await optional(this.shop.sales.search(query));
   }
 
   /** Loads the buyer's saved passengers, whose labels `passenger` shows. Returns undefined if they cannot be read. */

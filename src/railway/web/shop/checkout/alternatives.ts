@@ -5,7 +5,7 @@ import type { OfferDetail, PricedOffer, Ride } from '../../sales/sales.js';
 import { obstacleOf } from '../pages/trains.js';
 import { draftLink, hasWaitlist, waitlistLink } from '../parts/booking-link.js';
 import { departureDate, timeline, timezoneOf } from '../parts/journey.js';
-import { type Html, optional, type View } from '../view.js';
+import type { Html, View } from '../view.js';
 import type { Draft } from './draft-types.js';
 
 const NEXT_TRAINS = 3;
@@ -58,7 +58,7 @@ export async function alternatives(view: View, offer: OfferDetail, draft: Draft)
       draftLink(view, ride, '', { passengers: String(count) }),
     );
   const query = { from: offer.from.station, to: offer.to.station, date: departureDate(offer) };
-  const later = ((await optional(view.shop.sales.search(query)))?.offers ?? []).filter(
+  const later = ((await view.suggestTrains(query))?.offers ?? []).filter(
     (train) =>
       train.id !== offer.id &&
       train.departureMs >= offer.departureMs &&

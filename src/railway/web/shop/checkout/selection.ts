@@ -103,7 +103,7 @@ ${at > 0 && editButton(view, draft, 'link', `drop:${train.id}`, 'choices', html`
     train.classes.filter(
       (each) => each.seatsLeft < draft.travellers.length && hasWaitlist(view, train, each),
     );
-  const candidates = ((await optional(view.shop.sales.search(query)))?.offers ?? [])
+  const candidates = ((await view.suggestTrains(query))?.offers ?? [])
     .filter(
       ({ id, from, to }) =>
         from.station === query.from && to.station === query.to && !trains.some((each) => each.id === id),

@@ -7,7 +7,7 @@ import { draftLink } from '../parts/booking-link.js';
 import { departureDate, remarks, timeline, timezoneOf, trainsLink } from '../parts/journey.js';
 import { hidden, message, notice, render, steps } from '../parts/layout.js';
 import { errorText, isRefusal } from '../texts/error-texts.js';
-import { type Html, optional, type View } from '../view.js';
+import type { Html, View } from '../view.js';
 import { trainList, withSeats } from './alternatives.js';
 import { draftFields, errorOf, formOf } from './draft.js';
 import type { Draft } from './draft-types.js';
@@ -111,7 +111,7 @@ async function lostPage(
   const { to } = tripOfOfferId(outwardOf(draft).at(-1)!.offer);
   const query = { from: from.station, to: to.station, date: draft.date ?? run.date };
   const party = { passengers: String(draft.travellers.length) };
-  const found = kindOf(draft) === 'single' ? await optional(view.shop.sales.search(query)) : undefined;
+  const found = kindOf(draft) === 'single' ? await view.suggestTrains(query) : undefined;
   const others = withSeats(view, found?.offers ?? [], draft.travellers.length, draft).slice(
     0,
     OTHER_TRAINS_MAX,

@@ -149,11 +149,12 @@ ${placed.can.change && html`<a class="button" href="${link}/change">${icon('swap
 }
 
 /** Returns the next trains on which the order's passengers can buy seats. The list is empty if the search fails. */
-async function nextTrains({ shop, nowMs }: View, { order, fromZone }: BuyerOrder): Promise<PricedOffer[]> {
+async function nextTrains(view: View, { order, fromZone }: BuyerOrder): Promise<PricedOffer[]> {
+  const { nowMs } = view;
   const date = dateIn(fromZone, Math.max(order.departureMs, nowMs));
   const journey = { from: order.from.station, to: order.to.station };
   const days = await Promise.all(
-    [date, addDays(date, 1)].map((day) => optional(shop.sales.search({ ...journey, date: day }))),
+    [date, addDays(date, 1)].map((day) => view.suggestTrains({ ...journey, date: day })),
   );
   const hasSeats = ({ classes }: PricedOffer): boolean =>
     classes.some(({ price, seatsLeft }) => price !== undefined && seatsLeft >= order.tickets.length);
