@@ -14,8 +14,8 @@ const COMMON_OPTIONS: OptionTypes = {
   read: 'string',
   requestId: 'string',
 };
-/** The order service adds this option to its calls for the audit log. It is not public, so no message lists it. */
-const INTERNAL_OPTIONS: OptionTypes = { auditSeller: 'string' };
+/** The services add these options, for the audit log and the nodes' reserve. They are not public, so no message lists them. */
+const INTERNAL_OPTIONS: OptionTypes = { auditSeller: 'string', settles: 'boolean' };
 const READ_LEVELS: readonly unknown[] = ['stale', 'session', 'linearizable'];
 
 export const invalidArgument = (field: string, message: string): RailkvError =>

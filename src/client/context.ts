@@ -83,7 +83,9 @@ export class ClientContext {
   }
 
   readDeadline(options: CallOptions): Deadline {
-    return this.#deadline(options, this.readTimeoutMs);
+    const deadline = this.#deadline(options, this.readTimeoutMs);
+    deadline.settles = 'settles' in options && options.settles === true;
+    return deadline;
   }
 
   #deadline(options: CallOptions, defaultMs: number): Deadline {

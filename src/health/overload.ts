@@ -10,6 +10,7 @@ const REQUESTS: Readonly<Record<string, string>> = {
   query: 'searches and scans',
   wait: 'reads of the change feed',
   bulk: 'reads of whole lines and first passes of watches',
+  'settle-read': 'reads for payments and refunds',
 };
 
 export const overloadNotes = ({ nodes }: ClusterView): Problem[] =>

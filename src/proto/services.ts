@@ -77,12 +77,13 @@ export type ServedEncoded<Method extends Codecs> = (...call: Parameters<Served<M
  * - `read`: a read of one run, order or key, such as a sale needs.
  * - `sold-out`: an order for seats that look sold out. The leader still decides it.
  * - `sale`: a command that takes seats or adds work.
+ * - `settle-read`: a `read` for which a payment, cancellation or refund waits. A node keeps a reserve for it.
  * - `route`: a lookup of nodes or routes. It is rate-limited like a query but never shed, because a client needs it before it can
  *   send a `settle` request. It is not counted, so that lookups that wait for group 0 cannot displace sales.
  * - `settle`: a command that frees resources or resolves an unknown outcome. It is counted but never rejected.
  */
 export type Work = ReadWork | 'publish' | 'sold-out' | 'sale' | 'route' | 'settle';
-type ReadWork = 'bulk' | 'wait' | 'query' | 'poll' | 'read';
+type ReadWork = 'bulk' | 'wait' | 'query' | 'poll' | 'read' | 'settle-read';
 
 export interface RpcRules {
   readonly roles: Roles;

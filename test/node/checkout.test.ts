@@ -1,5 +1,6 @@
 /** Tests the steps of a paid order on three whole nodes, and that an order which is passed along never overrules the store. */
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { Queries } from '../../src/client/delivery/queries.js';
 import { RailkvError } from '../../src/client/index.js';
 import type { pb } from '../../src/proto/index.js';
 import { NEW_ORDER_MS, NEW_ORDERS_MAX } from '../../src/railway/services/new-orders.js';
@@ -173,4 +174,21 @@ describe('a new order that its process remembers', () => {
     for (let buyer = 0; buyer <= NEW_ORDERS_MAX; buyer += 1) newOrders.add(order, `b${buyer}`);
     expect([newOrders.take(reference, 'b0'), newOrders.take(reference, 'b1')]).toEqual([undefined, order]);
   });
+});
+
+it("the reads of a payment and a refund claim the nodes' reserve, and a buyer's other reads do not", async () => {
+  const ask = vi.spyOn(Queries.prototype, 'ask');
+  onTestFinished(() => ask.mockRestore());
+  const claims = async (call: () => Promise<unknown>): Promise<boolean[]> => {
+    ask.mockClear();
+    await done(Promise.allSettled([call()]));
+    const reads = ask.mock.calls.flatMap(([, , request]) => (request as pb.GetOrderRequest).read ?? []);
+    return [...new Set(reads.map(({ settles }) => settles === true))];
+  };
+  expect(await claims(() => shop.place('k1'))).toEqual([false]);
+  expect(await claims(() => other.payments.begin(ALICE, { reference }))).toEqual([true]);
+  expect(await claims(() => other.payments.look(ALICE, { reference }))).toEqual([false]);
+  expect(await claims(() => shop.get(reference))).toEqual([false]);
+  expect(await claims(() => shop.orders.quoteRefund(ALICE, { reference }, shop.byMs))).toEqual([false]);
+  expect(await claims(() => shop.orders.refund(ALICE, { reference }, shop.byMs))).toEqual([true]);
 });

@@ -91,7 +91,11 @@ export class Reads {
         const { group, epoch } = route;
         const index = effectiveLevel === 'session' ? this.session.seen(group) : 0;
         const minPosition = index > 0 ? { group, index } : null;
-        const read = { routed: { group, epoch }, read: { level: LEVELS[effectiveLevel], minPosition } };
+        const read: GroupRead = {
+          routed: { group, epoch },
+          read: { level: LEVELS[effectiveLevel], minPosition },
+        };
+        if (deadline.settles) read.read.settles = true;
         return {
           address,
           send: async (attempt) => ({ response: await send(address, read, attempt), route }),

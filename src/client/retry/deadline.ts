@@ -19,6 +19,8 @@ export interface SearchPermit {
 export class Deadline {
   /** Set if the call is a search that has begun. */
   permit: SearchPermit | undefined;
+  /** Whether a payment, cancellation or refund waits for the call's reads (`ReadOptions.settles`). */
+  settles = false;
   /** The deadline in monotonic milliseconds. */
   readonly atMs: number;
 
@@ -52,6 +54,7 @@ export class Deadline {
     const timeoutMs = Math.max(1, this.remainingMs - reserveMs);
     const earlier = new Deadline(this.clock, this.lifetime, timeoutMs, this.signal);
     earlier.permit = this.permit;
+    earlier.settles = this.settles;
     return earlier;
   }
 

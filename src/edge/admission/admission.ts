@@ -5,9 +5,10 @@
  */
 
 import { RailkvError, type Reason } from '../../proto/errors.js';
-import type { CallerRole } from '../../proto/principal.js';
+import type { Caller, CallerRole } from '../../proto/principal.js';
 import type { Work } from '../../proto/services.js';
 import { NodeLimit, READ_SHARES } from './node-limit.js';
+import { isSettlingRead, RESERVED_READS_MAX } from './settling-reserve.js';
 import { TokenBuckets } from './token-bucket.js';
 
 export interface AdmissionLimits {
@@ -38,6 +39,8 @@ export interface AdmissionParts {
 
 const RETRY_MS_MIN = 50;
 const RETRY_MS_MAX = 2_000;
+/** The name under which the reads of the reserve are released. No caller has it, because it contains a space. */
+const RESERVE = 'settling reserve';
 
 export interface AdmissionStats {
   readonly inFlight: number;
@@ -49,6 +52,7 @@ export class Admission {
   readonly #buckets: TokenBuckets;
   readonly #node: NodeLimit;
   readonly #refused = { rate: 0, query: 0, sale: 0 };
+  #reservedReads = 0;
 
   constructor(private readonly parts: AdmissionParts) {
     const { limits, nowMs } = parts;
@@ -73,6 +77,21 @@ export class Admission {
     return work !== 'wait';
   }
 
+  /**
+   * Like `admit`, but a settlement's read that does not fit into the limit may use the reserve.
+   * @param request Returns the decoded request. It is called only at the limit.
+   * @returns The name to pass to `release`, or undefined if the call does not count as in flight.
+   */
+  admitCall(work: Work, { id, role }: Caller, request: () => unknown): string | undefined {
+    const isFull = work === 'read' && this.#node.capacity(work, id) === 0;
+    if (!isFull || this.#reservedReads >= RESERVED_READS_MAX || !isSettlingRead(role, request))
+      return this.admit(work, id, role) ? id : undefined;
+    this.offered(id, 1);
+    if (role !== 'service') this.#admitRate(id);
+    this.#reservedReads += 1;
+    return RESERVE;
+  }
+
   /** Reports requests to the observer. `admit` does this itself. */
   offered(caller: string, count: number): void {
     this.parts.observer?.offered(caller, count);
@@ -93,7 +112,8 @@ export class Admission {
 
   /** @param commandMs How long the requests took, if they were commands. */
   release(caller: string, count = 1, commandMs?: number): void {
-    this.#node.ended(caller, count, commandMs);
+    if (caller === RESERVE) this.#reservedReads -= count;
+    else this.#node.ended(caller, count, commandMs);
   }
 
   /** Counts requests that were rejected at the concurrency limit, and returns the error to send to their caller. */
@@ -109,7 +129,11 @@ export class Admission {
   }
 
   stats(): AdmissionStats {
-    return { inFlight: this.#node.inFlight, limit: this.#node.current, refused: { ...this.#refused } };
+    return {
+      inFlight: this.#node.inFlight + this.#reservedReads,
+      limit: this.#node.current,
+      refused: { ...this.#refused },
+    };
   }
 
   #admitRate(caller: string): void {

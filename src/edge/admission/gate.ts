@@ -1,6 +1,6 @@
 /**
  * Admits one class of asynchronous work. A request begins if it fits into the class's `DelayLimit`, and otherwise waits in a
- * `WaitQueue`, which may refuse it. A request that has begun is never interrupted. docs/configuration.md#admission is the manual.
+ * `WaitQueue`, which may refuse it. A request that has begun is never interrupted. docs/overload.md is the manual.
  *
  * Each request names a partition that can stall by itself, such as a rail line without a quorum. Two rules protect the other
  * partitions. The busiest partition has the limit to itself, and all others share it once more. An overdue request counts only against

@@ -1,6 +1,6 @@
 /**
  * Makes a node's reads and bulk work give way to Raft and to sales, which do not wait here. Each class has a queue, and all classes
- * share one slice of each turn of the event loop. docs/configuration.md#admission is the manual.
+ * share one slice of each turn of the event loop. docs/overload.md is the manual.
  *
  * A slice does not see the time that a request uses after it has waited for the disk or the log, so each class also has a
  * limited number of places for requests in progress. The node's admission limit bounds the length of the queues.
@@ -27,6 +27,7 @@ interface ClassPolicy {
 
 /** Highest first. The delays are shorter than the SDK's timeouts of an attempt. */
 const CLASSES = {
+  'settle-read': { weight: 32, places: 32, placesInSale: 32 },
   read: { weight: 32, places: 64, placesInSale: 32 },
   poll: { weight: 8, places: 16, placesInSale: 16 },
   query: { weight: 8, places: 64, placesInSale: 16 },

@@ -11,7 +11,7 @@ import type { CallContext } from './call-context.js';
 import { decodeRequest, type HandlerParts, workOfCall } from './method-handlers.js';
 
 /** A unary method that a stream may carry. The method must not require auditing, because streams do not write to the audit log. */
-export interface StreamedMethod extends Pick<Rpc, 'path' | 'work'> {
+export interface StreamedMethod extends Pick<Rpc, 'path' | 'work' | 'requestDeserialize'> {
   /** Starts one call, and later invokes exactly one of the two callbacks. */
   begin(
     context: CallContext,
@@ -63,9 +63,9 @@ class CallsOfStream {
     const startedMs = clock.monotonicMs();
     const method = this.methods.get(name ?? '');
     const path = method?.path ?? this.path;
-    let admitted = false;
+    let admitted: string | undefined;
     const reply = (reply: pb.QueryReply.$Properties): void => {
-      if (admitted) admission.release(caller.id);
+      if (admitted !== undefined) admission.release(admitted);
       ended(path, reply.failure?.reason ?? 'OK', clock.monotonicMs() - startedMs);
       this.#reply({ sequence: sequence ?? 0, ...reply });
     };
@@ -75,8 +75,11 @@ class CallsOfStream {
         throw new RailkvError('NOT_IMPLEMENTED', `this stream does not carry ${name}: make a unary call`);
       authoriseCall(caller.role, path);
       const deadlineMs = timeoutMs ? contexts.within(timeoutMs) : contexts.defaultDeadline();
-      admitted = admission.admit(workOfCall(method), caller.id, caller.role);
-      method.begin({ path, caller, deadlineMs }, request?.length ? (request as Buffer) : NO_MESSAGE, {
+      const bytes = request?.length ? (request as Buffer) : NO_MESSAGE;
+      admitted = admission.admitCall(workOfCall(method), caller, () =>
+        decodeRequest(method.requestDeserialize, bytes),
+      );
+      method.begin({ path, caller, deadlineMs }, bytes, {
         done: (response) => reply({ response }),
         failed,
       });

@@ -124,8 +124,7 @@ export function unaryHandler<Request, Decoded extends Request, Response, Decoded
       audited = auditedRequest(method.path, context.caller, from, request);
       const kind = workOfCall(method, request);
       isSale = kind === 'sale';
-      const isCounted = admission.admit(kind, context.caller.id, context.caller.role);
-      if (isCounted) admitted = context.caller.id;
+      admitted = admission.admitCall(kind, context.caller, () => request);
       run(context, request, call.request, from, call).then((response) => {
         let bytes: Buffer;
         try {

@@ -22996,6 +22996,9 @@ export namespace railkv {
             /** ReadOptions minPosition. */
             minPosition?: (railkv.v1.Position|null);
 
+            /** ReadOptions settles. */
+            settles: boolean;
+
             /**
              * Creates a new ReadOptions instance using the specified properties.
              * @param [properties] Properties to set
@@ -23033,6 +23036,9 @@ export namespace railkv {
 
                 /** ReadOptions minPosition */
                 minPosition?: (railkv.v1.Position.$Properties|null);
+
+                /** ReadOptions settles */
+                settles?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

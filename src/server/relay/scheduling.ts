@@ -1,8 +1,9 @@
 /**
  * Puts the `WorkScheduler` in front of the node's API. The class of a call follows from its method and its request alone, so it needs
- * neither TLS nor a new client, and no caller can claim a higher class for the same work.
+ * neither TLS nor a new client, and only the services and operators can claim a higher class, for the reads of a settlement.
  */
 import { bodyField, KIND_OF_FIELD } from '../../edge/admission/command-kind.js';
+import { isSettlingRead } from '../../edge/admission/settling-reserve.js';
 import { isQueued, type WorkScheduler } from '../../edge/admission/work-scheduler.js';
 import { COMMANDS, type CommandKind } from '../../proto/commands.js';
 import { pb } from '../../proto/index.js';
@@ -45,7 +46,8 @@ export function scheduleCall<Response>(
   if (rpc === SALES_CALLS.buy || (isCommand && isOfSale(request))) scheduler.noteSale();
   if (isCommand && isPublication(request)) return schedulePublication(scheduler, caller.id, run);
   const isBulk = rpc === TICKETS.listOrders || (rpc === TICKETS.readAvailability && isLoad(request));
-  const work = isBulk ? 'bulk' : rpc.work;
+  const settles = rpc.work === 'read' && isSettlingRead(caller.role, () => request);
+  const work = isBulk ? 'bulk' : settles ? 'settle-read' : rpc.work;
   if (!isQueued(work)) return run();
   const isRemote =
     (request.read?.level ?? request.level) === pb.ReadLevel.READ_LEVEL_LINEARIZABLE ||

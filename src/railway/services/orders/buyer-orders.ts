@@ -14,6 +14,7 @@ import type { CallOptions, Order, OrderLink, RailkvClient } from '../../../clien
 import { DAY_MS } from '../../../proto/dates.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { parseOrderReference } from '../../../proto/order-reference.js';
+import { SETTLING } from '../settling.js';
 import {
   decodePage,
   EMPTY_PAGE,
@@ -135,9 +136,9 @@ export class BuyerOrders {
    */
   async ensure(buyer: string, order: OrderToList): Promise<void> {
     const { reference } = order;
-    const newest = (): Promise<Page> => this.newest(buyer, {});
+    const newest = (): Promise<Page> => this.newest(buyer, SETTLING);
     try {
-      const found = await this.kv.get(pageKey(buyer, 0), { read: 'stale' });
+      const found = await this.kv.get(pageKey(buyer, 0), { ...SETTLING, read: 'stale' });
       if (found && decodePage(found.value)?.orders.some((listed) => listed.reference === reference)) return;
       await this.add(buyer, await newest(), entryOf(order), newest, {});
     } catch (cause) {

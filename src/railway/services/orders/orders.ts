@@ -31,6 +31,7 @@ import type {
   TakesOrders,
   Worker,
 } from '../services.js';
+import { SETTLING } from '../settling.js';
 import { barcodesOf } from './barcodes.js';
 import { bookingReader, keepWaivers, placedBooking } from './booking-reader.js';
 import { Bookings, type SettleLinks } from './bookings.js';
@@ -291,14 +292,14 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
     this.options.payments.newOrders.take(request.reference ?? '', call.buyer);
     const cancelled = await tickets.cancel(request.reference ?? '', call).catch(async (error: unknown) => {
       if (!(error instanceof RailkvError) || error.reason !== 'LINKED_ORDER') throw error;
-      const link = payerLink(await this.#order(caller, request, deadlineMs));
+      const link = payerLink(await this.#order(caller, request, deadlineMs, SETTLING));
       if (link === undefined || link.kind === 'change') throw error;
       return await tickets.cancel(link.reference, call);
     });
     const order = hasPendingLink(cancelled)
       ? await this.#look(caller, request, cancelled, deadlineMs)
       : cancelled;
-    return await placedBooking(this.#reader(call.buyer, deadlineMs), order);
+    return await placedBooking(this.#reader(call.buyer, deadlineMs, SETTLING), order);
   }
 
   async quoteRefund(
@@ -320,8 +321,8 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
     request: pb.RefundPlacedRequest.$Properties,
     deadlineMs: number,
   ): Promise<pb.PlacedOrder.$Properties> {
-    const returned = await this.#returned(caller, request, deadlineMs);
-    const reader = this.#reader(returned.buyer, deadlineMs);
+    const returned = await this.#returned(caller, request, deadlineMs, SETTLING);
+    const reader = this.#reader(returned.buyer, deadlineMs, SETTLING);
     const itinerary = await reader.standing(returned.order, returned.asked);
     if (itinerary?.brokenUntilMs) await keepWaivers(this.options.railkv.ledger, reader, returned.order);
     return placedOrder(await this.#refunds.make({ ...returned, itinerary }, request.back ?? 0));
@@ -333,7 +334,7 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
     deadlineMs: number,
   ): Promise<pb.PlacedOrder.$Properties> {
     checkRefundInFull(request);
-    const returned = await this.#returned(caller, request, deadlineMs);
+    const returned = await this.#returned(caller, request, deadlineMs, SETTLING);
     return placedOrder(await this.#refunds.makeInFull(returned, `${caller.id}: ${request.reason}`));
   }
 
@@ -403,13 +404,14 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
     caller: Caller,
     request: pb.QuoteRefundRequest.$Properties,
     deadlineMs: number,
+    priority?: CallOptions,
   ): Promise<TicketReturn> {
     return {
-      order: await this.#order(caller, request, deadlineMs),
+      order: await this.#order(caller, request, deadlineMs, priority),
       buyer: buyerOf(caller, request),
       asked: request.passengerIds ?? [],
       rules: this.options.tariff().rules,
-      call: operationCall(this.options.clock, this.#change(caller, request, deadlineMs)),
+      call: operationCall(this.options.clock, { ...this.#change(caller, request, deadlineMs), ...priority }),
     };
   }
 
@@ -418,10 +420,11 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
     return { ...returned, itinerary: await this.#reader(buyer, deadlineMs).standing(order, asked) };
   }
 
-  #reader(buyer: string, deadlineMs: number): BookingReader {
+  #reader(buyer: string, deadlineMs: number, priority?: CallOptions): BookingReader {
     const { railkv, tariff, clock } = this.options;
     return bookingReader(railkv.tickets, tariff().rules, clock.wallMs(), {
       ...this.#call(deadlineMs),
+      ...priority,
       buyer,
     });
   }
@@ -431,8 +434,9 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
     caller: Caller,
     { reference, buyer }: pb.GetPlacedRequest.$Properties,
     deadlineMs: number,
+    priority?: CallOptions,
   ): Promise<Order> {
-    const call = { ...this.#call(deadlineMs), buyer: buyerOf(caller, { buyer: buyer ?? '' }) };
+    const call = { ...this.#call(deadlineMs), ...priority, buyer: buyerOf(caller, { buyer: buyer ?? '' }) };
     return await this.options.railkv.tickets.order(reference ?? '', { ...call, read: 'linearizable' });
   }
 

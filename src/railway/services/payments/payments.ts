@@ -19,7 +19,7 @@ import {
   STATE_CHANGED,
 } from './link-settlement.js';
 import { checkPayable, termsOf } from './payable.js';
-import type { PaymentStore } from './payment-store.js';
+import { type PaymentStore, settlingStore } from './payment-store.js';
 import {
   type PageChoices,
   type PaymentProvider,
@@ -51,6 +51,7 @@ export interface PaymentClusters {
 }
 
 export class Payments implements PaymentSteps {
+  readonly store: PaymentStore;
   readonly providers: readonly PaymentProvider[];
   readonly links: LinkSettlement;
   readonly refunds: Refunds;
@@ -60,7 +61,7 @@ export class Payments implements PaymentSteps {
    * @param others Providers that only close and refund the payments that they took earlier.
    */
   constructor(
-    readonly store: PaymentStore,
+    private readonly plainStore: PaymentStore,
     private readonly provider: PaymentProvider,
     private readonly clusters: PaymentClusters,
     others: readonly PaymentProvider[] = [],
@@ -68,7 +69,8 @@ export class Payments implements PaymentSteps {
     private readonly guard?: ChangeGuard,
   ) {
     this.providers = [provider, ...others];
-    this.links = new LinkSettlement(store);
+    this.store = settlingStore(plainStore);
+    this.links = new LinkSettlement(this.store);
     this.refunds = new Refunds(this, guard);
   }
 
@@ -154,10 +156,12 @@ export class Payments implements PaymentSteps {
    * @param mayFetch If it returns false, the provider is not asked.
    */
   async look(reference: string, buyer: string, mayFetch?: (payment: string) => boolean): Promise<Order> {
-    const known = await this.order(reference, buyer);
+    // Only a buyer's poll is rationed by `mayFetch`. It gets no reserve, because polls far outnumber payments.
+    const store = mayFetch ? this.plainStore : this.store;
+    const known = await store.tickets.order(reference, { buyer, read: 'linearizable' });
     const payer = payerLink(known);
     if (payer !== undefined && payer.kind !== 'change' && awaitsPrimary(known)) {
-      const primary = await findOrder(this.store, payer.reference, buyer);
+      const primary = await findOrder(store, payer.reference, buyer);
       if (typeof primary === 'object' && awaitsMoney(primary)) await this.fetch(primary, buyer, mayFetch);
     }
     const isConfirming = !awaitsMoney(known) && known.links?.some(({ pending }) => pending);

@@ -320,3 +320,38 @@ describe('an entry', () => {
     expect(entries.map(({ nameDigest }) => nameDigest)).toEqual([true, false]);
   });
 });
+
+it("a full queue takes a bounded number of the services' settlements, and nothing else", async () => {
+  const { proposals, outcomes, submit } = soldOut(8);
+  const send = (role: 'service' | 'buyer', commands: pb.SequencedCommand.$Properties[]): void =>
+    proposals.submit({
+      caller: 'tests',
+      seller: '',
+      role,
+      commands,
+      deadlineMs: Infinity,
+      reply: (part) => outcomes.push(...part),
+    });
+  const confirm = (sequence: number): pb.SequencedCommand.$Properties => {
+    const command = {
+      requestId: `c-${sequence}`,
+      notAfterMs: 1_000,
+      confirm: { order: { run: RUN, orderId: 'o' } },
+    };
+    return { sequence, command: pb.Command.encode(command).finish() };
+  };
+  // The last batch of sales overshoots the limit by more than the reserve.
+  send(
+    'buyer',
+    Array.from({ length: 12 }, (_, at) => buy(at, true)),
+  );
+  send('buyer', [confirm(20)]);
+  send('service', [buy(21), confirm(22), confirm(23), confirm(24)]);
+  send('service', [confirm(25)]);
+  submit(26);
+  await Promise.resolve();
+  expect(outcomes).toMatchObject(
+    [20, 21, 24, 25, 26].map((sequence) => ({ sequence, failure: { reason: 'SERVER_BUSY' } })),
+  );
+  expect(proposals.size).toBe(14);
+});
