@@ -22,6 +22,8 @@ const AGE_MS_MIN = 1_000;
 const AGE_MS_MAX = 30_000;
 /** How long searches wait for a refresh before they use the outdated timetable. */
 const WAIT_MS = 1_000;
+/** A quiet line is read until this long after its last change, and then only rarely, both because the replica that responds may lag. */
+const QUIET = { afterMs: 10_000, everyMs: 600_000 } as const;
 const READ = { timeoutMs: 3_000 } as const;
 const CONCURRENCY = 64;
 /** The most stations that a node looks up in one request. */
@@ -46,6 +48,8 @@ export interface CachedTimetable {
 
 export class TimetableCache {
   readonly #pages = new Map<string, readonly TimetablePage[]>();
+  /** When the last successful read of each line was sent. */
+  readonly #lineReadMs = new Map<string, number>();
   #cached: (CachedTimetable & { readonly fingerprint: string; readonly readMs: number }) | undefined;
   /** `waited` resolves when the refresh ends or WAIT_MS have passed. */
   #refresh: { readonly done: Promise<CachedTimetable>; readonly waited: Promise<void> } | undefined;
@@ -80,8 +84,9 @@ export class TimetableCache {
 
   /** Reads one line immediately, for `schedule`. The timetable has the result after its next refresh. */
   async readLine(line: string): Promise<void> {
-    const known = this.#pages.get(line) ?? [];
+    const [known, sentMs] = [this.#pages.get(line) ?? [], this.env.clock.monotonicMs()];
     this.#pages.set(line, await this.source.itineraries.timetable(line, { ...READ, known }));
+    this.#lineReadMs.set(line, sentMs);
   }
 
   /** @returns A promise if the timetable is too old to be used without waiting. */
@@ -115,12 +120,17 @@ export class TimetableCache {
     return this.#refresh;
   }
 
-  /** Reads all lines and their stations. Only the pages that have changed are transferred. */
-  async read(): Promise<CachedTimetable> {
+  /**
+   * Reads the lines and their stations. Only the pages that have changed are transferred.
+   * @param quietSinceMs Returns the monotonic time since which a line is known to be unchanged.
+   */
+  async read(quietSinceMs: (line: string) => number = () => Infinity): Promise<CachedTimetable> {
     const readMs = this.env.clock.monotonicMs();
     const lines = (await this.source.tickets.lines(READ)).map(({ line }) => line).sort();
     const unread: UnansweredLine[] = [];
     await inParallel(lines, CONCURRENCY, async (line) => {
+      const lastMs = this.#lineReadMs.get(line) ?? -Infinity;
+      if (lastMs > Math.max(quietSinceMs(line) + QUIET.afterMs, readMs - QUIET.everyMs)) return;
       try {
         await this.readLine(line);
       } catch (error) {

@@ -43,6 +43,8 @@ export class FollowedGroup {
   /** Every change that was acknowledged before this monotonic time is included. */
   freshMs = -Infinity;
   retiredUntil = '';
+  /** The monotonic time at which a read last showed a new revision. It is Infinity before the first one. */
+  changedMs = Infinity;
   /** True from a failed read until the next successful poll. */
   isFailing = false;
   /** The monotonic times of the last complete poll and of a node's last response, or of the creation if there was none. */
@@ -100,7 +102,8 @@ export class FollowedGroup {
     this.cursor = next;
     this.isFailing = false;
     this.#respondedMs = this.context.clock.monotonicMs();
-    for (const each of dates)
+    const hasAllDates = this.loaded.size + this.loading.size === dates.length;
+    for (const each of hasAllDates ? [] : dates)
       if (!this.loaded.has(each) && !this.loading.has(each) && this.context.dates.get(each.date) === each)
         this.loading.set(each, { group: this.id, revision: 0, nextRun: '' });
     if (next.nextRun !== '') return;
@@ -152,6 +155,7 @@ export class FollowedGroup {
     const isSameEpoch =
       page.rangeVersion === this.route.epoch.rangeVersion && page.recoveryEpoch === this.#recoveryEpoch;
     if (!isSameEpoch || page.revision < revisionMin) return false;
+    if (page.revision > this.#revision) this.changedMs = this.context.clock.monotonicMs();
     this.#revision = Math.max(this.#revision, page.revision);
     if (page.retiredUntil > this.retiredUntil) this.retiredUntil = page.retiredUntil;
     const unknown = page.runs.filter((state) => !this.#store(state));

@@ -25,6 +25,13 @@ export class LineGroups {
     return this.#byLine.get(line) ?? [];
   }
 
+  /** Returns the monotonic time since which the polls have shown no change of the line, or Infinity if they cannot tell. */
+  quietSinceMs(line: string): number {
+    const groups = this.of(line);
+    const isKnown = groups.length > 0 && groups.every((group) => this.#isFollowed(group) && !group.isFailing);
+    return isKnown ? Math.max(...groups.map(({ changedMs }) => changedMs)) : Infinity;
+  }
+
   setRoutes(routes: readonly Route[]): void {
     const groupOf = (route: Route): FollowedGroup => {
       const known = this.#byId.get(route.group);

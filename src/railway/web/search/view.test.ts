@@ -4,6 +4,7 @@ import { SearchWorld } from '../../../../test/web/search-world.js';
 import { RailkvError } from '../../../client/index.js';
 import { addDays } from '../../../proto/dates.js';
 import { trainKey } from '../../../proto/keys.js';
+import { TimetableCache } from '../../sales/timetable/timetable-cache.js';
 import { Catalogue } from '../sales/catalogue.js';
 import { LineRuns } from './line-runs.js';
 import { BURST_S, READS_PER_SECOND } from './read-budget.js';
@@ -82,6 +83,30 @@ describe('a gateway', () => {
       true,
       true,
     ]);
+  });
+
+  it('makes the nodes open no run that another gateway has loaded', async () => {
+    world = await SearchWorld.start(1);
+    await world.restartGateway();
+    const [route] = await world.sim.railway.cluster.routes({ lines: ['east'] });
+    const opened = world.sim.cluster.nodes.map(({ running }) =>
+      vi.spyOn(running.core.registry.tickets(route!.group)!.replica.machine.state.runs, 'open'),
+    );
+    await world.restartGateway();
+    expect(await isInView(QUERY.date)).toBe(true);
+    expect(opened.flatMap(({ mock }) => mock.calls)).toEqual([]);
+  });
+
+  it('reads the timetable only of lines that have changed', async () => {
+    world = await SearchWorld.start(1);
+    await world.sleep(45_000);
+    const read = vi.spyOn(TimetableCache.prototype, 'readLine');
+    const linesRead = () => [...new Set(read.mock.calls.flat())];
+    await world.sleep(31_000);
+    expect(linesRead()).toEqual([]);
+    await publishOn(['2027-01-20']);
+    await world.sleep(31_000);
+    expect(world.view.timetable?.index.dates).toContain('2027-01-20');
   });
 
   it('has seats and fares when it is ready, and loads a new date without a search', async () => {

@@ -182,7 +182,10 @@ export class SearchView {
     const pauseMs = isCurrent ? Infinity : TIMETABLE_MS_PER_LINE * (known?.lines.length ?? 0);
     if (nowMs - this.#timetableReadMs < Math.min(pauseMs, TIMETABLE_MS_MAX)) return;
     this.#timetableReadMs = nowMs;
-    const read = await orUndefined(this.#timetables.read(), log);
+    const read = await orUndefined(
+      this.#timetables.read((line) => this.#seats.groups.quietSinceMs(line)),
+      log,
+    );
     if (read === undefined) this.#timetableChangedMs = nowMs;
     else
       this.timetable = {
