@@ -198,6 +198,7 @@ export interface TicketsApi {
    * page.
    * @param options.date Lists only the runs with this date of origin.
    * @param options.cancelled Lists only the cancelled runs.
+   * @param options.lastDates Lists only this many last dates of each of the line's groups. Nodes older than 0.7 list all dates.
    * @param options.suspended Lists only the runs with `suspended` or `suspensionLifted`.
    * @throws RailkvError LINE_NOT_FOUND.
    */
@@ -207,6 +208,7 @@ export interface TicketsApi {
       readonly date?: string;
       readonly suspended?: boolean;
       readonly cancelled?: boolean;
+      readonly lastDates?: number;
     },
   ): AsyncIterable<RunSummary>;
 

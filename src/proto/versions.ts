@@ -49,7 +49,8 @@ export const CANCELLATION_PROTOCOL = 5;
  *   Runs with orders gain stops, checks can be undone, a change on one run is an exchange, and paid waiters go first.
  * - 19: change fees can be refunded, a forced change is recorded, a wait follows new times, and a waitlist request outlives its dearest choice.
  * - 20: keys and waiters store their TTL, which restarts when the group's time is set back. A purchase can correct a hold.
- *   Stops store the train's display name. This needs no new directory format, because an older node exits when it reads the cluster level.
+ *   Stops store the train's display name, and the index of a line stores the opening times of its runs.
+ *   This needs no new directory format, because an older node exits when it reads the cluster level.
  */
 export const ENTRY_FORMAT = 1;
 export const SPLIT_ENTRY_FORMAT = 2;

@@ -39,12 +39,14 @@ type WithSignal<Handler extends (...call: never[]) => unknown> = (
  * `execute` resolves with the state machine's result, which may be a refusal such as "sold out", or with a failure. Its promise
  * rejects only if an invariant is broken.
  */
-export interface TicketsService extends Omit<ServedAll<typeof TICKETS>, 'queryLine' | 'getRun'> {
+export interface TicketsService
+  extends Omit<ServedAll<typeof TICKETS>, 'queryLine' | 'getRun' | 'readAvailability'> {
   readonly execute: WithSignal<Served<typeof TICKETS.execute>>;
   /** Executes a batch with one log entry per group. It uses a callback, because a promise per command would be too costly. */
   executeBatch(caller: Caller, batch: pb.CommandBatch.$Properties, deadlineMs: number, reply: Reply): void;
   readonly queryLine: ServedEncoded<typeof TICKETS.queryLine>;
   readonly getRun: ServedEncoded<typeof TICKETS.getRun>;
+  readonly readAvailability: ServedEncoded<typeof TICKETS.readAvailability>;
 }
 
 export type KvService = ServedAll<typeof KV>;

@@ -1,6 +1,7 @@
 /** Tests that runs which were only published or scanned do not stay in a node's memory. */
 import { expect, it, onTestFinished } from 'vitest';
-import { readAvailability } from '../../src/server/api/availability.js';
+import { pb } from '../../src/proto/index.js';
+import { THIS_NODE } from '../../src/server/node-api.js';
 import { Cluster } from '../sim/cluster.js';
 import { lineEntry, publish, purchase, RUN } from '../sim/sample-commands.js';
 
@@ -14,12 +15,14 @@ it('keeps few published or scanned runs in a cache that has space for all, and s
     for (const _ of ['first attempt', 'retry']) await cluster.execute(group, command);
   }
   await cluster.run(1_000);
-  const { core } = cluster.leaderOf(group)!.running;
-  const { cache } = core;
+  const { running, services } = cluster.leaderOf(group)!;
+  const { cache } = running.core;
   expect(cache.bytes).toBeLessThanOrEqual(4 * 2 ** 20);
   let scanned = 0;
   for (let cursor: object = { group }; scanned < runs.length; ) {
-    const { groups } = await readAvailability(core, { cursors: [cursor], dates: [RUN.date!] }, Infinity);
+    const { groups } = pb.ReadAvailabilityResponse.decode(
+      await services.tickets.readAvailability(THIS_NODE, { cursors: [cursor], dates: [RUN.date!] }, Infinity),
+    );
     expect(groups?.[0]?.runs?.length).toBeGreaterThan(0);
     scanned += groups![0]!.runs!.length;
     cursor = groups![0]!.next!;

@@ -1,5 +1,5 @@
 /** Tests on simulated nodes that runs are loaded and groups are woken before a sale opens, and that this changes no replicated state. */
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import { runBucket } from '../../src/store/tickets/buckets.js';
@@ -96,6 +96,22 @@ describe('before a sale opens', () => {
       await runUntil(opensMs);
       expect(loaded()).toEqual(onEach(['G3']));
     }
+  });
+
+  it('reads no run to find the openings, unless only some of its stops have opened', async () => {
+    await start();
+    const laterMs = OPENS_MS + 90_000;
+    await cluster.finish(railway.tickets.setSaleTimes(G1, { opensMs: laterMs }));
+    await cluster.finish(
+      railway.tickets.setSaleTimes(G3, { opensMs: [EPOCH_MS, laterMs, laterMs, laterMs] }),
+    );
+    await cluster.run(5_000);
+    const read = vi.spyOn(replicaOn(cluster.live()[0]!).machine.state.runs, 'saleTimesOf');
+    startPreloaders();
+    await emptyCachesAt(laterMs - 60_000);
+    expect(read.mock.calls).toEqual([[runBucket(G3.line, G3.train, G3.date)]]);
+    await runUntil(laterMs);
+    expect(loaded()).toEqual(onEach(['G1', 'G3']));
   });
 
   it('loads the runs of a waiting room', async () => {

@@ -186,6 +186,7 @@ export class Tickets implements TicketsApi {
       readonly date?: string;
       readonly suspended?: boolean;
       readonly cancelled?: boolean;
+      readonly lastDates?: number;
     } = {},
   ): AsyncGenerator<RunSummary, void, undefined> {
     const end = prefixEnd(lineKey(line));
@@ -203,6 +204,7 @@ export class Tickets implements TicketsApi {
           date: options.date ?? '',
           onlySuspended: options.suspended ?? false,
           onlyCancelled: options.cancelled ?? false,
+          lastDates: options.lastDates ?? 0,
           afterTrain: after.train,
           afterDate: after.date,
         }),

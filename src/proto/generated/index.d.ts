@@ -25519,6 +25519,9 @@ export namespace railkv {
             /** ListRunsRequest afterDate. */
             afterDate: string;
 
+            /** ListRunsRequest lastDates. */
+            lastDates: number;
+
             /** ListRunsRequest onlyCancelled. */
             onlyCancelled: boolean;
 
@@ -25577,6 +25580,9 @@ export namespace railkv {
 
                 /** ListRunsRequest afterDate */
                 afterDate?: (string|null);
+
+                /** ListRunsRequest lastDates */
+                lastDates?: (number|null);
 
                 /** ListRunsRequest onlyCancelled */
                 onlyCancelled?: (boolean|null);
@@ -36722,6 +36728,12 @@ export namespace railkv {
                 /** RunDate suspensionLifted. */
                 suspensionLifted: boolean;
 
+                /** RunDate firstOpeningMs. */
+                firstOpeningMs: number;
+
+                /** RunDate lastOpeningMs. */
+                lastOpeningMs: number;
+
                 /**
                  * Creates a new RunDate instance using the specified properties.
                  * @param [properties] Properties to set
@@ -36780,6 +36792,12 @@ export namespace railkv {
 
                     /** RunDate suspensionLifted */
                     suspensionLifted?: (boolean|null);
+
+                    /** RunDate firstOpeningMs */
+                    firstOpeningMs?: (number|null);
+
+                    /** RunDate lastOpeningMs */
+                    lastOpeningMs?: (number|null);
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];

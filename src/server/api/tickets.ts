@@ -14,6 +14,7 @@ import type { Submission } from '../host/commands/proposals.js';
 import type { NodeRef } from '../host/node/node-core.js';
 import type { Reply, TicketsService } from '../node-api.js';
 import { readAvailability } from './availability.js';
+import { AvailabilityCache } from './availability-cache.js';
 import { monotonicDeadline } from './call-deadline.js';
 import { readResponse } from './reads.js';
 import type { RegisteredLines } from './registered-lines.js';
@@ -21,6 +22,8 @@ import type { ResponseCache } from './response-cache.js';
 import { unservedGroup } from './routed-group.js';
 
 export class NodeTicketsService implements TicketsService {
+  readonly #availability = new AvailabilityCache({ wallMs: () => this.node.core.env.clock.wallMs() });
+
   constructor(
     private readonly node: NodeRef,
     private readonly answers: ResponseCache,
@@ -188,8 +191,8 @@ export class NodeTicketsService implements TicketsService {
     _: Caller,
     request: pb.ReadAvailabilityRequest.$Properties,
     deadlineMs: number,
-  ): Promise<pb.ReadAvailabilityResponse.$Properties> {
-    return readAvailability(this.node.core, request, deadlineMs);
+  ): Promise<Buffer> {
+    return readAvailability(this.node.core, this.#availability, request, deadlineMs);
   }
 
   /** A caller sees only its own orders. A seller also sees the orders of the buyer that the request names. */

@@ -31,7 +31,7 @@ function service() {
     executeBatch: (_caller, _batch, _deadline, reply) => replies.push(reply),
     queryLine: () => Promise.resolve(Buffer.alloc(0)),
     getRun: () => Promise.reject(new Error('not here')),
-    readAvailability: () => Promise.resolve({}),
+    readAvailability: () => Promise.resolve(Buffer.alloc(0)),
     getTimetable: () => Promise.resolve({}),
     listRuns: () => Promise.resolve({}),
     getOrder: () => Promise.resolve({}),

@@ -160,6 +160,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
       keepsOutcomes,
       sharesRows: entry.format >= SHARED_ROWS_ENTRY_FORMAT,
       refusesDepartedHolds: entry.format >= TERMS_ENTRY_FORMAT,
+      indexesOpenings: entry.format >= TTL_ENTRY_FORMAT,
       needsAnswers: context.needsAnswers ?? true,
       countOrder: context.countOrder,
     };

@@ -529,7 +529,7 @@ export class TicketState {
 
   #noteRevision({ line, train, date, revision, table }: Run): void {
     noteRemovedOrder(this, line, table?.removedRevision ?? 0);
-    if (revision > 0 && this.line(line).setRevision(train, date, revision)) this.touch(this.line(line));
+    if (revision > 0 && this.line(line).revisions.set(train, date, revision)) this.touch(this.line(line));
   }
 
   #ledgerRow(): Uint8Array {

@@ -6,6 +6,8 @@ import { inParallel } from '../../../env/in-parallel.js';
 const STATIONS_PER_REQUEST = 64;
 const LOOKUPS_IN_FLIGHT = 8;
 const READS_IN_FLIGHT = 32;
+/** A week of dates shows all the trains that a line has at present. */
+export const COMPARED_DATES = 7;
 const READ = { read: 'linearizable' } as const;
 
 export type Tickets = Pick<RailkvClient['tickets'], 'lines' | 'stations' | 'runs' | 'run'>;
@@ -57,7 +59,7 @@ export class Published {
     return this.#stations.get(code);
   }
 
-  /** @param dates If undefined, the runs of all dates are listed. */
+  /** @param dates If undefined, at least the runs of each line's last `COMPARED_DATES` dates are listed. */
   async runs(lines: readonly string[], dates?: readonly string[]): Promise<RunSummary[]> {
     const lists = lines.flatMap((line) =>
       (dates ?? [undefined]).map((date) => ({ line, date, runs: [] as RunSummary[] })),
@@ -66,7 +68,10 @@ export class Published {
       this.retry(async () => {
         const { line, date } = list;
         list.runs = [];
-        for await (const run of this.tickets.runs(line, { ...READ, ...(date && { date }) }))
+        for await (const run of this.tickets.runs(line, {
+          ...READ,
+          ...(date ? { date } : { lastDates: COMPARED_DATES }),
+        }))
           list.runs.push(run);
       }),
     );

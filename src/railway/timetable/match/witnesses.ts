@@ -10,6 +10,7 @@ import { groupBy } from '../group-by.js';
 import { dayStartMs, weekday } from '../service-day.js';
 import type { PlannedRun, TimetablePlan } from '../timetable-plan.js';
 import { publishedNumbers } from './likeness.js';
+import { COMPARED_DATES } from './published.js';
 
 export interface Witness {
   readonly planned: PlannedRun;
@@ -31,7 +32,7 @@ export interface Witnesses {
 export function comparableRuns(runs: readonly RunSummary[], dates: readonly string[]): RunSummary[] {
   const weekdays = new Set(dates.map(weekday));
   return [...groupBy(runs, ({ run }) => [run.line]).values()].flatMap((ofLine) => {
-    const lastWeek = [...new Set(ofLine.map(({ run }) => run.date))].sort(compareText).slice(-7);
+    const lastWeek = [...new Set(ofLine.map(({ run }) => run.date))].sort(compareText).slice(-COMPARED_DATES);
     const alike = lastWeek.filter((date) => weekdays.has(weekday(date)));
     return ofLine.filter(({ run }) => (alike.length > 0 ? alike : lastWeek).includes(run.date));
   });

@@ -2,7 +2,8 @@
  * Prepares a node's replicas for a sale that is about to open: it loads the runs into the cache, and wakes the groups. It only reads,
  * so no replicated state depends on it.
  *
- * Sale times are stored in each run's own row. They are read once in the background, and the state machine reports later changes.
+ * The index of a line has the first and last opening of each run, and the state machine reports later changes. A run's own row is read
+ * only if it lies between the two, or if the run was published below cluster level 29.
  */
 import { describe } from '../../../env/describe.js';
 import type { Timer } from '../../../env/env.js';
@@ -40,7 +41,7 @@ interface PreloadingNode extends Pick<NodeView, 'env' | 'host' | 'view'> {
 /** The coming openings of one state machine's runs. All times are milliseconds since the epoch. */
 class GroupOpenings {
   /** The runs whose sale times have not been read yet. */
-  readonly unread: Iterator<BucketId>;
+  readonly unread: Iterator<[BucketId, RunDate]>;
   readonly toLoad = new Set<BucketId>();
   /** The openings whose runs have been added to `toLoad`. */
   readonly imminent = new Set<number>();
@@ -55,7 +56,13 @@ class GroupOpenings {
     private readonly state: TicketState,
     wallMs: () => number,
   ) {
-    this.unread = this.#runs((_, { dayStartMs }) => dayStartMs > wallMs() - DEPARTED_MS);
+    const nowMs = wallMs();
+    const isKnown = ({ firstOpeningMs }: RunDate): boolean => (firstOpeningMs ?? 0) > nowMs;
+    for (const [bucket, run] of this.#runs((_, each) => isKnown(each)))
+      this.note(bucket, { opensMs: [run.firstOpeningMs!] }, nowMs);
+    this.unread = this.#runs(
+      (_, run) => !isKnown(run) && (run.lastOpeningMs || run.dayStartMs + DEPARTED_MS) > wallMs(),
+    );
     state.onSaleTimes = ({ bucket, sale }) => this.note(bucket, sale, wallMs());
   }
 
@@ -64,7 +71,7 @@ class GroupOpenings {
   }
 
   /** Records the run's first opening after `afterMs`. Each stop may have its own. */
-  note(bucket: BucketId, sale: SaleTimes | undefined, afterMs: number): void {
+  note(bucket: BucketId, sale: Pick<SaleTimes, 'opensMs'> | undefined, afterMs: number): void {
     const opensMs = Math.min(...(sale?.opensMs ?? []).filter((ms) => ms > afterMs));
     if (opensMs === Infinity) this.#later.delete(bucket);
     else this.#later.set(bucket, opensMs);
@@ -75,7 +82,7 @@ class GroupOpenings {
   advance(nowMs: number, rooms: readonly RoomSettings[]): void {
     for (const { serial, line, date, opensMs } of rooms) {
       if (this.#rooms.includes(serial)) continue;
-      for (const bucket of this.#runs((name, run) => run.date === date && (line ?? name) === name))
+      for (const [bucket] of this.#runs((name, run) => run.date === date && (line ?? name) === name))
         this.#expect(bucket, opensMs);
     }
     this.#rooms = rooms.map(({ serial }) => serial);
@@ -94,14 +101,14 @@ class GroupOpenings {
     this.imminent.add(opensMs);
   }
 
-  *#runs(isWanted: (line: string, run: RunDate) => boolean): Generator<BucketId> {
+  *#runs(isWanted: (line: string, run: RunDate) => boolean): Generator<[BucketId, RunDate]> {
     const { state } = this;
     for (const line of state.groupLines.names)
       for (const { name, dates } of state.line(line).trains.values())
         for (const run of dates.values()) {
           if (!isWanted(line, run)) continue;
           const bucket = runBucket(line, name, run.date);
-          if (state.owns(bucket)) yield bucket;
+          if (state.owns(bucket)) yield [bucket, run];
         }
   }
 }
@@ -167,7 +174,8 @@ export class Preloader {
     for (; this.#readsLeft > 0; this.#readsLeft -= 1) {
       const next = openings.unread.next();
       if (next.done === true) break;
-      openings.note(next.value, state.runs.saleTimesOf(next.value), nowMs);
+      const [bucket] = next.value;
+      openings.note(bucket, state.runs.saleTimesOf(bucket), nowMs);
     }
     openings.advance(nowMs, rooms);
     for (const bucket of openings.toLoad) {

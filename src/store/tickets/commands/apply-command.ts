@@ -76,6 +76,7 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
     keepsOutcomes,
     sharesRows,
     refusesDepartedHolds,
+    indexesOpenings,
     needsAnswers,
     countOrder,
   } = at;
@@ -89,6 +90,7 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
     keepsOutcomes,
     sharesRows,
     refusesDepartedHolds,
+    indexesOpenings,
     needsAnswers,
     countOrder,
     caller,

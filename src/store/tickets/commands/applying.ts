@@ -21,6 +21,8 @@ export interface Applying {
   readonly sharesRows: boolean;
   /** True if a hold can no longer be confirmed or begin a payment once its train has left. False for entries of older formats. */
   readonly refusesDepartedHolds: boolean;
+  /** Whether the index of a line stores the opening times of a run. False for entries of older formats. */
+  readonly indexesOpenings: boolean;
   /** Whether a caller on this node waits for the answers. */
   readonly needsAnswers: boolean;
   readonly countOrder: ApplyContext['countOrder'];

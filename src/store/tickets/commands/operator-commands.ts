@@ -51,11 +51,22 @@ export function changePlan(at: Applying, run: Run, plan: RunPlan): void {
 }
 
 /** Writes the run's present plan and suspension to the index of its line, which also outdates the cached responses to queries. */
-export function indexRun({ state }: Applying, run: Run): void {
+export function indexRun({ state, indexesOpenings }: Applying, run: Run): void {
   const index = state.line(run.line);
-  index.setRun(run.train, run.date, run.presentPlan, state.usesLifeCycle ? summaryOf(run) : {});
+  index.setRun(run.train, run.date, run.presentPlan, {
+    ...(state.usesLifeCycle && summaryOf(run)),
+    ...(indexesOpenings && openingsOf(run)),
+  });
   state.runs.touch(run);
   state.touch(index);
+}
+
+function openingsOf({ sale }: Run): PlanSummary {
+  const times = sale?.opensMs ?? [];
+  return {
+    ...(times.length > 0 && { firstOpeningMs: Math.min(...times) }),
+    lastOpeningMs: Math.max(1, ...times),
+  };
 }
 
 function summaryOf({ presentPlan: plan, suspension, isSuspensionLifted }: Run): PlanSummary {
@@ -86,6 +97,9 @@ function setSaleTimes(at: ApplyingCommand, run: Run, sale: pb.SaleTimes.$Propert
     return refuseWith('INVALID_REQUEST', `${problem.field} ${problem.message}`, { field: problem.field });
   run.setSaleTimes(saleTimesOf(sale));
   at.state.onSaleTimes?.(run);
+  // A leader that has just restarted may use an older format. Its entry removes the indexed times, which would now be wrong.
+  const listed = at.state.line(run.line).trains.get(run.train)?.dates.get(run.date);
+  if (at.indexesOpenings || listed?.lastOpeningMs) indexRun(at, run);
   at.state.runs.touch(run);
   return {};
 }

@@ -6,9 +6,10 @@
 import { compareText } from '../../../env/sorted.js';
 import type { pb } from '../../../proto/index.js';
 import { pairTable, TABLE_STOPS_MAX } from '../../../proto/stop-pairs.js';
-import { patternOf, type RunRevision } from '../runs/line-index.js';
+import { patternOf } from '../runs/line-index.js';
 import type { Run } from '../runs/run.js';
 import type { TicketState } from '../ticket-state.js';
+import { changedOnDates, type RunRevision } from './changed-runs.js';
 import { closedBefore } from './reads.js';
 import { scheduleIdOf } from './timetable-pages.js';
 
@@ -21,8 +22,8 @@ export function runsAfter(
   const [after, nextRun] = [cursor.revision ?? 0, cursor.nextRun ?? ''];
   state.runs.updateLineIndexes();
   return state.groupLines.names
-    .flatMap((line) => state.line(line).runsChangedAfter(nextRun === '' ? after : after - 1))
-    .filter(({ date, revision, bucket }) => dates.has(date) && (revision > after || bucket >= nextRun))
+    .flatMap((line) => changedOnDates(state.line(line), nextRun === '' ? after : after - 1, dates))
+    .filter(({ revision, bucket }) => revision > after || bucket >= nextRun)
     .sort((a, b) => a.revision - b.revision || compareText(a.bucket, b.bucket));
 }
 

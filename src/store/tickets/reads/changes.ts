@@ -4,10 +4,10 @@
  * A *pass* goes through a range once, in key order. An item may change behind the pass while later pages are read. The next pass
  * therefore starts from the group's revision at the *first* page, and delivers some items a second time.
  */
-import { compareText } from '../../../env/sorted.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import { SERVICE_KEYS, SPACE_PLAIN } from '../../../proto/keys.js';
+import { compareLines } from '../../../proto/line-ranges.js';
 import type { BucketId } from '../../state/bucket.js';
 import { plainKeyOfRow, plainRouteKey } from '../buckets.js';
 import { isTombstone, type TreeEntry } from '../keys/key-node.js';
@@ -15,10 +15,10 @@ import { bytesOf } from '../keys/key-store.js';
 import { holderOf } from '../keys/lock-queue.js';
 import { describeOrder } from '../orders/order.js';
 import { FIRST_REVISION } from '../revisions.js';
-import type { RunRevision } from '../runs/line-index.js';
 import { hasRemovedAfter } from '../runs/removal-marks.js';
 import type { TicketMachine } from '../ticket-machine.js';
 import type { TicketState } from '../ticket-state.js';
+import { changedInKeys, type RunRevision } from './changed-runs.js';
 
 export type FeedKind = 'keys' | 'runs' | 'orders';
 
@@ -72,8 +72,8 @@ export function missingChanges({ state, splitOrdered }: TicketMachine, read: Fee
   state.refuseForeign(read.start);
   const missing = state.missingResident();
   if (missing.length > 0 || read.kind !== 'orders') return missing;
-  const buckets = changedRuns(state, read).map(({ bucket }) => bucket);
-  return state.missingRuns(buckets.slice(0, PAGE_RUNS_MAX), 'orders');
+  const buckets = changedRuns(state, read, PAGE_RUNS_MAX).map(({ bucket }) => bucket);
+  return state.missingRuns(buckets, 'orders');
 }
 
 /** @throws RailkvError CURSOR_EXPIRED */
@@ -94,7 +94,9 @@ export function readChanges({ state }: TicketMachine, read: FeedRead): { items: 
 
 /** Whether a new pass may find something. It is cheap, because it runs for every waiting read whenever the group has changed. */
 export function hasChanges({ state }: TicketMachine, read: FeedRead): boolean {
-  return read.kind === 'keys' ? !changedKeys(state, read).next().done : changedRuns(state, read).length > 0;
+  return read.kind === 'keys'
+    ? !changedKeys(state, read).next().done
+    : changedRuns(state, read, 1).length > 0;
 }
 
 /** Returns the routed keys of the feed that changed after a revision, in order, or undefined if there are more than `limit`. */
@@ -142,19 +144,23 @@ function keysPage(state: TicketState, read: FeedRead): Page {
   return { items: { keys }, next: undefined };
 }
 
-/** The changed runs that the pass has not finished, in key order. */
-function changedRuns(state: TicketState, { start, end, after, pass }: FeedRead): RunRevision[] {
+/** The first `count` changed runs that the pass has not finished, in key order. */
+function changedRuns(
+  state: TicketState,
+  { start, end, after, pass }: FeedRead,
+  count: number,
+): RunRevision[] {
   if (after > 0 && after >= state.revisions.last) return [];
   state.runs.updateLineIndexes();
-  const next = pass?.next ?? '';
-  return state.groupLines.names
-    .flatMap((line) => state.line(line).runsChangedAfter(after))
-    .filter(({ bucket }) => bucket >= start && bucket < end && (bucket >= next || next.startsWith(bucket)))
-    .sort((a, b) => compareText(a.bucket, b.bucket));
+  const found: RunRevision[] = [];
+  for (const line of state.groupLines.names.sort(compareLines))
+    for (const run of changedInKeys(state.line(line), after, { start, end, next: pass?.next ?? '' }))
+      if (found.push(run) === count) return found;
+  return found;
 }
 
 function runsPage(state: TicketState, read: FeedRead): Page {
-  const changed = changedRuns(state, read);
+  const changed = changedRuns(state, read, read.limit + 1);
   const runs = changed
     .slice(0, read.limit)
     .map(({ line, train, date, revision }) => ({ run: { line, train, date }, revision }));
@@ -165,7 +171,7 @@ function runsPage(state: TicketState, read: FeedRead): Page {
 function ordersPage(state: TicketState, read: FeedRead): Page {
   const orders: pb.ChangedOrder.$Properties[] = [];
   const items = { orders };
-  const runs = changedRuns(state, read);
+  const runs = changedRuns(state, read, PAGE_RUNS_MAX + 1);
   let rows = 0;
   for (const { bucket } of runs.slice(0, PAGE_RUNS_MAX)) {
     const run = state.runs.get(bucket);

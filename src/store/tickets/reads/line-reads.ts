@@ -206,9 +206,11 @@ export function listRuns(
   const afterTrain = request.afterTrain ?? '';
   const afterDate = request.afterDate ?? '';
   const runs: pb.RunSummary.$Properties[] = [];
-  for (const train of machine.state.line(line).inOrder()) {
+  const trains = machine.state.line(line).inOrder();
+  const wanted = wantedDates(trains, request);
+  for (const train of trains) {
     if (train.name < afterTrain) continue;
-    for (const date of datesOf(train, request.date ?? '')) {
+    for (const date of wanted?.filter((each) => train.dates.has(each)) ?? [...train.dates.keys()].sort()) {
       if (train.name === afterTrain && date <= afterDate) continue;
       const { suspended, suspensionLifted, cancelled } = train.dates.get(date)!;
       if (request.onlyCancelled && !cancelled) continue;
@@ -220,9 +222,16 @@ export function listRuns(
   return { runs, more: false };
 }
 
-function datesOf(train: Train, date: string): string[] {
-  if (date !== '') return train.dates.has(date) ? [date] : [];
-  return [...train.dates.keys()].sort();
+/** Returns the dates to list in order, or undefined for all. */
+function wantedDates(
+  trains: readonly Train[],
+  { date, lastDates }: pb.ListRunsRequest.$Properties,
+): string[] | undefined {
+  if (date) return [date];
+  if (!lastDates) return undefined;
+  const all = new Set<string>();
+  for (const { dates } of trains) for (const each of dates.keys()) all.add(each);
+  return [...all].sort().slice(-lastDates);
 }
 
 function summaryOf(line: string, train: Train, date: string): pb.RunSummary.$Properties {

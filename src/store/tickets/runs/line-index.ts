@@ -9,10 +9,10 @@ import { pb } from '../../../proto/index.js';
 import { decodeKey } from '../../../proto/keys.js';
 import { matchesTrainLoosely } from '../../../proto/train-names.js';
 import type { BucketId, PutRow, RowKey, Rows } from '../../state/bucket.js';
-import { dueRow, runBucket, runRevisionRow } from '../buckets.js';
+import { dueRow, runBucket } from '../buckets.js';
 import { hasTasks, NO_TASKS, type Tally } from '../orders/outbox.js';
-import { FIRST_REVISION } from '../revisions.js';
 import { type Stop, stopsOf, tripsBetween } from '../run-plan.js';
+import { type Revised, RunRevisions } from './run-revisions.js';
 
 export interface Pattern {
   readonly stops: readonly Stop[];
@@ -27,13 +27,8 @@ export interface RunDate extends PlanSummary {
   readonly dayStartMs: number;
 }
 
-/** What a listing says about a run's plan. See `RunSummary` in tickets.proto for the fields. */
-export type PlanSummary = Readonly<
-  Pick<
-    pb.RunSummary.$Properties,
-    'planHash' | 'publishedHash' | 'planVersion' | 'cancelled' | 'suspended' | 'suspensionLifted'
-  >
->;
+/** What listings and the preloader need to know about a run without opening it. */
+export type PlanSummary = Readonly<Omit<pb.TrainRow.RunDate.$Properties, 'date' | 'pattern' | 'dayStartMs'>>;
 
 export interface Train {
   /** As published, e.g. C2909/C2912. */
@@ -63,15 +58,6 @@ export interface DueRun {
   readonly owes: Tally;
 }
 
-/** A run with the revision of its last change. */
-export interface RunRevision {
-  readonly bucket: BucketId;
-  readonly line: string;
-  readonly train: string;
-  readonly date: string;
-  readonly revision: number;
-}
-
 const byName = (a: Train, b: Train): number => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0);
 
 /** Splits a combined train name such as C2909/C2912 into its numbers, because the train can be found by either. */
@@ -81,10 +67,7 @@ export class LineIndex {
   readonly line: string;
   readonly trains = new Map<string, Train>();
   readonly due = new Map<RowKey, DueRun>();
-  readonly #revisions = new Map<RowKey, RunRevision>();
-  /** An upper bound of `#revisions`, so that a read of the change feed skips a quiet line. */
-  #lastRevision = FIRST_REVISION;
-  readonly #dirtyRevisions = new Set<RowKey>();
+  readonly revisions = new RunRevisions();
   readonly #byNumber = new Map<string, Train[]>();
   readonly #byStation = new Map<string, Set<Train>>();
   readonly #dirtyTrains = new Set<Train>();
@@ -108,25 +91,34 @@ export class LineIndex {
     rowOf: (line: string, train: string) => RowKey,
   ): Generator<number, LineIndex> {
     const index = new LineIndex(bucket, rowOf);
+    const revised: Revised[] = [];
+    // Equal texts are stored once, because every train repeats the dates, and every date repeats the train's name.
+    const texts = new Map<string, string>();
+    const shared = (text: string): string => texts.get(text) ?? texts.set(text, text).get(text)!;
     for (const [key, value] of rows) {
-      if (key.startsWith('t')) index.#adoptTrain(pb.TrainRow.decode(value));
+      if (key.startsWith('t')) index.#adoptTrain(pb.TrainRow.decode(value), shared);
       else if (key.startsWith('d')) index.#adoptDue(key, pb.DueRow.decode(value));
       else if (key.startsWith('v')) {
         const { train, date, revision } = pb.RunRevisionRow.decode(value);
-        index.#revisions.set(key, index.#runRevision(train, date, revision));
-        index.#lastRevision = Math.max(index.#lastRevision, revision);
+        revised.push({ train: shared(train), date: shared(date), revision });
       }
       yield value.length;
     }
+    index.revisions.adopt(revised);
     return index;
   }
 
-  #adoptTrain(row: pb.TrainRow.$Properties): void {
+  #adoptTrain(row: pb.TrainRow.$Properties, shared: (text: string) => string): void {
     const train = this.#trainOf(row.train ?? '');
     for (const { stops, timezone } of row.patterns ?? [])
       this.#addPattern(train, makePattern(stopsOf(stops), timezone ?? ''));
     for (const { date, pattern, dayStartMs, ...summary } of row.dates ?? []) {
-      const run = { date: date ?? '', pattern: pattern ?? 0, dayStartMs: dayStartMs ?? 0, ...summary };
+      const run = {
+        date: shared(date ?? ''),
+        pattern: pattern ?? 0,
+        dayStartMs: dayStartMs ?? 0,
+        ...summary,
+      };
       train.dates.set(run.date, run);
     }
   }
@@ -244,44 +236,7 @@ export class LineIndex {
     this.#dirtyDue.add(key);
   }
 
-  #runRevision(train: string, date: string, revision: number): RunRevision {
-    return { bucket: runBucket(this.line, train, date), line: this.line, train, date, revision };
-  }
-
-  /** @returns whether the revision is new */
-  setRevision(train: string, date: string, revision: number): boolean {
-    const key = runRevisionRow(train, date);
-    const known = this.#revisions.get(key);
-    if (known?.revision === revision) return false;
-    this.#revisions.set(key, known ? { ...known, revision } : this.#runRevision(train, date, revision));
-    this.#lastRevision = Math.max(this.#lastRevision, revision);
-    this.#dirtyRevisions.add(key);
-    return true;
-  }
-
-  /** Removes the revision of a retired run. @returns that revision, or 0 if the run had none */
-  takeRevision(train: string, date: string): number {
-    const key = runRevisionRow(train, date);
-    const revision = this.#revisions.get(key)?.revision ?? 0;
-    if (this.#revisions.delete(key)) this.#dirtyRevisions.add(key);
-    return revision;
-  }
-
   // --- reads ---
-
-  /** The published runs with a higher revision, in no particular order. */
-  runsChangedAfter(after: number): RunRevision[] {
-    if (after >= this.#lastRevision) return [];
-    if (after >= FIRST_REVISION)
-      return [...this.#revisions.values()].filter(({ revision }) => revision > after);
-    return [...this.trains.values()].flatMap(({ name, dates }) =>
-      Array.from(
-        dates.keys(),
-        (date) =>
-          this.#revisions.get(runRevisionRow(name, date)) ?? this.#runRevision(name, date, FIRST_REVISION),
-      ),
-    );
-  }
 
   /** The trains sorted by name, in UTF-16 code unit order. */
   inOrder(): readonly Train[] {
@@ -323,7 +278,7 @@ export class LineIndex {
   // --- rows ---
 
   get isDirty(): boolean {
-    return this.#dirtyTrains.size > 0 || this.#dirtyDue.size > 0 || this.#dirtyRevisions.size > 0;
+    return this.#dirtyTrains.size > 0 || this.#dirtyDue.size > 0 || this.revisions.isDirty;
   }
 
   flush(put: PutRow): void {
@@ -333,11 +288,7 @@ export class LineIndex {
       const due = this.due.get(key);
       put(key, due && encodeDue(due));
     }
-    for (const key of this.#dirtyRevisions) {
-      const run = this.#revisions.get(key);
-      put(key, run && pb.RunRevisionRow.encode(run).finish());
-    }
-    this.#dirtyRevisions.clear();
+    this.revisions.flush(put);
     this.#dirtyTrains.clear();
     this.#dirtyDue.clear();
   }

@@ -78,7 +78,7 @@ function sealBlocker(run: Run, nowMs: number): Cause | undefined {
 }
 
 function retire(state: TicketState, run: Run): Result {
-  const revision = state.line(run.line).takeRevision(run.train, run.date);
+  const revision = state.line(run.line).revisions.take(run.train, run.date);
   noteRemovedOrder(state, run.line, Math.max(revision, run.revision));
   run.retire();
   state.runs.touch(run);
