@@ -14,7 +14,7 @@ const PRICING_MS = 500;
 
 export interface MirrorEvents {
   /** A run was loaded, published or amended, and so has no fares. */
-  runAdded(): void;
+  runAdded(date: string): void;
   /** A poll has shown a change of the lines, the stations or the trains that run. */
   timetableChanged(): void;
 }
@@ -182,7 +182,7 @@ export class FollowedGroup {
     const update = this.#line(state.run.line).update(state, ({ run, schedule }) =>
       context.timetables.schedule(run.line, run.train, schedule),
     );
-    if (update === 'new-plan') context.runAdded();
+    if (update === 'new-plan') context.runAdded(date.date);
     if (update !== 'stored' && !context.timetables.agreesWith(state)) context.timetableChanged();
     return update !== 'unknown-schedule';
   }

@@ -23,8 +23,6 @@ const POLL_MS = 250;
 const ROOMS = { everyMs: 500, timeoutMs: 2_000 } as const;
 /** By default, a gateway is ready after this long, even if its first dates have not loaded. */
 const START_MS_DEFAULT = 60_000;
-/** While dates load, the other dates are checked for runs without fares only this often. */
-const ALL_FARES_MS = 10_000;
 /** The start waits this long for lines whose timetable cannot be read. */
 const UNREAD_LINES_MS = 20_000;
 /** The start gives up on at most this share of the lines. If more fail, the nodes are probably still starting. */
@@ -61,8 +59,6 @@ export class SearchView {
     max: AVAILABILITY_MAX.dates,
     memoMethod: (date) => new TravelDate(date),
   });
-  #loadingDates: readonly FollowedDate[] = [];
-  #allFaresDueMs = Infinity;
   #timetableReadMs = -Infinity;
   #timetableChangedMs = -Infinity;
   /** Defined until the first dates have loaded. */
@@ -78,7 +74,7 @@ export class SearchView {
     this.#timetables = new TimetableCache(railkv, gateway);
     this.#dates = new FollowedDates(clock, bytesMax);
     this.#seats = new SeatMirror(gateway, this.#dates, this.#timetables, {
-      runAdded: (date?: string) => (date === undefined ? this.#runAdded() : this.fares.invalidate(date)),
+      runAdded: (date) => this.fares.invalidate(date),
       timetableChanged: () => {
         this.#timetableChangedMs = clock.monotonicMs();
       },
@@ -200,7 +196,6 @@ export class SearchView {
       this.#dates.update(timetable.index, this.#seats, this.#starting !== undefined);
     this.#seats.poll(timetable?.lines ?? []);
     this.#handover.update(timetable?.lines ?? []);
-    this.#trackLoading();
     if (this.#starting === undefined) return;
     const elapsedMs = Math.round(this.gateway.clock.monotonicMs() - this.#starting.sinceMs);
     const isLoaded = this.#isLoaded(elapsedMs);
@@ -223,20 +218,6 @@ export class SearchView {
     if (failing.size > FAILING_SHARE_MAX * timetable.lines.length) return false;
     if (fares.isPending) return false;
     return this.#dates.isFull(seats.bytes) || !this.#dates.all.some((date) => seats.isLoading(date));
-  }
-
-  /** A run of an unknown date most probably belongs to a date that is loading. */
-  #runAdded(): void {
-    for (const { date } of this.#loadingDates) this.fares.invalidate(date);
-    this.#allFaresDueMs = Math.min(this.#allFaresDueMs, this.gateway.clock.monotonicMs() + ALL_FARES_MS);
-  }
-
-  #trackLoading(): void {
-    this.#loadingDates = this.#dates.all.filter((date) => this.#seats.isLoading(date));
-    const delayMs = this.#allFaresDueMs - this.gateway.clock.monotonicMs();
-    if (delayMs === Infinity || (delayMs > 0 && this.#loadingDates.length > 0)) return;
-    this.#allFaresDueMs = Infinity;
-    this.fares.invalidate();
   }
 
   *#runsOn(date: string): Generator<LiveRun> {
