@@ -89,3 +89,21 @@ it.each([
     expect(cache.targetBytes).toBe(targetBytes);
   },
 );
+
+it.each([
+  { fromMib: 64, refaults: 10, evictions: 50, toMib: 96 },
+  { fromMib: 64, refaults: 2, evictions: 2, toMib: 64 },
+  { fromMib: 96, refaults: 10, evictions: 50, toMib: 96 },
+  { fromMib: 96, refaults: 10, evictions: 11, toMib: 144 },
+])(
+  'goes from $fromMib to $toMib MiB if sales reload $refaults of $evictions evicted runs a second',
+  ({ fromMib, refaults, evictions, toMib }) => {
+    const cache = cacheOf(fromMib * 2 ** 20, 2 ** 30);
+    const pass = node(cache);
+    for (let second = 0; second < 3; second += 1) {
+      cache.refaults += refaults;
+      pass(1, 20, evictions);
+    }
+    expect(cache.targetBytes).toBe(toMib * 2 ** 20);
+  },
+);

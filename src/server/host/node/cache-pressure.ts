@@ -14,6 +14,11 @@ const COSTLY = { share: 0.12, samples: 2 } as const;
  * garbage in the old generation.
  */
 const COSTLY_REFAULTS_PER_SECOND = 50;
+/**
+ * This lower rate is enough if growing costs little memory: the cache is below `SEARCHED_BYTES_MAX`, or this share of the evicted runs
+ * is reloaded, which shows that the runs on sale almost fit. A slow node would otherwise stay just below the higher rate.
+ */
+const CHEAP_GROWTH = { refaultsPerSecond: 5, refaultShare: 0.8 } as const;
 /** Searches alone grow the cache only while it is below this size, because a flood of them reads every run of every date. */
 const SEARCHED_BYTES_MAX = 96 * 2 ** 20;
 const RESIZE_FACTOR = 1.5;
@@ -42,11 +47,14 @@ export class CachePressure {
     // The loads of a scan or an import are left out in proportion, because a larger cache would not keep their runs either.
     const reloadMs = ((loadMs - this.#loadMs) * evicted) / Math.max(1, evicted + discards - this.#discards);
     if (reloadMs > 0) this.#intervals.push({ endMs: nowMs, loadMs: reloadMs });
-    const ignoredMs = targetBytes < SEARCHED_BYTES_MAX ? 0 : searchLoadMs - this.#searchLoadMs;
+    const isSmall = targetBytes < SEARCHED_BYTES_MAX;
+    const ignoredMs = isSmall ? 0 : searchLoadMs - this.#searchLoadMs;
     const countedMs = Math.min(reloadMs, loadMs - this.#loadMs - ignoredMs);
     const elapsedMs = nowMs - this.#sampledMs;
-    const isThrashing =
-      Math.min(evicted, refaults - this.#refaults) > (COSTLY_REFAULTS_PER_SECOND * elapsedMs) / 1_000;
+    const refaulted = Math.min(evicted, refaults - this.#refaults);
+    const isCheap = isSmall || refaulted >= CHEAP_GROWTH.refaultShare * evicted;
+    const perSecondMax = isCheap ? CHEAP_GROWTH.refaultsPerSecond : COSTLY_REFAULTS_PER_SECOND;
+    const isThrashing = refaulted > (perSecondMax * elapsedMs) / 1_000;
     this.#resize(nowMs, isThrashing || countedMs > COSTLY.share * elapsedMs);
     this.#refaults = refaults;
     this.#sampledMs = nowMs;
