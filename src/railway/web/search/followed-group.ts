@@ -155,7 +155,8 @@ export class FollowedGroup {
     const isSameEpoch =
       page.rangeVersion === this.route.epoch.rangeVersion && page.recoveryEpoch === this.#recoveryEpoch;
     if (!isSameEpoch || page.revision < revisionMin) return false;
-    if (page.revision > this.#revision) this.changedMs = this.context.clock.monotonicMs();
+    if (page.revision > this.#revision || this.changedMs === Infinity)
+      this.changedMs = this.context.clock.monotonicMs();
     this.#revision = Math.max(this.#revision, page.revision);
     if (page.retiredUntil > this.retiredUntil) this.retiredUntil = page.retiredUntil;
     const unknown = page.runs.filter((state) => !this.#store(state));

@@ -23,6 +23,8 @@ const POLL = { timeoutMs: 2_500, limit: AVAILABILITY_MAX.runs } as const;
 const LOAD = { timeoutMs: 5_000, limit: 256, groups: 32 } as const;
 /** Another replica is tried if one reports more than this age. */
 const LAGGING_MS = 2_000;
+/** A group without a change for this long is polled only in every second round, because the requests are most of an idle node's cost. */
+const QUIET_MS = 10_000;
 const ROUTES_MS = 1_000;
 /** Nodes of 0.5 accept fewer dates. After a refusal, more are tried only after a while, because the nodes may have been upgraded. */
 const OLD_NODES = { datesMax: 128, forMs: 3_600_000 } as const;
@@ -36,6 +38,7 @@ export class SeatMirror implements DateContents {
   #refusedDatesMs = -Infinity;
   /** The nodes from which a page is being loaded. */
   readonly #loadingFrom = new Set<string>();
+  #skipsQuiet = false;
   #isStopped = false;
 
   constructor(
@@ -74,7 +77,11 @@ export class SeatMirror implements DateContents {
     if (!this.groups.assign(lines)) this.#needsRoutes = true;
     if (this.#needsRoutes && this.gateway.clock.monotonicMs() - this.#routedMs >= ROUTES_MS)
       void this.#readRoutes();
-    const idle = this.groups.all.filter(({ isPolling }) => !isPolling);
+    this.#skipsQuiet = !this.#skipsQuiet;
+    const [quietSinceMs, dates] = [this.gateway.clock.monotonicMs() - QUIET_MS, this.dates.all.length];
+    const isSkipped = ({ changedMs, isFailing, loaded }: FollowedGroup): boolean =>
+      this.#skipsQuiet && changedMs < quietSinceMs && !isFailing && loaded.size === dates;
+    const idle = this.groups.all.filter((group) => !group.isPolling && !isSkipped(group));
     for (const nodeId of new Set(idle.map((group) => group.nodeId))) {
       const ofNode = idle.filter((group) => group.nodeId === nodeId);
       while (ofNode.length > 0) void this.#poll(nodeId, ofNode.splice(0, AVAILABILITY_MAX.groups));

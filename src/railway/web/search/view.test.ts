@@ -97,6 +97,22 @@ describe('a gateway', () => {
     expect(opened.flatMap(({ mock }) => mock.calls)).toEqual([]);
   });
 
+  it('polls a quiet group half as often as one that has just changed', async () => {
+    world = await SearchWorld.start(1);
+    const [route] = await world.sim.railway.cluster.routes({ lines: ['east'] });
+    const spied = world.sim.cluster.nodes.map((node) => vi.spyOn(node.services.tickets, 'readAvailability'));
+    const pollsAfter = async (ms: number) => {
+      await world.sleep(ms);
+      for (const spy of spied) spy.mockClear();
+      await world.sleep(2_000);
+      const cursors = spied.flatMap(({ mock }) => mock.calls).flatMap(([, request]) => request.cursors ?? []);
+      return cursors.filter(({ group }) => group === route!.group).length;
+    };
+    expect(await pollsAfter(12_000)).toBe(4);
+    await publishOn([QUERY.date]);
+    expect(await pollsAfter(1_000)).toBe(8);
+  });
+
   it('reads the timetable only of lines that have changed', async () => {
     world = await SearchWorld.start(1);
     await world.sleep(45_000);
