@@ -1,5 +1,5 @@
 /** The groups that the view follows, by id and by line. After a split, a line keeps its old groups until the new ones have loaded. */
-import type { Route } from '../../../client/index.js';
+import type { Route, TrainSchedule } from '../../../client/index.js';
 import {
   compareKeys,
   inRange,
@@ -25,9 +25,14 @@ export class LineGroups {
     return this.#byLine.get(line) ?? [];
   }
 
-  /** Returns the monotonic time since which the polls have shown no change of the line, or Infinity if they cannot tell. */
-  quietSinceMs(line: string): number {
+  /**
+   * Returns the monotonic time since which the polls have shown no change of the line, or Infinity if they cannot tell. They cannot while
+   * the line's known schedules have a date that is being archived, because retiring a run takes no revision.
+   */
+  quietSinceMs(line: string, schedules: readonly TrainSchedule[]): number {
     const groups = this.of(line);
+    for (const { retiredUntil } of groups)
+      if (schedules.some(({ dates }) => dates[0]! <= retiredUntil)) return Infinity;
     const isKnown = groups.length > 0 && groups.every((group) => this.#isFollowed(group) && !group.isFailing);
     return isKnown ? Math.max(...groups.map(({ changedMs }) => changedMs)) : Infinity;
   }

@@ -125,6 +125,21 @@ describe('a gateway', () => {
     expect(world.view.timetable?.index.dates).toContain('2027-01-20');
   });
 
+  it('forgets an archived date of a quiet line, however slowly its runs are retired', async () => {
+    world = await SearchWorld.start(1);
+    const date = '2026-11-20';
+    const runs = ['P1', 'P2'].map((train) => ({ line: 'east', train, date }));
+    for (const run of runs) await world.publish(run, ['A', 'C'], 36_000);
+    for (const run of runs) {
+      await world.sleep(45_000);
+      expect(world.view.timetable?.index.dates).toContain(date);
+      await world.sim.railway.tickets.seal(run);
+      await world.sim.railway.tickets.retire(run);
+    }
+    await world.sleep(31_000);
+    expect(world.view.timetable?.index.dates).not.toContain(date);
+  });
+
   it('has seats and fares when it is ready, and loads a new date without a search', async () => {
     world = await SearchWorld.start(1);
     await world.restartGateway();

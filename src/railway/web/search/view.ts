@@ -179,7 +179,9 @@ export class SearchView {
     if (nowMs - this.#timetableReadMs < Math.min(pauseMs, TIMETABLE_MS_MAX)) return;
     this.#timetableReadMs = nowMs;
     const read = await orUndefined(
-      this.#timetables.read((line) => this.#seats.groups.quietSinceMs(line)),
+      this.#timetables.read((line) =>
+        this.#seats.groups.quietSinceMs(line, known?.index.schedulesOf(line) ?? []),
+      ),
       log,
     );
     if (read === undefined) this.#timetableChangedMs = nowMs;
