@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { pb } from '../../proto/index.js';
 import { runKey } from '../../proto/keys.js';
 import { requestRow } from './buckets.js';
+import { availabilityOf, runsAfter } from './reads/availability.js';
 import { getOrder, runQuestion } from './reads/reads.js';
 import { isOrder } from './requests/request-record.js';
 import { publish, RUN, STATIONS } from './testing/commands.js';
@@ -153,6 +154,37 @@ describe('two replicas of one log', () => {
         expect(restarted).toEqual(steady);
       }),
       { numRuns: 90 },
+    );
+  });
+});
+
+describe("a run's availability", () => {
+  it('changes only together with its revision, because nodes and gateways cache it by revision', () => {
+    fc.assert(
+      fc.property(fc.oneof(randomEntries, livesOfARun, journeysOfARun), (entries) => {
+        let replica = new Replica();
+        const cached = new Map<number, pb.RunAvailability.$Properties>();
+        // Each command gets its own entry, so that the revision of another command cannot hide a missing one.
+        const single = entries.flatMap((entry) =>
+          [[], ...entry.sent.map((each) => [each])].map((sent) => ({ ...entry, sent })),
+        );
+        for (const entry of single) {
+          send(replica, entry);
+          if (entry.sent.length === 0) replica = treat(replica, entry.afterwards);
+          const { state } = replica.machine;
+          replica.load(() => state.missingResident());
+          for (const run of runsAfter(state, {}, new Set([RUN.date]))) {
+            replica.load(() => state.missingRuns([run.bucket], 'scan'));
+            const read = pb.RunAvailability.decode(
+              pb.RunAvailability.encode(availabilityOf(state, run)).finish(),
+            );
+            expect(read).toEqual(cached.get(run.revision) ?? read);
+            cached.set(run.revision, read);
+          }
+        }
+        expect(cached.size).toBeGreaterThan(0);
+      }),
+      { numRuns: 150 },
     );
   });
 });
