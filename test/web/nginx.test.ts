@@ -12,6 +12,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { RailkvError, type Reason } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
 import { problemResponse } from '../../src/railway/web/api/problem.js';
+import { BODY_BYTES_MAX } from '../../src/railway/web/http/request-guard.js';
 import { TestProvider } from '../../src/railway/web/identity/testing/test-provider.js';
 import { Browser } from '../../src/railway/web/identity/testing/test-shop.js';
 import { freePorts } from '../cluster/node-processes.js';
@@ -220,6 +221,25 @@ describe.skipIf(lacksNginx)('nginx', () => {
       expect(received).toEqual(WRITES);
     },
   );
+
+  it('refuses a large body itself, because a gateway would close the connection and count as down', async () => {
+    const site = await startWithFakeGateways((response) => {
+      if (Number(response.req.headers['content-length']) > BODY_BYTES_MAX) response.destroy();
+      else response.req.resume().on('end', () => response.end());
+    }, 2);
+    const send = (method: string, path: string, bytes: number, isChunked: boolean): Promise<Response> =>
+      site.request(path, {
+        method,
+        body: 'x'.repeat(bytes),
+        headers: isChunked ? { 'transfer-encoding': 'chunked' } : { 'content-length': `${bytes}` },
+      });
+    for (const method of ['GET', ...WRITES])
+      for (const path of ['/v1/key?name=a', '/v1/offers?from=A'])
+        for (const isChunked of [false, true]) {
+          await expectProblem(await send(method, path, BODY_BYTES_MAX + 1, isChunked), 'MESSAGE_TOO_LARGE');
+          expect((await send(method, path, BODY_BYTES_MAX, isChunked)).status).toBe(200);
+        }
+  });
 
   it('forwards a payment while searches hold all of their connections, and refuses as the API does', async () => {
     const waiting: ServerResponse[] = [];

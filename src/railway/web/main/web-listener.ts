@@ -34,6 +34,7 @@ import {
 import { type LoadHint, ROUTE_CLASSES, type RoutedApp } from '../http/routes.js';
 import { securityHeaders } from '../http/security-headers.js';
 import { ACCEPTORS, addAcceptors } from './acceptors.js';
+import { refuseUnparsed } from './client-errors.js';
 import { queueHandshakes } from './handshakes.js';
 import { RecordedResponse } from './recorded-response.js';
 
@@ -185,6 +186,7 @@ export class WebListener {
     this.#inProgress = new ClassShares(ROUTE_CLASSES, limits.requestsInProgress);
     this.#headers = securityHeaders(publicUrl);
     server.on('request', (request, response) => this.#receive(request, response));
+    server.on('clientError', (error, socket) => refuseUnparsed(clock, error, socket));
     if (server instanceof SecureServer)
       queueHandshakes(server, newQueue(), RECEIVE_MS_MAX, () => events.refused('connections'));
     // `maxConnections` would not count the connections of the further acceptors.
