@@ -285,6 +285,32 @@ describe('an import', () => {
     expect(looking).toBe(false);
   });
 
+  it('does not count the time that it spends on a long timetable as silence of the cluster', async () => {
+    let [time, attempts, tick] = [0, 0, () => {}];
+    const notes: string[] = [];
+    const registerLines = async () => {
+      if (attempts++ === 0) throw new RailkvError('NO_LEADER', 'an election is in progress');
+      return { lines: [], created: 1 };
+    };
+    const tally = await publishTimetable({
+      client: fakeClient({ tickets: { registerLines } }),
+      async match() {
+        time += 90_000;
+        tick();
+        return matched(['jinghu'], []);
+      },
+      nowMs: () => time,
+      wait: async () => {},
+      onProgress: (_, note) => void notes.push(note),
+      everySecond(next) {
+        tick = next;
+        return () => {};
+      },
+    });
+    expect(tally.created).toBe(1);
+    expect(notes.join()).not.toContain('no response');
+  });
+
   it('fails when the lines are rejected, because runs cannot be routed without them', async () => {
     const refused = publish(['jinghu'], [samplePlan('jinghu', 'G1')], {
       registerLines: () => Promise.reject(new RailkvError('INVALID_REQUEST', 'too many stations')),

@@ -76,6 +76,8 @@ class Publication {
   #answeredMs: number;
   #done = 0;
   #waiting = 0;
+  /** The requests that are in flight or wait for a retry. */
+  #open = 0;
   /** The message of the most recent transient error. */
   #lastFailure = '';
 
@@ -115,7 +117,7 @@ class Publication {
 
   #reportStall(): void {
     const silentMs = this.#options.nowMs() - this.#answeredMs;
-    if (silentMs < STALL_REPORT_MS) return;
+    if (this.#open === 0 || silentMs < STALL_REPORT_MS) return;
     const left = Math.max(0, Math.ceil((this.#giveUpAfterMs - silentMs) / 1_000));
     const why = this.#lastFailure === '' ? '' : `: ${this.#lastFailure}`;
     this.#options.onProgress(this.#done, `no response; giving up in ${left} s${why}`);
@@ -171,7 +173,6 @@ class Publication {
     const { saleOf, nowMs } = this.#options;
     const window = new PublishWindow(nowMs);
     const unclear: Match[] = [];
-    this.#answeredMs = this.#options.nowMs();
     await inParallel(feed.runs(), RUNS_IN_FLIGHT_MAX, async ({ plan, source, number, there, isForeign }) => {
       if (there === undefined)
         await window.run(() => this.#publish(saleOf ? { ...plan, sale: saleOf(source) } : plan));
@@ -244,6 +245,16 @@ class Publication {
 
   /** Retries `work` after transient errors. It gives up once no request of the import has had a response for `#giveUpAfterMs`. */
   async #withRetries<T>(work: () => Promise<T>): Promise<T> {
+    // Time without a request is not silence, because matching a long timetable can compute for over a minute.
+    if (this.#open++ === 0) this.#answeredMs = this.#options.nowMs();
+    try {
+      return await this.#repeat(work);
+    } finally {
+      this.#open -= 1;
+    }
+  }
+
+  async #repeat<T>(work: () => Promise<T>): Promise<T> {
     for (;;) {
       try {
         const result = await work();
