@@ -24,8 +24,8 @@ it('keeps few published or scanned runs in a cache that has space for all, and s
       await services.tickets.readAvailability(THIS_NODE, { cursors: [cursor], dates: [RUN.date!] }, Infinity),
     );
     expect(groups?.[0]?.runs?.length).toBeGreaterThan(0);
-    scanned += groups![0]!.runs!.length;
-    cursor = groups![0]!.next!;
+    scanned += groups[0]!.runs.length;
+    cursor = groups[0]!.next!;
   }
   await cluster.run(1_000);
   expect(cache.bytes).toBeLessThanOrEqual(4 * 2 ** 20);
