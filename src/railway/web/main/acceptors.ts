@@ -9,6 +9,10 @@ import { spawn } from 'node:child_process';
 import { createServer, type Server } from 'node:net';
 import { Server as TlsServer } from 'node:tls';
 
+/**
+ * Each acceptor adds CPU to a lone connection, which a proxy avoids with keepalive. With 128, 32 and 10 of them, such a connection took
+ * 1.1, 0.5 and 0.4 ms, but a server with turns of 50 ms needed 0.8, 1.7 and 4.4 s to serve a crowd of 900.
+ */
 export const ACCEPTORS = 128;
 const TIMEOUT_MS = 10_000;
 const ECHO = `process.on('message', (count, handle) => { while (count-- > 0) process.send(0, handle); })`;
