@@ -12,6 +12,7 @@ import { NODE_HEALTHS, NODE_STATES, type NodeHealth, type NodeState } from '../p
 import type { KeyRange } from '../proto/range-map.js';
 import { levelFromWire, levelToWire } from '../proto/versions.js';
 import { type GroupId, type ReplicaId, replicaId, type Term } from '../raft/ids.js';
+import { BUCKET_PLACEMENT } from '../store/state/key-bytes.js';
 import { type GroupIntent, intentFromWire, intentToWire, type WantedState, wantedState } from './intent.js';
 
 /** The group that the bootstrap creates for all plain keys, which are the keys of the general key-value API. */
@@ -20,8 +21,8 @@ export const PLAIN_GROUP: GroupId = 1;
 export const FIRST_LINE_GROUP: GroupId = 2;
 
 /** The key prefix of the single bucket that holds all of group 0's state. No other group's range includes it. */
-const PLACEMENT_SPACE = Uint8Array.of(0x02);
-export const PLACEMENT_BUCKET = '\u0002';
+const PLACEMENT_SPACE = Uint8Array.of(BUCKET_PLACEMENT);
+export const PLACEMENT_BUCKET = String.fromCharCode(BUCKET_PLACEMENT);
 const PLACEMENT_RANGE: KeyRange = { start: PLACEMENT_SPACE, end: prefixEnd(PLACEMENT_SPACE) };
 
 export interface PlacedNode {

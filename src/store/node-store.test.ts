@@ -22,20 +22,7 @@ import {
   testEnv,
   value,
 } from './testing/world.js';
-import {
-  groupBucket,
-  ordersRow,
-  ROW_CORRECTIONS,
-  ROW_DISRUPTIONS,
-  ROW_FACTS,
-  ROW_LEDGER,
-  ROW_LIFE_CYCLE,
-  ROW_LINKS,
-  ROW_LOCKS,
-  ROW_REVISIONS,
-  ROW_SHARED,
-  ROW_TERMS,
-} from './tickets/buckets.js';
+import { groupBucket, ordersRow } from './tickets/buckets.js';
 
 describe('the identity of a directory', () => {
   test('each start raises the incarnation, durably', async () => {
@@ -114,16 +101,16 @@ describe('the identity of a directory', () => {
   });
 
   test.each([
-    ['a price', ROW_LEDGER, 4],
-    ['refund terms', ROW_TERMS, 6],
-    ['an amended run', ROW_LIFE_CYCLE, 7],
-    ['a suspended run', ROW_CORRECTIONS, 8],
-    ['a revision', ROW_REVISIONS, 9],
-    ['a link', ROW_LINKS, 10],
-    ['a waiver', ROW_FACTS, 13],
-    ['a forced change', ROW_DISRUPTIONS, 14],
-    ['the queue of a lock', ROW_LOCKS, 11],
-    ['a shared group', ROW_SHARED, 12],
+    ['a price', 'm', 4],
+    ['refund terms', 't', 6],
+    ['an amended run', 'y', 7],
+    ['a suspended run', 'z', 8],
+    ['a revision', 'v', 9],
+    ['a link', 'n', 10],
+    ['a waiver', 'f', 13],
+    ['a forced change', 'u', 14],
+    ['the queue of a lock', 'q', 11],
+    ['a shared group', 's', 12],
   ])(
     'the directory format is raised before an order has %s, which an older binary would lose',
     async (_, row, format) => {

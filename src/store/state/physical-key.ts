@@ -21,21 +21,21 @@ import type { BoundedRange, Range } from '../engine.js';
 import { fromLatin1, toLatin1 } from '../latin1.js';
 import { smallBytes } from '../small-bytes.js';
 import type { BucketId, RowKey } from './bucket.js';
+import {
+  BUCKET_EVENTS,
+  BUCKET_GROUP,
+  BUCKET_KEY_TREE,
+  BUCKET_LINE,
+  BUCKET_PLACEMENT,
+  BUCKET_PLAIN,
+  ORDERS_ROW_PREFIX,
+} from './key-bytes.js';
 
 const TABLE_META = 1;
 export const TABLE_DIGESTS = 2;
 export const TABLE_ROWS = 3;
 const TABLE_STAGED = 4;
 export const TABLE_INDEXES = 5;
-
-/** A bucket's key space is the first byte of its id. In some spaces a group id follows, in others the key that routes a request. */
-const SPACE_GROUP = 0x01;
-const SPACE_PLACEMENT = 0x02;
-const SPACE_RUNS = SPACE_LINES;
-const SPACE_LINE_INDEX = 0x11;
-const SPACE_PLAIN_HASH = 0x21;
-const SPACE_KEY_TREE = 0x22;
-const SPACE_EVENTS = 0x31;
 
 const byBytes = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 const byteOf = String.fromCharCode;
@@ -44,13 +44,13 @@ const byteOf = String.fromCharCode;
 const PLACEMENT_GROUP: GroupId = 0;
 
 /** Whether the bucket holds events. They are written without loading the bucket, deleted oldest first, and not part of the digest. */
-export const isAppendOnly = (bucket: BucketId): boolean => bucket.charCodeAt(0) === SPACE_EVENTS;
+export const isAppendOnly = (bucket: BucketId): boolean => bucket.charCodeAt(0) === BUCKET_EVENTS;
 
 /**
  * The single bucket that holds the tree of a group's plain keys (the keys of the key-value API). Each tree node is stored under
  * the lowest plain key that it covers, so splitting the group at a plain key divides the bucket in two.
  */
-export const KEY_TREE_BUCKET: BucketId = byteOf(SPACE_KEY_TREE);
+export const KEY_TREE_BUCKET: BucketId = byteOf(BUCKET_KEY_TREE);
 
 /**
  * Returns the bucket that holds the index of a train run. Its id is the table byte followed by the run's own bucket id, so the
@@ -65,7 +65,7 @@ export const isUndigested = (bucket: BucketId): boolean => isAppendOnly(bucket) 
 
 /** Whether the rows of the bucket are read and written one at a time. See `PagedStore`. */
 export const isPaged = (bucket: BucketId): boolean =>
-  bucket.charCodeAt(0) === SPACE_RUNS || bucket === KEY_TREE_BUCKET;
+  bucket.charCodeAt(0) === SPACE_LINES || bucket === KEY_TREE_BUCKET;
 
 /** The end of the tuple component that begins at `at`, or -1 if it is not terminated. */
 export function componentEnd(key: string, at: number): number {
@@ -83,24 +83,24 @@ function componentsEnd(key: string, count: number): number {
 /** @returns the length of the key's bucket prefix, or -1 if the key is invalid */
 function bucketLength(key: string): number {
   switch (key.charCodeAt(0)) {
-    case SPACE_GROUP:
-    case SPACE_EVENTS:
+    case BUCKET_GROUP:
+    case BUCKET_EVENTS:
       return key.length < 9 ? -1 : 9;
-    case SPACE_PLACEMENT:
-    case SPACE_KEY_TREE:
+    case BUCKET_PLACEMENT:
+    case BUCKET_KEY_TREE:
       return 1;
-    case SPACE_RUNS:
+    case SPACE_LINES:
       return componentsEnd(key, 3);
-    case SPACE_LINE_INDEX:
+    case BUCKET_LINE:
       return componentsEnd(key, 1);
-    case SPACE_PLAIN_HASH:
+    case BUCKET_PLAIN:
       return key.length < 3 ? -1 : 3;
     default:
       return -1;
   }
 }
 
-const isLineIndex = (bucket: BucketId): boolean => bucket.charCodeAt(0) === SPACE_LINE_INDEX;
+const isLineIndex = (bucket: BucketId): boolean => bucket.charCodeAt(0) === BUCKET_LINE;
 
 export function assertBucket(bucket: BucketId): void {
   if (isIndex(bucket)) assertBucket(bucket.slice(1));
@@ -180,62 +180,26 @@ export function decodeRowKey(key: Uint8Array): { bucket: BucketId; row: RowKey }
   return { bucket, row: isLineIndex(bucket) ? place.slice(-1) + place.slice(0, -1) : place };
 }
 
-/** The first byte of the row keys of shared order rows, each of which holds several orders of one run. */
-const ROW_ORDERS = 0x6f;
-
 /** Whether the key belongs to a row that holds several orders, either installed or in a staged snapshot. */
 export function isOrdersRow(key: Uint8Array): boolean {
   const table = key[0] === TABLE_STAGED ? STAGED_BYTES : 0;
-  if (key[table] !== TABLE_ROWS || key[table + 1] !== SPACE_RUNS) return false;
+  if (key[table] !== TABLE_ROWS || key[table + 1] !== SPACE_LINES) return false;
   let components = 0;
   for (let at = table + 2; at < key.length; at += 1) {
     if (key[at] !== 0) continue;
     at += 1; // the next byte distinguishes an escaped zero from the end of a component
     if (key[at] === 0) components += 1;
-    if (components === 3) return key[at + 1] === ROW_ORDERS;
+    if (components === 3) return key[at + 1] === ORDERS_ROW_PREFIX.charCodeAt(0);
   }
   return false;
 }
 
-/** Whether the key belongs to a group-wide row of the given kind, either installed or in a staged snapshot. */
-function isGroupRow(key: Uint8Array, kind: number): boolean {
+/** Returns the one-letter row key if the key belongs to such a row of the group itself, either installed or in a staged snapshot. */
+export function groupRowOf(key: Uint8Array): RowKey | undefined {
   const table = key[0] === TABLE_STAGED ? STAGED_BYTES : 0;
-  if (key[table] !== TABLE_ROWS || key[table + 1] !== SPACE_GROUP) return false;
-  return key.length === table + 11 && key[table + 10] === kind;
+  if (key[table] !== TABLE_ROWS || key[table + 1] !== BUCKET_GROUP) return undefined;
+  return key.length === table + 11 ? byteOf(key[table + 10]!) : undefined;
 }
-
-/** Whether the key is that of the row that marks a group as having orders with a price or notifications. */
-export const isLedgerRow = (key: Uint8Array): boolean => isGroupRow(key, 0x6d);
-
-/** Whether the key is that of the row that marks a group as having orders that may store their refund terms. */
-export const isTermsRow = (key: Uint8Array): boolean => isGroupRow(key, 0x74);
-
-/** Whether the key is that of the row that marks a group whose runs may have sale times and amendments. */
-export const isLifeCycleRow = (key: Uint8Array): boolean => isGroupRow(key, 0x79);
-
-/** Whether the key is that of the row that marks a group whose rows may have the fields of CORRECTIONS_ENTRY_FORMAT. */
-export const isCorrectionsRow = (key: Uint8Array): boolean => isGroupRow(key, 0x7a);
-
-/** Whether the key is that of the row that marks a group as having linked or waiting orders. */
-export const isLinksRow = (key: Uint8Array): boolean => isGroupRow(key, 0x6e);
-
-/** Whether the key is that of the row that marks a group as having the queues of locks. */
-export const isLocksRow = (key: Uint8Array): boolean => isGroupRow(key, 0x71);
-
-/** Whether the key is that of the row that marks a group as shared by several lines. */
-export const isSharedGroupRow = (key: Uint8Array): boolean => isGroupRow(key, 0x73);
-
-/** Whether the key is that of the row that marks a group as recording the facts of bookings. */
-export const isFactsRow = (key: Uint8Array): boolean => isGroupRow(key, 0x66);
-
-/** Whether the key is that of the row that marks a group as applying disruptions to ticket changes and waiters. */
-export const isDisruptionsRow = (key: Uint8Array): boolean => isGroupRow(key, 0x75);
-
-/** Whether the key is that of the row in which a group counts revisions. */
-export const isRevisionsRow = (key: Uint8Array): boolean => isGroupRow(key, 0x76);
-
-/** Whether the key is that of the row that marks a group as keeping its plain keys in a key tree. */
-export const isKeysRow = (key: Uint8Array): boolean => isGroupRow(key, 0x6b);
 
 /**
  * Returns the database key of a bucket's digest. A group split can divide a line's index or a key tree between two groups. The
@@ -266,7 +230,7 @@ export interface Span {
 /** Maps the first key of a group's range to the matching database key (without table byte) in a line's index or the key tree. */
 function cutAt(start: Uint8Array): string {
   const rest = toLatin1(start).slice(1);
-  if (start[0] === SPACE_LINES) return byteOf(SPACE_LINE_INDEX) + rest;
+  if (start[0] === SPACE_LINES) return byteOf(BUCKET_LINE) + rest;
   return start[0] === SPACE_PLAIN ? KEY_TREE_BUCKET + rest : '';
 }
 
@@ -307,21 +271,21 @@ function spanOf(range: KeyRange, routedSpace: number, space: number): Span | und
  * divided by key range. They all belong to the group whose range includes the start of the plain key space.
  */
 export function ownedSpans(group: GroupId, range: KeyRange): readonly Span[] {
-  const spans = [prefixSpan(groupBytes(SPACE_GROUP, group))];
-  if (group === PLACEMENT_GROUP) spans.push(prefixSpan(byteOf(SPACE_PLACEMENT)));
+  const spans = [prefixSpan(groupBytes(BUCKET_GROUP, group))];
+  if (group === PLACEMENT_GROUP) spans.push(prefixSpan(byteOf(BUCKET_PLACEMENT)));
   else {
-    for (const space of [SPACE_RUNS, SPACE_LINE_INDEX]) {
+    for (const space of [SPACE_LINES, BUCKET_LINE]) {
       const span = spanOf(range, SPACE_LINES, space);
       if (span !== undefined) spans.push(span);
     }
     const plain = byteOf(SPACE_PLAIN);
     const end = toLatin1(range.end);
     if (toLatin1(range.start) <= plain && (end === '' || plain < end))
-      spans.push(prefixSpan(byteOf(SPACE_PLAIN_HASH)));
-    const keys = spanOf(range, SPACE_PLAIN, SPACE_KEY_TREE);
+      spans.push(prefixSpan(byteOf(BUCKET_PLAIN)));
+    const keys = spanOf(range, SPACE_PLAIN, BUCKET_KEY_TREE);
     if (keys !== undefined) spans.push(keys);
   }
-  spans.push(prefixSpan(groupBytes(SPACE_EVENTS, group)));
+  spans.push(prefixSpan(groupBytes(BUCKET_EVENTS, group)));
   return spans;
 }
 

@@ -7,15 +7,13 @@ import { decodeKey, encodeKey, SPACE_LINES, SPACE_PLAIN } from '../../proto/keys
 import { memoiseLastRun } from '../../proto/last-run.js';
 import type { GroupId } from '../../raft/ids.js';
 import type { BucketId, RowKey } from '../state/bucket.js';
-
-/** Rows that belong to the group itself, such as its clock. They are part of its snapshots, and a split copies or divides them. */
-export const BUCKET_GROUP = 0x01;
-/** The index of a line. It stays in memory once it is loaded. */
-export const BUCKET_LINE = 0x11;
-/** A hash bucket of plain keys. */
-export const BUCKET_PLAIN = 0x21;
-/** The events of a group. The bucket is append-only, never loaded, and not part of the digest. */
-export const BUCKET_EVENTS = 0x31;
+import {
+  BUCKET_EVENTS,
+  BUCKET_GROUP,
+  BUCKET_LINE,
+  BUCKET_PLAIN,
+  ORDERS_ROW_PREFIX,
+} from '../state/key-bytes.js';
 
 /**
  * The number of hash buckets for plain keys (the keys of the key-value API). It is part of the storage format and must not
@@ -103,29 +101,6 @@ export function overlaps(line: string, start: string, end: string): boolean {
 
 // --- rows ---
 
-export const ROW_CLOCK: RowKey = 'c';
-export const ROW_LEDGER: RowKey = 'm';
-/** The key of an empty marker row. It exists once the group's orders may have refund terms (`TicketState.usesTerms`). */
-export const ROW_TERMS: RowKey = 't';
-/**
- * The key of an empty marker row. It exists once the group's runs may have sale times and amendments
- * (`TicketState.usesLifeCycle`).
- */
-export const ROW_LIFE_CYCLE: RowKey = 'y';
-/** The key of an empty marker row. It exists once the group applies corrections (`TicketState.usesCorrections`). */
-export const ROW_CORRECTIONS: RowKey = 'z';
-/** The key of an empty marker row. It exists once the group has had a linked or waiting order. */
-export const ROW_LINKS: RowKey = 'n';
-/** The key of an empty marker row. It exists once a key of the group has had the holder or queue of a lock. */
-export const ROW_LOCKS: RowKey = 'q';
-/** The key of an empty marker row. It exists if the group is shared by several lines, or was before a split (`TicketState.wasShared`). */
-export const ROW_SHARED: RowKey = 's';
-/** The key of an empty marker row. It exists once the group records the facts of bookings (`TicketState.recordsFacts`). */
-export const ROW_FACTS: RowKey = 'f';
-/** The key of an empty marker row. It exists once disruptions reach ticket changes and waiters (`TicketState.followsDisruptions`). */
-export const ROW_DISRUPTIONS: RowKey = 'u';
-export const ROW_REVISIONS: RowKey = 'v';
-export const ROW_KEYS: RowKey = 'k';
 export const groupLineRow = (line: string): RowKey => `l${component(line)}`;
 
 /**
@@ -151,9 +126,9 @@ export const requestRow = (caller: string, requestId: string): RowKey =>
   `r${component(caller)}${component(requestId)}`;
 
 /** The key of the n-th order row in a run's bucket. Each such row holds several orders. */
-export const ordersRow = (number: number): RowKey => `o${fourBytes(number)}`;
+export const ordersRow = (number: number): RowKey => ORDERS_ROW_PREFIX + fourBytes(number);
 export const ordersRowNumber = (key: RowKey): number => Buffer.from(key, 'latin1').readUInt32BE(1);
-export const isOrdersRow = (key: RowKey): boolean => key.startsWith('o');
+export const isOrdersRow = (key: RowKey): boolean => key.startsWith(ORDERS_ROW_PREFIX);
 /** Whether a row of a run holds request records, rather than the plan, an inventory or the waitlist. */
 export const isRecordRow = (key: RowKey): boolean => isOrdersRow(key) || key.startsWith('r');
 

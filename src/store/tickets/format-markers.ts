@@ -5,27 +5,7 @@
  */
 
 import type { RowKey } from '../state/bucket.js';
-import {
-  ROW_CORRECTIONS,
-  ROW_DISRUPTIONS,
-  ROW_FACTS,
-  ROW_LIFE_CYCLE,
-  ROW_LINKS,
-  ROW_LOCKS,
-  ROW_SHARED,
-  ROW_TERMS,
-} from './buckets.js';
-
-const MARKERS: readonly RowKey[] = [
-  ROW_TERMS,
-  ROW_LIFE_CYCLE,
-  ROW_CORRECTIONS,
-  ROW_LINKS,
-  ROW_LOCKS,
-  ROW_SHARED,
-  ROW_FACTS,
-  ROW_DISRUPTIONS,
-];
+import { FORMAT_ROWS } from '../state/key-bytes.js';
 
 export class FormatMarkers {
   readonly #rows = new Set<RowKey>();
@@ -47,7 +27,7 @@ export class FormatMarkers {
 
   /** Loads a stored row of the group. @returns false if the row is not a marker */
   adoptRow(row: RowKey): boolean {
-    if (!MARKERS.includes(row)) return false;
+    if (!FORMAT_ROWS.get(row)?.isMarker) return false;
     this.#rows.add(row);
     return true;
   }

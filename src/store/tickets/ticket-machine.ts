@@ -29,18 +29,15 @@ import {
 } from '../../proto/versions.js';
 import type { GroupId, LogIndex } from '../../raft/ids.js';
 import type { BucketId, Rows } from '../state/bucket.js';
-import type { ApplyContext, GroupRange, StateMachine } from '../state/state-machine.js';
 import {
-  lineBucket,
-  plainRouteKey,
   ROW_CORRECTIONS,
   ROW_DISRUPTIONS,
   ROW_FACTS,
   ROW_LIFE_CYCLE,
   ROW_SHARED,
-  requestRow,
-  runBucket,
-} from './buckets.js';
+} from '../state/key-bytes.js';
+import type { ApplyContext, GroupRange, StateMachine } from '../state/state-machine.js';
+import { lineBucket, plainRouteKey, requestRow, runBucket } from './buckets.js';
 import { applyCommand } from './commands/apply-command.js';
 import type { Applying } from './commands/applying.js';
 import type { DecodedCommand } from './commands/command.js';

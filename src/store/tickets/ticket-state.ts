@@ -12,17 +12,10 @@ import type { GroupId } from '../../raft/ids.js';
 import { toLatin1 } from '../latin1.js';
 import type { BucketId, PagedStore, RowKey, Rows } from '../state/bucket.js';
 import type { CutDigests } from '../state/bucket-digest.js';
-import type { CacheOwner } from '../state/row-cache.js';
-import type { GroupRange } from '../state/state-machine.js';
 import {
   BUCKET_GROUP,
   BUCKET_LINE,
   BUCKET_PLAIN,
-  eventsBucket,
-  groupBucket,
-  groupLineRow,
-  lineBucket,
-  overlaps,
   ROW_CLOCK,
   ROW_CORRECTIONS,
   ROW_DISRUPTIONS,
@@ -33,7 +26,10 @@ import {
   ROW_REVISIONS,
   ROW_SHARED,
   ROW_TERMS,
-} from './buckets.js';
+} from '../state/key-bytes.js';
+import type { CacheOwner } from '../state/row-cache.js';
+import type { GroupRange } from '../state/state-machine.js';
+import { eventsBucket, groupBucket, groupLineRow, lineBucket, overlaps } from './buckets.js';
 import { decodeOrFail } from './damage.js';
 import { type EntryEvents, EventRows } from './entry-events.js';
 import { FormatMarkers } from './format-markers.js';

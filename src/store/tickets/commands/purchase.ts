@@ -8,7 +8,7 @@ import { pb } from '../../../proto/index.js';
 import { payerLink, usesLinks } from '../../../proto/order-links.js';
 import { formatOrderReference } from '../../../proto/order-reference.js';
 import { hasChoices } from '../../../proto/passenger-choices.js';
-import { ROW_LINKS } from '../buckets.js';
+import { ROW_LINKS } from '../../state/key-bytes.js';
 import { linkOf, replacedOrder } from '../orders/link.js';
 import { OPEN, priceOf } from '../orders/money.js';
 import { boughtUnder, choiceOf, describeOrder, HELD, isLive, type Order, SOLD } from '../orders/order.js';

@@ -5,7 +5,8 @@
 import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
 import { TXN_BYTES_MAX, tagOf, txnKeys } from '../../../proto/kv-txn.js';
-import { plainRouteKey, plainRow, ROW_LOCKS } from '../buckets.js';
+import { ROW_LOCKS } from '../../state/key-bytes.js';
+import { plainRouteKey, plainRow } from '../buckets.js';
 import type { TreeEntry } from '../keys/key-node.js';
 import { bytesOf, type KeyStore, TreeStore } from '../keys/key-store.js';
 import {

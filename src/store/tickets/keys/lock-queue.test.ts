@@ -3,7 +3,7 @@ import type { pb } from '../../../proto/index.js';
 import { plainKey } from '../../../proto/keys.js';
 import { LOCK_WAITERS_MAX, txnProblem } from '../../../proto/kv-txn.js';
 import { LINKS_ENTRY_FORMAT } from '../../../proto/versions.js';
-import { ROW_LOCKS } from '../buckets.js';
+import { ROW_LOCKS } from '../../state/key-bytes.js';
 import { MINUTE, T0 } from '../testing/commands.js';
 import { cut } from '../testing/cut.js';
 import { Consumer, KeyGroup, put, remove } from '../testing/key-group.js';

@@ -2,7 +2,7 @@
 
 import { fail } from '../../../../env/invariant.js';
 import type { pb } from '../../../../proto/index.js';
-import { ROW_LINKS } from '../../buckets.js';
+import { ROW_LINKS } from '../../../state/key-bytes.js';
 import { isPending, type Link, linkOf } from '../../orders/link.js';
 import { debtOf, PAID, sumOf } from '../../orders/money.js';
 import { isLive, isWaiting, type Order, orderState } from '../../orders/order.js';

@@ -1,0 +1,79 @@
+/** The bytes of database keys that both the storage layer and the state machines know. They are part of the storage format. */
+import {
+  CORRECTIONS_DIRECTORY_FORMAT,
+  DISRUPTIONS_DIRECTORY_FORMAT,
+  FACTS_DIRECTORY_FORMAT,
+  KEY_TREE_DIRECTORY_FORMAT,
+  LEDGER_DIRECTORY_FORMAT,
+  LIFE_CYCLE_DIRECTORY_FORMAT,
+  LINKS_DIRECTORY_FORMAT,
+  LOCKS_DIRECTORY_FORMAT,
+  REVISIONS_DIRECTORY_FORMAT,
+  SHARED_GROUPS_DIRECTORY_FORMAT,
+  TERMS_DIRECTORY_FORMAT,
+} from '../../proto/versions.js';
+import type { RowKey } from './bucket.js';
+
+// --- the first byte of a bucket's id. That of a run is SPACE_LINES of proto/keys.ts ---
+
+/** Rows that belong to the group itself, such as its clock. They are part of its snapshots, and a split copies or divides them. */
+export const BUCKET_GROUP = 0x01;
+/** All of group 0's state. */
+export const BUCKET_PLACEMENT = 0x02;
+/** The index of a line. It stays in memory once it is loaded. */
+export const BUCKET_LINE = 0x11;
+/** A hash bucket of plain keys. */
+export const BUCKET_PLAIN = 0x21;
+export const BUCKET_KEY_TREE = 0x22;
+/** The events of a group. The bucket is append-only, never loaded, and not part of the digest. */
+export const BUCKET_EVENTS = 0x31;
+
+/** The first byte of the key of a run's row that holds several orders. */
+export const ORDERS_ROW_PREFIX = 'o';
+
+// --- the rows of BUCKET_GROUP ---
+
+export const ROW_CLOCK: RowKey = 'c';
+/** The group has orders with a price or notifications. */
+export const ROW_LEDGER: RowKey = 'm';
+/** The group keeps its plain keys in a key tree. */
+export const ROW_KEYS: RowKey = 'k';
+/** The group's orders may have refund terms. */
+export const ROW_TERMS: RowKey = 't';
+/** The group's runs may have sale times and amendments. */
+export const ROW_LIFE_CYCLE: RowKey = 'y';
+/** The group applies corrections. */
+export const ROW_CORRECTIONS: RowKey = 'z';
+/** The group counts revisions. */
+export const ROW_REVISIONS: RowKey = 'v';
+/** The group has had a linked or waiting order. */
+export const ROW_LINKS: RowKey = 'n';
+/** A key of the group has had the holder or queue of a lock. */
+export const ROW_LOCKS: RowKey = 'q';
+/** The group is shared by several lines, or was before a split. */
+export const ROW_SHARED: RowKey = 's';
+/** The group records the facts of bookings. */
+export const ROW_FACTS: RowKey = 'f';
+/** Disruptions reach the group's ticket changes and waiters. */
+export const ROW_DISRUPTIONS: RowKey = 'u';
+
+interface FormatRow {
+  /** The oldest format of a data directory that may contain the row. */
+  readonly format: number;
+  /** A marker is an empty row, which only records that the group has begun to use a feature. */
+  readonly isMarker: boolean;
+}
+
+export const FORMAT_ROWS: ReadonlyMap<RowKey, FormatRow> = new Map([
+  [ROW_LEDGER, { format: LEDGER_DIRECTORY_FORMAT, isMarker: false }],
+  [ROW_KEYS, { format: KEY_TREE_DIRECTORY_FORMAT, isMarker: false }],
+  [ROW_TERMS, { format: TERMS_DIRECTORY_FORMAT, isMarker: true }],
+  [ROW_LIFE_CYCLE, { format: LIFE_CYCLE_DIRECTORY_FORMAT, isMarker: true }],
+  [ROW_CORRECTIONS, { format: CORRECTIONS_DIRECTORY_FORMAT, isMarker: true }],
+  [ROW_REVISIONS, { format: REVISIONS_DIRECTORY_FORMAT, isMarker: false }],
+  [ROW_LINKS, { format: LINKS_DIRECTORY_FORMAT, isMarker: true }],
+  [ROW_LOCKS, { format: LOCKS_DIRECTORY_FORMAT, isMarker: true }],
+  [ROW_SHARED, { format: SHARED_GROUPS_DIRECTORY_FORMAT, isMarker: true }],
+  [ROW_FACTS, { format: FACTS_DIRECTORY_FORMAT, isMarker: true }],
+  [ROW_DISRUPTIONS, { format: DISRUPTIONS_DIRECTORY_FORMAT, isMarker: true }],
+]);
