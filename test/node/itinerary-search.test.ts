@@ -133,7 +133,7 @@ it('changes at a later station if the ride to the first has no fare', async () =
   await publish(coast('K1'), ['VNP', 0], ['SHH', 10], ['AOH', 100]);
   await publish(coast('K3'), ['SHH', 90], ['AOH', 130], ['HGH', 140]);
   await sim.cluster.run(5_000);
-  for (const { itineraries } of [await search(), await sim.sales.itineraries(JOURNEY)])
+  for (const { itineraries } of [await search(), await sim.catalogue.itineraries(JOURNEY)])
     expect(itineraries.at(-1)).toMatchObject({
       price: { amount: FARE + COAST_FARE },
       legs: [{ run: coast('K1') }, { run: coast('K3') }],
@@ -309,7 +309,7 @@ it('serves itineraries over HTTP, whose legs are offers', async () => {
     const path = `/itineraries?${new URLSearchParams(JOURNEY)}&${query}`;
     return await checkedBody('GET', path, await app.request(`/v1${path}`));
   };
-  const { offers } = await sim.sales.search({ ...JOURNEY, to: 'AOH' });
+  const { offers } = await sim.catalogue.search({ ...JOURNEY, to: 'AOH' });
   expect(await get('passengers=2')).toMatchObject({
     data: [
       {

@@ -134,7 +134,7 @@ describe('public reads', () => {
       }
       const statuses = (await Promise.all(responses)).map(({ status }) => status);
       expect(new Set(statuses)).toEqual(new Set([path === SEARCH ? 200 : 404]));
-      expect(sales.cacheCounters().loads).toBeLessThanOrEqual(2);
+      expect(sales.catalogue.counters().loads).toBeLessThanOrEqual(2);
       // Only an unknown name is looked up.
       expect(queries.mock.calls.length).toBeLessThanOrEqual(path === SEARCH ? 0 : 2);
     },

@@ -42,7 +42,7 @@ export const OPERATIONS: readonly Operation[] = [
     response: schemas.stationList,
     refusals: [],
     maxAgeS: STATIONS_MS / 1_000,
-    load: (sales, { query }) => sales.stations(query.q),
+    load: (sales, { query }) => sales.catalogue.stations(query.q),
     json: ({ stations }) => stationListJson(stations),
   }),
   publicRead({
@@ -58,7 +58,10 @@ export const OPERATIONS: readonly Operation[] = [
     refusals: ['STATION_NOT_FOUND'],
     maxAgeS: OFFERS_MS / 1_000,
     load: async (sales, { query }) =>
-      selectOffers(await sales.search(query), { withSeats: query.passengers !== undefined, ...query }),
+      selectOffers(await sales.catalogue.search(query), {
+        withSeats: query.passengers !== undefined,
+        ...query,
+      }),
     json: offerListBytes,
   }),
   publicRead({
@@ -74,7 +77,7 @@ export const OPERATIONS: readonly Operation[] = [
     refusals: ['STATION_NOT_FOUND'],
     maxAgeS: OFFERS_MS / 1_000,
     load: (sales, { query: { changes, passengers, after, ...query } }) =>
-      sales.itineraries({
+      sales.catalogue.itineraries({
         ...query,
         ...(changes !== undefined && { changes }),
         ...(passengers && { passengers }),
@@ -92,7 +95,7 @@ export const OPERATIONS: readonly Operation[] = [
     response: schemas.offerDetail,
     refusals: OFFER_REFUSALS,
     maxAgeS: OFFERS_MS / 1_000,
-    load: (sales, { id }) => sales.offer(id),
+    load: (sales, { id }) => sales.catalogue.offer(id),
     json: offerDetailJson,
   }),
   publicRead({
@@ -105,7 +108,7 @@ export const OPERATIONS: readonly Operation[] = [
     response: schemas.seatMap,
     refusals: OFFER_REFUSALS,
     maxAgeS: OFFERS_MS / 1_000,
-    load: (sales, { id }) => sales.seats(id),
+    load: (sales, { id }) => sales.catalogue.seats(id),
     json: seatMapJson,
   }),
   publicRead({

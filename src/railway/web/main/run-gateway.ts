@@ -222,7 +222,7 @@ class GatewayRun {
     const catalogue = new Catalogue(gateway, this.#view);
     registerViewMetrics(catalogue, this.#metrics.registry);
     const sales = new Sales(gateway, catalogue, (name) => this.#metrics.shed(name));
-    this.#metrics.watchCache(() => sales.cacheCounters());
+    this.#metrics.watchCache(() => catalogue.counters());
     return [
       {
         name: 'api',

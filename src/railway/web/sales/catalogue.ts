@@ -49,6 +49,7 @@ export class Catalogue {
     this.#direct = new DirectReads(gateway, view);
   }
 
+  /** Returns the stations with this code or name, or else suggestions. */
   async stations(text: string): Promise<StationMatches> {
     const result = this.view.timetable?.index.suggest(text);
     const found = result && { result, isPartial: result.length === 0 };
@@ -64,7 +65,10 @@ export class Catalogue {
     );
   }
 
-  /** A guaranteed change is stored as one that needs no time, which the rules file cannot state. */
+  /**
+   * Whether the timetable guarantees the change between two trains. It is false while the view lacks the rules or a station.
+   * A guaranteed change is stored as one that needs no time, which the rules file cannot state.
+   */
   isGuaranteed(arriving: Pick<Trip, 'run' | 'to'>, next: Pick<Trip, 'run' | 'from'>): boolean {
     const [index, rules] = [this.view.timetable?.index, this.view.fares.transferRules];
     const [to, from] = [index?.station(arriving.to.station), index?.station(next.from.station)];
@@ -72,11 +76,16 @@ export class Catalogue {
     return transferMs(rules, { run: arriving.run, to }, { run: next.run, from }) === 0;
   }
 
+  /** Returns the stations that a search for the text would use. */
   async locate(text: string): Promise<Place> {
     const place = this.view.timetable?.index.place(text).place;
     return place?.stations.length ? place : placeOf(await this.#matches(text), text);
   }
 
+  /**
+   * Returns the trains of a day with their seats and prices.
+   * @throws RailkvError STATION_NOT_FOUND, with the text that matched no station in `metadata.station`.
+   */
   async search({ from, to, date }: OfferQuery): Promise<OfferList> {
     const query = { from, to, date };
     return await this.#either(await findTrains(this.view, query), async () => {
@@ -85,6 +94,10 @@ export class Catalogue {
     });
   }
 
+  /**
+   * Returns the best journeys of a day with up to two changes.
+   * @throws RailkvError STATION_NOT_FOUND or SERVICES_AWAY.
+   */
   async itineraries(query: ItineraryQuery): Promise<ItineraryList> {
     return await this.#either(await this.#connections.find(query), async () => {
       await this.#refuseUnknownNames(query);
@@ -92,6 +105,7 @@ export class Catalogue {
     });
   }
 
+  /** Explains why `itineraries` found nothing. @param direct The empty result of `search`. */
   async noConnections(query: ItineraryQuery, { places }: OfferList): Promise<NoTrains> {
     const index = this.view.timetable?.index;
     if (index === undefined)
@@ -103,12 +117,20 @@ export class Catalogue {
     return await explainNoConnections(other, query.date, places, this.gateway.clock.wallMs());
   }
 
+  /**
+   * Returns one offer with the stops of its train.
+   * @throws RailkvError RUN_NOT_FOUND, LINE_NOT_FOUND, RUN_RETIRED, RUN_CANCELLED (with the railway's reason in `metadata.why`), or
+   *   STATION_MISMATCH if an amendment has changed the stops.
+   */
   async offer(id: string): Promise<OfferDetail> {
     const trip = tripOfOfferId(id);
     return await this.#either(findOffer(this.view, trip), () => this.#direct.offer(trip));
   }
 
-  /** The view counts the free seats and does not list them, so a seat map is always a direct read. */
+  /**
+   * Returns the coaches of an offer's train with their free seats. This is always a direct read, because the view only counts seats.
+   * @throws RailkvError with the reasons of `offer`.
+   */
   async seats(offerId: string): Promise<SeatMap> {
     return await this.#direct.seats(await this.offer(offerId));
   }
@@ -150,6 +172,7 @@ export class Catalogue {
     this.#direct.forget('seats', offerId);
   }
 
+  /** The totals of all caches, for metrics. */
   counters(): CacheCounters {
     const { hits, loads, bytes } = this.#direct.counters;
     return { hits: hits + this.#hits, loads, bytes: bytes + this.view.status.bytes };

@@ -25,7 +25,7 @@ let sim: SimGateway;
 let offers: readonly string[];
 beforeEach(async () => {
   sim = await simGateway();
-  offers = (await sim.sales.search(JOURNEY)).offers.map(({ id }) => id);
+  offers = (await sim.catalogue.search(JOURNEY)).offers.map(({ id }) => id);
 });
 afterEach(() => sim.cluster.shutDown());
 

@@ -21,7 +21,7 @@ let sim: SimGateway;
 let offer: string;
 beforeEach(async () => {
   sim = await simGateway();
-  offer = (await sim.sales.search(JOURNEY)).offers[0]!.id;
+  offer = (await sim.catalogue.search(JOURNEY)).offers[0]!.id;
 });
 afterEach(() => {
   vi.restoreAllMocks();
@@ -76,7 +76,7 @@ it('takes a payment while new orders are refused, and accepts a refused order af
   const refused = await post();
   expect([refused.status, refused.headers.get('retry-after')]).toEqual([503, '1']);
   expect(await flood).toEqual({ SOLD_OUT: 16, SERVER_BUSY: 84 });
-  expect((await sim.sales.search(JOURNEY)).offers[0]?.classes[0]?.seatsLeft).toBe(24);
+  expect((await sim.catalogue.search(JOURNEY)).offers[0]?.classes[0]?.seatsLeft).toBe(24);
   expect((await post()).status).toBe(201);
 });
 

@@ -13,7 +13,7 @@ let sim: SimGateway;
 let offer: string;
 beforeEach(async () => {
   sim = await simGateway();
-  offer = (await sim.sales.search(JOURNEY)).offers[0]!.id;
+  offer = (await sim.catalogue.search(JOURNEY)).offers[0]!.id;
 });
 afterEach(() => sim.cluster.shutDown());
 
@@ -52,7 +52,7 @@ describe('a search', () => {
       { kind: 'child', amount: FARE / 2 },
       { kind: 'infant', amount: 0 },
     ];
-    expect((await sim.sales.search(JOURNEY)).offers[0]).toMatchObject({
+    expect((await sim.catalogue.search(JOURNEY)).offers[0]).toMatchObject({
       sale: 'open',
       currency: 'CNY',
       classes: [{ class: 'second', seatsLeft: 25, price: FARE, reduced }],
@@ -62,7 +62,7 @@ describe('a search', () => {
   it('reloads seats after a second, and fares within two', async () => {
     await place();
     sim.services.fares = flatFares(60_000);
-    const second = async () => (await sim.sales.search(JOURNEY)).offers[0]?.classes[0];
+    const second = async () => (await sim.catalogue.search(JOURNEY)).offers[0]?.classes[0];
     expect(await second()).toMatchObject({ seatsLeft: 25, price: FARE });
     await sim.cluster.run(1_000);
     expect(await second()).toMatchObject({ seatsLeft: 24 });
@@ -86,15 +86,15 @@ describe('a search', () => {
     await tickets.setSaleTimes(runOf('G1'), { opensMs });
     const late = { arrivalS: 600, departureS: 600 };
     await tickets.setDelays(runOf('G1'), { stops: [late, late, late, late] });
-    const cancelledOffer = (await sim.sales.search(JOURNEY)).offers[1]!.id;
+    const cancelledOffer = (await sim.catalogue.search(JOURNEY)).offers[1]!.id;
     await tickets.cancelRun({ run: runOf('G3'), baseVersion: 0, reason: 'snow' });
     await sim.cluster.run(30_000);
-    expect(await sim.sales.search(JOURNEY)).toMatchObject({
+    expect(await sim.catalogue.search(JOURNEY)).toMatchObject({
       offers: [{ sale: 'not-yet-open', opensMs, delay: late }],
       cancelled: [{ run: runOf('G3'), reason: 'snow' }],
     });
-    expect((await sim.sales.offer(offer)).stops[1]).toMatchObject({ station: 'JNK', delay: late });
-    await expect(sim.sales.offer(cancelledOffer)).rejects.toMatchObject({
+    expect((await sim.catalogue.offer(offer)).stops[1]).toMatchObject({ station: 'JNK', delay: late });
+    await expect(sim.catalogue.offer(cancelledOffer)).rejects.toMatchObject({
       reason: 'RUN_CANCELLED',
       metadata: { why: 'snow' },
     });
@@ -132,15 +132,15 @@ describe('a replica that is a minute behind', () => {
   ])('%s', async (_, isLeaderless, seatsLeft) => {
     const sales = await lagging(isLeaderless);
     await place();
-    expect((await sales.search(JOURNEY)).offers[0]?.classes).toMatchObject([{ seatsLeft }]);
-    expect((await sales.offer(offer)).classes).toMatchObject([{ seatsLeft }]);
-    expect((await sales.seats(offer)).coaches[0]?.free).toHaveLength(seatsLeft);
+    expect((await sales.catalogue.search(JOURNEY)).offers[0]?.classes).toMatchObject([{ seatsLeft }]);
+    expect((await sales.catalogue.offer(offer)).classes).toMatchObject([{ seatsLeft }]);
+    expect((await sales.catalogue.seats(offer)).coaches[0]?.free).toHaveLength(seatsLeft);
   });
 });
 
 describe('an order', () => {
   it('has its chosen seat and a signed barcode, and only its buyer can read it', async () => {
-    const [seat = ''] = (await sim.sales.seats(offer)).coaches[0]!.free.slice(-1);
+    const [seat = ''] = (await sim.catalogue.seats(offer)).coaches[0]!.free.slice(-1);
     const { id, order, barcodes } = await buy({ passengers: [{ id: 'p1', seat }] });
     expect(order).toMatchObject({ state: 'sold', tickets: [{ chosenSeat: seat }] });
     expect(sim.barcodes.verify(barcodes?.[0]?.code ?? '').ticket).toMatchObject({ buyer: 'alice' });
@@ -148,19 +148,19 @@ describe('an order', () => {
   });
 
   it('is refused at a stale price, after which the new price is shown immediately', async () => {
-    await sim.sales.offer(offer);
+    await sim.catalogue.offer(offer);
     sim.services.fares = flatFares(60_000);
     await expect(place()).rejects.toMatchObject({ reason: 'PRICE_CHANGED', metadata: { price: '60000' } });
-    expect((await sim.sales.offer(offer)).classes[0]?.price).toBe(60_000);
+    expect((await sim.catalogue.offer(offer)).classes[0]?.price).toBe(60_000);
   });
 
   it('with a wrong price leaves the fares of other journeys in the cache', async () => {
     const other = { ...JOURNEY, to: 'NKH' };
-    await sim.sales.search(other);
+    await sim.catalogue.search(other);
     await expect(place({ price: 1 })).rejects.toMatchObject({ reason: 'PRICE_CHANGED' });
     await sim.cluster.run(1_000);
     const fares = vi.spyOn(sim.services.orders, 'fares');
-    await sim.sales.search(other);
+    await sim.catalogue.search(other);
     expect(fares).not.toHaveBeenCalled();
   });
 

@@ -4,7 +4,6 @@
  */
 
 import { LRUCache } from 'lru-cache';
-import type { Station } from '../../../client/index.js';
 import {
   type BookingOptions,
   type ChangeQuote,
@@ -19,7 +18,6 @@ import {
   type SaleTerms,
   type SavedPassenger,
   type SavedPassengerChanges,
-  type SeatMap,
   type TrainChoice,
   type Trip,
 } from '../../../client/index.js';
@@ -33,28 +31,20 @@ import { awaitsProvider, type ReadOrder, viewOrder } from '../../sales/order-vie
 import { hasReason, invalidField, PublicError } from '../../sales/public-error.js';
 import { passesByRoom, placeOrder } from '../../sales/purchase.js';
 import { refundOnce } from '../../sales/refund.js';
-import type { NoTrains } from '../../sales/search/no-trains.js';
-import type { Place } from '../../sales/search/places.js';
 import type { Language } from '../../sales/texts/language.js';
 import { type TicketStyle, ticketStyle } from '../../sales/ticket/ticket-document.js';
 import type { Buyer, Gateway } from '../gateway.js';
-import { type CacheCounters, LoadCache } from '../search/load-cache.js';
+import { LoadCache } from '../search/load-cache.js';
 import type { Catalogue } from './catalogue.js';
 import { GatewayGates, type NewOrder } from './order-gates.js';
 import type {
   BookingRequest,
   BuyerOrder,
   BuyerOrderPage,
-  ItineraryList,
   ItineraryOrder,
-  ItineraryQuery,
-  OfferDetail,
-  OfferList,
-  OfferQuery,
   OrderPassenger,
   OrderRequest,
   Ride,
-  StationMatches,
   TicketChange,
   WaitlistOrder,
 } from './types.js';
@@ -76,82 +66,18 @@ const OPTIONAL_READ = { timeoutMs: 2_000 } as const;
 export class Sales {
   /** For each buyer and order with an open payment, the monotonic time from which the provider may be asked again. */
   readonly #nextPollMs = new LRUCache<string, number>({ max: POLLED_ORDERS_MAX });
-  readonly #catalogue: Catalogue;
   readonly #terms: LoadCache<SaleTerms>;
   readonly gates: GatewayGates;
   readonly rooms: WaitingRooms;
 
   constructor(
     private readonly gateway: Gateway,
-    catalogue: Catalogue,
+    readonly catalogue: Catalogue,
     onRefused: (work: Work) => void = () => {},
   ) {
     this.gates = new GatewayGates(gateway.clock, catalogue, onRefused);
     this.rooms = new WaitingRooms(gateway, catalogue);
-    this.#catalogue = catalogue;
     this.#terms = new LoadCache(gateway.clock, { ttlMs: TERMS_MS, bytesMax: 65_536, bytesOf: () => 0 });
-  }
-
-  /** The totals of all caches, for metrics. */
-  cacheCounters(): CacheCounters {
-    return this.#catalogue.counters();
-  }
-
-  /** Returns the stations with this code or name, or else suggestions. */
-  stations(text: string): Promise<StationMatches> {
-    return this.#catalogue.stations(text);
-  }
-
-  station(code: string): Promise<Station | undefined> {
-    return this.#catalogue.station(code);
-  }
-
-  /** Whether the timetable guarantees the change between two trains. It is false while the view lacks the rules or a station. */
-  isGuaranteed(...trains: Parameters<Catalogue['isGuaranteed']>): boolean {
-    return this.#catalogue.isGuaranteed(...trains);
-  }
-
-  /** Returns the stations that a search for the text would use. */
-  locate(text: string): Promise<Place> {
-    return this.#catalogue.locate(text);
-  }
-
-  /**
-   * Returns the trains of a day with their seats and prices.
-   * @throws RailkvError STATION_NOT_FOUND, with the text that matched no station in `metadata.station`.
-   */
-  search(query: OfferQuery): Promise<OfferList> {
-    return this.#catalogue.search(query);
-  }
-
-  /**
-   * Returns the best journeys of a day with up to two changes.
-   * @throws RailkvError STATION_NOT_FOUND or SERVICES_AWAY.
-   */
-  itineraries(query: ItineraryQuery): Promise<ItineraryList> {
-    return this.#catalogue.itineraries(query);
-  }
-
-  /** Explains why `itineraries` found nothing. @param direct The empty result of `search`. */
-  noConnections(query: ItineraryQuery, direct: OfferList): Promise<NoTrains> {
-    return this.#catalogue.noConnections(query, direct);
-  }
-
-  /**
-   * Returns one offer with the stops of its train.
-   * @throws RailkvError RUN_NOT_FOUND, LINE_NOT_FOUND, RUN_RETIRED, RUN_CANCELLED (with the railway's reason in `metadata.why`), or
-   *   STATION_MISMATCH if an amendment has changed the stops.
-   */
-  offer(id: string): Promise<OfferDetail> {
-    return this.#catalogue.offer(id);
-  }
-
-  /**
-   * Returns the coaches of an offer's train, with the seats that are free for its journey. The result is cached for 1 s.
-   * @throws RailkvError with the reasons of `offer`.
-   */
-  seats(offerId: string): Promise<SeatMap> {
-    return this.#catalogue.seats(offerId);
   }
 
   /**
@@ -178,7 +104,7 @@ export class Sales {
         });
       });
     } catch (error) {
-      if (replaces) this.#catalogue.forgetSeats(request.offer);
+      if (replaces) this.catalogue.forgetSeats(request.offer);
       throw error;
     }
   }
@@ -422,8 +348,8 @@ export class Sales {
       return this.#view(placed);
     } catch (error) {
       for (const { offer } of rides) {
-        if (hasReason(error, 'PRICE_CHANGED')) await this.#catalogue.reloadPrices(offer);
-        if (hasReason(error, 'SEAT_TAKEN')) this.#catalogue.forgetSeats(offer);
+        if (hasReason(error, 'PRICE_CHANGED')) await this.catalogue.reloadPrices(offer);
+        if (hasReason(error, 'SEAT_TAKEN')) this.catalogue.forgetSeats(offer);
       }
       throw withOrderId(error);
     }

@@ -133,7 +133,7 @@ async function compare(sim: SimGateway, unpriced: readonly string[]): Promise<vo
     );
     for (const { from, to } of PAIRS) {
       plan.mockClear();
-      const { itineraries } = await sim.sales.itineraries({ from, to, date: DATE, passengers });
+      const { itineraries } = await sim.catalogue.itineraries({ from, to, date: DATE, passengers });
       const priced = bruteForce(
         rides.filter((ride) => !unpriced.includes(ride.from.station + ride.to.station)),
         from,

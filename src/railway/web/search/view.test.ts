@@ -44,14 +44,14 @@ it('finds a planted bug that leaves a cancelled train on sale', async () => {
 });
 
 describe('a gateway', () => {
-  const seatsOf = ({ offers }: Awaited<ReturnType<SearchWorld['sim']['sales']['search']>>) =>
+  const seatsOf = ({ offers }: Awaited<ReturnType<SearchWorld['sim']['catalogue']['search']>>) =>
     offers.flatMap(({ classes }) => classes).reduce((sum, { seatsLeft }) => sum + seatsLeft, 0);
   const spies = (name: 'queryLine' | 'readAvailability') =>
     world.sim.cluster.nodes.map((node) => vi.spyOn(node.services.tickets, name));
 
   async function keepSearching(forMs: number): Promise<void> {
     for (let ms = 0; ms < forMs; ms += 250) {
-      await world.sim.sales.search(QUERY);
+      await world.sim.catalogue.search(QUERY);
       await world.sleep(250);
     }
   }
@@ -60,7 +60,7 @@ describe('a gateway', () => {
     all.reduce((sum, { mock }) => sum + mock.calls.length, 0);
   const isInView = async (date: string) =>
     (await findTrains(world.view, { ...QUERY, date }))?.isPartial === false;
-  const trains = async () => (await world.sim.sales.search(QUERY)).offers.map(({ run }) => run.train);
+  const trains = async () => (await world.sim.catalogue.search(QUERY)).offers.map(({ run }) => run.train);
   const publishOn = (dates: string[]) =>
     Promise.all(dates.map((date) => world.publish({ line: 'east', train: 'L', date }, ['A', 'C'], 36_000)));
   const datesFrom = (first: string, length: number) => Array.from({ length }, (_, at) => addDays(first, at));
@@ -72,8 +72,8 @@ describe('a gateway', () => {
     await world.sleep(2_000);
     const idle = callsOf(polls);
     await keepSearching(2_000);
-    await world.sim.sales.offer((await world.sim.sales.search(QUERY)).offers[0]!.id);
-    expect((await world.sim.sales.search({ ...QUERY, date: '2026-12-02' })).noTrains?.nextDate).toBe(
+    await world.sim.catalogue.offer((await world.sim.catalogue.search(QUERY)).offers[0]!.id);
+    expect((await world.sim.catalogue.search({ ...QUERY, date: '2026-12-02' })).noTrains?.nextDate).toBe(
       QUERY.date,
     );
     expect([callsOf(lines), callsOf(polls), idle > 0]).toEqual([0, 2 * idle, true]);
@@ -228,7 +228,7 @@ describe('a gateway', () => {
   it('keeps the other prices of a list if a train is published while the services are down', async () => {
     world = await SearchWorld.start(1);
     const prices = async () =>
-      (await world.sim.sales.search(QUERY)).offers.map(({ run, fares }) => ({ train: run.train, fares }));
+      (await world.sim.catalogue.search(QUERY)).offers.map(({ run, fares }) => ({ train: run.train, fares }));
     const before = await prices();
     expect(before[0]?.fares).toBeDefined();
     stopServices();
@@ -278,7 +278,7 @@ describe('a gateway', () => {
     const { cluster, sales, railway, gateway } = world.sim;
     for (const { id } of cluster.nodes) {
       await keepSearching(3_000);
-      const before = await sales.search(QUERY);
+      const before = await sales.catalogue.search(QUERY);
       for (const other of cluster.nodes) if (other.id !== id) cluster.network.cut(id, other.id);
       await railway.tickets.buy({
         offer: before.offers[0]!,
@@ -288,9 +288,9 @@ describe('a gateway', () => {
       });
       const soldMs = gateway.clock.monotonicMs();
       for (
-        let list = await sales.search(QUERY);
+        let list = await sales.catalogue.search(QUERY);
         seatsOf(list) === seatsOf(before);
-        list = await sales.search(QUERY)
+        list = await sales.catalogue.search(QUERY)
       ) {
         expect(list.ageMs).toBeGreaterThanOrEqual(gateway.clock.monotonicMs() - soldMs);
         expect(list.ageMs).toBeLessThan(6_500);
@@ -312,12 +312,12 @@ describe('a gateway', () => {
     const before = await trains();
     await world.sleep(25_000);
     expect(await trains()).toEqual(before);
-    expect((await sales.search(QUERY)).ageMs).toBeGreaterThanOrEqual(25_000);
+    expect((await sales.catalogue.search(QUERY)).ageMs).toBeGreaterThanOrEqual(25_000);
     await world.sleep(6_000);
-    const { unanswered, offers } = await sales.search(QUERY);
+    const { unanswered, offers } = await sales.catalogue.search(QUERY);
     expect(unanswered).toContain(line);
     expect(offers.map(({ run }) => run.line)).not.toContain(line);
-    expect(sales.cacheCounters().loads).toBe(0);
+    expect(sales.catalogue.counters().loads).toBe(0);
   });
 
   it('reads each line while the nodes are too old for its polls', async () => {

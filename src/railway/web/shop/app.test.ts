@@ -315,7 +315,7 @@ describe('error pages', () => {
     [failure('UNAUTHENTICATED'), 503],
     [new TypeError('10.0.0.7 is not a function'), 500],
   ])('reveal nothing of %s', async (error, status) => {
-    vi.spyOn(sim.sales, 'search').mockRejectedValue(error);
+    vi.spyOn(sim.catalogue, 'search').mockRejectedValue(error);
     await alice.open(TRAINS);
     expect([alice.status, alice.link('Try again')]).toEqual([status, TRAINS]);
     expect(alice.markup).not.toContain('10.0.0.7');

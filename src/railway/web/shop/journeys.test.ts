@@ -373,7 +373,7 @@ describe('the waitlist', () => {
   it('can be joined without a search for further trains while the searches are congested', async () => {
     await fill('G5');
     const url = (await alice.open(TRAINS)).link('G5 Second class');
-    const search = vi.spyOn(sim.sales, 'search');
+    const search = vi.spyOn(sim.catalogue, 'search');
     const app = shopApp(sim.gateway, sim.sales, headerIdentity);
     const page = await app.request(url, {}, { incoming: { areSearchesCongested: true } });
     expect(await page.text()).toContain(JOIN);

@@ -121,7 +121,7 @@ it('lists cancelled trains of several days exactly where it offered them', async
   await sim.sleep(5_000);
   for (const [at, query] of queries.entries()) {
     await sim.sleep(250);
-    expect(named((await sim.sales.search(query)).cancelled), JSON.stringify(query)).toEqual(offered[at]);
+    expect(named((await sim.catalogue.search(query)).cancelled), JSON.stringify(query)).toEqual(offered[at]);
     expect(named(await cancelledTrains(sim.railway, query, {}))).toEqual(offered[at]);
   }
 });

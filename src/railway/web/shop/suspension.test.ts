@@ -24,7 +24,7 @@ it('shows a suspended train as reported cancelled, sells nothing on it, and refu
   expect((await alice.follow('Refund tickets')).text).toContain(
     'no fee, because the train is reported as cancelled',
   );
-  expect(offerListJson(await sim.sales.search(JOURNEY)).data[0]).toMatchObject({
+  expect(offerListJson(await sim.catalogue.search(JOURNEY)).data[0]).toMatchObject({
     sale: { state: 'closed' },
     suspensionReason: 'Storm',
   });

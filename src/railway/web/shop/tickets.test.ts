@@ -39,7 +39,7 @@ beforeEach(async () => {
 afterEach(() => sim.cluster.shutDown());
 
 async function hold(train: string, ...documents: string[]): Promise<string> {
-  const offer = (await sim.sales.search(JOURNEY)).offers.find(({ run }) => run.train === train)?.id;
+  const offer = (await sim.catalogue.search(JOURNEY)).offers.find(({ run }) => run.train === train)?.id;
   const passengers = documents.map((document) => ({ document }));
   const response = await api.request('/v1/orders', {
     method: 'POST',

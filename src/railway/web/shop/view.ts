@@ -123,7 +123,7 @@ export class View {
    */
   async translate(stops: readonly NamedStop[]): Promise<void> {
     const codes = [...new Set(stops.map(({ station }) => station))].slice(0, TRANSLATED_STATIONS_MAX);
-    const found = await Promise.all(codes.map((code) => optional(this.shop.sales.station(code))));
+    const found = await Promise.all(codes.map((code) => optional(this.shop.sales.catalogue.station(code))));
     const stations = found.filter((each) => each !== undefined);
     this.#stations = new Map(stations.map((station) => [station.code, station]));
   }
@@ -134,7 +134,7 @@ export class View {
    */
   async suggestTrains(query: OfferQuery): Promise<OfferList | undefined> {
     const hint: LoadHint | undefined = this.context.env?.incoming;
-    return hint?.areSearchesCongested ? undefined : await optional(this.shop.sales.search(query));
+    return hint?.areSearchesCongested ? undefined : await optional(this.shop.sales.catalogue.search(query));
   }
 
   /** Loads the buyer's saved passengers, whose labels `passenger` shows. Returns undefined if they cannot be read. */

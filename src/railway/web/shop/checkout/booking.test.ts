@@ -183,7 +183,7 @@ describe('the passenger form', () => {
 
   it('gives a document one seat on a train, across the shop, the API and the SDK', async () => {
     await buy('e1234-5678');
-    const offer = (await sim.sales.search(JOURNEY)).offers[0]!;
+    const offer = (await sim.catalogue.search(JOURNEY)).offers[0]!;
     const order = { class: 'second', price: FARE };
     const response = await apiApp(sim.gateway, sim.sales, headerIdentity).request('/v1/orders', {
       method: 'POST',
@@ -214,7 +214,7 @@ describe('the passenger form', () => {
   it('keeps the input and the key while the cluster is unavailable', async () => {
     const key = keyOf(await openForm());
     vi.spyOn(sim.sales, 'place').mockRejectedValue(failure('NO_LEADER'));
-    vi.spyOn(sim.sales, 'offer').mockRejectedValue(failure('NO_LEADER'));
+    vi.spyOn(sim.catalogue, 'offer').mockRejectedValue(failure('NO_LEADER'));
     await alice.press(RESERVE, { document: 'AAAAA1' });
     expect([alice.status, keyOf(alice, 'Try again')]).toEqual([503, key]);
     vi.restoreAllMocks();
@@ -431,7 +431,7 @@ describe('a waiting room', () => {
     expect((await alice.open(alice.link('中文'))).text).toContain('正在排队');
     await alice.open(alice.link('English'));
     await sim.cluster.run(25_000);
-    vi.spyOn(sim.sales, 'offer').mockRejectedValueOnce(failure('NO_LEADER'));
+    vi.spyOn(sim.catalogue, 'offer').mockRejectedValueOnce(failure('NO_LEADER'));
     vi.spyOn(sim.sales, 'place').mockRejectedValueOnce(failure('SERVICES_AWAY'));
     expect((await alice.press('Check again')).markup).toMatch(/data-queue.*data-submit/s);
     expect((await alice.press('Check again')).text).toMatch(/Your seats are reserved.*AAA1.*BBB2/);

@@ -20,7 +20,10 @@ export async function changeQuotePage(
 ): Promise<Response> {
   const { texts, format } = view;
   const { sales } = view.shop;
-  const [old, offer] = await Promise.all([sales.order(buyer, kept.order ?? ''), sales.offer(kept.offer)]);
+  const [old, offer] = await Promise.all([
+    sales.order(buyer, kept.order ?? ''),
+    sales.catalogue.offer(kept.offer),
+  ]);
   const { id, order } = old;
   const positions = [...order.tickets.keys()].map(String).filter((at) => kept.tickets?.includes(at) ?? true);
   const passengers = positions.map((at) => order.tickets[Number(at)]!.passengerId);

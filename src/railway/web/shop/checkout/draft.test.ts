@@ -106,7 +106,7 @@ describe('typed input', () => {
 
   it('survives a sold-out class, and goes on to the next train', async () => {
     await openForm();
-    const offer = (await sim.sales.search(JOURNEY)).offers[0]!;
+    const offer = (await sim.catalogue.search(JOURNEY)).offers[0]!;
     for (const group of 'abcde')
       await sim.railway.tickets.buy({
         offer,

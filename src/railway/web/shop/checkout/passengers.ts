@@ -93,7 +93,7 @@ export async function passengersPage(
   const priced = faresOf(typed, trains);
   const mapped = trains[typed.seatLeg ?? 0] ?? offer;
   const [map, terms, contact, saved] = await Promise.all([
-    kind === 'waitlist' ? undefined : optional(sales.seats(mapped.id)),
+    kind === 'waitlist' ? undefined : optional(sales.catalogue.seats(mapped.id)),
     optional(sales.terms()),
     optional(sales.contact(buyer)),
     view.loadPassengers(buyer),

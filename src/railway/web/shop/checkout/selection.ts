@@ -35,12 +35,12 @@ export const fareOf = (
 
 /**
  * Returns at least one train. A further choice on the waitlist is left out if it can no longer be read.
- * @throws RailkvError CLASS_NOT_FOUND, or a reason of `Sales.offer`.
+ * @throws RailkvError CLASS_NOT_FOUND, or a reason of `Catalogue.offer`.
  */
 export async function chosenTrains(view: View, draft: Draft): Promise<ChosenTrain[]> {
   const kind = kindOf(draft);
   const trains = (draft.rides ?? ridesOf(draft)).map(async (ride): Promise<ChosenTrain> => {
-    const offer = await view.shop.sales.offer(ride.offer);
+    const offer = await view.shop.sales.catalogue.offer(ride.offer);
     const classes = kind === 'itinerary' ? offer.classes.toSorted(byPrice) : [];
     const priced =
       offer.classes.find((each) => each.class === ride.class) ??

@@ -80,7 +80,7 @@ function sendingTime(queue: Queue, saleMs: number): number {
 
 async function readTrain(view: View, ride: Ride): Promise<OfferDetail | RailkvError> {
   try {
-    const offer = await view.shop.sales.offer(ride.offer);
+    const offer = await view.shop.sales.catalogue.offer(ride.offer);
     const { sale, closesMs = Infinity, classes } = offer;
     if (sale === 'departed') return new RailkvError('DEPARTED', 'the train has departed');
     if (view.nowMs >= closesMs)

@@ -65,7 +65,9 @@ export async function joinEarly(view: View, buyer: Buyer, room: Room): Promise<v
 
 /** A failure to read an offer is ignored, because the retry of an existing order must still reach the order service. */
 export const offersOf = (view: View, draft: Draft): Promise<(OfferDetail | undefined)[]> =>
-  Promise.all((draft.rides ?? ridesOf(draft)).map(({ offer }) => optional(view.shop.sales.offer(offer))));
+  Promise.all(
+    (draft.rides ?? ridesOf(draft)).map(({ offer }) => optional(view.shop.sales.catalogue.offer(offer))),
+  );
 
 /**
  * Places the order with the buyer's passes, and joins each queue for which the buyer has none. Orders for trains without a waiting room

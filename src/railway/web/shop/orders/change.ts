@@ -94,7 +94,7 @@ async function search(view: View, { order }: BuyerOrder, query: Query): Promise<
   const place = (end: 'from' | 'to'): string =>
     query[end] === view.nameOf(order[end]) ? order[end].station : query[end];
   try {
-    return await view.shop.sales.search({ from: place('from'), to: place('to'), date: query.date });
+    return await view.shop.sales.catalogue.search({ from: place('from'), to: place('to'), date: query.date });
   } catch (error) {
     if (!(error instanceof RailkvError) || error.reason !== 'STATION_NOT_FOUND') throw error;
     return texts.unknownStation(error.metadata['station'] ?? query.from);

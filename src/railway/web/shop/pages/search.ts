@@ -78,7 +78,7 @@ export class Starters {
   /** Returns the journey on the date of its next train, or on the following day if that train cannot be bought, or else nothing. */
   async #onSale(journey: SampleJourney): Promise<SampleJourney[]> {
     for (const date of [journey.date, addDays(journey.date, 1)]) {
-      const { offers, pricesMissing } = await this.shop.sales.search({
+      const { offers, pricesMissing } = await this.shop.sales.catalogue.search({
         from: journey.from.code,
         to: journey.to.code,
         date,
@@ -138,7 +138,7 @@ function starterList(view: View, journeys: readonly SampleJourney[]): Html {
 export async function suggestStations({ shop, context, language }: View): Promise<Response> {
   const text = (context.req.query('q') ?? '').trim();
   const isSearchable = text !== '' && text.length <= STATION_LENGTH_MAX;
-  const stations = isSearchable ? (await shop.sales.stations(text)).stations : [];
+  const stations = isSearchable ? (await shop.sales.catalogue.stations(text)).stations : [];
   const names = new Set(stations.map((station) => stationName(station, language)));
   return context.json([...names], 200, { 'cache-control': 'public, max-age=60' });
 }

@@ -49,7 +49,7 @@ it.each([
 });
 
 it('shows every train once, a screenful at a time, also before the chosen time', async () => {
-  const { offers } = await sim.sales.search({ from: 'Beijing', to: 'Shanghai', date: '2026-12-08' });
+  const { offers } = await sim.catalogue.search({ from: 'Beijing', to: 'Shanghai', date: '2026-12-08' });
   const all = offers.map(({ run }) => run.train);
   const page = await search({});
   expect([...trainsOf(page), ...trainsOf(await page.follow('Later trains'))]).toEqual(all);
@@ -59,7 +59,7 @@ it('shows every train once, a screenful at a time, also before the chosen time',
 });
 
 it('sorts by duration', async () => {
-  const { offers } = await sim.sales.search({ from: 'Beijing', to: 'Shanghai', date: '2026-12-08' });
+  const { offers } = await sim.catalogue.search({ from: 'Beijing', to: 'Shanghai', date: '2026-12-08' });
   const fastest = offers.toSorted((a, b) => a.arrivalMs - a.departureMs - (b.arrivalMs - b.departureMs));
   expect(trainsOf(await search({ sort: 'duration' }))).toEqual(
     fastest.slice(0, 10).map(({ run }) => run.train),

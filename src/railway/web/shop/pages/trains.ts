@@ -52,8 +52,8 @@ export async function showTrains(view: View, starters: Starters): Promise<Respon
   const { passengers = 1 } = selectionOf(view);
   const asked = { ...journey, direct: false, passengers };
   const [direct, connections, step] = await Promise.all([
-    view.shop.sales.search(journey),
-    optional(view.shop.sales.itineraries(asked)),
+    view.shop.sales.catalogue.search(journey),
+    optional(view.shop.sales.catalogue.itineraries(asked)),
     returnStep(view, query),
   ]);
   const journeys = [
@@ -83,9 +83,9 @@ async function resolveNames(view: View, query: OfferQuery, errors: SearchErrors)
   const { sales } = view.shop;
   const named = { ...query };
   for (const end of ENDS.filter((each) => query[each] !== '')) {
-    const place = await sales.locate(query[end]);
+    const place = await sales.catalogue.locate(query[end]);
     if (place.stations.length === 0) {
-      const { stations } = await sales.stations(query[end]);
+      const { stations } = await sales.catalogue.stations(query[end]);
       errors[end] ??= unknownStation(view, query, end, stations.slice(0, NEAR_NAMES_MAX));
     } else if (place.elsewhere.length > 0) errors[end] ??= whichPlace(view, query, end, place);
     else named[end] = labelOf(view, place, query[end]) ?? query[end];

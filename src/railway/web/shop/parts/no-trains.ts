@@ -38,7 +38,9 @@ async function explain(
   if (day.reachable.length > 0) return { reason: 'filtered', heading: texts.noTrainFits };
   if (day.journeys.length > 0) return { reason: 'departed', heading: texts.noReturnAfterArrival };
   const needsChange = direct.noTrains?.reason === 'no-direct-train' && connections?.unanswered.length === 0;
-  const other = needsChange ? await optional(shop.sales.noConnections(day.asked, direct)) : undefined;
+  const other = needsChange
+    ? await optional(shop.sales.catalogue.noConnections(day.asked, direct))
+    : undefined;
   const found = other ?? direct.noTrains ?? { reason: 'not-that-day' };
   // The search for connections omits those that are sold out or have departed, so it cannot claim that none runs.
   const isOnSale = found.reason !== 'past' && found.reason !== 'not-on-sale';
@@ -84,7 +86,7 @@ async function cityLinks(view: View, asked: OfferQuery, { places }: OfferList): 
   const [[from], [to]] = [places.from.stations, places.to.stations];
   if (!from || !to || from.city === to.city || (places.from.isCity && places.to.isCity)) return [];
   const query = { ...asked, from: cityQuery(from), to: cityQuery(to) };
-  const found = await optional(shop.sales.search(query));
+  const found = await optional(shop.sales.catalogue.search(query));
   if (!found?.offers.some(({ sale }) => sale !== 'departed')) return [];
   return [
     [

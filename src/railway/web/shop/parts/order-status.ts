@@ -107,7 +107,7 @@ export async function alertOf(view: View, placed: BuyerOrder): Promise<Alert | u
   if (disruption === undefined) return undefined;
   if (disruption.kind !== 'withdrawn')
     return { ...disruption, tone: disruption.kind === 'suspended' ? 'bad' : 'warn' };
-  const isCancelled = await view.shop.sales.offer(offerIdOf(placed.order)).then(
+  const isCancelled = await view.shop.sales.catalogue.offer(offerIdOf(placed.order)).then(
     () => false,
     (error: unknown) => error instanceof RailkvError && error.reason === 'RUN_CANCELLED',
   );

@@ -20,14 +20,14 @@ export interface ReturnStep {
   readonly afterMs: number;
 }
 
-/** Returns undefined for a one-way search. @throws RailkvError with the reasons of `Sales.offer`. */
+/** Returns undefined for a one-way search. @throws RailkvError with the reasons of `Catalogue.offer`. */
 export async function returnStep(
   view: View,
   { from, to, date, return: returnDate, out }: TripQuery,
 ): Promise<ReturnStep | undefined> {
   const { texts, format } = view;
   const passengers = view.context.req.query('passengers');
-  const legs = await Promise.all(parseRides(out).map(({ offer }) => view.shop.sales.offer(offer)));
+  const legs = await Promise.all(parseRides(out).map(({ offer }) => view.shop.sales.catalogue.offer(offer)));
   const [first, last] = [legs[0], legs.at(-1)];
   if (first === undefined || last === undefined)
     return returnDate

@@ -66,5 +66,5 @@ export function changeNote(view: View, arriving: Journey, next: Journey): Html {
     arriving.to.station === next.from.station
       ? texts.changeTrains(wait)
       : html`${texts.changeStations(wait, view.nameOf(next.from))} ${badge('warn', texts.otherStation)}`;
-  return html`${change} ${view.shop.sales.isGuaranteed(arriving, next) && badge('good', texts.guaranteed)} ${waitMs > LONG_WAIT_MS && badge('warn', texts.longWait)}`;
+  return html`${change} ${view.shop.sales.catalogue.isGuaranteed(arriving, next) && badge('good', texts.guaranteed)} ${waitMs > LONG_WAIT_MS && badge('warn', texts.longWait)}`;
 }
