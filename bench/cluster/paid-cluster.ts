@@ -1,11 +1,15 @@
-/** A cluster that sells for money: three nodes, one process with all services, and the sandbox bank. */
-import { randomBytes } from 'node:crypto';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RailkvClient } from '../../src/client/index.js';
 import { pb } from '../../src/proto/index.js';
-import { freePorts } from '../../test/cluster/node-processes.js';
-import { ServerProcess } from '../../test/cluster/server-process.js';
+import { mainOf } from '../../test/cluster/node-processes.js';
+import {
+  freeListeners,
+  type GatewayProcess,
+  RailwayProcesses,
+  setUpBank,
+} from '../../test/cluster/railway-processes.js';
+import type { ServerProcess } from '../../test/cluster/server-process.js';
 import { BenchCluster, UNLIMITED_QUERIES } from './bench-cluster.js';
 import { profileFlags } from './builds.js';
 import { CLASS, LEGS } from './trains.js';
@@ -18,6 +22,9 @@ export interface PaidCluster {
   /** The address of the services' metrics. */
   readonly servicesHttp: string;
 }
+
+const railwayOf = (directory: string, dist: string, { processes }: BenchCluster): RailwayProcesses =>
+  new RailwayProcesses(directory, processes, [...profileFlags(), mainOf(dist)]);
 
 /** @param dist The build of the nodes, the services and the bank. */
 export async function startPaidCluster(
@@ -40,52 +47,42 @@ export async function startServices(
   nodes: BenchCluster,
   feed?: string,
 ): Promise<PaidCluster> {
-  const { processes } = nodes;
+  const railway = railwayOf(directory, dist, nodes);
   const client = await nodes.connect();
   await client.operations.setSettings({ sales: pb.SalesMode.SALES_MODE_PAID });
   const { clusterId } = await client.cluster.describe();
-  const [bank, grpc, http] = (await freePorts(3)).map((port) => `127.0.0.1:${port}`) as [
-    string,
-    string,
-    string,
-  ];
-  const secret = join(directory, 'bank-secret');
-  writeFileSync(secret, newWebhookSecret(), { mode: 0o600 });
-  const config = join(directory, 'services.yaml');
-  const section = [
-    'services:',
-    `  clusterId: ${clusterId}`,
-    ...(feed === undefined ? [`  fares: ${writeFares(join(directory, 'fares'))}`] : []),
-    '  webhookNetworks: [127.0.0.0/8]',
-    `  bank: { address: 'http://${bank}', secret: '${secret}' }`,
-  ];
-  writeFileSync(config, [readFileSync(processes.configPath, 'utf8'), ...section, ''].join('\n'));
-  const program = [...profileFlags(), join(dist, 'src/cli/main.js')];
-  const bankFlags = ['--directory', join(directory, 'bank'), '--listen', bank, '--secret', secret];
-  const fareFlags = feed === undefined ? [] : ['--trial-fares', feed];
-  const services = [
-    new ServerProcess(
-      'the bank',
-      [...program, 'payments', 'sandbox', ...bankFlags],
-      processes.logPath('bank'),
-      async () => (await fetch(`http://${bank}/pay/none`)).status < 500,
-    ),
-    new ServerProcess(
-      'the services',
-      [...program, 'services', '--config', config, '--client', grpc, '--http', http, ...fareFlags],
-      processes.logPath('services'),
-      async () =>
-        (await fetch(`http://${http}/readyz`)).ok && (await client.cluster.describe()).services.length > 0,
-    ),
-  ];
+  const [bank, listeners] = [await setUpBank(join(directory, 'bank')), await freeListeners()];
+  const config = railway.configWith('services', {
+    clusterId,
+    ...(feed === undefined && { fares: writeFares(join(directory, 'fares')) }),
+    webhookNetworks: ['127.0.0.0/8'],
+    bank: { address: bank.address, secret: bank.secretFile },
+  });
+  const flags = ['--config', config, ...(feed === undefined ? [] : ['--trial-fares', feed])];
+  const isRegistered = async (): Promise<boolean> => (await client.cluster.describe()).services.length > 0;
+  const services = [railway.bank(bank), railway.services('services', listeners, flags, isRegistered)];
   for (const each of services) {
     each.start();
     await each.untilReady();
   }
-  return { nodes, client, services, servicesHttp: http };
+  return { nodes, client, services, servicesHttp: listeners.http };
 }
 
-export const newWebhookSecret = (): string => `whsec_${randomBytes(32).toString('base64')}`;
+/** The rate limit of an address is lifted, because all load comes from one address. */
+export async function startGateway(
+  directory: string,
+  dist: string,
+  nodes: BenchCluster,
+  isReady: (origin: string) => Promise<boolean>,
+): Promise<GatewayProcess & { readonly origin: string }> {
+  const railway = railwayOf(directory, dist, nodes);
+  const config = railway.configWith('web', { limits: { requestsPerAddress: 1_000_000 } });
+  const flags = ['--config', config, '--only', 'shop'];
+  const gateway = await railway.gateway('gateway', flags, (shop) => isReady(`http://${shop}`));
+  gateway.server.start();
+  await gateway.server.untilReady();
+  return { ...gateway, origin: `http://${gateway.client}` };
+}
 
 /** Prices every leg of the trains in trains.ts. @returns The directory. */
 function writeFares(directory: string): string {

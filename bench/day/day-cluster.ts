@@ -6,8 +6,7 @@ import type { RailkvClient } from '../../src/client/index.js';
 import type { NodeProcesses } from '../../test/cluster/node-processes.js';
 import type { ServerProcess } from '../../test/cluster/server-process.js';
 import { BenchCluster } from '../cluster/bench-cluster.js';
-import { startGateway } from '../cluster/gateway.js';
-import { startServices } from '../cluster/paid-cluster.js';
+import { startGateway, startServices } from '../cluster/paid-cluster.js';
 import { dismissLoadOf } from '../load/drive.js';
 import { isComplete, type OfferList } from '../web/searches.js';
 import { searchPathOf, type Timetable } from './timetable.js';
@@ -63,7 +62,7 @@ export async function startDayCluster(
   const [path] = timetable.journeys(1).map(searchPathOf);
   const [{ client, services }, { server, origin }] = await Promise.all([
     startServices(directory, dist, nodes, timetable.feed),
-    startGateway(directory, dist, processes, async (at) =>
+    startGateway(directory, dist, nodes, async (at) =>
       isComplete((await (await fetch(`${at}${path}`)).json()) as OfferList),
     ),
   ]);

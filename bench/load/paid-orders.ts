@@ -10,7 +10,7 @@ import { json } from 'node:stream/consumers';
 import type { RailkvClient, RunKey, Trip } from '../../src/client/index.js';
 import { inParallel } from '../../src/env/in-parallel.js';
 import { offerIdOf } from '../../src/railway/sales/ids.js';
-import { newWebhookSecret } from '../cluster/paid-cluster.js';
+import { newWebhookSecret } from '../../test/cluster/railway-processes.js';
 import { purchase } from '../cluster/trains.js';
 import { HttpClient } from '../web/http-client.js';
 import type { Open } from './load-process.js';

@@ -4,8 +4,7 @@ import type { RunKey } from '../../src/client/index.js';
 import { freePorts } from '../../test/cluster/node-processes.js';
 import { ServerProcess } from '../../test/cluster/server-process.js';
 import { ownDist } from '../cluster/builds.js';
-import { startGateway } from '../cluster/gateway.js';
-import { startPaidCluster } from '../cluster/paid-cluster.js';
+import { startGateway, startPaidCluster } from '../cluster/paid-cluster.js';
 import { publishTrain } from '../cluster/trains.js';
 import { dismissLoadOf } from '../load/drive.js';
 
@@ -50,7 +49,7 @@ export async function startWebCluster(directory: string): Promise<WebCluster> {
     server,
     origin: gateway,
     http: gatewayHttp,
-  } = await startGateway(directory, ownDist, processes, hasPrices);
+  } = await startGateway(directory, ownDist, nodes, hasPrices);
   const [barePort] = await freePorts(1);
   const bare = `http://127.0.0.1:${barePort}`;
   const bareServer = new ServerProcess(

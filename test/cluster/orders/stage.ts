@@ -1,9 +1,3 @@
-/**
- * Runs every part of an order as a real process: three nodes with the sample timetable, a bank, the services and the message
- * receivers. Each can be killed and restarted.
- */
-import { randomBytes } from 'node:crypto';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect, type RailkvClient, type TlsOptions, type Trip } from '../../../src/client/index.js';
@@ -11,6 +5,7 @@ import { pb } from '../../../src/proto/index.js';
 import { type ClusterOptions, freePorts, mainOf, NodeProcesses } from '../node-processes.js';
 import { certificatesFor, operatorTls } from '../operations/certificates.js';
 import { projectRoot } from '../project-root.js';
+import { freeListeners, RailwayProcesses, responds, setUpBank } from '../railway-processes.js';
 import { ServerProcess } from '../server-process.js';
 import type { AuditOrders } from './audit.js';
 import { type FakeSetup, preparePayments } from './provider-setup.js';
@@ -102,42 +97,33 @@ export class Stage {
   /** Configures the other processes for nodes that are running, and starts none of them. */
   static async around(nodes: NodeProcesses, options: StageOptions): Promise<Stage> {
     const { directory, trouble, provider = 'sandbox' } = options;
-    const main = mainOf(options.dist);
+    const processes = new RailwayProcesses(directory, nodes, [mainOf(options.dist)]);
     const railkv = await connect({
       seeds: nodes.seeds,
       caller: 'railway',
       ...(options.secure && { tls: operatorTls(directory) }),
     });
-    const [bankPort = 0, mailPort = 0, webhookPort = 0, ...ports] = await freePorts(
-      3 + 2 * options.services.length,
-    );
+    const [mailPort = 0, webhookPort = 0] = await freePorts(2);
+    const listeners = await Promise.all(options.services.map(freeListeners));
     const log = (name: string): string => nodes.logPath(name);
-    const answers = (url: string) => async (): Promise<boolean> => (await fetch(url)).status < 500;
 
-    const secretFile = join(directory, 'bank', 'secret');
-    const secret = `whsec_${randomBytes(32).toString('base64')}`;
-    mkdirSync(join(directory, 'bank'));
-    writeFileSync(secretFile, secret, { mode: 0o600 });
-    const bankAddress = `http://127.0.0.1:${bankPort}`;
-    const https = options.services.map((_, at) => `127.0.0.1:${ports[2 * at + 1]}`);
-    const webhooks = https
+    const setup = await setUpBank(join(directory, 'bank'));
+    const { address: bankAddress, secret } = setup;
+    const webhooks = listeners
       .filter((_, at) => options.services[at]?.includes('payments'))
-      .map((http) => `http://${http}/webhooks/${provider}`);
+      .map(({ http }) => `http://${http}/webhooks/${provider}`);
     const fake: FakeSetup | undefined =
       provider === 'sandbox'
         ? undefined
-        : { provider, directory: join(directory, 'bank'), port: bankPort, webhooks, trouble };
-    const bank = new ServerProcess(
-      'bank',
-      fake
-        ? [join(projectRoot, 'dist/test/cluster/orders/provider-process.js'), JSON.stringify(fake)]
-        : [
-            ...[main, 'payments', 'sandbox', '--directory', join(directory, 'bank')],
-            ...['--listen', `127.0.0.1:${bankPort}`, '--trouble', String(trouble)],
-          ],
-      log('bank'),
-      answers(`${bankAddress}/pay/none`),
-    );
+        : { provider, directory: setup.directory, port: setup.port, webhooks, trouble };
+    const bank = fake
+      ? new ServerProcess(
+          'bank',
+          [join(projectRoot, 'dist/test/cluster/orders/provider-process.js'), JSON.stringify(fake)],
+          log('bank'),
+          responds(`${bankAddress}/pay/none`),
+        )
+      : processes.bank(setup, trouble);
     const receiving: ReceiverOrders = {
       ledger: join(directory, 'received.jsonl'),
       mailPort,
@@ -149,42 +135,26 @@ export class Stage {
       'receivers',
       [join(projectRoot, 'dist/test/cluster/orders/receivers.js'), JSON.stringify(receiving)],
       log('receivers'),
-      answers(`http://127.0.0.1:${webhookPort}/`),
+      responds(`http://127.0.0.1:${webhookPort}/`),
     );
 
     const queue = options.queue ? await QueueServer.make(directory, log('queue')) : undefined;
     const { clusterId } = await railkv.cluster.describe();
-    const config = join(directory, 'services.yaml');
-    writeFileSync(
-      config,
-      [
-        readFileSync(nodes.configPath, 'utf8'),
-        'services:',
-        `  clusterId: ${clusterId}`,
-        `  fares: ${options.fares ?? join(projectRoot, 'examples/sample-fares')}`,
-        ...(options.rules === undefined ? [] : [`  rules: ${options.rules}`]),
-        fake
-          ? `  payments: ${JSON.stringify(preparePayments(fake))}`
-          : `  bank: ${JSON.stringify({ address: bankAddress, secret: secretFile, webhooks })}`,
-        `  mail: { server: 'smtp://127.0.0.1:${mailPort}', from: 'Tickets <tickets@railway.example>' }`,
-        '  webhookNetworks: [127.0.0.0/8]',
-        '  retryPauseMax: 2s', // otherwise a retry after a receiver outage may take five minutes
-        ...(queue === undefined ? [] : [`  queue: ${queue.address}`]),
-        '',
-      ].join('\n'),
-    );
-    const addresses = options.services.map((_, at) => `127.0.0.1:${ports[2 * at]}`);
-    const services = options.services.map(
-      (only, at) =>
-        new ServerProcess(
-          `services ${at + 1} (${only})`,
-          [
-            ...[main, 'services', '--config', config, '--only', only],
-            ...['--client', addresses[at]!, '--http', https[at]!],
-          ],
-          log(`services-${at + 1}`),
-          async () => (await fetch(`http://${https[at]}/readyz`)).ok,
-        ),
+    const config = processes.configWith('services', {
+      clusterId,
+      fares: options.fares ?? join(projectRoot, 'examples/sample-fares'),
+      rules: options.rules,
+      ...(fake
+        ? { payments: preparePayments(fake) }
+        : { bank: { address: bankAddress, secret: setup.secretFile, webhooks } }),
+      mail: { server: `smtp://127.0.0.1:${mailPort}`, from: 'Tickets <tickets@railway.example>' },
+      webhookNetworks: ['127.0.0.0/8'],
+      retryPauseMax: '2s', // otherwise a retry after a receiver outage may take five minutes
+      queue: queue?.address,
+    });
+    const addresses = listeners.map(({ client }) => client);
+    const services = options.services.map((only, at) =>
+      processes.services(`services-${at + 1}-${only}`, listeners[at]!, ['--config', config, '--only', only]),
     );
     return new Stage(
       options,

@@ -1,12 +1,13 @@
 /** Runs two gateways, and sends the buyers' HTTP requests to them as a load balancer does. */
-import { readFileSync, writeFileSync } from 'node:fs';
+
 import { Agent } from 'node:http';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ConnectionPool, exchange, IDLE_MS_MAX } from '../../../src/railway/services/http/exchange.js';
-import { freePorts, mainOf } from '../node-processes.js';
+import { mainOf } from '../node-processes.js';
 import type { Stage } from '../orders/stage.js';
-import { ServerProcess } from '../server-process.js';
+import { RailwayProcesses } from '../railway-processes.js';
+import type { ServerProcess } from '../server-process.js';
 import type { Buyer, Crowd } from './crowd.js';
 
 export interface Call {
@@ -58,37 +59,19 @@ export class Gateways {
 
   /** The gateways keep their default limits. Each buyer gets an address of its own through `X-Forwarded-For`. */
   static async start({ nodes, options }: Stage, crowd: Crowd): Promise<Gateways> {
-    const config = join(options.directory, 'web.yaml');
-    writeFileSync(
-      config,
-      `${readFileSync(nodes.configPath, 'utf8')}\nweb: { trustedProxies: [127.0.0.1] }\n`,
+    const railway = new RailwayProcesses(options.directory, nodes, [mainOf()]);
+    const config = railway.configWith('web', { trustedProxies: ['127.0.0.1'] });
+    const gateways = await Promise.all(
+      ['gateway-1', 'gateway-2'].map((name) => {
+        nodes.railkv('cert', 'client', name, '--role', 'shop', '--dir', 'certs');
+        const cert = join(options.directory, 'certs', `${name}.crt`);
+        return railway.gateway(name, ['--config', config, '--only', 'shop', '--shop-cert', cert]);
+      }),
     );
-    const ports = (await freePorts(4)).map((port) => `127.0.0.1:${port}`);
-    const addresses = ports.slice(0, 2);
-    const processes = addresses.map((address, at) => {
-      const [name, http] = [`gateway-${at + 1}`, ports[at + 2]!];
-      nodes.railkv('cert', 'client', name, '--role', 'shop', '--dir', 'certs');
-      const cert = join(options.directory, 'certs', `${name}.crt`);
-      const args = [
-        'web',
-        '--config',
-        config,
-        '--only',
-        'shop',
-        '--shop',
-        address,
-        '--http',
-        http,
-        '--shop-cert',
-        cert,
-      ];
-      return new ServerProcess(
-        name,
-        [mainOf(), ...args],
-        nodes.logPath(name),
-        async () => (await fetch(`http://${http}/readyz`)).ok,
-      );
-    });
+    const [processes, addresses] = [
+      gateways.map(({ server }) => server),
+      gateways.map(({ client }) => client),
+    ];
     for (const each of processes) each.start();
     for (const each of processes) await each.untilReady();
     return new Gateways(processes, addresses, crowd);

@@ -2,7 +2,7 @@
  * `npm run demo -- downgrade --from TREE`: follows "Trying an upgrade and taking it back" in docs/upgrading.md. A selling cluster of the
  * previous release is upgraded with its level held, downgraded, upgraded and released. Exits 0 only if every sale is kept.
  */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { RailkvClient } from '../../../src/client/index.js';
@@ -13,6 +13,7 @@ import { readSeen } from '../orders/received.js';
 import { Sale } from '../orders/sale.js';
 import { Stage } from '../orders/stage.js';
 import type { SoldJourney } from '../orders/wishes.js';
+import { RailwayProcesses } from '../railway-processes.js';
 import { sdkOf } from '../sdk-of-build.js';
 import { ServerProcess } from '../server-process.js';
 import { checkBuyers } from './buyer-lists.js';
@@ -54,17 +55,12 @@ interface Sidecars {
 }
 
 async function sidecarsOf({ nodes, options }: Stage): Promise<Sidecars> {
-  const [shop = '', console = '', http = ''] = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
-  const config = join(options.directory, 'backup.yaml');
-  const section = 'backup: { to: backup, keyFrom: keys/backup.key }';
-  writeFileSync(config, `${readFileSync(nodes.configPath, 'utf8')}\n${section}\n`);
+  const railway = new RailwayProcesses(options.directory, nodes, [MAIN.old]);
+  const config = railway.configWith('backup', { to: 'backup', keyFrom: 'keys/backup.key' });
   nodes.railkv('cert', 'backup');
-  const gateway = new ServerProcess(
-    'gateway',
-    [MAIN.old, 'web', '--config', nodes.configPath, '--shop', shop, '--console', console, '--http', http],
-    nodes.logPath('gateway'),
-    async () => (await fetch(`http://${http}/readyz`)).ok,
-  );
+  const [consolePort] = await freePorts(1);
+  const flags = ['--config', nodes.configPath, '--console', `127.0.0.1:${consolePort}`];
+  const { server: gateway, client: shop } = await railway.gateway('gateway', flags);
   const log = nodes.logPath('backup');
   let starts = 0;
   const backup = new ServerProcess(
