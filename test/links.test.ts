@@ -1,17 +1,12 @@
 /** Checks that every relative link in the Markdown pages leads to a file, and to a heading if it names one. */
-import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { projectRoot } from './cluster/project-root.js';
 import { readPage, withoutCodeBlocks } from './markdown.js';
+import { projectFiles } from './project-files.js';
 
-const pages = execFileSync('git', ['ls-files', '-co', '--exclude-standard', '*.md'], {
-  cwd: projectRoot,
-  encoding: 'utf8',
-})
-  .split('\n')
-  .filter((path) => path !== '');
+const pages = projectFiles().filter((path) => path.endsWith('.md'));
 
 /** Returns the anchors that GitHub gives a page: one for each heading, numbered if it repeats, and the explicit ones. */
 function anchorsOf(page: string): Set<string> {

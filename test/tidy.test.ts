@@ -1,18 +1,12 @@
 /** Checks the conventions of the source tree that can be verified automatically. */
-import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { projectRoot } from './cluster/project-root.js';
+import { projectFiles } from './project-files.js';
 
-const tracked = execFileSync('git', ['ls-files', '-co', '--exclude-standard'], {
-  cwd: projectRoot,
-  encoding: 'utf8',
-})
-  .split('\n')
-  .filter((path) => path !== '' && !path.startsWith('src/proto/generated/'));
 const read = (path: string): string => readFileSync(join(projectRoot, path), 'utf8');
-const sources = tracked.filter((path) => /^(src|test|bench|examples)\/.*\.ts$/.test(path));
+const sources = projectFiles().filter((path) => /^(src|test|bench|examples)\/.*\.ts$/.test(path));
 
 type Edge = readonly [from: string, to: string];
 
