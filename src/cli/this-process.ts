@@ -4,6 +4,7 @@ import { connect } from '../client/index.js';
 import { versionAt } from '../ops/launch/package-root.js';
 import { EXIT, type ExitCode } from '../proto/exit-codes.js';
 import { garbledWord } from './arguments.js';
+import { exemptLoopbackFromProxy } from './loopback-proxy.js';
 import { runCli } from './program.js';
 import { processTerminal } from './terminal.js';
 
@@ -25,6 +26,7 @@ export async function runThisProcess(main: string): Promise<void> {
   });
   process.stderr.on('error', () => {}); // there is nowhere left to report this error
 
+  exemptLoopbackFromProxy(process);
   const words = process.argv.slice(2);
   const host = {
     terminal: processTerminal(),

@@ -11,6 +11,7 @@ import { LevelDisk, syncDirectory } from '../../store/level/level-disk.js';
 import { NodeStore } from '../../store/node-store.js';
 import { StoreError } from '../../store/store-error.js';
 import { holdsJoinedNode } from './joined-node.js';
+import { requireNodePlatform } from './platform.js';
 
 const MARKS = '.initialising';
 
@@ -40,6 +41,7 @@ export async function markInitialising(
   by: InitOperation,
   nodes: readonly string[],
 ): Promise<void> {
+  requireNodePlatform();
   const marks = await unfinishedIn(data);
   await writeMarks(data, [...marks, ...nodes.map((node) => [node, by] as const)]);
 }

@@ -15,6 +15,7 @@ import type { ClusterFile } from '../../../ops/local-cluster/cluster-file.js';
 import { createNodes } from '../../../ops/local-cluster/create-nodes.js';
 import { DEFAULT_CONFIG } from '../../../ops/local-cluster/data-directory.js';
 import { spawnServe } from '../../../ops/local-cluster/node-process.js';
+import { requireNodePlatform } from '../../../ops/local-cluster/platform.js';
 import { checkPortsFree, freePort, isFree } from '../../../ops/local-cluster/ports.js';
 import { Sidecars } from '../../../ops/local-cluster/sidecars.js';
 import { WebSidecar } from '../../../ops/local-cluster/web-sidecar.js';
@@ -92,6 +93,7 @@ export function addStart(parent: Command, cli: Cli): void {
     )
     .action((values: StartValues) =>
       cli.run(command, 'changes', async ({ terminal, colours, today, caller, host }) => {
+        requireNodePlatform();
         const template = join(packageRoot(host.main), DEFAULT_CONFIG);
         const given = clusterFileToStart(values, template, (text) => terminal.out(text));
         const file = values.secure === true ? secureCluster(given, terminal.now()) : given;

@@ -19,6 +19,7 @@ import { restoreUnfinished } from '../../local-cluster/create-nodes.js';
 import { unfinishedIn } from '../../local-cluster/init-marker.js';
 import { configOf, storeOf } from '../../local-cluster/joined-node.js';
 import { onParentGone, PARENT_PIPE_ENV } from '../../local-cluster/parent-pipe.js';
+import { requireNodePlatform } from '../../local-cluster/platform.js';
 import type { Launcher } from '../launcher.js';
 import { isWarmUpOn, withWarmUp } from '../warm-up/warm-up.js';
 import { joinsByFile, missingDirectoryError, readFileJoin } from './file-node.js';
@@ -31,6 +32,7 @@ export interface ServeValues extends JoinValues {
 }
 
 export async function serveNode(values: ServeValues, host: Launcher): Promise<ExitCode> {
+  requireNodePlatform();
   const check = values.data === undefined ? checkFile(values) : checkJoin(values);
   if (threadPoolProblem(host.terminal.env)) return await runAgain();
   return check.kind === 'file'

@@ -1,0 +1,90 @@
+/** Runs the command in the surroundings of other developers' machines: on Windows, which is imitated, and behind a proxy. */
+import { execFile } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { exemptLoopbackFromProxy } from '../src/cli/loopback-proxy.js';
+import { freePorts, mainOf } from './cluster/node-processes.js';
+import { projectRoot } from './cluster/project-root.js';
+import { lacksProgram } from './prerequisites.js';
+
+const run = promisify(execFile);
+
+/** Returns a folder with the file of one node that does not run, and the port of its metrics. */
+async function clusterFolder() {
+  const cwd = mkdtempSync(join(tmpdir(), 'railkv-portability-'));
+  const ports = await freePorts(3);
+  const [http, peer, client] = ports.map((port) => `127.0.0.1:${port}`);
+  const file = {
+    dataDirectory: 'data',
+    insecure: true,
+    cluster: { name: 'test', replicas: 1, ackQuorum: 1 },
+    nodes: [{ id: 'n1', zone: 'a', peer, client, http }],
+  };
+  writeFileSync(join(cwd, 'cluster.yaml'), JSON.stringify(file));
+  return { cwd, port: ports[0] };
+}
+
+describe('on Windows', () => {
+  // The native modules are loaded first, because they select their binaries by the platform.
+  const native = `for (const name of ['level', '@node-rs/crc32']) require(require.resolve(name, { paths: [${JSON.stringify(projectRoot)}] }));`;
+  async function onWindows(...args: string[]) {
+    const { cwd } = await clusterFolder();
+    writeFileSync(
+      join(cwd, 'windows.cjs'),
+      `${native} Object.defineProperty(process, 'platform', { value: 'win32' });`,
+    );
+    return await run(process.execPath, ['--require', './windows.cjs', ...args], { cwd });
+  }
+
+  it.each([
+    ['npm start', [join(projectRoot, 'scripts/check-platform.mjs')]],
+    ['start', [mainOf(), 'start']],
+    ['init', [mainOf(), 'init']],
+    ['serve', [mainOf(), 'serve', '--node', 'n1']],
+  ])('%s asks for WSL', async (_, args) => {
+    await expect(onWindows(...args)).rejects.toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('needs WSL'),
+    });
+  });
+
+  it('a client tries to reach its cluster', async () => {
+    await expect(onWindows(mainOf(), 'kv', 'get', 'a', '--timeout', '200ms')).rejects.toMatchObject({
+      stderr: expect.stringContaining('127.0.0.1'),
+    });
+  });
+});
+
+describe('with NODE_USE_ENV_PROXY', () => {
+  const node = process.env['HOSTS_NODE'] ?? process.execPath;
+
+  it.skipIf(lacksProgram(`'${node}' --use-env-proxy -e 0`))(
+    'the command reaches loopback directly',
+    async () => {
+      const { cwd, port } = await clusterFolder();
+      const server = createServer((_, response) => response.end('reached_directly 1\n')).listen(
+        port,
+        '127.0.0.1',
+      );
+      onTestFinished(() => void server.close());
+      await once(server, 'listening');
+      const env = { NODE_USE_ENV_PROXY: '1', HTTP_PROXY: `http://127.0.0.1:${(await freePorts(1))[0]}` };
+      await run(node, [mainOf(), 'doctor', '--bundle', 'bundle.json', '--timeout', '200ms'], { cwd, env });
+      expect(readFileSync(join(cwd, 'bundle.json'), 'utf8')).toContain('reached_directly');
+    },
+  );
+
+  it.each([
+    ['.example', '.example,localhost,127.0.0.1,[::1]'],
+    ['*', undefined],
+  ])('the exemption %s stays', (NO_PROXY, expected) => {
+    const env: NodeJS.ProcessEnv = { NODE_USE_ENV_PROXY: '1', NO_PROXY };
+    exemptLoopbackFromProxy({ env, execArgv: [] });
+    expect(env['no_proxy']).toBe(expected);
+  });
+});
