@@ -1,0 +1,112 @@
+/**
+ * Finds the metrics and the CLI's own error reasons in compiled code. A running cluster would not show them all, because many appear only
+ * after a fault or with a certain configuration. A released name whose definition takes a form that is unknown here is reported as removed.
+ */
+import ts from 'typescript';
+import type { ErrorRow } from '../../src/proto/errors.js';
+import { objectOf, type Surface } from './surface.js';
+
+function descendants(node: ts.Node, found: ts.Node[] = []): ts.Node[] {
+  found.push(node);
+  node.forEachChild((child) => void descendants(child, found));
+  return found;
+}
+
+const parse = (code: string): ts.Node[] =>
+  descendants(ts.createSourceFile('code.js', code, ts.ScriptTarget.Latest, true));
+
+/** The arguments of one call, by the names of their parameters. */
+type Bindings = ReadonlyMap<string, ts.Node | undefined>;
+
+/** Evaluates a string, the strings of an array, or the keys of an object. */
+function textsOf(node: ts.Node | undefined, bindings: Bindings): string[] {
+  if (node === undefined) return [];
+  if (ts.isStringLiteral(node)) return [node.text];
+  if (ts.isIdentifier(node) || ts.isShorthandPropertyAssignment(node))
+    return textsOf(bindings.get(node.getText()), new Map());
+  if (ts.isPropertyAssignment(node)) return textsOf(node.initializer, bindings);
+  if (ts.isArrayLiteralExpression(node)) return node.elements.flatMap((each) => textsOf(each, bindings));
+  if (ts.isObjectLiteralExpression(node))
+    return node.properties.flatMap((each) =>
+      ts.isSpreadAssignment(each) ? textsOf(each.expression, bindings) : each.name.getText(),
+    );
+  if (!ts.isTemplateExpression(node)) return [];
+  return [
+    node.head.text +
+      node.templateSpans
+        .map(({ expression, literal }) => textsOf(expression, bindings).join() + literal.text)
+        .join(''),
+  ];
+}
+
+/** Lists the calls of the named function around a definition, because a helper defines one metric for each call. */
+function callsAround(definition: ts.Node, file: readonly ts.Node[]): Bindings[] {
+  const helper = ts.findAncestor(
+    definition,
+    (each): each is ts.SignatureDeclaration =>
+      ts.isFunctionLike(each) && ts.getNameOfDeclaration(each) !== undefined,
+  );
+  const name = ts.getNameOfDeclaration(helper)?.getText();
+  const calls = file
+    .filter(ts.isCallExpression)
+    .filter(({ expression }) => expression.getText().replace('this.', '') === name);
+  if (helper === undefined || calls.length === 0) return [new Map()];
+  return calls.map(
+    (call) => new Map(helper.parameters.map((each, at) => [each.name.getText(), call.arguments[at]])),
+  );
+}
+
+export function metricSurface(sources: readonly string[]): Surface {
+  const surface: Surface = {};
+  const add = (
+    name = '',
+    type = name.endsWith('_total') ? 'counter' : 'gauge',
+    labels: string[] = [],
+  ): void => {
+    if (/^railkv_\w+$/.test(name))
+      surface[name] = objectOf(
+        labels.map((label) => [label, 'label', true]),
+        type,
+      );
+  };
+  for (const file of sources.filter((code) => code.includes('railkv_')).map(parse)) {
+    // A row of a table: [name, help, type].
+    for (const row of file.filter(ts.isArrayLiteralExpression)) {
+      const [name, help, type] = textsOf(row, new Map());
+      if (help?.includes(' ')) add(name, type);
+    }
+    // A metric whose text is written without prom-client.
+    for (const { name, initializer, parent } of file.filter(ts.isVariableDeclaration)) {
+      const [, type] = parent.parent.parent.getText().split(`# TYPE \${${name.getText()}} `);
+      if (type) add(textsOf(initializer, new Map())[0], /^\w*/.exec(type)?.[0]);
+    }
+    // The options of a prom-client metric, or the sample of a service.
+    for (const options of file.filter(ts.isObjectLiteralExpression)) {
+      const option = (key: string): ts.Node | undefined =>
+        options.properties.find(({ name }) => name?.getText() === key);
+      if (!option('help')) continue;
+      const type = ts.isNewExpression(options.parent)
+        ? options.parent.expression.getText().toLowerCase()
+        : undefined;
+      for (const call of callsAround(options, file))
+        add(textsOf(option('name'), call)[0], type, textsOf(option('labelNames') ?? option('labels'), call));
+    }
+  }
+  return surface;
+}
+
+const OWN_REASON = /(?:new (?:CommandFailed|UnreadableObject|\w+Error)\(|super\(|\breason(?::| =) )([^,;]*)/g;
+
+/** @param sources The code that raises the CLI's own reasons, which have neither a gRPC status nor a retry policy. */
+export function errorSurface(table: Readonly<Record<string, ErrorRow>>, sources: readonly string[]): Surface {
+  const own = [...sources.join('').matchAll(OWN_REASON)].flatMap(
+    ([, value]) => value?.match(/(?<=')[A-Z_]{4,}(?=')/g) ?? [],
+  );
+  return Object.fromEntries([
+    ...own.map((reason) => [reason, {}]),
+    ...Object.entries(table).map(([reason, { grpc, retry }]) => [
+      reason,
+      { members: { status: String(grpc), retry } },
+    ]),
+  ]);
+}
