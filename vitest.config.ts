@@ -29,6 +29,7 @@ const LONGEST = [
   'test/hosts/hosts.test.ts',
   'test/cluster/manual.test.ts',
   'test/web/shop.test.ts',
+  'src/cli/commands/deploy/deploy.test.ts',
   'test/cluster/demonstration-orders.test.ts',
   'test/cluster/operations/operations.test.ts',
   'test/web/three-nodes.test.ts',
@@ -48,11 +49,16 @@ const LONGEST = [
   'bench/overload.test.ts',
 ];
 
-/** The suites that start clusters of real processes or run the fault simulator. `npm run test:slow` runs them. */
+/** The suites that start clusters, run the fault simulator or sync thousands of files. `npm run test:slow` runs them. */
 const SLOW = [
   ...LONGEST,
-  'test/node/archive.test.ts',
-  'test/node/linked-payments.test.ts',
+  // These three stay fast, so that `npm test` elects a leader, sells a seat, pays for it, loses a node and adds one.
+  'test/node/!(three-nodes|orders|members).test.ts',
+  'src/cli/commands/deploy/install.test.ts',
+  'src/railway/web/search/view.test.ts',
+  'src/store/tickets/reference-model.test.ts',
+  'test/{campaign,compatibility}/*.test.ts',
+  'test/portability.test.ts',
   'test/cluster/*.test.ts',
   'test/security/**/*.test.ts',
   'test/web/**/*.test.ts',
