@@ -21,7 +21,14 @@ afterEach(async () => {
 
 it('is installed from a git address with its command, which starts a cluster in an empty folder and sells a ticket', async () => {
   writeFileSync(join(folder, 'package.json'), '{}');
-  const install = ['install', '--no-audit', '--no-fund', '--prefer-offline', `git+file://${projectRoot}`];
+  const install = [
+    'install',
+    '--no-audit',
+    '--no-fund',
+    '--prefer-offline',
+    '--allow-git=root',
+    `git+file://${projectRoot}`,
+  ];
   const installed = await watch('npm', install, { cwd: folder }).ended;
   expect(installed, installed.err).toMatchObject({ code: 0 });
 
