@@ -1,5 +1,6 @@
 /** The page about orders is drawn from what apply reads. After a change: npx vitest run src/store/tickets/orders/order-states.test.ts -u */
 import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { MONEY_WORDS, type MoneyState, NO_PRICE } from './money.js';
 import { TICKET_WORDS, type TicketStatus } from './order.js';
@@ -52,5 +53,5 @@ it('the page about orders says what apply does', async () => {
     /(<!-- (\w+) -->\n)[\s\S]*?(<!-- end -->)/g,
     (_, begin: string, name: string, end: string) => `${begin}${tables[name]}\n${end}`,
   );
-  await expect(page).toMatchFileSnapshot(PAGE.pathname);
+  await expect(page).toMatchFileSnapshot(fileURLToPath(PAGE));
 });
