@@ -95,7 +95,7 @@ function behind(view: ClusterView, nodeId: string): Problem[] {
       kind: 'node-behind',
       subject: nodeId,
       message: `${nodeId} has not caught up in ${plural(groups.length, 'group')}, so it cannot acknowledge their sales yet; one of them is group ${first.group} (${first.holds})`,
-      next: `${WAIT} until it has caught up; to check the progress: railkv group show ${first.group}; if there is none: railkv node show ${shellWord(nodeId)}`,
+      next: `${WAIT} until it has caught up; to check the progress: railkv group show ${first.group}; if there is none, the node may lack disk space for a snapshot: railkv node show ${shellWord(nodeId)}`,
     },
   ];
 }
