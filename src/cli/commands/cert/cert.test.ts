@@ -4,6 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { lacksProgram } from '../../../../test/prerequisites.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { principalOfNames } from '../../../proto/principal.js';
 import { FakeTerminal, type Ran, runWith } from '../../testing/fakes.js';
@@ -88,22 +89,29 @@ describe('railkv cert', () => {
     expect(ran.stderr).toContain(next);
   });
 
-  it('creates a caller certificate with its role, which openssl accepts only as a client certificate', async () => {
-    await run('client', 'alice', '--role', 'buyer', '--dir', dir);
-    expect(principalOfNames(cert('alice.crt').subjectAltName)).toMatchObject({
-      role: 'buyer',
-      caller: 'alice',
-    });
-    const verify = (purpose: string, file: string, ca: string): string =>
-      execFileSync('openssl', ['verify', '-x509_strict', '-purpose', purpose, '-CAfile', at(ca), at(file)], {
-        encoding: 'utf8',
-        stdio: ['ignore', 'pipe', 'pipe'],
+  it.skipIf(lacksProgram('openssl version'))(
+    'creates a caller certificate with its role, which openssl accepts only as a client certificate',
+    async () => {
+      await run('client', 'alice', '--role', 'buyer', '--dir', dir);
+      expect(principalOfNames(cert('alice.crt').subjectAltName)).toMatchObject({
+        role: 'buyer',
+        caller: 'alice',
       });
-    expect(verify('sslclient', 'alice.crt', 'client-ca.crt')).toContain('OK');
-    expect(verify('sslserver', 'n1.client.crt', 'client-ca.crt')).toContain('OK');
-    expect(() => verify('sslserver', 'alice.crt', 'client-ca.crt')).toThrow();
-    expect(() => verify('sslclient', 'alice.crt', 'peer-ca.crt')).toThrow();
-  });
+      const verify = (purpose: string, file: string, ca: string): string =>
+        execFileSync(
+          'openssl',
+          ['verify', '-x509_strict', '-purpose', purpose, '-CAfile', at(ca), at(file)],
+          {
+            encoding: 'utf8',
+            stdio: ['ignore', 'pipe', 'pipe'],
+          },
+        );
+      expect(verify('sslclient', 'alice.crt', 'client-ca.crt')).toContain('OK');
+      expect(verify('sslserver', 'n1.client.crt', 'client-ca.crt')).toContain('OK');
+      expect(() => verify('sslserver', 'alice.crt', 'client-ca.crt')).toThrow();
+      expect(() => verify('sslclient', 'alice.crt', 'peer-ca.crt')).toThrow();
+    },
+  );
 
   it('never lets a certificate outlive its CA', async () => {
     await run('client', 'long', '--role', 'reader', '--days', '9999', '--dir', dir);
