@@ -19,7 +19,7 @@ import { ALL_SCENARIOS } from './scenarios/all.js';
 import { type Scenario, Stage } from './stage.js';
 import { SteadySale } from './steady-sale.js';
 import { emptySummary, type Summary, summaryOf } from './summary.js';
-import { figuresOf, pausesOf } from './timeline.js';
+import { figuresOf, pausesOf, successShare } from './timeline.js';
 
 interface Flags {
   readonly scenario?: string;
@@ -73,6 +73,7 @@ const PEAK_MS = 5_000;
 const say = (text: string): void => {
   process.stdout.write(`${text}\n`);
 };
+const percent = (share: number): string => `${(share * 100).toFixed(1)} %`;
 const load = (): string =>
   loadavg()
     .map((value) => value.toFixed(1))
@@ -151,15 +152,22 @@ class Run {
     const settled = Object.entries(sale.settled).map(([outcome, count]) => `${count} ${outcome}`);
     if (settled.length > 0) say(`purchases that ended unknown, settled afterwards: ${settled.join(', ')}`);
     const failed = failedCommands(samples.filter(({ dueMs }) => dueMs >= whole.fromMs && dueMs < whole.toMs));
-    const { mayFail, overloadPauseMsMax } = this.scenario;
-    if (overloadPauseMsMax !== undefined) {
+    const { mayFail, overload } = this.scenario;
+    if (overload !== undefined) {
       const others = failed.filter(({ outcome }) => outcome !== 'SERVER_BUSY').length;
       const pauseMs = Math.max(...pausesOf(samples, whole).map(({ lengthMs }) => lengthMs));
       stage.check(`no purchase failed except with SERVER_BUSY (${others} did)`, others === 0);
       stage.check(
-        `no line paused for more than ${overloadPauseMsMax} ms (the longest pause was ${pauseMs} ms)`,
-        pauseMs <= overloadPauseMsMax,
+        `no line paused for more than ${overload.pauseMsMax} ms (the longest pause was ${pauseMs} ms)`,
+        pauseMs <= overload.pauseMsMax,
       );
+      for (const phase of phases) {
+        const share = successShare(samples, phase);
+        stage.check(
+          `at least ${percent(overload.successShareMin)} of the purchases succeeded in "${phase.name}" (${percent(share)} did)`,
+          share >= overload.successShareMin,
+        );
+      }
     } else if (!mayFail)
       stage.check(`no purchase failed after the SDK's retries (${failed.length} did)`, failed.length === 0);
     if (values.seconds !== undefined) writeFileSync(values.seconds, `${secondLines(samples, whole)}\n`);

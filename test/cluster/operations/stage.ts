@@ -91,7 +91,12 @@ export interface Scenario {
   readonly limits?: string;
   /** Whether the scenario allows purchases to fail after all retries. */
   readonly mayFail: boolean;
-  /** Set if the scenario may exceed the machine's capacity. SERVER_BUSY is then allowed, but no longer pause of a line than this. */
-  readonly overloadPauseMsMax?: number;
+  /** Set if the scenario may exceed the machine's capacity. SERVER_BUSY is then allowed, within these limits. */
+  readonly overload?: {
+    /** The longest allowed pause of a line. */
+    readonly pauseMsMax: number;
+    /** The share of purchases that must succeed in each phase, so that a quiet phase cannot make up for a bad one. */
+    readonly successShareMin: number;
+  };
   play(stage: Stage): Promise<void>;
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Sample } from './samples.js';
-import { figuresOf, longestPause, pausesOf, secondsOf } from './timeline.js';
+import { figuresOf, longestPause, pausesOf, secondsOf, successShare } from './timeline.js';
 
 const sample = (dueMs: number, endMs: number, over: Partial<Sample> = {}): Sample => ({
   dueMs,
@@ -19,6 +19,17 @@ describe('a timeline of a steady sale', () => {
     expect(first).toMatchObject({ due: 3, answeredPerSecond: 1, slowestMs: 1_000 });
     expect(first!.saidNo).toEqual(new Map([['SOLD_OUT', 1]]));
     expect(second).toMatchObject({ due: 0, answeredPerSecond: 2 });
+  });
+
+  it('computes the share of successes from the purchases of a span alone', () => {
+    const samples = [
+      ...['ok', 'SERVER_BUSY', 'UNKNOWN', 'SOLD_OUT'].map((outcome) => sample(0, 1, { outcome })),
+      sample(0, 1, { kind: 'hold', outcome: 'SERVER_BUSY' }),
+      sample(0, 1, { kind: 'query' }),
+      sample(1_000, 1_001),
+    ];
+    const seconds = secondsOf({ fromMs: 0, toMs: 3_000 });
+    expect(seconds.map((span) => successShare(samples, span))).toEqual([0.4, 1, 0]);
   });
 
   it('separates failed and unknown requests from legitimate refusals', () => {

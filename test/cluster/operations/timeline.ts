@@ -92,6 +92,17 @@ export function figuresOf(samples: readonly Sample[], span: Span): Figures {
   };
 }
 
+/**
+ * Returns the share of the purchases and holds due in a span that succeeded, or 0 if there were none. A business refusal counts as a
+ * success, because the share would otherwise fall as the trains sell out.
+ */
+export function successShare(samples: readonly Sample[], { fromMs, toMs }: Omit<Span, 'name'>): number {
+  const due = samples.filter(
+    ({ kind, dueMs }) => (kind === 'buy' || kind === 'hold') && dueMs >= fromMs && dueMs < toMs,
+  );
+  return due.filter(answered).length / Math.max(1, due.length);
+}
+
 /** Divides a span into spans of one second. The last one may be shorter. */
 export function secondsOf({ fromMs, toMs }: Omit<Span, 'name'>): Span[] {
   const spans: Span[] = [];

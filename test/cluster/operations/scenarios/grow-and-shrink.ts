@@ -3,6 +3,11 @@ import type { Scenario, Stage } from '../stage.js';
 
 const WITHIN_MS = 300_000;
 const ROUTES_LAG_MS = 5_000;
+/**
+ * The sale runs at half of one node's peak. If each of five replicas cost as much as that node, the machine would still carry a fifth
+ * of the peak, which is two fifths of the sale. The additional replicas therefore cannot explain a lower share.
+ */
+const SUCCESS_SHARE_MIN = 0.4;
 
 async function joinAll(stage: Stage, ...ids: string[]): Promise<void> {
   const { processes } = stage.cluster;
@@ -75,7 +80,7 @@ export const growAndShrink: Scenario = {
   nodes: 1,
   zones: 1,
   mayFail: false,
-  overloadPauseMsMax: 5_000,
+  overload: { pauseMsMax: 5_000, successShareMin: SUCCESS_SHARE_MIN },
   async play(stage) {
     const { cluster } = stage;
     await stage.quiet('before');
