@@ -2,7 +2,7 @@
  * Tests that a group's leader can be moved, be removed or die during a membership change in a sale. Another replica must take
  * over, and nothing may be lost.
  */
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { askChange, changeGroup, move } from '../sim/change-group.js';
 import type { Cluster, ClusterOptions, SimNode } from '../sim/cluster.js';
 import { ask } from '../sim/operators.js';
@@ -127,4 +127,26 @@ describe('a leader', () => {
     expect((await cluster.waitForLeader(group)).id).toBe(nodeId);
     await sale.expectBooks();
   });
+});
+
+it('a change ends with its term, even if its node leads again before the next tick', async () => {
+  const sale = await selling();
+  const { group } = sale;
+  const leader = await cluster.waitForLeader(group);
+  const other = cluster.nodes.find((node) => node !== leader)!;
+  const { changes } = leader.running.core;
+  const replica = leader.replica(group)!;
+  changes.ask(replica, { kind: 'transferLeader', node: other.id }, { by: 'person' });
+  const advance = vi.spyOn(changes, 'advance').mockReturnValue();
+  for (const [from, to] of [
+    [leader, other],
+    [other, leader],
+  ] as const) {
+    from.replica(group)!.transferLeader(to.replica(group)!.id);
+    await cluster.until(() => to.replica(group)!.isCurrentLeader, `${to.id} leads`);
+  }
+  advance.mockRestore();
+  expect(changes.hasUnrecorded(group)).toBe(true);
+  changes.tick();
+  expect(changes.hasUnrecorded(group)).toBe(false);
 });

@@ -4,6 +4,7 @@
  */
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Following, FollowOptions, OwedOrder, RailkvClient } from '../../src/client/index.js';
+import { pb } from '../../src/proto/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import { changeGroup, move } from '../sim/change-group.js';
 import type { Cluster, ClusterOptions } from '../sim/cluster.js';
@@ -162,6 +163,29 @@ describe('a pending outbox task', () => {
     sold.push(...(await buy(1)));
     await allTold();
     expect(teller.told).toHaveLength(11);
+  });
+
+  it('waits for the ack quorum even if its leader has restarted from a checkpoint', async () => {
+    await toldSales({ ackQuorum: 3 });
+    const leader = await cluster.waitForLeader(group);
+    const absent = cluster.nodes.find((node) => node !== leader)!;
+    absent.kill();
+    const command = pb.Command.encode(purchase(cluster.time.nowMs, 'r', { run: runOf('G1') })).finish();
+    const caller = { id: 'alice', role: 'operator' } as const;
+    void leader.services.tickets.execute(caller, { routed: { group }, command }, Number.POSITIVE_INFINITY);
+    await cluster.until(() => owedNow() === 1, 'a majority has committed the purchase');
+    await cluster.run(1_000);
+    for (const node of cluster.live()) {
+      await cluster.finish(node.stop());
+      await cluster.finish(node.start());
+    }
+    await cluster.waitForLeader(group);
+    const teller = await Teller.start('t1');
+    await cluster.run(10_000);
+    expect(teller.told).toEqual([]);
+    await cluster.finish(absent.start());
+    await allTold();
+    expect(teller.told).toHaveLength(1);
   });
 
   it('goes with its run through a split, a move to another node and a snapshot', async () => {

@@ -150,6 +150,20 @@ describe('a split', () => {
     expect(await cluster.finish(watching)).toEqual([[TRAINS.length], [TRAINS.length]]);
   });
 
+  it('is included in the position of a read while a replica is writing it to its disk', async () => {
+    const made = await onSale();
+    cluster = made.cluster;
+    const node = await cluster.waitForLeader(made.group);
+    const replica = node.replica(made.group)!;
+    node.store.weather = { syncMsMin: 100, syncMsMax: 200, readMsMax: 0 };
+    const ordered = vi.spyOn(node.running.core.splits, 'ordered');
+    await askChange(cluster, made.group, { splitGroup: { key: at('G5') } });
+    await cluster.until(() => replica.machine.splitOrdered !== undefined, 'the split entry has taken effect');
+    const [, , { index }] = ordered.mock.calls[0]!;
+    const { asOf } = await cluster.readRun(node, { routed: { group: made.group }, run: runOf('G1') });
+    expect([replica.applied.index, asOf?.position?.index]).toEqual([index - 1, index]);
+  });
+
   it('is idempotent: it does nothing if a group already begins at the key', async () => {
     const { group, crowd, client } = await selling(1);
     const child = await split(group, at('G5'));

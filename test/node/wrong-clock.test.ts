@@ -5,10 +5,11 @@ import { ERRORS, type RailkvError } from '../../src/proto/errors.js';
 import { pb } from '../../src/proto/index.js';
 import { KEYS, type Rpc, SALES_CALLS } from '../../src/proto/services.js';
 import { PLAIN_GROUP } from '../../src/shard/descriptor.js';
+import { askChange, changeGroup } from '../sim/change-group.js';
 import type { Cluster } from '../sim/cluster.js';
 import { purchase } from '../sim/sample-commands.js';
 import type { SimNode } from '../sim/sim-node.js';
-import { connect, onSale, runOf } from '../sim/split-world.js';
+import { at, connect, onSale, runOf } from '../sim/split-world.js';
 
 const HOUR = 3_600_000;
 const OPERATOR = { id: 'app', role: 'operator' } as const;
@@ -139,6 +140,17 @@ it('a leader says CLOCK_SUSPECT if its only peer disagrees, because no node can 
   await cluster.run(5_000);
   node.clock.offsetMs += HOUR;
   expect(await failureOfPurchase(node)).toBe('CLOCK_SUSPECT');
+});
+
+it('a leader whose clock is ahead does not pass its time to the child of a split', async () => {
+  await start();
+  const node = await cluster.waitForLeader(group);
+  const split = { splitGroup: { key: at('G5') } };
+  await askChange(cluster, group, split);
+  node.clock.offsetMs += HOUR;
+  const child = (await changeGroup(cluster, group, split)).child?.group ?? 0;
+  const leader = await cluster.waitForLeader(child);
+  expect(leader.replica(child)?.machine.timeMs).toBeLessThanOrEqual(trueMs(leader));
 });
 
 it('after all clocks are corrected, a typed call gets advice that it can follow', async () => {

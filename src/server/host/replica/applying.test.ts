@@ -6,8 +6,14 @@ import { BACKLOG_MS_MIN, BacklogTime } from './backlog-time.js';
 import { InFlight } from './in-flight.js';
 import type { ReplicaHost } from './replica-host.js';
 
-it('a follower applies its backlog in short turns up to the last entry', () => {
-  const commit = DEFERRED_MAX.entries + 5;
+interface Follower {
+  readonly applier: Applier<never>;
+  readonly take: (index: number) => void;
+  readonly runTurn: () => void;
+}
+
+/** A follower that has applied nothing up to `commit`, and whose entries each take a whole turn. */
+function follower(commit: number): Follower {
   let nowMs = 0;
   const clock = { monotonicMs: () => nowMs };
   const backlogTime = new BacklogTime(clock);
@@ -31,12 +37,33 @@ it('a follower applies its backlog in short turns up to the last entry', () => {
     host as unknown as ReplicaHost,
     replica.applied,
   );
-  for (let index = 1; index <= commit; index += 1)
-    applier.take([{ index, term: 1, type: 'normal', data: new Uint8Array(0) }]);
+  return {
+    applier,
+    take: (index) => applier.take([{ index, term: 1, type: 'normal', data: new Uint8Array(0) }]),
+    runTurn() {
+      backlogTime.nextTurn();
+      applier.run();
+      replica.applied = applier.applied;
+    },
+  };
+}
+
+it('a follower applies its backlog in short turns up to the last entry', () => {
+  const commit = DEFERRED_MAX.entries + 5;
+  const { applier, take, runTurn } = follower(commit);
+  for (let index = 1; index <= commit; index += 1) take(index);
   for (let turn = 1; turn <= commit; turn += 1) {
-    backlogTime.nextTurn();
-    applier.run();
-    replica.applied = applier.applied;
-    expect(replica.applied.index).toBe(turn);
+    runTurn();
+    expect(applier.applied.index).toBe(turn);
   }
+});
+
+it('a follower defers no entries between the reads of its backlog from disk', () => {
+  const { applier, take, runTurn } = follower(DEFERRED_MAX.entries + 2);
+  const isDueAfterRead = (index: number): boolean => {
+    take(index);
+    runTurn();
+    return applier.turn.isDue;
+  };
+  expect([1, 2, 3].map(isDueAfterRead)).toEqual([true, true, false]);
 });

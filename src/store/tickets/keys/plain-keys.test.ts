@@ -145,3 +145,14 @@ describe('event rows', () => {
     expect(events()).toBe(0);
   });
 });
+
+it('the cache evicts no bucket that the store has released at the end of a split', () => {
+  const replica = new Replica();
+  send(replica, LEDGER_ENTRY_FORMAT, [put('key', 'value')]);
+  replica.checkpoint();
+  const buckets = Array.from({ length: PLAIN_BUCKETS }, (_, number) => plainBucketOf(number));
+  const loaded = buckets.filter((bucket) => replica.store.isLoaded(bucket));
+  expect(loaded).not.toEqual([]);
+  for (const bucket of loaded) replica.store.forget(bucket);
+  expect(() => replica.cache.trim(0)).not.toThrow();
+});
