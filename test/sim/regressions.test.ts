@@ -1,14 +1,19 @@
+/** Runs the seeds that fail if the fix of their bug is undone. Each of these bugs also has a directed test, which regressions.md names. */
 import { expect, it } from 'vitest';
-import { REGRESSION_SEEDS } from './regression-seeds.js';
+import type { PlanOptions } from './plan.js';
 import { ALONE, complaint } from './seed-tests.js';
 import { simulate } from './simulation.js';
 
-for (const { seed, found, ...given } of REGRESSION_SEEDS) {
-  // Each bug has a unit test too. CI runs the seeds of product bugs that name their kinds of faults, because the other seeds may draw
-  // different kinds after a change of the simulator.
-  const isInCi = given.kinds !== undefined && !/^in (a checker|a workload|the simulator):/.test(found);
-  it(`passes regression seed ${seed}: ${found}`, { tags: isInCi ? [] : ['campaign'] }, async () => {
-    const options = { ...ALONE, ...given };
-    expect(complaint(await simulate(seed, options), options)).toBeUndefined();
-  });
-}
+const SEEDS: readonly (readonly [seed: number, promise: string, options: PlanOptions])[] = [
+  [
+    82,
+    'no retry runs twice when all clocks jump ahead and then behind',
+    { kinds: ['clocksJump'], durationMs: 10_000 },
+  ],
+  [2000961, 'group 0 shrinks from two replicas', {}],
+];
+
+it.each(SEEDS)('in seed %i, %s', async (seed, _promise, given) => {
+  const options = { ...ALONE, ...given };
+  expect(complaint(await simulate(seed, options), options)).toBeUndefined();
+});
