@@ -164,6 +164,20 @@ describe('the limit of a node', () => {
     expect(limit.inFlight).toBe(800);
   });
 
+  it.each(['query', 'poll'] as const)(
+    'keeps capacity for a light caller while it falls in a flood of %s',
+    (work) => {
+      let nowMs = 0;
+      const limit = new NodeLimit(100, 32_000, 150, () => nowMs);
+      limit.began('flood', limit.capacity(work, 'flood'));
+      limit.refused(work);
+      nowMs = 400;
+      expect(limit.capacity('query', 'light')).toBeGreaterThan(10);
+      expect(limit.capacity(work, 'flood')).toBe(0);
+      expect(limit.current).toBeLessThan(2_500);
+    },
+  );
+
   it('is shared evenly among callers that all want more', () => {
     const { part } = run(100, { a: 500, b: 100, c: 100, d: 50 });
     for (const got of [500 * part('a'), 100 * part('b'), 100 * part('c'), 50 * part('d')])

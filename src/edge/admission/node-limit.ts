@@ -24,6 +24,8 @@ export const READ_SHARES: Readonly<Partial<Record<Work, number>>> = {
   wait: QUERY_SHARE,
   bulk: QUERY_SHARE,
 };
+/** The limit falls only until the requests in flight fill this part. It is below QUERY_SHARE, so that a light caller's queries still fit. */
+const DRAINING_SHARE = 0.78;
 /** While no request is being rejected, the limit is at least this fraction of the maximum. */
 const BURST_SHARE = 1 / 8;
 /** How often the limit is recomputed. The interval must span several log entries, because one entry can complete a thousand calls. */
@@ -127,7 +129,7 @@ export class NodeLimit {
     // While only reads are refused, the limit falls as they drain, because those of a burst would otherwise leave no capacity for sales.
     const draining =
       this.#hasRefused && !this.#hasRefusedSale
-        ? Math.min(this.#limit, Math.ceil(this.#running / QUERY_SHARE))
+        ? Math.min(this.#limit, Math.ceil(this.#running / DRAINING_SHARE))
         : 0;
     this.#hasRefusedSale = false;
     const floor = Math.min(this.#hasRefused ? this.#min : this.#burst, this.#sales?.current ?? Infinity);
