@@ -28,6 +28,8 @@ interface Scene {
   readonly stopped?: readonly string[];
   /** Nodes that run, but that the caller cannot reach. */
   readonly hidden?: readonly string[];
+  /** The node whose log of the line ends before those of its peers begin. */
+  readonly behind?: string;
   readonly services?: Readonly<Record<string, object>>;
   /** Service processes whose streams to the nodes have broken. */
   readonly disconnected?: Readonly<Record<string, object | undefined>>;
@@ -60,7 +62,8 @@ function clusterOf(scene: Scene) {
         clockAgrees: [],
       },
     };
-    const groups = [sampleGroup(0, replica, 1), sampleGroup(2, replica, 1, { range, ...refusal })];
+    const log = scene.behind !== undefined && scene.behind !== id && { firstIndex: 42, lastIndex: 90 };
+    const groups = [sampleGroup(0, replica, 1), sampleGroup(2, replica, 1, { range, ...refusal, ...log })];
     return Promise.resolve(
       sampleNode(id, groups, { peers, disconnectedServices: Object.keys(disconnected), ...disk }),
     );
@@ -157,6 +160,12 @@ describe('status on a network with faults', () => {
     expect(found).toEqual(['node-silent n1']);
     expect(stdout).toContain('although n2, n3 receive its heartbeats');
     expect(json.availability).toMatchObject({ canBuy: 'yes' });
+  });
+
+  it('finds a voter that needs a snapshot although the caller cannot reach its leader', async () => {
+    const { found, json } = await statusIn({ hidden: ['n1'], behind: 'n3' });
+    expect(found).toEqual(['node-silent n1', 'node-behind n3']);
+    expect(json.availability).toMatchObject({ canBuy: 'yes', singlePointsOfFailure: ['n1', 'n2'] });
   });
 
   it('says that nothing sells if the last two nodes are partitioned', async () => {

@@ -2,7 +2,7 @@
 import { PLACEMENT_GROUP } from '../proto/keys.js';
 import { type ClusterFacts, type GroupFacts, sellsNow, sellsWithout } from '../proto/selling-quorum.js';
 import { plural } from '../text/format.js';
-import { conditionOf, type GroupView } from './cluster-view.js';
+import { conditionOf, type GroupView, laggingOf } from './cluster-view.js';
 import { lacksSpace } from './disk-space.js';
 import { Network } from './network.js';
 import type { Problem } from './problem.js';
@@ -147,7 +147,7 @@ function groupFacts(group: GroupView, network: Network): GroupFacts {
     ackQuorum,
     leader: leaderNodeOf(group, network),
     halted: group.replicas.filter((replica) => !working.includes(replica)).map(({ nodeId }) => nodeId),
-    lagging: group.leader?.status.lagging ?? [],
+    lagging: laggingOf(group),
   };
 }
 

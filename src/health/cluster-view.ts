@@ -165,6 +165,20 @@ function membersOf(replicas: readonly ReplicaView[]): string[] {
 export const lagOf = ({ leader }: GroupView, { status }: ReplicaView): number =>
   Math.max(0, (leader?.status.commit ?? 0) - status.applied);
 
+/**
+ * Returns the nodes of the voters that must catch up before they can acknowledge a sale. The leader states them. If it did not respond,
+ * they are the voters that lack entries which another replica has already compacted.
+ */
+export function laggingOf({ leader, replicas }: GroupView): readonly string[] {
+  if (leader !== undefined) return leader.status.lagging ?? [];
+  const compacted = Math.max(...replicas.map(({ status }) => status.firstIndex - 1));
+  return replicas
+    .filter(
+      ({ status: { role, lastIndex } }) => role !== 'learner' && role !== 'damaged' && lastIndex < compacted,
+    )
+    .map(({ nodeId }) => nodeId);
+}
+
 /** The JSON form of a replica in `status` and `group show`. */
 export const replicaJson = ({ nodeId, status }: ReplicaView) => ({
   nodeId,

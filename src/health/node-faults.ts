@@ -2,7 +2,7 @@
 import type { NodeFault, StatedCondition } from '../client/index.js';
 import { plural } from '../text/format.js';
 import { shellWord } from '../text/shell-word.js';
-import { type ClusterView, conditionOf, type NodeView } from './cluster-view.js';
+import { type ClusterView, conditionOf, laggingOf, type NodeView } from './cluster-view.js';
 import type { Problem } from './problem.js';
 
 /**
@@ -87,7 +87,7 @@ function skewedClock({ node, status }: NodeView): Problem[] {
 
 /** A node that cannot store entries falls behind too, but that fault is reported itself. */
 function behind(view: ClusterView, nodeId: string): Problem[] {
-  const groups = view.groups.filter(({ leader }) => leader?.status.lagging?.includes(nodeId));
+  const groups = view.groups.filter((group) => laggingOf(group).includes(nodeId));
   const [first] = groups;
   if (first === undefined || conditionOf(view, nodeId)?.canAcknowledge === false) return [];
   return [
