@@ -58,7 +58,10 @@ interface Write<Value> {
 /** A request as it concerns one group. */
 interface Entry extends Omit<Write<never>, 'values'> {
   readonly request: Request;
-  /** False also if the request began before the upgrade that records requests, and was acknowledged after the group was split off. */
+  /**
+   * False also if the request began before the upgrade that records requests, and was then superseded, or acknowledged after the group
+   * was split off. Its learner may be older than the upgrade, which keeps such a learner.
+   */
   readonly isRecorded: boolean;
 }
 
@@ -185,7 +188,8 @@ export class RequestRecord implements Checker {
       const splitMs = untilMs.get(request.group ?? group);
       if (splitMs === undefined || beganMs > splitMs) return [];
       const supersededMs = this.#supersededMs(request, [...untilMs.keys()]);
-      const isRecorded = acknowledged && (!request.predatesRecords || endedMs <= splitMs);
+      const isRecorded =
+        acknowledged && (!request.predatesRecords || (endedMs <= splitMs && supersededMs === undefined));
       const certain =
         acknowledged && supersededMs === undefined && Math.max(endedMs, carriedOutMs) <= splitMs;
       return [{ request, isRecorded, certain, beganMs, endedMs: Math.max(endedMs, supersededMs ?? 0) }];
