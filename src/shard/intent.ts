@@ -25,8 +25,8 @@ export interface WantedState {
   /** The nodes whose replica must stay a learner, sorted. */
   readonly learners: readonly string[];
   /**
-   * Whether the placement driver may lower the ack quorum to `ackQuorum`. Only a command for all groups allows that, because an
-   * outdated intent, as after a recovery of group 0, must not weaken a group.
+   * Whether the placement driver may lower the ack quorum to `ackQuorum`. Only a command for all groups, or a request that cancels a
+   * pending raise, allows that, because an outdated intent, as after a recovery of group 0, must not weaken a group.
    */
   readonly mayLower: boolean;
 }

@@ -1,5 +1,5 @@
 /** An administrator's requests for one group: they are recorded, survive failures, and are carried out or visibly superseded. */
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { trainKey } from '../../src/proto/keys.js';
 import { PINNED_MS } from '../../src/shard/intent.js';
 import { Administered } from './administered.js';
@@ -66,6 +66,22 @@ describe('a recorded request', () => {
     });
     expect(await admin.change({ kind: 'addReplica', node: other })).toMatchObject({ done: true });
     expect(await admin.change({ kind: 'setAckQuorum', ackQuorum: 2 })).toMatchObject({ done: true });
+  });
+
+  it('keeps its ack quorum although the order to raise it is already on its way', async () => {
+    const admin = await start(3);
+    const { cluster, client } = admin;
+    const { orders } = cluster.node(admin.leader()).running.core;
+    const delayed = vi.spyOn(orders, 'take').mockImplementation(() => {});
+    const raise = () => delayed.mock.calls.flat(2).find(({ group }) => group === admin.group);
+    await cluster.finish(client.operations.setReplication({ replicas: 3, ackQuorum: 3, all: true }));
+    await cluster.until(() => raise() !== undefined, 'the raise is ordered');
+    const order = raise()!;
+    await admin.change({ kind: 'setAckQuorum', ackQuorum: 2 });
+    delayed.mockRestore();
+    orders.take([order]);
+    await cluster.run(20_000);
+    expect(admin.meta()?.configuration.ackQuorum).toBe(2);
   });
 
   it('cannot take back, by being cancelled, the same numbers that were set for all groups', async () => {

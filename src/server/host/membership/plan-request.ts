@@ -51,11 +51,13 @@ export function planRequest(picture: LeaderView, change: RequestedChange, base: 
       'INVALID_REQUEST',
       `a group can have at most ${REPLICAS_MAX} voters, not ${voters}`,
     );
+  // Such a request has no step for its ack quorum, so the placement driver must undo a raise that it has already ordered.
+  const cancelsRaise = asked === now.ackQuorum && asked < before.ackQuorum;
   const wanted: WantedState = {
     voters,
     ackQuorum: Math.min(voters, asked || before.ackQuorum),
     learners: wantedLearners(before.learners, change),
-    mayLower: before.mayLower && asked === 0,
+    mayLower: asked === 0 ? before.mayLower : cancelsRaise,
   };
   const steps = stepsOf(picture, change, asked === now.ackQuorum ? 0 : asked, base.preferred);
   const resizes = voters !== before.voters;
