@@ -56,7 +56,7 @@ const values = developmentCommand('demo')
   .option('--buyers <n>', 'of the other trains', whole, 2400)
   .option(
     '--seconds <s>',
-    'over which they arrive (default: 20, and 40 with more than three nodes or two killed leaders)',
+    'over which they arrive (default: 20; 40 with more than three nodes or two killed leaders; 60 for change-quorum)',
     positive,
   )
   .option('--kills <n>', 'leaders killed one after another, at most 2', count, 2)
@@ -147,13 +147,14 @@ class Demo {
 
   startBuyers(): void {
     const killsTwice = values.scenario === 'kill-leaders' && values.kills > 1;
+    const seconds = values.scenario === 'change-quorum' ? 60 : nodeCount > 3 || killsTwice ? 40 : 20;
     this.buyers = new BuyerProcesses(
       {
         seeds: this.cluster.seeds,
         size: this.size,
         startMs: this.startMs,
-        // On a machine with few cores a move, or the restart of a node, takes ten seconds or more of the sale.
-        arriveOverMs: (values.seconds ?? (nodeCount > 3 || killsTwice ? 40 : 20)) * 1000,
+        // On a machine with few cores a command, a move, or the restart of a node, takes ten seconds or more of the sale.
+        arriveOverMs: (values.seconds ?? seconds) * 1000,
         patienceMs: 60_000,
       },
       this.directory,
