@@ -12,7 +12,8 @@ import type { Case, Trial } from './trial.js';
 const LINE = 'bulk';
 const ORDERS = 100_000;
 const TRAINS = 11;
-const BUYERS = 500;
+/** A node whose sales are late admits only 256 from one caller, so more buyers would get SERVER_BUSY on a slow machine. */
+const BUYERS = 200;
 const ONE_WAY_MS = 40;
 const PEER_PORT = 7101;
 const CATCH_UP_MS = 60_000;
