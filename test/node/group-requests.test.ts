@@ -68,7 +68,7 @@ describe('a recorded request', () => {
     expect(await admin.change({ kind: 'setAckQuorum', ackQuorum: 2 })).toMatchObject({ done: true });
   });
 
-  it('keeps its ack quorum although the order to raise it is already on its way', async () => {
+  it.each([1, 2])('keeps its ack quorum against a late order to raise it (sent: %i)', async (times) => {
     const admin = await start(3);
     const { cluster, client } = admin;
     const { orders } = cluster.node(admin.leader()).running.core;
@@ -77,7 +77,7 @@ describe('a recorded request', () => {
     await cluster.finish(client.operations.setReplication({ replicas: 3, ackQuorum: 3, all: true }));
     await cluster.until(() => raise() !== undefined, 'the raise is ordered');
     const order = raise()!;
-    await admin.change({ kind: 'setAckQuorum', ackQuorum: 2 });
+    for (let sent = 0; sent < times; sent += 1) await admin.change({ kind: 'setAckQuorum', ackQuorum: 2 });
     delayed.mockRestore();
     orders.take([order]);
     await cluster.run(20_000);
