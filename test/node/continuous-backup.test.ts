@@ -192,6 +192,33 @@ it('ends one of two processes that write the same backup', async () => {
   second.stop();
 });
 
+it.each([
+  { loser: 'deletes a segment that it has written in place of a lost one', isLost: true },
+  { loser: 'keeps a segment that its successor has continued', isLost: false },
+])('the process that is refused $loser', async ({ isLost }) => {
+  const slow = new MemoryTarget(target.objects);
+  let [path, release] = ['', () => {}];
+  slow.onChange = async (name, when) => {
+    if (path !== '' || when !== (isLost ? 'before' : 'after')) return;
+    path = name;
+    await new Promise<void>((resolve) => {
+      release = resolve;
+    });
+  };
+  running.stop();
+  const second = start(store.through(slow));
+  await buy('one');
+  running = start();
+  await buy('two');
+  await buy('three');
+  if (isLost) target.objects.delete(path);
+  release();
+  await buy('four');
+  expect(await second.ended).toMatchObject({ reason: 'ALREADY_EXISTS' });
+  expect(path).toContain('/log/');
+  expect(target.objects.has(path)).toBe(!isLost);
+});
+
 it('neither restores nor continues with a wrong key', async () => {
   const other = seededStore(target, 'tickets', sim.cluster.random, newBackupKey());
   await expect(choose({}, other)).rejects.toMatchObject({ reason: 'BACKUP_KEY_WRONG' });

@@ -1,4 +1,5 @@
 /** The objects at a simulated backup target, with the simulator's own record of which points they can restore. */
+import { createHash } from 'node:crypto';
 import { inflateRawSync } from 'node:zlib';
 import { type Base, pieceName } from '../../../src/ops/backup/continuous/bases.js';
 import { decrypt, parseKeys } from '../../../src/ops/backup/continuous/encryption.js';
@@ -16,6 +17,7 @@ export class Storage {
   readonly #damaged = new Set<string>();
   readonly #bases = new Map<string, Base>();
   readonly #headers = new Map<string, SegmentHeader>();
+  readonly #hashes = new Map<string, string>();
 
   constructor(private readonly random: SeededRandom) {}
 
@@ -23,6 +25,7 @@ export class Storage {
     this.#intact.add(path);
     this.#damaged.delete(path);
     const plain = inflateRawSync(decrypt(KEYS, path, bytes));
+    this.#hashes.set(path, createHash('sha256').update(plain).digest('base64url'));
     if (path.endsWith('/manifest')) this.#bases.set(path, JSON.parse(String(plain)) as Base);
     if (path.includes('/log/'))
       this.#headers.set(
@@ -62,6 +65,12 @@ export class Storage {
     );
   }
 
+  /** Whether the next segment continues another one with this number, which happens if a second process replaces a lost segment. */
+  isDeadEnd(number: number): boolean {
+    const previous = this.#headers.get(`${CLUSTER_ID}/${segmentName(number + 1)}`)?.previous;
+    return Boolean(previous) && previous !== this.#hashes.get(`${CLUSTER_ID}/${segmentName(number)}`);
+  }
+
   /** The exact points that have an intact base, and intact segments since that base began. */
   restorable({ ignoresRecentDamage = false } = {}): Set<Point> {
     const points = new Set<Point>();
@@ -75,6 +84,7 @@ export class Storage {
         const { series, point } = this.#headers.get(`${CLUSTER_ID}/${segmentName(number)}`)!;
         if (series !== base.series) break;
         if (point?.exact && number >= base.first.number) points.add(point);
+        if (this.isDeadEnd(number)) break;
       }
     }
     return points;

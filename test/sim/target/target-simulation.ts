@@ -11,7 +11,7 @@ import type { BackupStore } from '../../../src/ops/backup/continuous/backup-stor
 import { replayInputOf } from '../../../src/ops/backup/continuous/point-snapshot.js';
 import { choosePoint } from '../../../src/ops/backup/continuous/restore-point.js';
 import { READ_RETRY_MS, retryingTarget } from '../../../src/ops/backup/continuous/retrying-target.js';
-import type { Point } from '../../../src/ops/backup/continuous/segments.js';
+import { type Point, segmentName } from '../../../src/ops/backup/continuous/segments.js';
 import { Shipper } from '../../../src/ops/backup/continuous/shipper.js';
 import { seededStore } from '../../../src/ops/backup/continuous/testing/memory-target.js';
 import { encodeGroupFile, type GroupWriter } from '../../../src/ops/backup/group-file.js';
@@ -176,7 +176,11 @@ class TargetSimulation implements TargetOutcome {
     const after = this.#storage.restorable({ ignoresRecentDamage: true });
     this.figures.deleted += 1;
     const sinceMs = after.size === 0 ? 0 : this.#clock.wallMs() - this.#keepMs;
-    const lost = [...before].findLast((point) => !after.has(point) && point.endedMs > sinceMs);
+    const isWithdrawn = ({ number }: Point): boolean =>
+      path.endsWith(segmentName(number)) && this.#storage.isDeadEnd(number);
+    const lost = [...before].findLast(
+      (point) => !after.has(point) && point.endedMs > sinceMs && !isWithdrawn(point),
+    );
     if (lost !== undefined)
       this.#fail(
         'RetentionKeepsPoints',

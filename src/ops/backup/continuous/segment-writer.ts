@@ -109,6 +109,19 @@ export class SegmentWriter {
     return changes;
   }
 
+  /**
+   * Deletes this writer's last segment if another process has continued a different one with that number. It then stands in place of a
+   * lost segment, and would hide the loss from every check if both have the same size.
+   * @throws UnreadableObject
+   */
+  async withdrawIfForked(store: BackupStore): Promise<void> {
+    const { number } = this.last;
+    const { header: next } = await readSegment(store, number + 1);
+    if (next.series === next.number || next.previous === this.stored.hash) return;
+    if ((await readSegment(store, number)).hash === this.stored.hash)
+      await store.target.delete([store.pathOf(segmentName(number))]);
+  }
+
   #nextTotals({ writes, purchases, erased }: Changes, point: Point | undefined): Totals {
     const { number, lastExact, totals } = this.last;
     const before = totals ?? noTotals(number + 1);
