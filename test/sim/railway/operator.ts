@@ -145,13 +145,14 @@ export class Operator {
     for (const purchase of this.passengers.purchases.filter((each) => !each.isLost && !each.isArchived)) {
       const { reference, placedMs, soldMs = 0, returned } = purchase;
       const lostRefunds = new Set([...returned.values()].filter((returnedMs) => returnedMs > atMs));
+      const losesArchivedSale = purchase.booking.some((each) => each.isArchived && (each.soldMs ?? 0) > atMs);
       if (placedMs > atMs) purchase.isLost = true;
       else if ((purchase.transferredMs ?? 0) > atMs) {
         diary.count('change lost in a restore', reference);
         purchase.isRewound = true;
       } else if (
         purchase.kind === 'choice' &&
-        !purchase.isOver &&
+        (!purchase.isOver || losesArchivedSale) &&
         !purchase.booking.some((each) => (each.soldMs ?? atMs) < atMs)
       ) {
         diary.count('waiter restored', reference);
