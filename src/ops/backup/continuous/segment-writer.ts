@@ -110,8 +110,8 @@ export class SegmentWriter {
   }
 
   /**
-   * Deletes this writer's last segment if another process has continued a different one with that number. It then stands in place of a
-   * lost segment, and would hide the loss from every check if both have the same size.
+   * Deletes this writer's last segment if the next segment has the hash of a different predecessor. This writer has then replaced a
+   * lost segment. The periodic check could miss that loss, because it compares only sizes.
    * @throws UnreadableObject
    */
   async withdrawIfForked(store: BackupStore): Promise<void> {
