@@ -42,11 +42,11 @@ let store: BackupStore;
 let running: ReturnType<typeof start>;
 let work: string;
 
-function start(to = store) {
+function start(to = store, log = silentLogger) {
   const stop = new AbortController();
   const shipper = new Shipper({
     client,
-    env: { clock, log: silentLogger },
+    env: { clock, log },
     store: to,
     keepMs: 2 * DAY_MS,
     version: 'test',
@@ -193,10 +193,13 @@ it('ends one of two processes that write the same backup', async () => {
 });
 
 it.each([
-  { loser: 'deletes a segment that it has written in place of a lost one', isLost: true },
+  { loser: 'deletes a segment that it has written in place of a lost one', isLost: true, advice: 'base' },
+  { loser: 'warns if it cannot delete that segment', isLost: true, isDenied: true, advice: 'verify' },
   { loser: 'keeps a segment that its successor has continued', isLost: false },
-])('the process that is refused $loser', async ({ isLost }) => {
+])('the process that is refused $loser', async ({ isLost, isDenied = false, advice }) => {
   const slow = new MemoryTarget(target.objects);
+  if (isDenied) slow.delete = () => Promise.reject(new Error('access denied'));
+  const warn = vi.fn();
   let [path, release] = ['', () => {}];
   slow.onChange = async (name, when) => {
     if (path !== '' || when !== (isLost ? 'before' : 'after')) return;
@@ -206,7 +209,7 @@ it.each([
     });
   };
   running.stop();
-  const second = start(store.through(slow));
+  const second = start(store.through(slow), { ...silentLogger, warn });
   await buy('one');
   running = start();
   await buy('two');
@@ -214,9 +217,10 @@ it.each([
   if (isLost) target.objects.delete(path);
   release();
   await buy('four');
-  expect(await second.ended).toMatchObject({ reason: 'ALREADY_EXISTS' });
+  expect(await sim.cluster.finish(second.ended)).toMatchObject({ reason: 'ALREADY_EXISTS' });
   expect(path).toContain('/log/');
-  expect(target.objects.has(path)).toBe(!isLost);
+  expect(target.objects.has(path)).toBe(!isLost || isDenied);
+  expect(warn.mock.lastCall?.[1].split('run railkv backup ')[1]).toBe(advice);
 });
 
 it('neither restores nor continues with a wrong key', async () => {

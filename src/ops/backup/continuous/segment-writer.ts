@@ -1,6 +1,7 @@
 /** Appends segments to one series. It keeps no state that the target lacks, so another process can continue the series. */
+
 import { isDeepStrictEqual } from 'node:util';
-import type { Clock } from '../../../env/env.js';
+import type { Clock, Logger } from '../../../env/env.js';
 import type { Positions, Round } from '../log/log-tail.js';
 import type { BackupStore, Retry } from './backup-store.js';
 import { writeErasures } from './erasure-index.js';
@@ -114,12 +115,14 @@ export class SegmentWriter {
    * lost segment. The periodic check could miss that loss, because it compares only sizes.
    * @throws UnreadableObject
    */
-  async withdrawIfForked(store: BackupStore): Promise<void> {
+  async withdrawIfForked(store: BackupStore, log: Logger): Promise<void> {
     const { number } = this.last;
     const { header: next } = await readSegment(store, number + 1);
     if (next.series === next.number || next.previous === this.stored.hash) return;
-    if ((await readSegment(store, number)).hash === this.stored.hash)
-      await store.target.delete([store.pathOf(segmentName(number))]);
+    if ((await readSegment(store, number)).hash !== this.stored.hash) return;
+    const path = store.pathOf(segmentName(number));
+    await store.target.delete([path]);
+    log.warn({ path }, 'deleted a segment that had replaced a lost one: run railkv backup base');
   }
 
   #nextTotals({ writes, purchases, erased }: Changes, point: Point | undefined): Totals {

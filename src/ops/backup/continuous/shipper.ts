@@ -158,8 +158,11 @@ export class Shipper {
           await this.#round(writer);
         } catch (error) {
           if (error instanceof CommandFailed && error.reason === 'ALREADY_EXISTS')
-            await writer.withdrawIfForked(this.#patient).catch((failure: unknown) => {
-              env.log.warn({ why: describe(failure) }, 'backup may be damaged: run railkv backup verify');
+            await writer.withdrawIfForked(this.#patient, env.log).catch((failure: unknown) => {
+              env.log.warn(
+                { why: describe(failure) },
+                'could not check or delete the last segment: run railkv backup verify',
+              );
             });
           if (!(error instanceof LogGap)) throw error;
           env.log.warn({ why: error.message }, 'backup has a gap, so a new base is needed');
