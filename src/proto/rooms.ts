@@ -2,7 +2,7 @@
 import type { pb } from './index.js';
 
 export const ROOM_ID_SHAPE = /^[A-Za-z0-9][A-Za-z0-9_-]{0,31}$/;
-/** The default ceiling of the admission rate, per second. It is about the rate of paid orders in docs/performance.md. */
+/** The default ceiling of the admission rate, per second. An operator should set it below the measured rate of paid orders. */
 export const ROOM_RATE_DEFAULT = 400;
 /**
  * A room can be postponed until this long before its opening, because an order service may draw the lottery with settings that are

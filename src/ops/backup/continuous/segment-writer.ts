@@ -1,5 +1,4 @@
 /** Appends segments to one series. It keeps no state that the target lacks, so another process can continue the series. */
-
 import { isDeepStrictEqual } from 'node:util';
 import type { Clock, Logger } from '../../../env/env.js';
 import type { Positions, Round } from '../log/log-tail.js';
