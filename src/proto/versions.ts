@@ -212,6 +212,7 @@ const LEVELS: readonly { readonly entry: number; readonly placement: number }[] 
   { entry: 18, placement: 13 },
   { entry: 19, placement: 13 },
   { entry: 20, placement: 14 },
+  { entry: 20, placement: 14 },
 ];
 
 /** The cluster level that introduced each feature. A feature may be used once the cluster has reached that level. */
