@@ -1,6 +1,7 @@
 /**
  * LineRanges: released SDKs can rely on the ranges of lines. Each starts at a decodable key and never grows, and every key of a
- * registered line has exactly one group. OnlyRegisteredLines: no log has a command for the line that is never registered.
+ * registered line has exactly one group. OnlyRegisteredLines: no group that owns keys of the line that is never registered
+ * has a command for it in its log.
  */
 import { boundaryOf } from '../../../src/proto/boundary.js';
 import { compareKeys, inRange, lineKey, prefixEnd, SPACE_LINES } from '../../../src/proto/keys.js';
@@ -56,9 +57,22 @@ export class LineRanges implements Checker {
   }
 }
 
-export const onlyRegisteredLines = (fail: Fail): CanonListener => ({
-  entry({ group, index, commands }: CanonEntry): void {
-    if (commands.some(({ command }) => command !== undefined && runOf(command)?.line === MISTYPED_LINE))
-      fail('OnlyRegisteredLines', `entry ${index} of group ${group} has a command for line ${MISTYPED_LINE}`);
-  },
-});
+/** A command whose line a split has moved out of the group is exempt, because the leader leaves its refusal to the state machine. */
+export function onlyRegisteredLines(fail: Fail): CanonListener {
+  const start = lineKey(MISTYPED_LINE);
+  /** The groups that splits have left without any key of the line. */
+  const without = new Set<GroupId>();
+  return {
+    entry({ group, index, commands, split }: CanonEntry): void {
+      const hasLine = commands.some(({ command }) => command && runOf(command)?.line === MISTYPED_LINE);
+      if (hasLine && !without.has(group))
+        fail(
+          'OnlyRegisteredLines',
+          `entry ${index} of group ${group} has a command for line ${MISTYPED_LINE}`,
+        );
+      if (split === undefined) return;
+      if (without.has(group) || compareKeys(split.key, prefixEnd(start)) >= 0) without.add(split.child);
+      if (compareKeys(split.key, start) <= 0) without.add(group);
+    },
+  };
+}

@@ -14,7 +14,8 @@ export function onLostDisks(
 ): ReadonlySet<ReplicaId> {
   const lost = voters.filter((id) => {
     const holder = members.get(id)?.node;
-    return holder !== undefined && world?.node(holder).lost === true;
+    // A joining node is admitted before its machine is created.
+    return world?.nodes.some((node) => node.id === holder && node.lost) === true;
   });
   return new Set(lost);
 }
