@@ -8,7 +8,8 @@ import type { ConnectOptions, SecurityOptions } from './options.js';
 
 export { BarcodeVerifier, type SignedTicket, type VerifiedBarcode } from '../proto/barcode.js';
 export { ERRORS, isReason, RailkvError, type Reason, type Retry } from '../proto/errors.js';
-export type { NodeFault, NodeFaultReason, StatedCondition } from '../proto/node-condition.js';
+export type { NodeFault, StatedCondition } from '../proto/node-condition.js';
+export type { NodeFaultReason } from '../proto/node-faults.js';
 export { formatOrderReference, type OrderAddress, parseOrderReference } from '../proto/order-reference.js';
 export { documentEnding, normalizeDocument } from '../proto/passenger-document.js';
 export { passStanding } from '../proto/room-pass.js';

@@ -1,14 +1,6 @@
 /** What a node states about its own ability to work. Its peers, the placement driver and `railkv status` all read this one statement. */
 import type { pb } from './index.js';
-
-/** A fault of a node that still responds. A newer node may state reasons that this list lacks. */
-export type NodeFaultReason =
-  | 'disk-hung'
-  | 'disk-slow'
-  | 'disk-full'
-  | 'disk-exhausted'
-  | 'clock'
-  | 'node-slow';
+import type { NodeFaultReason } from './node-faults.js';
 
 /** A fault that a node has found in itself. */
 export interface NodeFault {
@@ -36,12 +28,9 @@ export interface StatedCondition {
   readonly clockAgrees: readonly string[];
 }
 
-export const hasFault = (condition: StatedCondition | undefined, ...reasons: NodeFaultReason[]): boolean =>
-  condition?.faults.some(({ reason }) => reasons.includes(reason)) === true;
-
-/** Whether any healthy node would be a better leader, whatever the free space of the two. */
-export const isImpaired = (condition: StatedCondition | undefined): boolean =>
-  hasFault(condition, 'disk-hung', 'disk-slow', 'clock', 'node-slow');
+/** What a fault means for a quorum is in node-faults.ts, so use this only to describe the fault or to measure it. */
+export const hasFault = (condition: StatedCondition | undefined, fault: NodeFaultReason): boolean =>
+  condition?.faults.some(({ reason }) => reason === fault) === true;
 
 /** A node does not trust its clock if that differs from the clocks of more than half of the peers that it reaches. */
 export const isOutvoted = (differing: number, reached: number): boolean => 2 * differing > reached;

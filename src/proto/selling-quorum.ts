@@ -2,7 +2,8 @@
  * Decides from the nodes' stated conditions whether a group sells, now or after some nodes have stopped. `railkv status` and the
  * check of a drain share this calculation, and the simulator compares it with attempts to buy. raft/README.md has the quorum rules.
  */
-import { hasFault, isOutvoted, type StatedCondition } from './node-condition.js';
+import { isOutvoted, type StatedCondition } from './node-condition.js';
+import { abilitiesOf, NODE_FAULTS, sellsAsLeader, storesSales } from './node-faults.js';
 
 export interface ClusterFacts {
   readonly running: readonly string[];
@@ -68,11 +69,14 @@ class Voters {
 
   /** Whether the node would accept a sale as the leader. A slow one does. */
   isFit(node: string): boolean {
-    const { clockDiffers = [], clockAgrees = [] } = this.cluster.conditionOf(node) ?? {};
+    const { faults = [], clockDiffers = [], clockAgrees = [] } = this.cluster.conditionOf(node) ?? {};
     const left = (peers: readonly string[]): number =>
       peers.filter((peer) => this.#running.includes(peer)).length;
     const trustsClock = !isOutvoted(left(clockDiffers), left(clockDiffers) + left(clockAgrees));
-    return this.#works(node) && this.#storesSales(node) && trustsClock;
+    // The stated verdict on the clock is replaced, because it depends on which peers still run.
+    const can = abilitiesOf({ faults: faults.filter(({ reason }) => reason !== 'clock') });
+    const sells = sellsAsLeader(can) && (trustsClock || sellsAsLeader(NODE_FAULTS.clock));
+    return sells && this.#works(node) && !this.group.lagging.includes(node);
   }
 
   reachesAckQuorum(leader: string): boolean {
@@ -87,7 +91,7 @@ class Voters {
   /** A lagging voter does not count, because it cannot vote while it installs a snapshot. */
   elect(candidate: string): boolean {
     const votes = (node: string): boolean =>
-      !this.group.lagging.includes(node) && !hasFault(this.cluster.conditionOf(node), 'disk-hung');
+      !this.group.lagging.includes(node) && abilitiesOf(this.cluster.conditionOf(node)).votes;
     return this.#reachedBy(candidate).filter(votes).length >= this.#electionQuorum;
   }
 
@@ -109,9 +113,6 @@ class Voters {
   }
 
   #storesSales(node: string): boolean {
-    return (
-      !this.group.lagging.includes(node) &&
-      !hasFault(this.cluster.conditionOf(node), 'disk-hung', 'disk-full')
-    );
+    return !this.group.lagging.includes(node) && storesSales(abilitiesOf(this.cluster.conditionOf(node)));
   }
 }

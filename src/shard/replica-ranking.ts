@@ -6,6 +6,7 @@
  * - A leadership goes to the replica with the best rank, and only if `canElect` holds and `lacksLinks` does not.
  * - An unfit leader stays unless another replica has a strictly better rank, so a leadership cannot circle between unfit nodes.
  */
+import type { Abilities } from '../proto/node-faults.js';
 import type { NodeState } from '../proto/placement-names.js';
 import { quorumSizes } from '../raft/quorum-sizes.js';
 
@@ -29,30 +30,24 @@ export interface ReplicaFacts {
   readonly state: NodeState;
   /** The replica is corrupt, or its node is down or was declared lost. */
   readonly lost: boolean;
-  /** The node does not respond, or its disk hangs. Either way, it neither votes nor acknowledges. */
   readonly unreachable: boolean;
   /** The node is shutting down. Only group leaders know this. */
   readonly stopping?: boolean;
-  /** The node's disk is slow, its clock is wrong, or it is the only slow node. */
-  readonly impaired?: boolean;
-  /** As a leader, the node would refuse every command, whereas a slow one still sells. Only group leaders rank by this. */
-  readonly hasWrongClock?: boolean;
+  /** What the node's faults leave it able to do. */
+  readonly can: Abilities;
   readonly lowOnDisk: boolean;
-  /** The node has no space for new data, or has even stopped appending. Only group leaders know this. */
-  readonly diskFull?: boolean;
-  readonly diskExhausted?: boolean;
   /** The replica lags behind its leader, or responds slowly. */
   readonly behind: boolean;
 }
 
 export function rankOf(facts: ReplicaFacts): Rank {
   if (facts.lost || facts.state === 'removed') return RANK.lost;
-  if (facts.unreachable) return RANK.unreachable;
+  if (facts.unreachable || !facts.can.votes) return RANK.unreachable;
   if (facts.stopping) return RANK.stopping;
-  if (facts.hasWrongClock || facts.diskExhausted) return RANK.refusing;
-  if (facts.impaired) return RANK.impaired;
+  if (facts.can.leads === 'never') return RANK.refusing;
+  if (facts.can.leads === 'slowly') return RANK.impaired;
   if (facts.state !== 'active') return RANK[facts.state];
-  if (facts.diskFull) return RANK.diskFull;
+  if (facts.can.leads === 'no new data') return RANK.diskFull;
   if (facts.lowOnDisk) return RANK.lowOnDisk;
   return facts.behind ? RANK.behind : RANK.healthy;
 }

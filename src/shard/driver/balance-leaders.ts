@@ -10,7 +10,7 @@
  */
 
 import { compareText } from '../../env/sorted.js';
-import { isImpaired } from '../../proto/node-condition.js';
+import { abilitiesOf } from '../../proto/node-faults.js';
 import type { GroupId } from '../../raft/ids.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import type { Movable } from './balance-replicas.js';
@@ -69,7 +69,10 @@ export function balanceLeaders(
 }
 
 const mayLead = ({ node }: NodeEntry): boolean =>
-  node.state === 'active' && node.health === 'up' && !node.lowOnDisk && !isImpaired(node.condition);
+  node.state === 'active' &&
+  node.health === 'up' &&
+  !node.lowOnDisk &&
+  abilitiesOf(node.condition).leads === 'well';
 
 const hasNoMoves = ({ arriving, leaving }: NodeEntry): boolean => arriving === 0 && leaving === 0;
 

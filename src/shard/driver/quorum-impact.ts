@@ -6,7 +6,7 @@
 import { compareText } from '../../env/sorted.js';
 import type { pb } from '../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
-import { hasFault } from '../../proto/node-condition.js';
+import { faultRowsOf, sellsAsLeader } from '../../proto/node-faults.js';
 import { type ClusterFacts, type GroupFacts, sellsNow, sellsWithout } from '../../proto/selling-quorum.js';
 import { placementReplicaCount, stays } from '../placement-replicas.js';
 import type { PlacementSettings } from '../placement-settings.js';
@@ -205,11 +205,11 @@ function mayWork(picture: SchedulerView, member: ViewMember): boolean {
 /** Says why a voter cannot take the place of a node that is stopped. Returns undefined if it can. */
 function whyNoSpare(picture: SchedulerView, member: ViewMember): string | undefined {
   const { condition, state } = picture.node(member.node)?.node ?? {};
-  if (hasFault(condition, 'disk-hung')) return 'has a disk that does not complete its writes';
+  const fault = faultRowsOf(condition).find((row) => !sellsAsLeader(row));
+  if (fault?.votes === false) return fault.phrase;
   if (!isLive(memberRank(picture, member))) return 'is unavailable';
   if (state === 'draining') return 'is drained';
-  if (hasFault(condition, 'disk-full')) return 'has a full disk';
-  if (hasFault(condition, 'clock')) return 'has a wrong clock';
+  if (fault !== undefined) return fault.phrase;
   if (member.lagging) return 'has not caught up';
   const [missed] = condition?.unreachable.filter((peer) => picture.node(peer)?.node.health === 'up') ?? [];
   return missed === undefined ? undefined : `cannot reach ${missed}`;

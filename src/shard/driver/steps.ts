@@ -4,7 +4,7 @@
  */
 
 import { compareText } from '../../env/sorted.js';
-import { hasFault, isImpaired } from '../../proto/node-condition.js';
+import { abilitiesOf } from '../../proto/node-faults.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
 import {
   canElect,
@@ -147,9 +147,8 @@ export function memberRank(picture: SchedulerView, member: ViewMember): Rank {
   return rankOf({
     state: node.state,
     lost: member.damaged || node.lost || node.health === 'down',
-    unreachable:
-      member.unreachable || node.health === 'disconnected' || hasFault(node.condition, 'disk-hung'),
-    impaired: isImpaired(node.condition),
+    unreachable: member.unreachable || node.health === 'disconnected',
+    can: abilitiesOf(node.condition),
     lowOnDisk: node.lowOnDisk,
     behind: !member.caughtUp,
   });

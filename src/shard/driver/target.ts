@@ -8,7 +8,7 @@
  */
 
 import { compareText } from '../../env/sorted.js';
-import { hasFault } from '../../proto/node-condition.js';
+import { abilitiesOf, faultRowsOf } from '../../proto/node-faults.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import { crowding, type Place } from './isolation.js';
 import type { NodeEntry, SchedulerView, ViewGroup } from './scheduler-view.js';
@@ -119,7 +119,7 @@ export const noTarget = (why: string, target: NoTarget): PlacementVerdict =>
   ({ busy: queued, unhealthy: waits, missing: blocked })[target.cause](`${why}, and ${target.why}`);
 
 const isHealthy = ({ node }: NodeEntry): boolean =>
-  node.health === 'up' && !node.lowOnDisk && !hasFault(node.condition, 'disk-hung');
+  node.health === 'up' && !node.lowOnDisk && abilitiesOf(node.condition).receivesReplicas;
 
 function isEligible(picture: SchedulerView, node: string): boolean {
   const entry = picture.node(node);
@@ -142,8 +142,9 @@ export function whyNotNow({ node, arriving }: NodeEntry, { arrivingMax }: Limits
     return 'it was declared lost in a recovery and must not come back: railkv node decommission removes it';
   if (node.health === 'down') return 'it is down';
   if (node.health === 'disconnected') return 'it has not reported recently';
-  if (hasFault(node.condition, 'disk-hung')) return 'its disk does not complete its writes';
   if (node.lowOnDisk) return 'it is low on disk: free some space, or add a node';
+  const fault = faultRowsOf(node.condition).find(({ receivesReplicas }) => !receivesReplicas);
+  if (fault !== undefined) return `it ${fault.phrase}`;
   if (arriving >= arrivingMax) return `${arriving} replicas are already moving to it, which is the limit`;
   return '';
 }

@@ -218,7 +218,7 @@ class LastingScene extends Scene {
     if (
       this.#isSlow &&
       (serving.length < cluster.nodes.length ||
-        cluster.nodes.some(({ running }) => running.core.condition.impaired))
+        cluster.nodes.some(({ running }) => running.core.condition.stated?.faults.length))
     )
       this.#fail('SalesAreQuick', 'a fault that all nodes share takes a node out of service', status);
     if (this.#isSlow || !this.#hasHealthyQuorum(group, leader)) return;

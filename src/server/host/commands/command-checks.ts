@@ -8,6 +8,7 @@ import { RailkvError } from '../../../proto/errors.js';
 import { pb } from '../../../proto/index.js';
 import { leaderHintMetadata } from '../../../proto/leader-hint.js';
 import { UNLESS_HELD } from '../../../proto/level-hold.js';
+import type { Abilities } from '../../../proto/node-faults.js';
 import { usesLinks } from '../../../proto/order-links.js';
 import { passengerIdRefusal } from '../../../proto/passenger-id.js';
 import type { CallerRole } from '../../../proto/principal.js';
@@ -26,7 +27,7 @@ export class CommandChecks {
   constructor(
     private readonly node: NodeView & {
       readonly disk: SpaceView['disk'];
-      readonly ownCondition: { readonly diskHung: boolean };
+      readonly ownCondition: { readonly can: Abilities };
       readonly installs: { isInstalling(group: GroupId): boolean };
       /** The services that subscribe to the outbox. Errors use their addresses to redirect buyers. */
       readonly outbox: {
@@ -47,8 +48,7 @@ export class CommandChecks {
       return new RailkvError('REPLICA_DAMAGED', `${replica.divergence}: nothing was done`);
     const { group, members, raft } = replica;
     const { configuration } = raft;
-    const { diskHung } = this.node.ownCondition;
-    if (diskHung)
+    if (!this.node.ownCondition.can.votes)
       return new RailkvError(
         'ACK_QUORUM_AWAY',
         `the disk of ${config.nodeId}, which leads group ${group}, does not complete its writes: nothing was done`,
@@ -57,7 +57,7 @@ export class CommandChecks {
     let responding = 0;
     for (const voter of configuration.voters) {
       const node = members.get(voter)?.node ?? '';
-      if (liveness.responds(node, group) && !liveness.conditionOf(node).diskHung) responding += 1;
+      if (liveness.responds(node, group) && liveness.conditionOf(node).can.votes) responding += 1;
     }
     if (responding < configuration.ackQuorum)
       return new RailkvError(
@@ -65,6 +65,7 @@ export class CommandChecks {
         `${responding} of ${configuration.voters.length} replicas of group ${group} respond, but a sale needs ${configuration.ackQuorum}: nothing was done`,
         { retryAfterMs: 1_000 },
       );
+    // The clock and the free space are judged now, because they can change between two ticks.
     if (liveness.clockSuspect()) return this.#clockRefusal(replica);
     return appendRefusal(this.node, replica);
   }

@@ -6,6 +6,7 @@
  * means "nothing was done, try again later".
  */
 import { RailkvError } from '../../../proto/errors.js';
+import { type Abilities, storesSales } from '../../../proto/node-faults.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 
@@ -13,19 +14,21 @@ export interface SpaceView extends Pick<NodeView, 'config' | 'liveness'> {
   readonly disk: { readonly exhausted: boolean; isFullAfter(queuedBytes: number): boolean };
 }
 
+const appends = ({ acknowledges }: Abilities): boolean => acknowledges !== 'nothing';
+
 /** Returns the refusal of a command that adds data, or undefined if the group has space for it. */
 export function newDataRefusal(
   node: SpaceView,
   replica: HostedReplica,
   queuedBytes: number,
 ): RailkvError | undefined {
-  const nodes = blockingNodes(node, replica, 'diskFull', node.disk.isFullAfter(queuedBytes));
+  const nodes = blockingNodes(node, replica, storesSales, node.disk.isFullAfter(queuedBytes));
   return nodes && refusal(`group ${replica.group} accepts no new data`, nodes.sort());
 }
 
 /** Returns the refusal of any command, or undefined if enough replicas still append entries. */
 export function appendRefusal(node: SpaceView, replica: HostedReplica): RailkvError | undefined {
-  const nodes = blockingNodes(node, replica, 'diskExhausted', node.disk.exhausted);
+  const nodes = blockingNodes(node, replica, appends, node.disk.exhausted);
   return nodes && refusal(`group ${replica.group} accepts no commands`, nodes.sort());
 }
 
@@ -33,14 +36,16 @@ export function appendRefusal(node: SpaceView, replica: HostedReplica): RailkvEr
 function blockingNodes(
   { config, liveness }: SpaceView,
   { group, members, raft, backlogs }: HostedReplica,
-  lack: 'diskFull' | 'diskExhausted',
+  stores: (can: Abilities) => boolean,
   leaderLacks: boolean,
 ): string[] | undefined {
   const { voters, ackQuorum } = raft.configuration;
   let lacking: string[] | undefined;
   for (const voter of voters) {
     const node = members.get(voter)?.node ?? '';
-    if (!(node === config.nodeId ? leaderLacks : liveness.conditionOf(node)[lack])) continue;
+    const { can } = liveness.conditionOf(node);
+    // A voter that cannot even vote is unavailable rather than full, which command-checks.ts reports.
+    if (!(node === config.nodeId ? leaderLacks : can.votes && !stores(can))) continue;
     lacking ??= [];
     lacking.push(node);
   }
@@ -50,10 +55,10 @@ function blockingNodes(
     const node = members.get(progress.id)?.node ?? '';
     if (!voters.includes(progress.id) || lacking.includes(node)) return false;
     if (node === config.nodeId) return true;
-    const { diskHung, impaired } = liveness.conditionOf(node);
+    const { can } = liveness.conditionOf(node);
     // A slow voter is always a little late. It still counts, because the group would otherwise refuse every other sale.
-    const isLate = impaired ? backlogs.lags(progress) : backlogs.acknowledgesLate(progress);
-    return liveness.responds(node, group) && !diskHung && progress.state === 'replicate' && !isLate;
+    const isLate = can.leads === 'well' ? backlogs.acknowledgesLate(progress) : backlogs.lags(progress);
+    return liveness.responds(node, group) && can.votes && progress.state === 'replicate' && !isLate;
   });
   return able.length < ackQuorum ? lacking : undefined;
 }

@@ -1,5 +1,5 @@
 /** Builds a leader's view of its group, on which it plans changes (plan-change.ts) and chooses a successor (leadership.ts). */
-import { hasFault } from '../../../proto/node-condition.js';
+import { NODE_FAULTS } from '../../../proto/node-faults.js';
 import { replicaId } from '../../../raft/ids.js';
 import { lacksLinks, type Rank, rankOf } from '../../../shard/replica-ranking.js';
 import type { NodeView } from '../node-view.js';
@@ -22,8 +22,9 @@ export function rankOn(own: RankingNode, group: number, node: string): Rank {
     ...condition,
     state: view.node(node)?.state ?? 'active',
     lost: !unreachable && !liveness.responds(node, group),
-    unreachable: unreachable || condition.diskHung,
-    hasWrongClock: hasFault(condition.stated, 'clock') || liveness.isOff(node),
+    unreachable,
+    // A peer states its wrong clock only with its next heartbeat, and could be given a leadership before that.
+    can: condition.can.votes && liveness.isOff(node) ? NODE_FAULTS.clock : condition.can,
     behind: liveness.isSlow(node),
   });
 }

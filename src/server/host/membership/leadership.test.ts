@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { FIT } from '../peers/node-condition.js';
 import { Backlogs } from '../replica/caught-up.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { Leadership, type LeadingNode } from './leadership.js';
@@ -49,12 +50,12 @@ function stray() {
   } as unknown as HostedReplica;
   const node = {
     config: { nodeId: 'n1' },
-    condition: {},
+    condition: FIT,
     env: { clock: { monotonicMs: () => parts.nowMs } },
     host: { replicas: () => [replica] },
     liveness: {
       isReachable: () => true,
-      conditionOf: () => ({}),
+      conditionOf: () => FIT,
       responds: (id: string) => id === 'n1' || !parts.damaged,
       isOff: () => parts.off,
       isSlow: () => false,

@@ -128,7 +128,7 @@ export class NodeTicker {
     this.#sweeps += 1;
     if (disk.full) checkpoints.abandonScrub();
     else if (!this.core.background.isBusy || this.#sweeps % BUSY_SLOWDOWN === 0) checkpoints.scrubStep();
-    if (condition.lowOnDisk || condition.impaired) leadership.shed();
+    if (condition.lowOnDisk || condition.can.leads !== 'well') leadership.shed();
     else if (nowMs >= this.#nextSpreadMs) {
       const isUrgent = leadership.spread() && this.core.view.leaderZones.size > 0;
       this.#nextSpreadMs = nowMs + (isUrgent ? SPREAD_TO_ZONE_MS : SPREAD_MS);

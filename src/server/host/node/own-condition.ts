@@ -2,15 +2,11 @@
  * Determines this node's condition at every tick, and logs each fault when it begins and ends. This is the only place that judges
  * the node's own disk, clock and speed.
  */
-import {
-  hasFault,
-  isImpaired,
-  type NodeFaultReason,
-  type StatedCondition,
-} from '../../../proto/node-condition.js';
+import { hasFault, type StatedCondition } from '../../../proto/node-condition.js';
+import { type Abilities, abilitiesOf, HEALTHY, type NodeFaultReason } from '../../../proto/node-faults.js';
 import type { NodeStore } from '../../../store/node-store.js';
 import type { NodeView } from '../node-view.js';
-import { type NodeCondition, nodeConditionOf } from '../peers/node-condition.js';
+import type { NodeCondition } from '../peers/node-condition.js';
 import type { DiskSpace } from './disk-space.js';
 import { STALL_MS, SyncProbe } from './sync-probe.js';
 
@@ -29,9 +25,7 @@ const RECOVERED_MS = 20_000;
 /** A peer that has just started connects to the nodes one after another, so a broken link counts only after this time. */
 const BROKEN_LINK_MS = 4_000;
 
-/** A slow disk or a wrong clock does not delay the calls that a node forwards. */
-const canForward = ({ stopping, stated }: NodeCondition): boolean =>
-  !stopping && !hasFault(stated, 'disk-hung', 'node-slow');
+const canForward = ({ stopping, can }: NodeCondition): boolean => !stopping && can.forwards !== 'badly';
 
 export class OwnCondition {
   readonly #probe: SyncProbe;
@@ -42,6 +36,7 @@ export class OwnCondition {
   #slowUntilMs = Number.NEGATIVE_INFINITY;
   /** When this node last reached as many nodes as each peer that can forward calls. */
   #connectedMs = Number.NEGATIVE_INFINITY;
+  #can = HEALTHY;
   #stated: Omit<StatedCondition, 'shouldLead'> = {
     canAcknowledge: true,
     faults: [],
@@ -59,14 +54,14 @@ export class OwnCondition {
     const { disk, stopping } = this.node;
     const stated = {
       ...this.#stated,
-      shouldLead: this.#stated.faults.length === 0 && !disk.low && !stopping,
+      shouldLead: this.#can.leads === 'well' && !disk.low && !stopping,
     };
-    return nodeConditionOf({ lowOnDisk: disk.low, impaired: isImpaired(stated), stopping }, stated);
+    return { lowOnDisk: disk.low, stopping, can: this.#can, stated };
   }
 
   /** For the path of a command, on which `current` would allocate. */
-  get diskHung(): boolean {
-    return this.#since.has('disk-hung');
+  get can(): Abilities {
+    return this.#can;
   }
 
   tick(nowMs: number): void {
@@ -84,9 +79,14 @@ export class OwnCondition {
     this.#note('node-slow', liveness.isSlowAlone(), nowMs);
     const { peers } = neighbours;
     const unreachable = peers.filter((peer) => !liveness.isInContact(peer));
+    const faults = [...this.#since].map(([reason, sinceMs]) => ({
+      reason,
+      forMs: Math.round(nowMs - sinceMs),
+    }));
+    this.#can = abilitiesOf({ faults });
     this.#stated = {
-      canAcknowledge: !hangs && !disk.exhausted,
-      faults: [...this.#since].map(([reason, sinceMs]) => ({ reason, forMs: Math.round(nowMs - sinceMs) })),
+      canAcknowledge: this.#can.acknowledges !== 'nothing',
+      faults,
       syncMs,
       unreachable,
       clockDiffers: peers.filter((peer) => liveness.disagrees(peer)),
@@ -99,17 +99,19 @@ export class OwnCondition {
   }
 
   /**
-   * Whether a caller that cannot route by itself should use another node: this one is impaired or cannot reach every leader, and a
-   * reachable peer is better off. Lack of space does not count, because a full node still forwards calls.
+   * Whether a caller that cannot route by itself should use another node: this one does not forward well or cannot reach every
+   * leader, and a reachable peer is better off.
    */
   get hasBetterPeer(): boolean {
     const missed = this.#stated.unreachable.length;
     if (missed > 0 && this.node.env.clock.monotonicMs() - this.#connectedMs > BROKEN_LINK_MS) return true;
     const own = this.current;
     // If the fit peers cannot reach each other, only this node can forward to all leaders.
-    const isBetter = ({ impaired, stopping, stated }: NodeCondition): boolean =>
-      !impaired && !stopping && (!canForward(own) || (stated?.unreachable.length ?? 0) <= missed);
-    return own.impaired && this.#reachablePeers().some(isBetter);
+    const isBetter = ({ can, stopping, stated }: NodeCondition): boolean =>
+      can.forwards === 'well' &&
+      !stopping &&
+      (!canForward(own) || (stated?.unreachable.length ?? 0) <= missed);
+    return own.can.forwards !== 'well' && this.#reachablePeers().some(isBetter);
   }
 
   #reachablePeers(): NodeCondition[] {
@@ -122,9 +124,9 @@ export class OwnCondition {
   /** An older peer states no time, so only a stall counts against it. */
   #hasFasterPeer(syncMs: number): boolean {
     const { tickMs } = this.node.config.limits;
-    return this.#reachablePeers().some(({ stated, impaired }) =>
+    return this.#reachablePeers().some(({ stated, can }) =>
       stated === undefined
-        ? syncMs >= STALL_MS && !impaired
+        ? syncMs >= STALL_MS && can.leads === 'well'
         : !hasFault(stated, 'disk-hung') && syncMs >= SLOW_FACTOR * (stated.syncMs + tickMs),
     );
   }

@@ -109,7 +109,8 @@ export class Checkpoints {
       let to = Math.min(checkpoint.index, this.#neededAfter(replica));
       for (const { id, match, state } of replica.isLeader ? replica.raft.progress : []) {
         const node = members.get(id)?.node ?? '';
-        const appends = liveness.isReachable(node) && !liveness.conditionOf(node).diskExhausted;
+        const appends =
+          liveness.isReachable(node) && liveness.conditionOf(node).can.acknowledges !== 'nothing';
         if (appends && state !== 'snapshot' && node !== config.nodeId && match + 1 >= log.firstIndex())
           to = Math.min(to, match);
       }

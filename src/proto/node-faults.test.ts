@@ -1,0 +1,32 @@
+import { expect, it } from 'vitest';
+import { abilitiesOf, faultRowsOf, HEALTHY, type NodeFaultReason, sellsAsLeader } from './node-faults.js';
+
+const having = (...reasons: string[]) => ({
+  faults: reasons.map((reason) => ({ reason: reason as NodeFaultReason })),
+});
+
+it('a node with two faults has the worse value of each ability, in either order', () => {
+  const both = {
+    acknowledges: 'no new data',
+    votes: true,
+    leads: 'slowly',
+    forwards: 'badly',
+    keepsReplicas: false,
+  };
+  expect(abilitiesOf(having('disk-full', 'node-slow'))).toMatchObject(both);
+  expect(abilitiesOf(having('node-slow', 'disk-full'))).toMatchObject(both);
+});
+
+it('a slow node sells as a leader, unless its disk is full too', () => {
+  expect(sellsAsLeader(abilitiesOf(having('disk-slow')))).toBe(true);
+  expect(sellsAsLeader(abilitiesOf(having('disk-slow', 'disk-full')))).toBe(false);
+});
+
+it('names the most serious fault first', () => {
+  expect(faultRowsOf(having('clock', 'disk-hung')).map(({ votes }) => votes)).toEqual([false, true]);
+});
+
+it('counts an older node, and a fault that only a newer node knows, as healthy', () => {
+  expect(abilitiesOf(undefined)).toEqual(HEALTHY);
+  expect(abilitiesOf(having('cosmic-rays'))).toEqual(HEALTHY);
+});
