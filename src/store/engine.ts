@@ -72,13 +72,13 @@ export interface SyncedFile {
   close(): Promise<void>;
 }
 
-/** A node's data directory. */
 /** A small file that holds no data, and whose syncs show how fast the disk is. */
 export interface DiskProbe {
   sync(): Promise<void>;
   close(): Promise<void>;
 }
 
+/** A node's data directory. */
 export interface Disk {
   /** Opens a database. @throws StoreError NOT_FOUND unless it exists or `create` is true. */
   openEngine(name: 'log' | 'state', options: { readonly create: boolean }): Promise<Engine>;
