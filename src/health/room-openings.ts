@@ -3,6 +3,7 @@ import type { CallOptions, Line, RailkvClient, RoomSettings, RunDetail, RunKey }
 import { inParallel } from '../env/in-parallel.js';
 import { compareText } from '../env/sorted.js';
 import { dateIn, timeIn } from '../text/time-zones.js';
+import { unlessFailed } from './optional-check.js';
 import type { Problem } from './problem.js';
 
 /** The most lines that are listed, and runs that are read, for all rooms together. A larger timetable is sampled. */
@@ -10,6 +11,8 @@ const READS_MAX = 200;
 const READS_IN_FLIGHT = 16;
 /** Times are shown in minutes, so a room that opens less than a minute after its sale is not reported. */
 const LATE_MS_MIN = 60_000;
+/** For how long a comparison is reused. Sale times rarely change, and a comparison takes hundreds of reads. */
+const REUSED_MS = 5 * 60_000;
 
 interface Comparison {
   readonly lines: readonly Line[];
@@ -24,6 +27,24 @@ interface Opening {
   readonly timezone: string;
   /** The train and the station. */
   readonly name: string;
+}
+
+/** Keeps the result of `missedOpenings` for a caller that polls, until it is old or a room changes. */
+export class RoomCheck {
+  #last: { readonly rooms: string; readonly atMs: number; readonly notes: readonly Problem[] } | undefined;
+
+  /** A failed comparison gives no notes. It is not repeated sooner, because the usual cause is a busy node. */
+  async notes(
+    client: RailkvClient,
+    rooms: readonly RoomSettings[],
+    comparison: Comparison,
+  ): Promise<readonly Problem[]> {
+    const [last, atMs, key] = [this.#last, comparison.nowMs, JSON.stringify(rooms)];
+    if (last?.rooms === key && Math.abs(atMs - last.atMs) < REUSED_MS) return last.notes;
+    const notes = (await unlessFailed(() => missedOpenings(client, rooms, comparison))) ?? [];
+    this.#last = { rooms: key, atMs, notes };
+    return notes;
+  }
 }
 
 /**

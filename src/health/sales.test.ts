@@ -12,6 +12,7 @@ import {
   type Cluster,
   type OutboxStats,
   RailkvError,
+  type RoomSettings,
   type ServiceFault,
   type ServiceStatus,
   type TicketsApi,
@@ -19,6 +20,8 @@ import {
 import { DAY_MS } from '../proto/dates.js';
 import { EXIT } from '../proto/exit-codes.js';
 import type { Problem } from './problem.js';
+import { RoomCheck } from './room-openings.js';
+import { askStatus } from './status.js';
 import { watchServices } from './watch.js';
 
 const running = (services: string, ...faults: ServiceFault[]): ServiceStatus => ({
@@ -90,6 +93,62 @@ async function statusOf(shop: Shop, ...flags: string[]) {
   const { problems, notes } = JSON.parse(json.stdout) as Record<'problems' | 'notes', Problem[]>;
   return { stdout, code, kinds: [...problems, ...notes].map(({ kind }) => kind) };
 }
+
+const busy = (): never => {
+  throw new RailkvError('SERVER_BUSY', 'too busy');
+};
+
+describe('an additional check of the timetable', () => {
+  const room = { id: 'spring', date: '2026-12-02', opensMs: 0, endsMs: 1 } as RoomSettings;
+  const { runs } = sampleTimetable();
+
+  /** A cluster with a waiting room and a suspended run, whose listings first call `onListing`. */
+  function apisWith(onListing: (options: Parameters<TicketsApi['runs']>[1]) => void): FakeApis {
+    const apis = apisOf({
+      tickets: {
+        async *runs(line, options) {
+          onListing(options);
+          for await (const run of runs(line))
+            yield options?.suspended ? { ...run, suspended: true as const } : run;
+        },
+      },
+    });
+    const nodeStatus = async (node: string) => ({
+      ...(await apis.cluster!.nodeStatus!(node)),
+      clusterLevel: 29,
+    });
+    const rooms = { settings: async () => ({ revision: 1, rooms: [room] }) };
+    return { ...apis, cluster: { ...apis.cluster, nodeStatus }, rooms };
+  }
+
+  const kindsOf = async (apis: FakeApis): Promise<string[]> =>
+    (await askStatus(fakeClient(apis), {})).problems.map(({ kind }) => kind);
+
+  it('raises no alarm and hides no other finding if it could only have given a note', async () => {
+    const failing = apisWith((options) => options?.date !== undefined && busy());
+    expect(await kindsOf(failing)).toEqual(['run-suspended']);
+    expect(await kindsOf({ ...apisWith(() => {}), rooms: { settings: busy } })).toEqual(['run-suspended']);
+  });
+
+  it('is reported if its failure may hide a problem', async () => {
+    expect(await kindsOf(apisWith((options) => options?.suspended && busy()))).toEqual(['search-failed']);
+  });
+
+  it('compares the rooms again only after five minutes, or when a room has changed', async () => {
+    let listings = 0;
+    const client = fakeClient(apisWith(() => (listings += 1)));
+    const check = new RoomCheck();
+    const lines = await client.tickets.lines();
+    const listingsAfter = async (nowMs: number, endsMs: number): Promise<number> => {
+      await check.notes(client, [{ ...room, endsMs }], { lines, nowMs, call: {} });
+      return listings;
+    };
+    expect(await listingsAfter(0, 1)).toBe(1);
+    expect(await listingsAfter(299_000, 1)).toBe(1);
+    expect(await listingsAfter(299_000, 2)).toBe(2);
+    expect(await listingsAfter(600_000, 2)).toBe(3);
+  });
+});
 
 describe('railkv status', () => {
   it.each<[string, Shop]>([

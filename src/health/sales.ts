@@ -10,9 +10,10 @@ import { type ClusterView, clusterTimeMs, NODE_TIMEOUT_MS } from './cluster-view
 import { findJobs, type JobView, jobProblems, missingProcesses, unstartedBackup } from './jobs.js';
 import { isLevelHeld } from './level-hold.js';
 import { type Blocker, findBlocker } from './on-sale.js';
+import { unlessFailed } from './optional-check.js';
 import { askGivenUp, type OutboxView, startServices } from './outbox.js';
 import type { Problem } from './problem.js';
-import { missedOpenings } from './room-openings.js';
+import { RoomCheck } from './room-openings.js';
 import { type EmptyDates, findEmptyDates, windowShort } from './sale-window.js';
 import {
   askDisconnected,
@@ -51,6 +52,7 @@ export async function viewSales(
   client: RailkvClient,
   view: ClusterView,
   { timeoutMs = NODE_TIMEOUT_MS }: { readonly timeoutMs?: number },
+  roomCheck: RoomCheck = new RoomCheck(),
 ): Promise<SalesView> {
   const call = { timeoutMs };
   const [listed, disconnected, givenUp, jobs, levelHeld] = await Promise.all([
@@ -61,7 +63,7 @@ export async function viewSales(
     isLevelHeld(client, call),
   ]);
   const services = [...listed, ...disconnected].map((each) => withoutStoppedNodes(each, view));
-  const known = { ...view, services, givenUp, jobs, levelHeld };
+  let known: Omit<SalesView, 'lines' | 'blocker'> = { ...view, services, givenUp, jobs, levelHeld };
   let lines: readonly Line[] | undefined;
   try {
     lines = await client.tickets.lines(call);
@@ -75,14 +77,21 @@ export async function viewSales(
       nowMs,
       timeoutMs,
     });
-    const emptyDates = blocker === undefined ? await findEmptyDates(client, lines, nowMs, call) : undefined;
+    const timetable = { lines, nowMs, call };
+    const emptyDates =
+      blocker === undefined
+        ? await unlessFailed(() => findEmptyDates(client, timetable.lines, nowMs, call))
+        : undefined;
     const ambiguous = await findAmbiguous(client, nowMs, call);
     const unamended = await findAmbiguous(client, nowMs, call, UNAMENDED_KEYS);
+    const settings =
+      view.cluster.sales === 'paid' ? await unlessFailed(() => client.rooms.settings(call)) : undefined;
+    const roomNotes = settings === undefined ? [] : await roomCheck.notes(client, settings.rooms, timetable);
+    known = { ...known, emptyDates, roomNotes, ambiguous, unamended };
+    // A failure of this listing is reported, because it may hide passengers who wait for a refund.
     const maySuspend = view.nodes.some(({ status }) => (status?.clusterLevel ?? 0) >= LEVEL_OF.corrections);
     const suspended = maySuspend ? await findSuspended(client, lines, call) : [];
-    const rooms = view.cluster.sales === 'paid' ? (await client.rooms.settings(call)).rooms : [];
-    const roomNotes = await missedOpenings(client, rooms, { lines, nowMs, call });
-    return { ...known, lines, blocker, emptyDates, roomNotes, ambiguous, unamended, suspended };
+    return { ...known, lines, blocker, suspended };
   } catch (error) {
     if (!(error instanceof RailkvError)) throw error;
     return { ...known, lines, blocker: error };

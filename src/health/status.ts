@@ -7,6 +7,7 @@ import { stateOf } from './node-state.js';
 import { askPlacement, ifAvailable, type PlacementStatus, type PlacementUnavailable } from './placement.js';
 import type { Problem } from './problem.js';
 import { problemsOf } from './problems.js';
+import type { RoomCheck } from './room-openings.js';
 import { type SalesView, viewSales } from './sales.js';
 import { askUnseen } from './unseen-groups.js';
 
@@ -22,11 +23,12 @@ export interface ClusterStatus {
 export async function askStatus(
   client: RailkvClient,
   call: { readonly timeoutMs?: number },
+  roomCheck?: RoomCheck,
 ): Promise<ClusterStatus> {
   const [view, placement] = await Promise.all([
     viewCluster(client, call)
       .then((taken) => askUnseen(client, taken, call))
-      .then((taken) => viewSales(client, taken, call)),
+      .then((taken) => viewSales(client, taken, call, roomCheck)),
     askPlacement(client, call),
   ]);
   return statusOf(view, placement);

@@ -7,6 +7,7 @@ import type { Timer } from '../../../env/env.js';
 import { withoutBuyers } from '../../../health/outbox.js';
 import { ifAvailable } from '../../../health/placement.js';
 import { type Rates, ratesBetween, type Sample, sampleNodes } from '../../../health/rates.js';
+import { RoomCheck } from '../../../health/room-openings.js';
 import { askStatus, type ClusterStatus, statusOf } from '../../../health/status.js';
 import type { Gateway } from '../gateway.js';
 import { type Change, changesBetween } from './events.js';
@@ -45,6 +46,7 @@ export interface ClusterEvent extends Change {
 export class ClusterPoller {
   readonly #status: SharedRead<ClusterStatus>;
   readonly #traffic: SharedRead<Rates | undefined>;
+  readonly #roomCheck = new RoomCheck();
   #history: TrafficPoint[] = [];
   #events: ClusterEvent[] = [];
   #sample: Sample | undefined;
@@ -118,7 +120,7 @@ export class ClusterPoller {
 
   async #readStatus(): Promise<ClusterStatus> {
     this.#hasChanged = false;
-    const status = await askStatusWithoutBuyers(this.gateway.railkv);
+    const status = await askStatusWithoutBuyers(this.gateway.railkv, this.#roomCheck);
     const { value: before } = this.#status.latest;
     const atMs = this.gateway.clock.wallMs();
     const changes = before === undefined ? [] : changesBetween(before, status);
@@ -159,7 +161,7 @@ const shapeOf = (sample: Sample | undefined): string =>
     .map((node) => `${node.nodeId} ${node.incarnation} ${node.groupsLed} ${node.groupsHosted}`)
     .join();
 
-async function askStatusWithoutBuyers(railkv: RailkvClient): Promise<ClusterStatus> {
-  const { view, placement } = await askStatus(railkv, CALL);
+async function askStatusWithoutBuyers(railkv: RailkvClient, roomCheck: RoomCheck): Promise<ClusterStatus> {
+  const { view, placement } = await askStatus(railkv, CALL, roomCheck);
   return statusOf(withoutBuyers(view), placement);
 }
