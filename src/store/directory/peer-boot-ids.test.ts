@@ -112,6 +112,23 @@ describe('the boot ids of peers', () => {
     expect(lives.isDurable('n2', 5)).toBe(false);
   });
 
+  test('of the largest cluster all fit, with the longest ids and the most boots', async () => {
+    const disk = new MemoryDisk();
+    const records = await PeerBootIds.open(disk, testEnv());
+    const names = Array.from({ length: 256 }, (_, at) => String(at).padEnd(63, 'x'));
+    const lives = Array.from({ length: 16 }, (_, at) => 2 ** 32 - at);
+    const starts = lives.map((_, at) => 999_999_999_999 - at);
+    const record = { incarnation: 999_999, lives, starts, batch: 999_999_999_999, joined: 999_999 };
+    const refusal = 'x'.repeat(1_000);
+    for (const name of names) records.record(name, name === names[0] ? { ...record, refusal } : record);
+    await records.flush();
+    expect(names.filter((name) => !records.isDurable(name, record.incarnation))).toEqual([]);
+    const again = await PeerBootIds.open(disk, testEnv());
+    expect([...again.all().keys()]).toEqual(names);
+    const newest = { lives: lives.slice(0, 4), starts: starts.slice(0, 4) };
+    expect(again.of(names[0]!)).toEqual({ ...record, ...newest, refusal });
+  });
+
   test('the oldest peers are dropped when the file is full', async () => {
     const lives = await PeerBootIds.open(new MemoryDisk(), testEnv());
     const name = (at: number): string => `node-${'x'.repeat(100)}-${at}`;

@@ -15,8 +15,12 @@ import { type BootRecord, lifeAt } from './boot-record.js';
 
 export const PEERS_FILE = 'peers';
 
-/** The size of each of the file's two slots, which is enough for more than a hundred nodes. */
+/** The size of each of the file's two slots. Older versions depend on it. */
 const SLOT_BYTES = 64 * 1024;
+/** If the records do not fit, each lists fewer boots in the file, but at least this many. Older boots then count as unknown. */
+const BOOTS_MIN = 4;
+/** Room for the slot's header and for the `refusal` in this node's own record. */
+const SPARE_BYTES = 2 * 1024;
 
 export interface StoredBoot extends BootRecord {
   /** Only in this node's own record: why a peer has refused this directory as an old copy. */
@@ -27,12 +31,28 @@ export interface StoredBoot extends BootRecord {
 type Table = Map<string, StoredBoot>;
 
 /** The table is stored as JSON so that a person can read it. Releases up to 0.6 read and keep only the first three columns. */
-const encode = (table: Table): Uint8Array =>
-  Buffer.from(
-    JSON.stringify(
-      [...table].map(([node, { incarnation, ...more }]) => [node, incarnation, more.lives[0] ?? 0, more]),
-    ),
-  );
+function encode(table: Table, bootsMax = Number.POSITIVE_INFINITY): Uint8Array {
+  const rows = [...table].map(([node, { incarnation, ...more }]) => {
+    const boots = { lives: more.lives.slice(0, bootsMax), starts: more.starts.slice(0, bootsMax) };
+    return [node, incarnation, more.lives[0] ?? 0, { ...more, ...boots }];
+  });
+  return Buffer.from(JSON.stringify(rows));
+}
+
+/** The record of a node that has started a million times and has synced 1,000 batches a second for 30 years. */
+const LARGEST_RECORD: BootRecord = {
+  incarnation: 999_999,
+  lives: Array<number>(BOOTS_MIN).fill(2 ** 32),
+  starts: Array<number>(BOOTS_MIN).fill(999_999_999_999),
+  batch: 999_999_999_999,
+  joined: 999_999,
+};
+const NODE_ID_LENGTH_MAX = 63;
+
+/** The file has room for at least this many nodes. */
+export const RECORDS_ALWAYS_KEPT: number = Math.floor(
+  (SLOT_BYTES - SPARE_BYTES) / encode(new Map([['n'.repeat(NODE_ID_LENGTH_MAX), LARGEST_RECORD]])).length,
+);
 
 function decode(payload: Uint8Array): Table {
   const read: unknown = JSON.parse(Buffer.from(payload).toString('utf8'));
@@ -131,6 +151,8 @@ export class PeerBootIds {
   async #write(): Promise<void> {
     if (!this.#isBehind()) return;
     let payload = encode(this.#heard);
+    for (const bootsMax of [2 * BOOTS_MIN, BOOTS_MIN])
+      if (payload.length > this.file.payloadBytesMax) payload = encode(this.#heard, bootsMax);
     while (payload.length > this.file.payloadBytesMax) payload = this.#forgetOldest();
     const written = new Map(this.#heard);
     try {
@@ -148,13 +170,13 @@ export class PeerBootIds {
   }
 
   /**
-   * Drops the peer with the oldest handshake to make room in the file. The file holds more nodes than a cluster can have, so that
-   * peer must have left the cluster long ago.
+   * Drops the peer with the oldest handshake to make room in the file. `RECORDS_ALWAYS_KEPT` covers the largest cluster, so
+   * the file is full only if it also has records of nodes that have left.
    */
   #forgetOldest(): Uint8Array {
     const [oldest] = this.#heard.keys();
     if (oldest !== undefined) this.#heard.delete(oldest);
-    return encode(this.#heard);
+    return encode(this.#heard, BOOTS_MIN);
   }
 
   /** Writes the latest records. Do not call `record` afterwards. */
