@@ -50,7 +50,7 @@ export const CANCELLATION_PROTOCOL = 5;
  * - 19: change fees can be refunded, a forced change is recorded, a wait follows new times, and a waitlist request outlives its dearest choice.
  * - 20: keys and waiters store their TTL, which restarts when the group's time is set back. A purchase can correct a hold.
  *   Stops store the train's display name, and the index of a line stores the opening times of its runs.
- *   This needs no new directory format, because an older node exits when it reads the cluster level.
+ *   It got no directory format, so release 0.6 opens such a directory, and exits when it reads the cluster level.
  */
 export const ENTRY_FORMAT = 1;
 export const SPLIT_ENTRY_FORMAT = 2;
@@ -117,6 +117,7 @@ export const STATE_FORMAT = 1;
  * - 12: groups that several lines share.
  * - 13: runs and orders with the fields of entry format 18.
  * - 14: orders with the fields of entry format 19.
+ * - 15: the cluster level is at least 30. An older version checks the level only after it has written to the directory.
  */
 export const FIRST_DIRECTORY_FORMAT = 1;
 export const RECOVERIES_DIRECTORY_FORMAT = 2;
@@ -132,7 +133,10 @@ export const LOCKS_DIRECTORY_FORMAT = 11;
 export const SHARED_GROUPS_DIRECTORY_FORMAT = 12;
 export const FACTS_DIRECTORY_FORMAT = 13;
 export const DISRUPTIONS_DIRECTORY_FORMAT = 14;
-export const DIRECTORY_FORMAT = 14;
+export const DIRECTORY_FORMAT = 15;
+/** The lowest format of a directory whose node knows of this cluster level. Every new level needs a new directory format. */
+export const directoryFormatOf = (level: number): number =>
+  level < LEVEL_OF.markedDirectories ? FIRST_DIRECTORY_FORMAT : DIRECTORY_FORMAT;
 /**
  * The format of a node's local index of each run (one train on one date). Changing it needs no new cluster level, because a node
  * rebuilds an index that has any other format.
@@ -253,6 +257,7 @@ export const LEVEL_OF = {
   roomTimes: 29,
   ttlRestarts: 29,
   holdCorrections: 29,
+  markedDirectories: 30,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

@@ -7,7 +7,7 @@ import { die } from '../env/end-process.js';
 import { fail } from '../env/invariant.js';
 import type { pb } from '../proto/index.js';
 import type { KeyRange } from '../proto/range-map.js';
-import { RECOVERIES_DIRECTORY_FORMAT } from '../proto/versions.js';
+import { directoryFormatOf, RECOVERIES_DIRECTORY_FORMAT } from '../proto/versions.js';
 import type { GroupId, LogIndex, ReplicaId } from '../raft/ids.js';
 import { DirectoryWatch } from './directory/directory-watch.js';
 import { createIdentity, type NodeIdentity, readIdentity } from './directory/identity.js';
@@ -110,6 +110,12 @@ export class NodeStore {
 
   get incarnation(): number {
     return this.identity.incarnation;
+  }
+
+  /** Makes the versions that lack this cluster level refuse the directory. The write happens in the background. */
+  noteLevel(level: number): void {
+    const format = directoryFormatOf(level);
+    if (format > this.identity.format) void this.parts.identity.raiseFormat(format);
   }
 
   /** The boot records of the cluster's nodes. */

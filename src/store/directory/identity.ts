@@ -157,7 +157,8 @@ export class OpenIdentity {
     this.current = raised;
   }
 
-  close(): Promise<void> {
-    return this.file.close();
+  async close(): Promise<void> {
+    await this.#raising;
+    await this.file.close();
   }
 }

@@ -4,11 +4,14 @@
  * permanently.
  */
 
+import { fail } from '../../../env/invariant.js';
 import type { pb } from '../../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
 import type { PlacedNode } from '../../../shard/descriptor.js';
+import { NODES_MAX } from '../../../shard/placement-check.js';
 import type { PlacementView } from '../../../shard/placement-view.js';
 import { mergeRecoveries, type Recovery, recoveriesFromWire } from '../../../shard/recoveries.js';
+import { RECORDS_ALWAYS_KEPT } from '../../../store/directory/peer-boot-ids.js';
 import type { NodeStore } from '../../../store/node-store.js';
 import type { HelloRefusal, PeerAddress, PeerTransport } from '../../peer-transport.js';
 import type { ClusterMemory } from '../cluster-memory.js';
@@ -25,7 +28,7 @@ export interface NeighbouringNode extends NodeView {
   readonly liveness: PeerLiveness;
   readonly versions: PeerVersions;
   readonly oldCopies: Pick<OldCopies, 'greet'>;
-  readonly store: Pick<NodeStore, 'recoveries'>;
+  readonly store: Pick<NodeStore, 'recoveries' | 'noteLevel'>;
   /** Pulls the state of group 0 from the nodes that host it. */
   readonly agent: { readonly asks: boolean; nudge(first?: string): void };
 }
@@ -35,6 +38,10 @@ export interface NeighbouringNode extends NodeView {
  * join at one time. Dropping a node from the list is harmless, because that node keeps retrying its handshake.
  */
 const STRANGERS_MAX = 8;
+
+// The frames of a peer are dropped unless its boot record is on disk.
+if (RECORDS_ALWAYS_KEPT < NODES_MAX)
+  fail(`the file of peers holds ${RECORDS_ALWAYS_KEPT} of ${NODES_MAX} nodes`);
 
 export class Neighbours {
   #peers: readonly PeerAddress[] = [];
@@ -82,6 +89,7 @@ export class Neighbours {
     const nodes = view.nodes();
     if (nodes.length === 0) return;
     self.versions.follow(view);
+    self.store.noteLevel(view.level);
     const own = view.node(config.nodeId);
     if (own?.state === 'removed') {
       this.wasRemoved(refusalOf(own).message);
