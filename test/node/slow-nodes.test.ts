@@ -1,5 +1,6 @@
 /** Tests that slow nodes are not treated as dead, because elections would only add to the delay. */
 import { afterEach, expect, it } from 'vitest';
+import { type Logger, silentLogger } from '../../src/env/env.js';
 import { Cluster, type SimNode } from '../sim/cluster.js';
 import { CALM } from '../sim/network.js';
 import { lineEntry } from '../sim/sample-commands.js';
@@ -119,4 +120,20 @@ it('failover from an unresponsive node is as fast as before once the slowness is
   cluster.network.silentDeaths = 1;
   node.kill();
   await cluster.until(allLed, 'all are led again', 2_600);
+});
+
+it('a pause of all nodes is not logged as a fault of each, but a node that stays slow logs it', async () => {
+  isOver = false;
+  const logged: string[] = [];
+  const record = (_: object, message: string): void => void logged.push(message);
+  const log: Logger = { ...silentLogger, warn: record, info: record, child: () => log };
+  cluster = await Cluster.start({ seed: 11, log });
+  await cluster.run(5_000);
+  for (const { clock } of cluster.nodes) clock.runQueue.pause();
+  await cluster.run(30_000);
+  for (const { clock } of cluster.nodes) clock.runQueue.resume();
+  await cluster.run(10_000);
+  expect(logged.filter((message) => /unfit to lead|fault of this node/.test(message))).toEqual([]);
+  starve(cluster.node('n1'), 1_500, 2_400);
+  await cluster.until(() => logged.includes('this node is unfit to lead'), 'the slow node has logged it');
 });

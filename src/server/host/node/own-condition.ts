@@ -24,6 +24,8 @@ const SLOWER_MS = 6_000;
 const RECOVERED_MS = 20_000;
 /** A peer that has just started connects to the nodes one after another, so a broken link counts only after this time. */
 const BROKEN_LINK_MS = 4_000;
+/** After a pause of all nodes, each seems slower than its peers until new heartbeats arrive, so only a lasting slowness is logged. */
+const SLOW_LOGGED_MS = 2_000;
 
 const canForward = ({ stopping, can }: NodeCondition): boolean => !stopping && can.forwards !== 'badly';
 
@@ -31,6 +33,8 @@ export class OwnCondition {
   readonly #probe: SyncProbe;
   /** When each present fault began, on the monotonic clock. */
   readonly #since = new Map<NodeFaultReason, number>();
+  /** The present faults whose beginning was logged. */
+  readonly #logged = new Set<NodeFaultReason>();
   /** When the disk was last about as fast as those of its peers. */
   #keptUpMs = 0;
   #slowUntilMs = Number.NEGATIVE_INFINITY;
@@ -132,13 +136,19 @@ export class OwnCondition {
   }
 
   #note(reason: NodeFaultReason, isPresent: boolean, nowMs: number): void {
-    if (isPresent === this.#since.has(reason)) return;
-    if (isPresent) this.#since.set(reason, nowMs);
+    const sinceMs = this.#since.get(reason) ?? nowMs;
+    if (isPresent) this.#since.set(reason, sinceMs);
     else this.#since.delete(reason);
     // disk-space.ts logs its stages with their figures.
-    if (reason === 'disk-full' || reason === 'disk-exhausted') return;
+    if (reason === 'disk-full' || reason === 'disk-exhausted' || isPresent === this.#logged.has(reason))
+      return;
     const { log } = this.node.env;
-    if (isPresent) log.warn({ reason, syncMs: this.#probe.syncMs }, 'this node is unfit to lead');
-    else log.info({ reason }, 'a fault of this node has ended');
+    if (!isPresent) {
+      this.#logged.delete(reason);
+      log.info({ reason }, 'a fault of this node has ended');
+    } else if (reason !== 'node-slow' || nowMs - sinceMs >= SLOW_LOGGED_MS) {
+      this.#logged.add(reason);
+      log.warn({ reason, syncMs: this.#probe.syncMs }, 'this node is unfit to lead');
+    }
   }
 }
