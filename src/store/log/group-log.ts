@@ -118,6 +118,11 @@ export class GroupLog implements RaftStorage {
     return this.#sizes.bytesUpTo(index);
   }
 
+  /** The index up to which a compaction leaves about `bytes` of the entries up to `end`, or 0 if they have fewer. */
+  indexLeaving(bytes: number, end: LogIndex): LogIndex {
+    return this.#sizes.indexLeaving(bytes, end);
+  }
+
   /**
    * Reads about `bytesMax` of the entries [low, high) into memory. Afterwards `entries(low, ...)` succeeds, unless the log was
    * overwritten meanwhile.

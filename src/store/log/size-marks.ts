@@ -18,6 +18,12 @@ export class SizeMarks {
     return (this.#marks.findLast((mark) => mark.index <= index)?.total ?? this.#forgotten) - this.#forgotten;
   }
 
+  /** The highest marked index after which the entries up to `end` have at least `bytes`, or 0 if there is none. */
+  indexLeaving(bytes: number, end: LogIndex): LogIndex {
+    const total = this.#forgotten + this.bytesUpTo(end) - bytes;
+    return this.#marks.findLast((mark) => mark.index <= end && mark.total <= total)?.index ?? 0;
+  }
+
   append(index: LogIndex, bytes: number): void {
     this.#total += bytes;
     const last = this.#marks.at(-1)?.total ?? this.#forgotten;

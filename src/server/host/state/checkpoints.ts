@@ -19,6 +19,8 @@ import type { LogReaders } from './log-readers.js';
 
 /** Removing fewer entries than this is not worth a write, unless `logKeepEntries` is smaller still. */
 const TRUNCATE_ENTRIES_MIN = 128;
+/** The limits that count entries also end at this many bytes for each entry, so that large entries do not fill the disk. */
+const ENTRY_BYTES = 16 << 10;
 /**
  * The period of truncation by age. Each replica's applied index is recorded, and this long afterwards the log is truncated up to
  * that index. An entry that is applied just after the index was recorded therefore stays for two periods. That is half of the
@@ -257,16 +259,19 @@ export class Checkpoints {
   /** Truncates the entries that the checkpoint covers, except for the last ones, which a lagging follower may still need. */
   #truncateLog(replica: HostedReplica, checkpoint: LogIndex): void {
     if (replica.closed) return;
-    const kept = Math.max(0, checkpoint - this.node.config.limits.logKeepEntries);
-    let to = kept;
+    const { log } = replica;
+    const { logKeepEntries } = this.node.config.limits;
+    const kept = Math.max(0, checkpoint - logKeepEntries);
+    let to = Math.max(kept, log.indexLeaving(logKeepEntries * ENTRY_BYTES, checkpoint));
     if (replica.isLeader) {
       // The leader keeps the entries that any follower lacks, within the limit of `logKeepEntries`. That includes an unreachable
       // follower, because it is usually back within seconds, and a snapshot would copy the whole group.
       to = Math.max(kept, Math.min(checkpoint, ...replica.raft.progress.map(({ match }) => match)));
     }
     to = Math.min(to, this.#neededAfter(replica));
-    const worth = Math.min(TRUNCATE_ENTRIES_MIN, this.node.config.limits.logKeepEntries);
-    if (to - (replica.log.firstIndex() - 1) < Math.max(1, worth)) return;
+    const worth = Math.min(TRUNCATE_ENTRIES_MIN, logKeepEntries);
+    const entries = to - (log.firstIndex() - 1);
+    if (entries < 1 || (entries < worth && log.bytesUpTo(to) < worth * ENTRY_BYTES)) return;
     if (this.node.logReaders.pinOf(replica.group) < to) this.#pinned.set(replica, to);
     else replica.compactTo(to);
   }
