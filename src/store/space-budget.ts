@@ -23,9 +23,17 @@ export interface SpaceThresholds {
   readonly resumeBytes: number;
 }
 
-/** The size of each database's write buffer: 1/128 of the file system, so that one of 4 GiB or more gets the largest. */
-export function writeBufferBytes(totalBytes = Number.POSITIVE_INFINITY): number {
-  return Math.min(WRITE_BUFFER_BYTES_MAX, Math.max(MIB, Math.floor(totalBytes / 128)));
+/**
+ * The size of each database's write buffer: at most 1/128 of the file system and 1/64 of the node's memory, because four buffers can
+ * be in memory together. The largest size needs 4 GiB of disk and 2 GiB of memory. The thresholds of free space ignore the memory,
+ * because the next start may have more.
+ */
+export function writeBufferBytes(
+  totalBytes = Number.POSITIVE_INFINITY,
+  memoryBytes = Number.POSITIVE_INFINITY,
+): number {
+  const [byDisk, byMemory] = [Math.max(MIB, totalBytes / 128), Math.max(4 * MIB, memoryBytes / 64)];
+  return Math.floor(Math.min(WRITE_BUFFER_BYTES_MAX, byDisk, byMemory));
 }
 
 /**

@@ -36,6 +36,8 @@ it('a node lowers a setting that its heap cannot hold, as `config cache` predict
   expect(log).toContainEqual(expect.objectContaining({ level: 'warn', msg: warning }));
   const status = JSON.parse(cluster.railkv('status', '-o', 'json')) as unknown;
   expect(status).toMatchObject({ nodes: [{ cache: { limitBytes: bytes, reloadShare: 0 } }] });
+  const doctor = await railkv(['doctor', '--recheck', '0'], { cwd: directory }).ended;
+  expect(doctor.out).toContain(warning);
   const metrics = await fetch(`http://${cluster.nodes[0]!.http}/metrics`);
   expect(await metrics.text()).toContain(`\nrailkv_cache_limit_bytes ${bytes}\n`);
 });

@@ -156,6 +156,7 @@ export function nodeStatusFrom(status: pb.NodeStatusResponse): NodeStatus {
         openFilesLimit: status.loweredConnections.openFilesLimit,
       },
     }),
+    ...(status.memoryWarning ? { memoryWarning: status.memoryWarning } : {}),
     ...(status.overload && {
       overload: { refused: [...status.overload.refused], busiestCaller: status.overload.busiestCaller },
     }),

@@ -314,6 +314,8 @@ export interface NodeStatus {
     /** The limit of the node's process. */
     readonly openFilesLimit: number;
   };
+  /** Absent unless the memory is too small for the node or its cache. It includes the remedy. */
+  readonly memoryWarning?: string;
   /** Absent unless the node has refused requests as busy within the last 10 seconds. */
   readonly overload?: {
     /** The admission classes of the refused requests, such as `query` or `sale`. */

@@ -8,6 +8,7 @@ import { isTimetableNote, salesProblems } from '../sales.js';
 import type { Examination } from './examination.js';
 import type { Finding } from './finding.js';
 import { checkHolds } from './holds.js';
+import { checkMemory } from './memory.js';
 import { checkRanges } from './ranges.js';
 import { checkReplicas } from './replicas.js';
 
@@ -23,8 +24,12 @@ const CHECKS: readonly Check[] = [
   {
     claim: 'nodes answer, have leaders, room, clocks and versions that fit',
     title:
-      'nodes respond and reach each other, groups have leaders, and disk space, clocks and versions are fine',
-    run: ({ view }) => [...nodeProblems(view), ...backupProblems(view)],
+      'nodes respond and reach each other, groups have leaders, and disk space, memory, clocks and versions are fine',
+    run: (examination) => [
+      ...nodeProblems(examination.view),
+      ...backupProblems(examination.view),
+      ...checkMemory(examination),
+    ],
   },
   {
     claim: 'every key on sale has one group, and placement agrees with the groups',

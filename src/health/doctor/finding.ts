@@ -10,7 +10,8 @@ export type FindingKind =
   | 'replica-missing'
   | 'replica-orphaned'
   | 'replica-behind'
-  | 'holds-expired';
+  | 'holds-expired'
+  | 'low-memory';
 
 export interface Finding {
   readonly kind: FindingKind;

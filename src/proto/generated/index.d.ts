@@ -1518,6 +1518,9 @@ export namespace railkv {
             /** NodeStatusResponse condition. */
             condition?: (railkv.v1.NodeCondition|null);
 
+            /** NodeStatusResponse memoryWarning. */
+            memoryWarning: string;
+
             /**
              * Creates a new NodeStatusResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -1660,6 +1663,9 @@ export namespace railkv {
 
                 /** NodeStatusResponse condition */
                 condition?: (railkv.v1.NodeCondition.$Properties|null);
+
+                /** NodeStatusResponse memoryWarning */
+                memoryWarning?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

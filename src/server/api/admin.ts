@@ -104,6 +104,7 @@ export class NodeAdminService implements AdminService {
       deployed,
       overload,
       loweredConnections: vitals.loweredConnections ?? null,
+      memoryWarning: vitals.memoryWarning ?? '',
       owed: owedStatus(core),
       disconnectedServices: core.outbox.consumers.disconnected(core.env.clock.wallMs()),
       backup: core.logReaders.status() ?? null,

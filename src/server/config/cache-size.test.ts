@@ -55,6 +55,20 @@ describe('the automatic cache size', () => {
   });
 });
 
+describe('too little memory', () => {
+  it.each([AUTO, MIB])('gives a warning whatever the cache is: %i', (cache) => {
+    expect(sizeOf({ containerBytes: 512 * MIB }, cache).warning).toMatch(
+      /at least 1GiB.*only the container's memory of 512MiB/,
+    );
+    expect(sizeOf({ containerBytes: GIB }, cache).warning).toBeUndefined();
+  });
+
+  it("is judged by the node's share of its machine", () => {
+    const together = nodesAt('127.0.0.1', '127.0.0.1', '127.0.0.1');
+    expect(sizeOf({ machineBytes: 2 * GIB }, AUTO, together).warning).toContain('shared by 3 nodes');
+  });
+});
+
 describe('a cache size that is set', () => {
   it.each([MIB, GIB])('is used if it fits: %i', (bytes) => {
     expect(sizeOf({}, bytes)).toEqual({ bytes, bound: 'setting', reason: 'set by limits.cache' });

@@ -26,7 +26,7 @@ export interface CacheSize {
   readonly bound: 'setting' | 'heap' | 'container' | 'machine' | 'minimum';
   /** A human-readable explanation of how the size was chosen. */
   readonly reason: string;
-  /** Present if `limits.cache` is too large for the available memory. The text includes the remedy. */
+  /** Present if the memory is too small for a node, or for `limits.cache`. The text includes the remedy. */
   readonly warning?: string;
 }
 
@@ -35,6 +35,8 @@ const MIB = 2 ** 20;
 const HEAP_RESERVE_BYTES = 128 * MIB;
 /** The memory that a node uses with an empty cache: code, the heap of the listener thread and LevelDB's buffers. */
 const PROCESS_RESERVE_BYTES = 256 * MIB;
+/** A busy node has been measured at 520 to 750 MB even with a small cache, because of buffers, garbage and the allocator. */
+const NODE_BYTES_MIN = 1_024 * MIB;
 /** The minimum automatic cache size. A smaller cache would save little memory compared with the two fixed reserves above. */
 const AUTO_BYTES_MIN = 16 * MIB;
 
@@ -46,12 +48,18 @@ export function cacheSizeOf(
   nodeId: string,
   memory: Memory,
 ): CacheSize {
-  const share = shareOf(memory, nodesOnMachine(config.nodes, nodeId));
+  const share = memoryShareOf(config, nodeId, memory);
+  const size = sizeWithin(share, memory, config.limits.cache);
+  if (share.bytes >= NODE_BYTES_MIN) return size;
+  const warning = `a node needs at least ${shown(NODE_BYTES_MIN)} of memory under load, but this one has only ${share.text}: give it more, or the system may kill it`;
+  return { ...size, warning: size.warning === undefined ? warning : `${warning}; also, ${size.warning}` };
+}
+
+function sizeWithin(share: MemoryShare, memory: Memory, setting: number): CacheSize {
   // The largest cache that fits is half of the heap that is not reserved. Its rows take up to 1.5 times the cache size, so they
   // fill three quarters of that heap. With a larger cache, V8 spends most of its time on garbage collection, and then aborts.
   const heapFitsBytes = Math.max(AUTO_BYTES_MIN, wholeMib((memory.heapBytes - HEAP_RESERVE_BYTES) / 2));
   const heap = `V8's heap limit of ${shown(memory.heapBytes)}`;
-  const setting = config.limits.cache;
   if (setting === AUTO) {
     const byHeap = wholeMib(heapFitsBytes / 2);
     // A cache takes up to 3 times its size in process memory, so dividing by 8 keeps the process below about half of this node's
@@ -80,8 +88,19 @@ export function cacheSizeOf(
   };
 }
 
-/** Returns one node's share of the memory of the machine or container, if `nodes` nodes divide it equally. */
-function shareOf({ machineBytes, containerBytes = machineBytes }: Memory, nodes: number) {
+interface MemoryShare {
+  readonly bound: 'container' | 'machine';
+  readonly bytes: number;
+  readonly text: string;
+}
+
+/** Returns a node's share of the memory of its machine or container, which the nodes there divide equally. */
+export function memoryShareOf(
+  config: Pick<StoreConfig, 'nodes'>,
+  nodeId: string,
+  { machineBytes, containerBytes = machineBytes }: Memory,
+): MemoryShare {
+  const nodes = nodesOnMachine(config.nodes, nodeId);
   const bound = containerBytes < machineBytes ? 'container' : 'machine';
   const totalBytes = Math.min(containerBytes, machineBytes);
   const total = `the ${bound}'s memory of ${shown(totalBytes)}`;
@@ -89,7 +108,7 @@ function shareOf({ machineBytes, containerBytes = machineBytes }: Memory, nodes:
     bound,
     bytes: totalBytes / nodes,
     text: nodes === 1 ? total : `${total}, shared by ${nodes} nodes`,
-  } as const;
+  };
 }
 
 /**

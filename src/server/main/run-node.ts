@@ -14,7 +14,7 @@ import { DEPLOYED_FILE, deployedSchema } from '../../proto/jobs.js';
 import { VERSIONS } from '../../proto/versions.js';
 import type { Disk } from '../../store/engine.js';
 import { LevelDisk } from '../../store/level/level-disk.js';
-import { cacheSizeOf } from '../config/cache-size.js';
+import { type CacheSize, cacheSizeOf, memoryShareOf } from '../config/cache-size.js';
 import { listenAddress } from '../config/listen-address.js';
 import { type ConfiguredNode, findNode, type StoreConfig } from '../config/store-config.js';
 import type { ClusterMemory } from '../host/cluster-memory.js';
@@ -143,6 +143,7 @@ class NodeRun {
   readonly #node: ServedNode;
   readonly #clients: ListenerThread;
   readonly #http: HttpServer;
+  readonly #cache: CacheSize;
   #readinessTimer: Timer | undefined;
   #phase: 'starting' | 'running' | 'stopping' = 'starting';
   #stopped: Promise<void> | undefined;
@@ -178,7 +179,9 @@ class NodeRun {
       connectionsMax: peers,
       tls: peerTls,
     });
-    const disk = new LevelDisk(options.directory);
+    const memory = processMemory();
+    this.#cache = cacheSizeOf(options.config, own.id, memory);
+    const disk = new LevelDisk(options.directory, memoryShareOf(options.config, own.id, memory).bytes);
     const audit: Audit = (line) => this.#auditLog.record(line);
     const answered: Answered = (outcomes) => this.#metrics.outcomes(outcomes);
     const overload = new OverloadRecord(env.clock);
@@ -199,6 +202,7 @@ class NodeRun {
         ...this.#deployed(),
         ...overload.vitals(),
         ...(lowered && { loweredConnections: lowered }),
+        memoryWarning: this.#cache.warning,
       }),
       memory: {
         known: (nodes, revision) => {
@@ -234,7 +238,7 @@ class NodeRun {
     const http = await this.#http.listen(this.own.http);
     await this.#auditLog.requireWritable();
     await this.#clients.loaded; // otherwise the node could become a leader before clients can reach it
-    const { warning, ...cache } = cacheSizeOf(this.options.config, this.own.id, processMemory());
+    const { warning, ...cache } = this.#cache;
     this.env.log.info(cache, 'cache size chosen');
     this.#warn(warning);
     this.#nodeStarted = true;

@@ -16,14 +16,18 @@ export class LevelDisk implements Disk {
    */
   readonly #opened: (LevelEngine | LocalFile)[] = [];
 
-  constructor(readonly directory: string) {}
+  /** @param memoryBytes the memory of the node, which bounds LevelDB's write buffers */
+  constructor(
+    readonly directory: string,
+    private readonly memoryBytes?: number,
+  ) {}
 
   async openEngine(name: 'log' | 'state', options: { readonly create: boolean }): Promise<Engine> {
     if (options.create) await makeDirectory(this.directory);
     const engine = await openLevelEngine(join(this.directory, name), {
       create: options.create,
       compress: name === 'state', // log entries are short-lived and mostly incompressible
-      writeBufferBytes: writeBufferBytes(await this.totalBytes()),
+      writeBufferBytes: writeBufferBytes(await this.totalBytes(), this.memoryBytes),
     });
     if (options.create) await syncDirectory(this.directory);
     this.#opened.push(engine);
