@@ -1,6 +1,6 @@
 /** Validates dates and parses times of day and durations from the command line. */
 
-import { parseDate } from '../text/dates.js';
+import { isCalendarDate, parseDate } from '../text/dates.js';
 import { parseDuration } from '../text/quantities.js';
 import { dateIn, timeIn } from '../text/time-zones.js';
 import { UsageError } from '../text/usage-error.js';
@@ -62,5 +62,18 @@ export function parseInstant(text: string, timezone: string, nowMs: number): num
   throw new UsageError(
     `'${text}' does not exist in ${timezone}, because the clocks go forward`,
     'choose another time',
+  );
+}
+
+/** The offset is required, because a wrong time zone would silently discard hours of sales. @throws UsageError */
+export function parseExactTime(text: string, flag: string): number {
+  const [, date = '', time, offset = ''] =
+    /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|[+-]\d\d(?::?\d\d)?)$/i.exec(text.trim()) ??
+    [];
+  const ms = Date.parse(`${date}T${time}${offset.replace(/^[+-]\d\d$/, '$&:00')}`);
+  if (isCalendarDate(date) && Number.isFinite(ms)) return ms;
+  throw new UsageError(
+    `${flag} '${text}' is not a time with a UTC offset`,
+    'write it as 2026-12-01T08:00:30+08:00 or 2026-12-01T00:00:30Z',
   );
 }

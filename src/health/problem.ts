@@ -13,6 +13,7 @@ export const PROBLEM_KINDS = [
   'single-replica',
   'learner-unexplained',
   'node-stands-aside',
+  'node-refused',
   'disk-hung',
   'disk-slow',
   'node-slow',

@@ -35,6 +35,7 @@ import { firstMeta } from './host/new-group.js';
 import { NodeCore, type NodeRef } from './host/node/node-core.js';
 import { type Forwarding, peerHandlers } from './host/node/peer-events.js';
 import type { NodeConfig, Vitals } from './host/node-config.js';
+import { reportRefusal } from './host/peers/report-refusal.js';
 import { type Services, THIS_NODE } from './node-api.js';
 import type { PeerTransport } from './peer-transport.js';
 import type { Answered } from './relay/method-shapes.js';
@@ -148,10 +149,16 @@ export class RailNode implements NodeRef {
       readHold: (deadlineMs) => this.#isLevelHeld(deadlineMs),
       memory: memory ?? { known() {}, removed: (why) => endProcess(env, why) },
     });
-    core.oldCopies.refuseStart();
     this.#core = core;
+    const handlers = peerHandlers(core, this.#forwarding);
+    const refusal = core.oldCopies.earlierRefusal;
+    if (refusal !== undefined) {
+      core.stopping = true;
+      await reportRefusal(core, transport, handlers);
+      env.fatal(`at an earlier start, ${refusal}`);
+    }
     this.#recover(core);
-    await transport.start(peerHandlers(core, this.#forwarding));
+    await transport.start(handlers);
     core.neighbours.begin();
     core.start();
     env.log.info({ incarnation: store.incarnation, groups: core.host.size }, 'node started');

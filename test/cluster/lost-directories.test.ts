@@ -32,7 +32,7 @@ describe('a missing or outdated data directory', () => {
     const last = cluster.lastLine('n3');
     expect(last).toMatchObject({ level: 'fatal', node: 'n3' });
     expect(last['msg']).toMatch(
-      /^node n[12] refuses this node: node n3 .* its data directory is an old copy and has forgotten votes and sales\. Restore the newest data directory, or remove the node and join it as a new one$/,
+      /^node n[12] refuses this node: node n3 .* its data directory is an old copy and has forgotten votes and sales\. Put the newest data directory back .* run railkv status/,
     );
     await cluster.buyEverywhere();
 

@@ -117,7 +117,7 @@ describe('an old copy of a disk', () => {
       await cluster.finish(node.start());
       await cluster.until(() => !node.up, 'the old copy stops');
       expect(node.exitReason).toContain('old copy');
-      expect(node.exitReason).toContain('Restore the newest data directory');
+      expect(node.exitReason).toContain('Put the newest data directory back');
       await buy();
     },
   );

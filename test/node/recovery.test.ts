@@ -290,11 +290,11 @@ describe('placement that lost two of three disks', () => {
     const disk = new MemoryDisk();
     disk.restore(survivor!.disk.image());
     const store = await NodeStore.open(disk, options);
-    const found = planRecovery(surveyStores([store], 0), lost, testEnv().random);
+    const found = planRecovery(surveyStores([store], [0]), lost, testEnv().random);
     if ('refused' in found) throw new Error(found.refused.join('; '));
     expect(found.groups.map((each) => each.group)).toEqual([0]);
     await applyToStores([store], found);
-    expect(planRecovery(surveyStores([store], 0), lost, testEnv().random)).toMatchObject({
+    expect(planRecovery(surveyStores([store], [0]), lost, testEnv().random)).toMatchObject({
       groups: [],
       healthy: 1,
     });

@@ -79,16 +79,19 @@ describe('an image of a running node', () => {
     expect(await buy('after')).toBe('1D');
   });
 
-  it('starts again once the operator has deleted its file of peers', async () => {
+  it('is named by the status also after its witnesses have restarted, with the advice to replace it', async () => {
     await begin();
     const node = await revertAfterSale();
     await start('n1', 'n2');
     await cluster.until(() => !node.up, 'the old copy stops');
     cluster.shutDown();
-    const image = node.disk.image();
-    node.disk.restore({ ...image, files: image.files.filter(([name]) => name !== PEERS_FILE) });
-    await start('n2');
-    expect(node.up).toBe(true);
+    await start('n1', 'n3', 'n2');
+    await cluster.run(10_000);
+    const { problems } = await cluster.finish(askStatus(client, {}));
+    expect(problems.find(({ subject }) => subject === 'n2')).toMatchObject({
+      kind: 'node-refused',
+      next: expect.stringContaining('railkv node decommission n2 --lost') as string,
+    });
   });
 });
 

@@ -1,14 +1,29 @@
 /**
  * Recovers from lost quorum as an administrator does: it surveys the reachable nodes, makes a plan, and applies its steps in
- * order.
+ * order. It also recovers a whole cluster from its directories.
  */
 
 import { nodeStatusFrom } from '../../src/client/routing/cluster-results.js';
+import type { Chunk } from '../../src/ops/backup/group-file.js';
+import { encodeGroupFile } from '../../src/ops/backup/group-file.js';
+import { checkRanges } from '../../src/ops/backup/verify.js';
 import { ordersOf } from '../../src/ops/recovery/carry-out.js';
+import { type Rebuilt, rebuild } from '../../src/ops/recovery/directories/rebuild.js';
 import { planRecovery, type RecoveryPlan } from '../../src/ops/recovery/plan.js';
 import type { Survey } from '../../src/ops/recovery/survey.js';
 import { pb } from '../../src/proto/index.js';
-import type { Cluster } from './cluster.js';
+import { placementReplicasFor } from '../../src/proto/placement-size.js';
+import {
+  groupsOfRows,
+  planRestore,
+  restoreReplica,
+  takePlacementRows,
+} from '../../src/server/recovery/restore.js';
+import { MemoryDisk } from '../../src/store/memory/memory-disk.js';
+import { NodeStore } from '../../src/store/node-store.js';
+import { metaOfHeader } from '../../src/store/snapshot/snapshot-install.js';
+import { testEnv } from '../../src/store/testing/world.js';
+import type { Cluster, SimNode } from './cluster.js';
 import { OPERATOR } from './operators.js';
 
 export async function survey(cluster: Cluster): Promise<Survey> {
@@ -52,4 +67,90 @@ export async function apply(cluster: Cluster, plan: RecoveryPlan): Promise<numbe
     changed += response.changed ?? 0;
   }
   return changed;
+}
+
+/**
+ * Does what `railkv recover directories` and `railkv snapshot restore` do: stops every node, rebuilds a snapshot from the disks of those
+ * that are not lost, restores it onto them, and starts them. They keep the cluster's id, but clients must connect again.
+ * @param lost The nodes that stay off, including any that have left the cluster.
+ * @throws CommandFailed PLAN_REFUSED, in which case no disk has changed
+ */
+export async function recoverDirectories(
+  cluster: Cluster,
+  lost: readonly string[],
+  { takenMs = 0, allowGone = false } = {},
+): Promise<Rebuilt> {
+  cluster.shutDown();
+  const nodes = cluster.nodes.filter(({ id }) => !lost.includes(id));
+  const env = testEnv();
+  const stores: NodeStore[] = [];
+  for (const { id, config, disk } of nodes) {
+    const copy = new MemoryDisk();
+    copy.restore(disk.image());
+    const options = { cluster: config.clusterId, node: id, env, limits: cluster.storeLimits };
+    stores.push(await cluster.finish(NodeStore.open(copy, options)));
+  }
+  const files = new Map<number, Chunk[]>();
+  const parts: Parameters<typeof rebuild>[0] = {
+    job: { version: 'sim', progress: () => ({ update() {}, stop() {} }) },
+    env,
+    scratch: new MemoryDisk(),
+    write: (group, chunks) => {
+      const file: Chunk[] = [];
+      files.set(group, file);
+      return encodeGroupFile(
+        group,
+        chunks,
+        async () => {},
+        (chunk) => file.push(chunk),
+      );
+    },
+  };
+  const rebuilt = await cluster.finish(rebuild(parts, { stores, lost, takenMs, allowGone }));
+  await restoreOnto(cluster, nodes, rebuilt, files);
+  for (const node of nodes) await cluster.finish(node.start());
+  return rebuilt;
+}
+
+async function restoreOnto(
+  cluster: Cluster,
+  nodes: readonly SimNode[],
+  { manifest }: Rebuilt,
+  files: ReadonlyMap<number, readonly Chunk[]>,
+): Promise<void> {
+  const rows = new Map<string, Uint8Array>();
+  for (const chunk of files.get(0) ?? []) takePlacementRows(rows, chunk);
+  checkRanges(new Map(manifest.groups.map((saved) => [saved.group, saved])), groupsOfRows(rows));
+  const metas = [...files].map(([group, [first]]) => metaOfHeader(group, 0, first?.header ?? {}));
+  const addresses = nodes.map(({ id, config }, at) => ({
+    ...config.nodes.find(({ nodeId }) => nodeId === id)!,
+    placement: at < placementReplicasFor(nodes.length),
+  }));
+  for (const node of nodes) {
+    const defaultReplicas = Math.min(node.config.defaultReplicas, nodes.length);
+    const defaultAckQuorum = Math.min(node.config.defaultAckQuorum, defaultReplicas);
+    node.config = { ...node.config, nodes: addresses, defaultReplicas, defaultAckQuorum };
+  }
+  const { config, clock } = nodes[0]!;
+  const point = {
+    savedMs: Date.parse(manifest.savedAt),
+    restoredMs: Math.floor(clock.wallMs()),
+    exact: false,
+  };
+  const plan = planRestore(config, metas, rows, point);
+  for (const node of nodes) {
+    const disk = new MemoryDisk();
+    const identity = { cluster: config.clusterId, node: node.id };
+    const limits = cluster.storeLimits;
+    await cluster.finish(NodeStore.create(disk, identity, limits));
+    const store = await cluster.finish(NodeStore.open(disk, { ...identity, env: testEnv(), limits }));
+    for (const meta of metas)
+      await cluster.finish(
+        restoreReplica(store, plan, meta, async function* () {
+          yield* files.get(meta.group) ?? [];
+        }),
+      );
+    await cluster.finish(store.close());
+    node.disk.restore(disk.image());
+  }
 }

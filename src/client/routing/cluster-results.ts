@@ -125,6 +125,7 @@ export function nodeStatusFrom(status: pb.NodeStatusResponse): NodeStatus {
       clockOffsetMs: peer.clockOffsetMs,
       ...conditionField(peer.condition),
       ...(peer.revertedNode !== '' && { revertedNode: peer.revertedNode }),
+      ...(peer.oldCopy && { oldCopy: true }),
     })),
     dataDirectory: status.dataDirectory,
     rssBytes: status.rssBytes,

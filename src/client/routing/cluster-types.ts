@@ -224,6 +224,8 @@ export interface PeerStatus {
   readonly clockOffsetMs: number;
   /** Set if the two nodes refuse each other, because they have worked with different copies of the data directory of this node. */
   readonly revertedNode?: string;
+  /** Set if the peer's latest process was refused, because its data directory is an old copy. */
+  readonly oldCopy?: true;
   /** What the peer stated in its last heartbeat. Absent if it is not heard, or runs a release before 0.7. */
   readonly condition?: StatedCondition;
 }

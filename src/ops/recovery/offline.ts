@@ -11,19 +11,18 @@ import { NO_CONFIGURATION } from '../../store/state/group-meta.js';
 import type { RecoveryPlan } from './plan.js';
 import type { Survey, SurveyedNode, SurveyedReplica } from './survey.js';
 
-/** Reads the status of one group's replicas from the given stores, as the input for a recovery plan. */
-export function surveyStores(stores: readonly NodeStore[], group: GroupId): Survey {
-  return { nodes: stores.map((store) => surveyStore(store, group)), placed: [] };
+/** Reads the status of the replicas of some groups from the given stores, as the input for a recovery. */
+export function surveyStores(stores: readonly NodeStore[], groups: readonly GroupId[]): Survey {
+  return { nodes: stores.map((store) => surveyStore(store, groups)), placed: [] };
 }
 
-function surveyStore(store: NodeStore, group: GroupId): SurveyedNode {
-  const replica = surveyReplica(store, group);
+function surveyStore(store: NodeStore, groups: readonly GroupId[]): SurveyedNode {
   return {
     nodeId: store.identity.node,
     clusterId: store.identity.cluster,
     recoveryEpoch: recoveryEpochOf(store.recoveries),
     lostNodes: lostNodesOf(store.recoveries),
-    groups: replica === undefined ? [] : [replica],
+    groups: groups.flatMap((group) => surveyReplica(store, group) ?? []),
   };
 }
 

@@ -90,4 +90,6 @@ export interface Surveyed extends Survey {
   readonly addressOf: ReadonlyMap<string, string>;
   /** The sorted ids of all nodes that the responding nodes know of. */
   readonly known: readonly string[];
+  /** The nodes that do not respond because they were refused as old copies. */
+  readonly refused: readonly string[];
 }

@@ -1330,6 +1330,9 @@ export namespace railkv {
             /** PeerStatus condition. */
             condition?: (railkv.v1.NodeCondition|null);
 
+            /** PeerStatus oldCopy. */
+            oldCopy: boolean;
+
             /**
              * Creates a new PeerStatus instance using the specified properties.
              * @param [properties] Properties to set
@@ -1379,6 +1382,9 @@ export namespace railkv {
 
                 /** PeerStatus condition */
                 condition?: (railkv.v1.NodeCondition.$Properties|null);
+
+                /** PeerStatus oldCopy */
+                oldCopy?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -5176,6 +5182,9 @@ export namespace railkv {
             /** Hello witnessed. */
             witnessed: railkv.v1.BootRecord[];
 
+            /** Hello oldCopy. */
+            oldCopy: boolean;
+
             /**
              * Creates a new Hello instance using the specified properties.
              * @param [properties] Properties to set
@@ -5255,6 +5264,9 @@ export namespace railkv {
 
                 /** Hello witnessed */
                 witnessed?: (railkv.v1.BootRecord.$Properties[]|null);
+
+                /** Hello oldCopy */
+                oldCopy?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -81,6 +81,7 @@ export class NodeAdminService implements AdminService {
         clockOffsetMs: peer.clockOffsetMs,
         condition: peer.heard ? conditionToWire(core.liveness.conditionOf(peer.nodeId).stated) : null,
         revertedNode: core.oldCopies.apartFrom(peer.nodeId) ?? '',
+        oldCopy: core.oldCopies.isRefused(peer.nodeId),
       })),
       dataDirectory: core.config.dataDirectory,
       rssBytes,

@@ -11,7 +11,6 @@
  */
 import type { Order, RailkvClient } from '../../../src/client/index.js';
 import { askStatus } from '../../../src/health/status.js';
-import { RailkvError } from '../../../src/proto/errors.js';
 import { IDENTITY_FILE } from '../../../src/store/directory/identity.js';
 import { SlotFile } from '../../../src/store/log/slot-file.js';
 import { MemoryDisk } from '../../../src/store/memory/memory-disk.js';
@@ -20,6 +19,8 @@ import { shuffled } from '../faults/fault.js';
 import { Scene, type SceneResult } from '../scene.js';
 import { connect, runOf } from '../split-world.js';
 import { trainOnSale } from '../train-on-sale.js';
+import { AllDisksScene } from './all-disks.js';
+import { seatOf, unlessRailkv } from './orders.js';
 import { Witnesses } from './witnesses.js';
 
 const SHAPES = [
@@ -36,9 +37,9 @@ const OFFER = { run: runOf('G1'), from: { station: 'VNP', stop: 0 }, to: { stati
 /** Long enough for two rounds of refused handshakes and for elections. */
 const SETTLE_MS = 10_000;
 
-export const simulateRevert = (seed: number): Promise<SceneResult> => new RevertScene(seed).run();
-
-const seatOf = ({ tickets }: Order): string => tickets.map(({ coach, seat }) => `${coach}-${seat}`).join();
+/** Every fourth seed reverts all nodes. */
+export const simulateRevert = (seed: number): Promise<SceneResult> =>
+  (seed % 4 === 0 ? new AllDisksScene(seed) : new RevertScene(seed)).run();
 
 class RevertScene extends Scene {
   #cluster!: Cluster;
@@ -253,9 +254,4 @@ class RevertScene extends Scene {
     const kept = await this.#cluster.finish(Promise.all(this.#sold.map(read)));
     return kept.includes(undefined) ? undefined : kept.filter((isKept) => !isKept).length;
   }
-}
-
-function unlessRailkv(error: unknown): RailkvError {
-  if (error instanceof RailkvError) return error;
-  throw error;
 }

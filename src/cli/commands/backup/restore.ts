@@ -9,11 +9,10 @@ import { inWorkFolder, moveSnapshot } from '../../../ops/backup/continuous/work-
 import { FOLDER_MODE } from '../../../ops/backup/manifest.js';
 import { type RestoreValues, restorePlace } from '../../../ops/backup/restore.js';
 import { CommandFailed } from '../../../text/command-failed.js';
-import { isCalendarDate } from '../../../text/dates.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
-import { UsageError } from '../../../text/usage-error.js';
 import { confirm } from '../../confirm.js';
+import { parseExactTime } from '../../dates.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { parseCount } from '../../options.js';
 import { jobOf, restore as restoreSnapshot } from '../snapshot/results.js';
@@ -30,7 +29,7 @@ export interface PointValues extends ClusterValues, RestoreValues {
 export async function restore(invocation: Invocation, values: PointValues): Promise<Result> {
   const wanted = {
     number: values.point === undefined ? undefined : parseCount(values.point, '--point', 1, 10 ** 12),
-    beforeMs: values.to === undefined ? undefined : parseExactTime(values.to),
+    beforeMs: values.to === undefined ? undefined : parseExactTime(values.to, '--to'),
   };
   const { snapshot } = values;
   if (snapshot !== undefined && existsSync(snapshot) && readdirSync(snapshot).length > 0)
@@ -90,17 +89,4 @@ async function keep(folder: string, directory: string): Promise<Result> {
     next: `pass --restore ${shellWord(directory)} to railkv deploy (docs/backup.md#restoring)`,
     json: { directory },
   };
-}
-
-/** The offset is required, because a wrong time zone would silently discard hours of sales. @throws UsageError */
-function parseExactTime(text: string): number {
-  const [, date = '', time, offset = ''] =
-    /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|[+-]\d\d(?::?\d\d)?)$/i.exec(text.trim()) ??
-    [];
-  const ms = Date.parse(`${date}T${time}${offset.replace(/^[+-]\d\d$/, '$&:00')}`);
-  if (isCalendarDate(date) && Number.isFinite(ms)) return ms;
-  throw new UsageError(
-    `--to '${text}' is not a time with a UTC offset`,
-    'write it as 2026-12-01T08:00:30+08:00 or 2026-12-01T00:00:30Z',
-  );
 }

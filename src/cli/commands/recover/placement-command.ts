@@ -23,7 +23,7 @@ export interface PlacementValues {
 
 export async function recoverPlacement(invocation: Invocation, values: PlacementValues): Promise<Result> {
   return await withStores(storeDirectories(values.data), async (stores) => {
-    const survey = surveyStores(stores, PLACEMENT_GROUP);
+    const survey = surveyStores(stores, [PLACEMENT_GROUP]);
     const plan = planOrFail(survey, lostNodesOf(values.lost));
     const shown = renderPlan(plan, survey, invocation.colours);
     if (plan.groups.length === 0)

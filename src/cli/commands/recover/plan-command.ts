@@ -40,10 +40,14 @@ function refuseUnknown({ known }: Surveyed, lost: readonly string[]): void {
   );
 }
 
+const refusedWarning = (refused: readonly string[]): string =>
+  `warning: this plan cannot use the directories of ${refused.join(', ')}, which were refused as old copies. If the responding nodes run on old images too, it understates the loss, and it does not stop paid sales. To use all directories, run railkv recover directories instead: docs/operations.md#a-reverted-disk\n`;
+
 export async function makePlan(invocation: Invocation, values: PlanValues): Promise<Result> {
   const survey = await surveyCluster(invocation, values);
   const lost = lostNodesOf(values.lost);
   refuseUnknown(survey, lost);
+  if (survey.refused.length > 0) invocation.terminal.err(refusedWarning(survey.refused));
   const plan = planOrFail(survey, lost);
   const shown = renderPlan(plan, survey, invocation.colours);
   if (plan.groups.length === 0)

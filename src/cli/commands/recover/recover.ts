@@ -6,6 +6,7 @@ import type { Command } from 'commander';
 import { type Cli, examples } from '../../cli.js';
 import { clusterOptions, outputOption } from '../../options.js';
 import { type ApplyValues, applyPlan, verifyPlan } from './apply-command.js';
+import { type DirectoriesValues, recoverDirectories } from './directories-command.js';
 import { type PlacementValues, recoverPlacement } from './placement-command.js';
 import { makePlan, type PlanValues } from './plan-command.js';
 import type { ClusterValues } from './survey-cluster.js';
@@ -49,6 +50,31 @@ export function addRecover(parent: Command, cli: Cli): void {
     .addHelpText('after', examples(['railkv recover verify recovery-plan-1.json']))
     .action((path: string, values: ClusterValues) =>
       cli.run(verify, 'reads', (invocation) => verifyPlan(invocation, path, values)),
+    );
+  const directories = recover
+    .command('directories')
+    .description(
+      'Make a snapshot from the directories of stopped nodes, such as restored images of their disks.',
+    )
+    .requiredOption('--data <directory...>', 'the directory of each node, including those that were refused')
+    .requiredOption(
+      '--taken <time>',
+      'when the oldest image was taken, or earlier: 2026-12-01T02:00:00+08:00',
+    )
+    .requiredOption('--out <folder>', 'a new or empty folder for the snapshot')
+    .option('--lost <node,...>', 'nodes whose disks are permanently lost')
+    .option('--allow-gone', 'replace a group that no directory has with an empty one');
+  outputOption(directories)
+    .addHelpText(
+      'after',
+      examples(
+        ['railkv recover directories --data images/n* --taken 2026-12-01T02:00:00+08:00 --out recovered'],
+        `Use this if nodes are refused as old copies and the others cannot continue without them. Each group continues from its newest
+log. Restore the snapshot as a new cluster with railkv snapshot restore. Sales after --taken may be lost.`,
+      ),
+    )
+    .action((values: DirectoriesValues) =>
+      cli.run(directories, 'changes', (invocation) => recoverDirectories(invocation, values)),
     );
   const placement = recover
     .command('placement')

@@ -51,7 +51,17 @@ export async function surveyCluster(invocation: Invocation, values: ClusterValue
       ...groups.flatMap(({ replicas }) => replicas.map((replica) => replica.nodeId)),
     ]),
   ];
-  return { nodes: sorted, placed, addressOf, known: [...new Set(names)].sort() };
+  const refused = answers
+    .flatMap((answer) => answer?.status.peers ?? [])
+    .filter(({ nodeId, oldCopy }) => oldCopy && !nodes.has(nodeId))
+    .map(({ nodeId }) => nodeId);
+  return {
+    nodes: sorted,
+    placed,
+    addressOf,
+    known: [...new Set(names)].sort(),
+    refused: [...new Set(refused)].sort(),
+  };
 }
 
 /** Returns a rejection handler that yields `instead` if a node is unavailable or times out, and rethrows any other error. */

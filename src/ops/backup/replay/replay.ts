@@ -59,7 +59,11 @@ export interface ReplayParts {
   readonly limits?: ReplayLimits;
 }
 
-const LIMITS: ReplayLimits = { batchBytes: 16 << 20, cacheBytes: 256 << 20, dirtyBytes: 64 << 20 };
+export const REPLAY_LIMITS: ReplayLimits = {
+  batchBytes: 16 << 20,
+  cacheBytes: 256 << 20,
+  dirtyBytes: 64 << 20,
+};
 /** The approximate memory of a decoded entry or `GroupLog`, in addition to its data. */
 const OVERHEAD_BYTES = 200;
 const NO_BYTES = new Uint8Array(0);
@@ -68,23 +72,50 @@ const NO_BYTES = new Uint8Array(0);
  * @returns the manifest of the groups that were written
  * @throws CommandFailed SNAPSHOT_DAMAGED, RESTORE_DIFFERS, NEWER_FORMAT
  */
-export async function replay(parts: ReplayParts, input: ReplayInput): Promise<Manifest> {
+export const replay = (parts: ReplayParts, input: ReplayInput): Promise<Manifest> =>
+  inScratch(parts, (env, engine) => new Replay({ ...parts, env }, input, engine).run()).catch(
+    (error: unknown) => {
+      throw error instanceof StoreError && error.code === 'DAMAGED' ? corruptSnapshot(error.message) : error;
+    },
+  );
+
+/** Opens the scratch database for the duration of `work`. */
+export async function inScratch<T>(
+  parts: Pick<ReplayParts, 'env' | 'scratch'>,
+  work: (env: Env, engine: Engine) => Promise<T>,
+): Promise<T> {
   const engine = await parts.scratch.openEngine('state', { create: true });
   try {
-    return await new Promise<Manifest>((resolve, reject) => {
+    return await new Promise<T>((resolve, reject) => {
       // A failed write ends only the replay, so that the caller can delete the scratch data, which may have filled the disk.
       const fatal = (reason: string, cause?: unknown): never => {
         const error = new Error(`the replay failed, because ${reason}: ${describe(cause)}`, { cause });
         reject(error);
         throw error;
       };
-      new Replay({ ...parts, env: { ...parts.env, fatal } }, input, engine).run().then(resolve, reject);
+      work({ ...parts.env, fatal }, engine).then(resolve, reject);
     });
-  } catch (error) {
-    throw error instanceof StoreError && error.code === 'DAMAGED' ? corruptSnapshot(error.message) : error;
   } finally {
     await engine.close();
   }
+}
+
+/** Loads a group's snapshot into the scratch database. */
+export async function loadGroup(
+  store: StateStore,
+  group: number,
+  chunks: AsyncIterable<Chunk>,
+): Promise<void> {
+  const checked = checkedChunks(group, chunks);
+  let next = await checked.next();
+  for (; next.done !== true; next = await checked.next()) {
+    const rows = (next.value.rows ?? []).map(({ key, value }) => ({
+      key: key ?? NO_BYTES,
+      value: value ?? NO_BYTES,
+    }));
+    if (rows.length > 0) await store.writeRows(group, rows);
+  }
+  store.adopt(next.value.meta);
 }
 
 class Replay implements ReplayHost {
@@ -106,7 +137,7 @@ class Replay implements ReplayHost {
     engine: Engine,
   ) {
     this.env = parts.env;
-    this.#limits = parts.limits ?? LIMITS;
+    this.#limits = parts.limits ?? REPLAY_LIMITS;
     this.cache = new RowCache(this.#limits.cacheBytes, parts.env.clock);
     this.store = new StateStore({
       engine,
@@ -169,16 +200,7 @@ class Replay implements ReplayHost {
       throw corruptSnapshot(`the base has group ${group} at entry ${index}, which is later than the point`);
     const chunks = this.input.base.chunks(group);
     if (index === this.#until(group)) return this.#write(group, chunks);
-    const checked = checkedChunks(group, chunks);
-    let next = await checked.next();
-    for (; next.done !== true; next = await checked.next()) {
-      const rows = (next.value.rows ?? []).map(({ key, value }) => ({
-        key: key ?? NO_BYTES,
-        value: value ?? NO_BYTES,
-      }));
-      if (rows.length > 0) await this.store.writeRows(group, rows);
-    }
-    this.store.adopt(next.value.meta);
+    await loadGroup(this.store, group, chunks);
   }
 
   async #write(group: number, chunks: AsyncIterable<Chunk>): Promise<void> {

@@ -6,14 +6,14 @@
 import type { Env } from '../../../env/env.js';
 import { fail } from '../../../env/invariant.js';
 import { EXIT } from '../../../proto/exit-codes.js';
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import { ENTRY_FORMAT_MAX, entryFormat, PLACEMENT_FORMAT } from '../../../proto/versions.js';
 import { changeConfiguration } from '../../../raft/conf-change.js';
 import type { Entry } from '../../../raft/message.js';
 import { isPlacement } from '../../../server/host/new-group.js';
 import { GroupMembers } from '../../../server/host/replica/group-members.js';
 import { decodeConfChange, decodeEntry } from '../../../server/host/replica/raft-codec.js';
-import { prepareSplit } from '../../../server/host/replica/split-order.js';
+import { encodeSplitEntry, prepareSplit } from '../../../server/host/replica/split-order.js';
 import type { PlacedGroup } from '../../../shard/descriptor.js';
 import { PlacementMachine } from '../../../shard/placement-machine.js';
 import { encodeEntry, entryDiskBytes, firstChain } from '../../../store/log/log-layout.js';
@@ -61,7 +61,7 @@ export class ReplayedGroup {
    * Applies the entries that follow `applied`, up to the index `until`.
    * @throws CommandFailed SNAPSHOT_DAMAGED, RESTORE_DIFFERS, NEWER_FORMAT
    */
-  async apply(log: pb.GroupLog, until: number): Promise<void> {
+  async apply(log: Pick<pb.GroupLog, 'entries' | 'checksum'>, until: number): Promise<void> {
     const { group } = this;
     this.#compareDigest();
     for (const wire of log.entries) {
@@ -89,6 +89,19 @@ export class ReplayedGroup {
     if (this.applied.index === this.state.meta.applied.index) return;
     this.#machine.flush();
     await this.state.checkpoint(this.applied, this.#members.takeChange());
+  }
+
+  /** Gives the keys from `key` on to the group `child`, although the log orders no such split. */
+  async splitAt(key: Uint8Array, child: number): Promise<void> {
+    const { meta } = this.#members;
+    const data = encodeSplitEntry(meta, { key, child, leader: meta.replica }, 0);
+    await this.#load(data);
+    await this.#split(pb.CommandEntry.decode(data).split ?? {});
+  }
+
+  /** Releases the group's rows from the cache. */
+  close(): void {
+    if (this.#machine instanceof TicketMachine) this.#machine.close();
   }
 
   #newMachine(): TicketMachine | PlacementMachine {
@@ -121,9 +134,7 @@ export class ReplayedGroup {
         `entry ${index} of group ${group} has format ${entryFormat(data)}, but this railkv supports only formats up to ${formatMax}`,
         { next: 'use the version of railkv that the nodes ran' },
       );
-    for (let missing = machine.missing(data); missing.length > 0; missing = machine.missing(data))
-      for (const bucket of new Set(missing))
-        Array.from(machine.adopt(bucket, await this.state.load(bucket, !isPaged(bucket))));
+    await this.#load(data);
     const context = { group, index, term, needsAnswers: false };
     if (machine instanceof PlacementMachine) {
       const [answer] = machine.apply(context, data);
@@ -131,8 +142,21 @@ export class ReplayedGroup {
       return;
     }
     machine.apply(context, data);
-    if (machine.splitOrdered === undefined) return;
-    const request = prepareSplit(this.#members.meta, machine, machine.splitOrdered, this.applied);
+    if (machine.splitOrdered !== undefined) await this.#split(machine.splitOrdered);
+  }
+
+  async #load(data: Uint8Array): Promise<void> {
+    const machine = this.#machine;
+    for (let missing = machine.missing(data); missing.length > 0; missing = machine.missing(data))
+      for (const bucket of new Set(missing))
+        Array.from(machine.adopt(bucket, await this.state.load(bucket, !isPaged(bucket))));
+  }
+
+  async #split(order: pb.SplitOrder.$Properties): Promise<void> {
+    const machine = this.#machine;
+    if (machine instanceof PlacementMachine) fail('group 0 is never split');
+    const { index, term } = this.applied;
+    const request = prepareSplit(this.#members.meta, machine, order, this.applied);
     await split(this.host.store, this.state, request, firstChain(request.child.group, index, term));
     this.#members.splitDone(this.state.meta);
     machine.close();

@@ -212,8 +212,7 @@ describe('a node that was reverted together with its memory', () => {
     await flush();
     expect(env.fatals).toHaveLength(1);
     const again = await witness(disk);
-    expect(() => again.copies.refuseStart()).toThrow();
-    expect(JSON.stringify(again.env.fatals)).toContain('was reverted to a snapshot');
+    expect(again.copies.earlierRefusal).toContain('was reverted to a snapshot');
   });
 
   it('learns that from the handshake, before it accepts a frame', async () => {
@@ -222,6 +221,16 @@ describe('a node that was reverted together with its memory', () => {
     await flush();
     expect(copies.admits('n2', 5)).toBe(false);
   });
+});
+
+it('notes the refusal that a peer reports, without adopting or spreading its record, until the peer is back', async () => {
+  const { copies } = await witness();
+  expect(copies.greet(hello(5, [77], { oldCopy: true, batch: 9 }))?.reason).toBe('OLD_COPY');
+  expect(copies.isRefused('n2')).toBe(true);
+  expect(copies.helloFields().witnessed).toEqual([]);
+  expect(copies.heartbeatTo('n3').refused).toEqual([]);
+  expect(copies.greet(hello(5, [78]))).toBeUndefined();
+  expect(copies.isRefused('n2')).toBe(false);
 });
 
 it('keeps the Hello of a large cluster within the headers of a call', async () => {

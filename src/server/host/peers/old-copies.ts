@@ -4,7 +4,7 @@
  *
  * Every node keeps a boot record of every other node, and passes its records on in each handshake. A node that knows more of a peer
  * than the peer's directory has is a *witness*.
- * - A witness refuses the old copy, which then stops permanently.
+ * - A witness refuses the old copy, which then stops permanently. Its data can still be used by a recovery (ops/recovery/directories).
  * - If the old copy has already voted or stored entries, the nodes on each side may hold sales that the other side lacks. The two
  *   sides then refuse each other, which acts like a network partition: the side with a quorum sells, and no log is overwritten.
  *   Witnesses that are a majority of the nodes stop the old copy all the same.
@@ -12,7 +12,7 @@
 import { endProcess } from '../../../env/end-process.js';
 import type { pb } from '../../../proto/index.js';
 import { advance, type BootRecord, forkOf, hasOwnWork } from '../../../store/directory/boot-record.js';
-import { PEERS_FILE, type PeerBootIds } from '../../../store/directory/peer-boot-ids.js';
+import type { PeerBootIds } from '../../../store/directory/peer-boot-ids.js';
 import type { NodeIdentity } from '../../../store/node-store.js';
 import type { HelloRefusal, PeerTransport } from '../../peer-transport.js';
 import type { NodeView } from '../node-view.js';
@@ -33,7 +33,8 @@ export interface WitnessingNode extends Pick<NodeView, 'env'> {
 const BOOTS_MAX = 16;
 const WITNESSED_MAX = 64;
 
-const REMEDY = 'Restore the newest data directory, or remove the node and join it as a new one';
+const REMEDY =
+  'Put the newest data directory back if it exists. Otherwise keep this one, and run railkv status, which says whether to replace the node or to run railkv recover directories (docs/operations.md#a-reverted-disk)';
 
 export class OldCopies {
   readonly #records: PeerBootIds;
@@ -42,6 +43,8 @@ export class OldCopies {
   readonly #apart = new Map<string, string>();
   /** The nodes that this process has refused as old copies. */
   readonly #refused = new Set<string>();
+  /** The nodes that have reported an earlier refusal. Unlike `#refused`, this node's records are no evidence against them. */
+  readonly #reported = new Set<string>();
   /** The nodes whose accepted process has turned out to run on an old copy. Their frames are dropped until the next handshake. */
   readonly #superseded = new Set<string>();
   #joined: number;
@@ -62,12 +65,14 @@ export class OldCopies {
     return { incarnation, lives, starts, batch: log.syncedBatch, joined: this.#joined };
   }
 
-  /** Ends the process if a peer has ever refused this directory, because that peer may be absent now. */
-  refuseStart(): void {
-    const refusal = this.#records.of(this.#self)?.refusal;
-    if (refusal === undefined) return;
-    const override = `If no newer data of its groups is left on any node, delete the file "${PEERS_FILE}" in the directory to start it`;
-    this.node.env.fatal(`at an earlier start, ${refusal}. ${override}`);
+  /** Why a peer has refused this directory at an earlier start, if one has. The refusal stands, because that peer may be absent now. */
+  get earlierRefusal(): string | undefined {
+    return this.#records.of(this.#self)?.refusal;
+  }
+
+  /** Whether the latest process of a peer is known to have been refused. */
+  isRefused(peer: string): boolean {
+    return this.#refused.has(peer) || this.#reported.has(peer);
   }
 
   /** Records that this directory is an old copy, and then ends the process. */
@@ -99,6 +104,11 @@ export class OldCopies {
   /** Compares the records in a Hello with this node's, and learns from them if the sender is accepted. */
   greet(hello: pb.Hello.$Properties): HelloRefusal | undefined {
     const peer = hello.nodeId ?? '';
+    if (hello.oldCopy === true) {
+      this.#reported.add(peer);
+      return { reason: 'OLD_COPY', message: `the data directory of node ${peer} is an old copy. ${REMEDY}` };
+    }
+    this.#reported.delete(peer);
     const presented = fromWire({ ...hello, lives: [hello.life ?? 0, ...(hello.pastLives ?? [])] });
     const witnessed = new Map((hello.witnessed ?? []).map((wire) => [wire.nodeId ?? '', fromWire(wire)]));
     const ofSelf = witnessed.get(this.#self);

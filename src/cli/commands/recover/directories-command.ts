@@ -1,0 +1,76 @@
+/** `railkv recover directories`: makes a snapshot from the directories of stopped nodes, including those that were refused as old copies. */
+
+import { contentOf } from '../../../health/group-content.js';
+import { directoriesToSnapshot } from '../../../ops/recovery/directories/to-snapshot.js';
+import { storeDirectories } from '../../../ops/recovery/store-directories.js';
+import { plural } from '../../../text/format.js';
+import { shellWord } from '../../../text/shell-word.js';
+import { UsageError } from '../../../text/usage-error.js';
+import { parseExactTime } from '../../dates.js';
+import type { Invocation, Result } from '../../invocation.js';
+import { renderTable, right } from '../../output/table.js';
+import { jobOf } from '../snapshot/results.js';
+import { lostNodesOf } from './plan-command.js';
+
+export interface DirectoriesValues {
+  readonly data: readonly string[];
+  readonly taken: string;
+  readonly out: string;
+  readonly lost?: string;
+  readonly allowGone?: true;
+}
+
+export async function recoverDirectories(invocation: Invocation, values: DirectoriesValues): Promise<Result> {
+  const { colours, terminal } = invocation;
+  const takenMs = parseExactTime(values.taken, '--taken');
+  if (takenMs > terminal.now())
+    throw new UsageError(
+      `--taken ${values.taken} is in the future`,
+      'pass the time of the oldest image; if you are not sure of it, pass an earlier time',
+    );
+  const lost = lostNodesOf(values.lost ?? '');
+  const { manifest, groups, nodes, refused } = await directoriesToSnapshot(
+    jobOf(invocation),
+    storeDirectories(values.data),
+    { lost, takenMs, allowGone: values.allowGone === true },
+    values.out,
+  );
+  const { clusterId, savedAt } = manifest;
+  const table = renderTable(
+    [right('GROUP'), 'HOLDS', 'FROM', 'LOG ENDS AT'],
+    groups.map(({ saved: { group, term, index }, range, node }) => [
+      String(group),
+      contentOf(group, range),
+      node ?? colours.red('gone'),
+      node === undefined ? '-' : `term ${term}, index ${index}`,
+    ]),
+    colours,
+  );
+  const listed = (ids: readonly string[]): string => ids.join(', ') || 'none';
+  return {
+    human: [
+      `cluster ${clusterId}: directories of ${listed(nodes)}; refused as old copies: ${listed(refused)}; lost: ${listed(lost)}\n`,
+      table,
+      `${colours.green('saved')} ${plural(groups.length, 'group')} in ${values.out}\n`,
+      `sales after ${savedAt} may be lost${lost.length > 0 ? ', and so may earlier sales that only the lost nodes had' : ''}\n`,
+    ].join(''),
+    next: [
+      'a backup may be newer: railkv backup list',
+      `otherwise move the directories away, never start them again, and restore (docs/backup.md#restoring): railkv snapshot restore ${shellWord(values.out)}`,
+    ].join('\n'),
+    json: {
+      directory: values.out,
+      clusterId,
+      savedAt,
+      nodes: [...nodes],
+      refused: [...refused],
+      lostNodes: lost,
+      groups: groups.map(({ saved: { group, term, index }, node }) => ({
+        group,
+        node: node ?? null,
+        term,
+        index,
+      })),
+    },
+  };
+}
