@@ -12,6 +12,7 @@ export const PROBLEM_KINDS = [
   'group-stalled',
   'single-replica',
   'learner-unexplained',
+  'ack-quorum-differs',
   'node-stands-aside',
   'node-refused',
   'disk-hung',

@@ -43,6 +43,7 @@ const NOTES: readonly string[] = [
   'open-files-limit',
   'single-replica',
   'learner-unexplained',
+  'ack-quorum-differs',
   'nothing-on-sale',
   'unpriced-sales',
   'window-short',

@@ -58,6 +58,14 @@ describe('the replication in railkv status', () => {
     expect(older.next('learner-unexplained')).toBeUndefined();
   });
 
+  it('notes an ack quorum that stays above the recorded one, but not one that is being lowered', async () => {
+    const shape = { voters: 3, ackQuorum: 3, wantedVoters: 3, wantedAckQuorum: 2, count: 1, groups: [2] };
+    const noted = await status({ shapes: [{ ...shape, keepsAckQuorum: true }] });
+    expect(noted.code).toBe(EXIT.ok);
+    expect(noted.next('ack-quorum-differs')).toMatch(/set-ack-quorum 2 3;.*set-ack-quorum 2 2$/);
+    expect((await status({ shapes: [shape] })).next('ack-quorum-differs')).toBeUndefined();
+  });
+
   it('reports a stalled group, unless it is reported for having no leader', async () => {
     const replication = { stalled: [{ group: 2, text: 'add a node' }], stalledCount: 1 };
     expect(await status(replication)).toMatchObject({ code: EXIT.attention, problems: ['group-stalled'] });

@@ -11,6 +11,8 @@ import type { Problem } from './problem.js';
 export interface ReplicationShape {
   readonly now: VoteCounts;
   readonly wanted: VoteCounts;
+  /** True if the ack quorum stays above the wanted one, because no command has allowed lowering it. */
+  readonly keepsAckQuorum: boolean;
   readonly count: number;
   /** The first few ids. */
   readonly groups: readonly number[];
@@ -46,6 +48,7 @@ export function replicationOf({
     shapes: (shapes ?? []).map((shape) => ({
       now: { voters: shape.voters ?? 0, ackQuorum: shape.ackQuorum ?? 0 },
       wanted: { voters: shape.wantedVoters ?? 0, ackQuorum: shape.wantedAckQuorum ?? 0 },
+      keepsAckQuorum: shape.keepsAckQuorum ?? false,
       count: shape.count ?? 0,
       groups: shape.groups ?? [],
     })),
@@ -101,6 +104,7 @@ export function replicationNotes(view: ClusterView, replication: Replication | u
   if (replication === undefined || (clusterLevel(view.nodes) ?? 0) < LEVEL_OF.intents) return [];
   return [
     ...singleReplicas(replication),
+    ...replication.shapes.filter(({ keepsAckQuorum }) => keepsAckQuorum).map(keptAckQuorum),
     ...replication.unexplained.map(({ group, node }): Problem => {
       const which = `${group} --node ${shellWord(node)}`;
       return {
@@ -111,6 +115,18 @@ export function replicationNotes(view: ClusterView, replication: Replication | u
       };
     }),
   ];
+}
+
+function keptAckQuorum({ now, wanted, count, groups }: ReplicationShape): Problem {
+  const [first] = groups;
+  const which = count === 1 ? `group ${first} keeps` : `${count} groups, such as group ${first}, keep`;
+  const command = (ackQuorum: number): string => `railkv group set-ack-quorum ${first} ${ackQuorum}`;
+  return {
+    kind: 'ack-quorum-differs',
+    subject: `group ${first}`,
+    message: `${which} an ack quorum of ${now.ackQuorum} although ${wanted.ackQuorum} is recorded, for example because a recovery of group 0 has lost a raise`,
+    next: `record it: ${command(now.ackQuorum)}; or lower it: ${command(wanted.ackQuorum)}`,
+  };
 }
 
 /** The smallest number of replicas that survives the loss of a node. */

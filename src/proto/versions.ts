@@ -91,8 +91,10 @@ export const ENTRY_FORMAT_MAX = 20;
  * - 12: whether a continuous backup is expected, and the end of the stop of sales after a restore.
  * - 13: the transfers of stations, and whether a city is listed.
  * - 14: a waiting room can be extended and postponed, and a pause moves its end.
+ * - 15: a command for all groups always allows the driver to lower their ack quorums, and a recovery of group 0 ends that permission.
  */
-export const PLACEMENT_FORMAT = 14;
+export const LOWERING_PLACEMENT_FORMAT = 15;
+export const PLACEMENT_FORMAT = 15;
 
 // --- stored data ---
 
@@ -216,7 +218,7 @@ const LEVELS: readonly { readonly entry: number; readonly placement: number }[] 
   { entry: 18, placement: 13 },
   { entry: 19, placement: 13 },
   { entry: 20, placement: 14 },
-  { entry: 20, placement: 14 },
+  { entry: 20, placement: 15 },
 ];
 
 /** The cluster level that introduced each feature. A feature may be used once the cluster has reached that level. */
@@ -258,6 +260,7 @@ export const LEVEL_OF = {
   ttlRestarts: 29,
   holdCorrections: 29,
   markedDirectories: 30,
+  lastAckQuorumWins: 30,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

@@ -1,6 +1,9 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import type { pb } from '../proto/index.js';
+import { OPERATOR_RESULTS } from '../proto/placement-names.js';
 import { LEVEL_OF } from '../proto/versions.js';
-import { apply, bootstrapped, NODES } from './testing/machine.js';
+import { encodePlacementEntry } from './placement-entry.js';
+import { apply, applyBytes, bootstrapped, ENVELOPE, NODES } from './testing/machine.js';
 
 it('new numbers for all groups win over an unrecorded change that is reported after them', () => {
   const machine = bootstrapped();
@@ -20,5 +23,78 @@ it('new numbers for all groups win over an unrecorded change that is reported af
   expect(machine.view.group(1)).toMatchObject({
     ackQuorum: 1,
     intent: { wanted: { voters: 3, ackQuorum: 2 } },
+  });
+});
+
+describe('the permission to lower an ack quorum', () => {
+  const LEVEL = LEVEL_OF.lastAckQuorumWins;
+
+  /** Returns a group 0 in which all groups were set to an ack quorum of 1, and a function that applies an entry of a leader at `level`. */
+  function lowered(level: number) {
+    const machine = bootstrapped();
+    const propose = (command: pb.PlacementCommand.$Properties, recoveryEpoch = 0) =>
+      applyBytes(machine, encodePlacementEntry(command, { ...ENVELOPE, level, recoveryEpoch }));
+    propose({ raiseLevel: { level, nodes: NODES.map(({ nodeId }) => ({ nodeId: nodeId!, level })) } });
+    propose({ setReplication: { replicas: 3, ackQuorum: 1, all: true } });
+    const group = () => machine.view.group(1)!;
+    const request = (more: pb.GroupRequest.$Properties): pb.GroupRequest.$Properties => {
+      const { epoch, intent } = group();
+      const wanted = { ...intent!.wanted, learners: [] };
+      return { id: 'r', group: 1, epoch, intentVersion: intent!.version, wanted, before: wanted, ...more };
+    };
+    const report = (confVersion: number, ackQuorum: number): pb.GroupReport.$Properties => ({
+      group: 1,
+      epoch: { confVersion, rangeVersion: 1 },
+      replicas: group().replicas.map(({ replica, node }) => ({ replicaId: replica, nodeId: node })),
+      ackQuorum,
+    });
+    return { machine, propose, request, report, intent: () => group().intent! };
+  }
+
+  it.each([
+    [LEVEL - 1, false],
+    [LEVEL, true],
+  ])('at level %i outlasts a further command for all groups: %s', (level, mayLower) => {
+    const { propose, report, intent } = lowered(level);
+    propose({ reportGroups: { reports: [report(3, 1)] } });
+    propose({ setReplication: { replicas: 4, ackQuorum: 1, all: true } });
+    expect(intent().wanted).toMatchObject({ voters: 4, mayLower });
+  });
+
+  it.each([
+    [LEVEL - 1, true],
+    [LEVEL, false],
+  ])('at level %i outlasts a recovery of group 0: %s', (level, mayLower) => {
+    const { propose, report, intent } = lowered(level);
+    propose({ reportGroups: { reports: [report(5, 3)] } }, 1);
+    expect(intent().wanted).toMatchObject({ ackQuorum: 1, mayLower });
+  });
+
+  it('stays if it was given after the recovery', () => {
+    const { propose, report, intent } = lowered(LEVEL);
+    propose({ setReplication: { replicas: 3, ackQuorum: 2, all: true } }, 1);
+    propose({ reportGroups: { reports: [report(5, 3)] } }, 1);
+    expect(intent().wanted).toMatchObject({ ackQuorum: 2, mayLower: true });
+  });
+
+  it('ends for a request that was running before the recovery, whose numbers stay wanted', () => {
+    const { machine, propose, request, report, intent } = lowered(LEVEL);
+    const steps = [{ joint: { addNodeId: 'n4', ackQuorum: 3 } }];
+    propose({ changeGroup: request({ steps, wanted: { voters: 4, ackQuorum: 3 } }) });
+    expect(machine.operators.ofGroup(1)).toBeDefined();
+    propose({ reportGroups: { reports: [report(9, 4)] } }, 1);
+    expect(machine.operators.ofGroup(1)).toBeUndefined();
+    expect(intent().wanted).toMatchObject({ voters: 4, ackQuorum: 3, mayLower: false });
+  });
+
+  it('does not return with an old direct request that is adopted again, however that request ends', () => {
+    const { machine, propose, request, report, intent } = lowered(LEVEL);
+    const epoch = { confVersion: 2, rangeVersion: 1 };
+    const direct = request({ steps: [{ transferLeader: { nodeId: 'n1' } }], epoch });
+    propose({ reportGroups: { reports: [{ ...report(5, 3), direct }] } }, 1);
+    expect(intent().wanted.mayLower).toBe(false);
+    const result = OPERATOR_RESULTS.indexOf('cancelled');
+    propose({ endOperators: { ends: [{ operatorId: machine.operators.ofGroup(1)!.id, result }] } }, 1);
+    expect(intent().wanted.mayLower).toBe(false);
   });
 });

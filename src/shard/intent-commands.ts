@@ -2,7 +2,8 @@
  * Applies the commands that change the intent of groups (intent.ts). They are its only writers:
  * - a request for one group, which the group's leader has validated and sent to group 0,
  * - a request that the group recorded in its own log while group 0 had no leader,
- * - new numbers for all groups.
+ * - new numbers for all groups,
+ * - a recovery of group 0, which only ends the permission to lower an ack quorum.
  *
  * All functions are deterministic and accept any input. The texts in this file that end an operator are stored in replicated rows.
  * Do not reword them, because replicas that run different versions compare the digests of their rows.
@@ -11,7 +12,7 @@ import { fail } from '../env/invariant.js';
 import type { pb } from '../proto/index.js';
 import { PLACEMENT_GROUP } from '../proto/keys.js';
 import { placementReplicasFor } from '../proto/placement-size.js';
-import { LEVEL_OF } from '../proto/versions.js';
+import { LEVEL_OF, LOWERING_PLACEMENT_FORMAT } from '../proto/versions.js';
 import type { GroupId } from '../raft/ids.js';
 import { type PlacedGroup, wantedOf, withIntent } from './descriptor.js';
 import {
@@ -210,6 +211,37 @@ function changeIntent(
   state.putGroup({ ...withIntent(group, intent), revision: state.touch() });
 }
 
+/**
+ * Keeps the driver from lowering a group's ack quorum on the strength of commands from before a recovery of group 0, because the
+ * lost entries may have raised it since. A running request that sets the ack quorum ends, but its numbers stay wanted.
+ */
+export function forbidLowering(state: PlacementState, id: GroupId, timeMs: number): void {
+  const { intent } = known(state, id);
+  const running = runningRequest(intent);
+  if (intent === undefined || id === PLACEMENT_GROUP || !(intent.wanted.mayLower || running)) return;
+  if (running?.steps.some((step) => 'ackQuorum' in step && Boolean(step.ackQuorum)))
+    supersede(state, id, 'group 0 was recovered, and may have lost a later request', timeMs);
+  const forbidden = (wanted: WantedState): WantedState => ({ ...wanted, mayLower: false });
+  changeIntent(state, id, ({ requests }) => ({
+    wanted: forbidden(intent.wanted),
+    requests: requests.map((each) =>
+      each.result === 'running'
+        ? { ...each, wanted: forbidden(each.wanted), before: forbidden(each.before) }
+        : each,
+    ),
+  }));
+}
+
+/**
+ * Whether the report has a direct request to adopt, after which the group's ack quorum may have been raised. A recovered group 0
+ * may adopt a request for the second time, without knowing the requests that followed it.
+ */
+export function mayPredateRaise(group: PlacedGroup | undefined, report: pb.GroupReport.$Properties): boolean {
+  if (group === undefined || report.direct == null || !reportChangesIntent(group, report)) return false;
+  const { epoch, wanted } = requestFromWire(report.direct);
+  return group.epoch.confVersion > epoch.confVersion && group.ackQuorum > wanted.ackQuorum;
+}
+
 /** Validates a SetReplication command and computes its effect, without changing anything. */
 export function planReplication(
   { head, view }: PlacementState,
@@ -258,7 +290,7 @@ export function planReplication(
 export function setReplication(
   state: PlacementState,
   asked: pb.SetReplicationRequest.$Properties,
-  { timeMs, caller }: EntryEnvelope,
+  { timeMs, caller, format }: EntryEnvelope & Pick<pb.PlacementEntry, 'format'>,
 ): PlacementAnswer {
   const plan = planReplication(state, asked);
   // A group that seems to have the numbers gets the record too, because it may have a direct request that group 0 does not know yet.
@@ -277,7 +309,10 @@ export function setReplication(
     if (planned && runningRequest(intent)) supersede(state, group, supersededBy({ caller, text }), timeMs);
     changeIntent(state, group, (held) => {
       const { wanted: before, version: intentVersion } = held;
-      const [wanted, running] = [planned ?? before, runningRequest(held)];
+      const running = runningRequest(held);
+      // Even a group that has these numbers needs the permission, because the order of an earlier raise may still reach its leader.
+      const allowsLowering = format >= LOWERING_PLACEMENT_FORMAT && group !== PLACEMENT_GROUP;
+      const wanted = { ...(planned ?? before), ...(allowsLowering && { mayLower: true }) };
       const request = {
         ...requestFromWire({}),
         id: `${FOR_ALL_PREFIX}${revision}`,

@@ -26,7 +26,7 @@ export interface WantedState {
   readonly learners: readonly string[];
   /**
    * Whether the placement driver may lower the ack quorum to `ackQuorum`. Only a command for all groups, or a request that cancels a
-   * pending raise, allows that, because an outdated intent, as after a recovery of group 0, must not weaken a group.
+   * pending raise, allows that. A recovery of group 0 ends the permission, because an outdated intent must not weaken a group.
    */
   readonly mayLower: boolean;
 }

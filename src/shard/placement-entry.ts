@@ -2,19 +2,23 @@
 
 import { pb } from '../proto/index.js';
 import { searchFieldsOf } from '../proto/stations.js';
-import { LEVEL_OF } from '../proto/versions.js';
+import { FIRST_LEVEL, LEVEL_OF, LOWERING_PLACEMENT_FORMAT } from '../proto/versions.js';
 
 /**
  * Returns the lowest entry format that can express the command. Older nodes can therefore apply entries during a rolling upgrade,
  * as long as no new feature is used.
  * @param recoveryEpoch the recovery epoch of group 0 as its leader knows it, or 0 if group 0 was never recovered from a lost
  *   quorum
+ * @param level the cluster level, because some commands have another effect from a certain level on
  */
 export function placementFormatOf(
   command: pb.PlacementCommand.$Properties | undefined,
   recoveryEpoch = 0,
+  level = FIRST_LEVEL,
 ): number {
   if (command === undefined) return 1;
+  if (level >= LEVEL_OF.lastAckQuorumWins && (command.setReplication != null || recoveryEpoch > 0))
+    return LOWERING_PLACEMENT_FORMAT;
   if (
     command.registerLines?.lines?.some(({ stations }) =>
       stations?.some((each) => each.transfers || each.cityListed),
@@ -78,6 +82,8 @@ export interface PlacementEnvelope {
   readonly nameDigest?: boolean;
   /** The recovery epoch of group 0 as its leader knows it, or 0 if group 0 was never recovered from a lost quorum. */
   readonly recoveryEpoch?: number;
+  /** The cluster level as the leader knows it. */
+  readonly level?: number;
 }
 
 export function encodePlacementEntry(
@@ -86,7 +92,7 @@ export function encodePlacementEntry(
 ): Uint8Array {
   const recoveryEpoch = command === undefined ? 0 : (envelope.recoveryEpoch ?? 0);
   return pb.PlacementEntry.encode({
-    format: placementFormatOf(command, recoveryEpoch),
+    format: placementFormatOf(command, recoveryEpoch, envelope.level),
     timeMs: envelope.timeMs,
     caller: envelope.caller,
     nameDigest: envelope.nameDigest ?? false,

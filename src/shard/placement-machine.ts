@@ -13,7 +13,7 @@ import { PLACEMENT_GROUP, prefixEnd, SPACE_PLAIN } from '../proto/keys.js';
 import { salesFromWire, salesToWire } from '../proto/placement-names.js';
 import type { CatalogueStation } from '../proto/station-catalogue.js';
 import { stationFromWire } from '../proto/stations.js';
-import { LEVEL_OF, levelFromWire, PLACEMENT_FORMAT } from '../proto/versions.js';
+import { LEVEL_OF, LOWERING_PLACEMENT_FORMAT, levelFromWire, PLACEMENT_FORMAT } from '../proto/versions.js';
 import type { BucketId, BucketStore, Rows } from '../store/state/bucket.js';
 import type { ApplyContext, StateMachine, StateMachineFactory } from '../store/state/state-machine.js';
 import { adopted, NOT_ALL_REPORTED, nextGroupId, noteRecoveries } from './after-recovery.js';
@@ -36,6 +36,8 @@ import {
   adoptFromReport,
   changeGroup,
   checkRequest,
+  forbidLowering,
+  mayPredateRaise,
   planReplication,
   type ReportEffect,
   setReplication,
@@ -65,7 +67,7 @@ import {
 import { decodePlacementEntry, encodePlacementEntry } from './placement-entry.js';
 import type { PlacementSettings } from './placement-settings.js';
 import { PlacementState } from './placement-state.js';
-import type { PlacementView } from './placement-view.js';
+import { leastRevision, type PlacementView } from './placement-view.js';
 import { changeRoom } from './room-commands.js';
 
 const PLAIN_KEYS = {
@@ -117,6 +119,15 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
   #applyCommand(command: pb.PlacementCommand, entry: pb.PlacementEntry): PlacementAnswer {
     const state = this.#state;
     state.recoveredIn(entry.recoveryEpoch);
+    // Only the first entry after a recovery finds such a low revision.
+    if (
+      followsRecovery(entry) &&
+      state.bootstrapped &&
+      state.head.revision < leastRevision(entry.recoveryEpoch)
+    ) {
+      state.touch();
+      for (const { group } of [...state.view.groups()]) forbidLowering(state, group, entry.timeMs);
+    }
     if (command.bootstrap != null) return this.#bootstrap(command.bootstrap, entry.timeMs);
     if (command.registerLines != null) return this.#registerLines(command.registerLines, entry);
     if (command.reportGroups != null) return this.#reportGroups(command.reportGroups, entry);
@@ -334,10 +345,8 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
    * Applies the reports of group leaders. An outdated report changes nothing. After a recovery of group 0, a report of an unknown
    * group may add that group back (see after-recovery.ts).
    */
-  #reportGroups(
-    asked: pb.ReportGroups.$Properties,
-    { timeMs, recoveryEpoch }: pb.PlacementEntry,
-  ): PlacementAnswer {
+  #reportGroups(asked: pb.ReportGroups.$Properties, entry: pb.PlacementEntry): PlacementAnswer {
+    const { timeMs, recoveryEpoch } = entry;
     const { head, view } = this.#state;
     const revision = this.#state.nextRevision;
     let nextGroup = nextGroupId(head.nextGroup, recoveryEpoch);
@@ -366,8 +375,14 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
       changed = true;
     }
     if (changed) this.#state.setHead({ ...head, nextGroup, revision });
-    for (const report of asked.reports ?? [])
-      adoptFromReport(this.#state, report, effects.get(report.group ?? 0), timeMs);
+    for (const report of asked.reports ?? []) {
+      const group = report.group ?? 0;
+      const effect = effects.get(group);
+      const isDoubtful = followsRecovery(entry) && mayPredateRaise(view.group(group), report);
+      adoptFromReport(this.#state, report, effect, timeMs);
+      if (isDoubtful)
+        for (const id of [group, ...(effect?.children ?? [])]) forbidLowering(this.#state, id, timeMs);
+    }
     return { kind: 'reported', revision: this.revision };
   }
 
@@ -426,6 +441,10 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     return { line, name, group: group.group, ...(fares && { fares }) };
   }
 }
+
+/** Whether group 0 was ever recovered from a lost quorum, and the entry's format takes the lost commands into account. */
+const followsRecovery = ({ format, recoveryEpoch }: pb.PlacementEntry): boolean =>
+  format >= LOWERING_PLACEMENT_FORMAT && recoveryEpoch > 0;
 
 /** Gives a new group its intent, unless older nodes must still be able to write the same row. */
 function withFirstIntent(

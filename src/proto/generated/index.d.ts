@@ -12785,6 +12785,9 @@ export namespace railkv {
             /** ReplicationShape groups. */
             groups: number[];
 
+            /** ReplicationShape keepsAckQuorum. */
+            keepsAckQuorum: boolean;
+
             /**
              * Creates a new ReplicationShape instance using the specified properties.
              * @param [properties] Properties to set
@@ -12834,6 +12837,9 @@ export namespace railkv {
 
                 /** ReplicationShape groups */
                 groups?: (number[]|null);
+
+                /** ReplicationShape keepsAckQuorum */
+                keepsAckQuorum?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -16762,6 +16768,9 @@ export namespace railkv {
             /** NodeReport condition. */
             condition?: (railkv.v1.NodeCondition|null);
 
+            /** NodeReport oversizedGroups. */
+            oversizedGroups: number[];
+
             /**
              * Creates a new NodeReport instance using the specified properties.
              * @param [properties] Properties to set
@@ -16832,6 +16841,9 @@ export namespace railkv {
 
                 /** NodeReport condition */
                 condition?: (railkv.v1.NodeCondition.$Properties|null);
+
+                /** NodeReport oversizedGroups */
+                oversizedGroups?: (number[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -13,7 +13,11 @@ import { fine, type PlacementVerdict, wants } from './verdict.js';
  * the ack quorum becomes 3.
  */
 export function checkAckQuorum(picture: SchedulerView, group: ViewGroup): PlacementVerdict {
-  const { ackQuorum, wantedAckQuorum: wanted } = group;
+  const { ackQuorum, wantedAckQuorum: wanted, unappliedAckQuorum: recorded } = group;
+  if (recorded !== 0)
+    return fine(
+      `the ack quorum stays ${ackQuorum} although ${recorded} is recorded, because no command has allowed lowering it: to do so, run railkv group set-ack-quorum ${group.group} ${recorded}`,
+    );
   if (wanted === 0 || wanted === ackQuorum) return fine(`the ack quorum is ${ackQuorum}`);
   const later = `the ack quorum is ${ackQuorum}, and becomes ${wanted} once`;
   const now = liveVotersOf(picture, group);

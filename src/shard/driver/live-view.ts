@@ -192,6 +192,7 @@ function onlyLoadDiffers(a: ViewGroup, b: ViewGroup): boolean {
     a.wanted === b.wanted &&
     a.ackQuorum === b.ackQuorum &&
     a.wantedAckQuorum === b.wantedAckQuorum &&
+    a.unappliedAckQuorum === b.unappliedAckQuorum &&
     a.wantedLearners.join() === b.wantedLearners.join() &&
     a.pin?.untilMs === b.pin?.untilMs &&
     a.current === b.current &&

@@ -115,6 +115,12 @@ function whyObsolete(operator: PlacedOperator, at: number, { picture, group }: P
       if (step.kind === 'transferLeader' && node.state !== 'active')
         return `${target} should not lead any more`;
     }
+    if (
+      operator.kind === 'repair' &&
+      step.kind === 'setAckQuorum' &&
+      step.ackQuorum !== group?.wantedAckQuorum
+    )
+      return `an ack quorum of ${step.ackQuorum} is no longer wanted`;
     if (operator.kind !== 'repair' || step.kind !== 'joint' || step.add === '' || step.remove === '')
       continue;
     const replaced = group?.members.find(({ node }) => node === step.remove);

@@ -1,6 +1,8 @@
 /** Summarises the wanted and the actual replication of all groups for administrators. */
 import type { pb } from '../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
+import { runningRequest } from '../intent.js';
+import type { PlacementFacts } from './live-view.js';
 import type { Agenda } from './round.js';
 import type { SchedulerView } from './scheduler-view.js';
 import { votersOf } from './steps.js';
@@ -9,7 +11,7 @@ const LISTED_MAX = 32;
 const GROUPS_PER_SHAPE_MAX = 8;
 
 export interface ReplicationParts {
-  readonly facts: { readonly defaultReplicas: number; readonly defaultAckQuorum: number };
+  readonly facts: PlacementFacts & { readonly defaultAckQuorum: number };
   readonly picture: SchedulerView;
   readonly agenda: Agenda;
   /** Monotonic time. */
@@ -25,11 +27,15 @@ export function replicationStatus({
   const shapes = new Map<string, pb.ReplicationShape.$Properties & { count: number; groups: number[] }>();
   const unexplained: pb.GroupLearner.$Properties[] = [];
   for (const group of [...picture.groups()].sort((a, b) => a.group - b.group)) {
+    const asked = runningRequest(facts.view.group(group.group)?.intent)?.wanted;
+    const askedAckQuorum = group.group === PLACEMENT_GROUP ? undefined : asked?.ackQuorum;
     const numbers = {
       voters: votersOf(group).length,
       ackQuorum: group.ackQuorum,
-      wantedVoters: group.wanted,
-      wantedAckQuorum: group.wantedAckQuorum || group.ackQuorum,
+      wantedVoters: asked?.voters ?? group.wanted,
+      wantedAckQuorum:
+        askedAckQuorum ?? (group.wantedAckQuorum || group.unappliedAckQuorum || group.ackQuorum),
+      keepsAckQuorum: group.unappliedAckQuorum !== 0,
     };
     const key = `${group.group === PLACEMENT_GROUP} ${Object.values(numbers).join()}`;
     const shape = shapes.get(key) ?? { ...numbers, count: 0, groups: [] };

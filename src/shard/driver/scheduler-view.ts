@@ -73,6 +73,8 @@ export interface ViewGroup {
   readonly ackQuorum: number;
   /** The ack quorum that the placement driver must bring about, or 0 if it must not change the current one. */
   readonly wantedAckQuorum: number;
+  /** The recorded ack quorum if it is below the actual one and no command allows the driver to lower that, and otherwise 0. */
+  readonly unappliedAckQuorum: number;
   /** The nodes on which an administrator wants a learner. */
   readonly wantedLearners: readonly string[];
   /** An administrator's recent choices. They are undefined once the group may be rebalanced again. */

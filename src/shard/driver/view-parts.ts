@@ -46,10 +46,12 @@ export function viewGroup(
 ): ViewGroup {
   const heard = hearing.group(placed.group);
   // A checker can act beside a running request only by superseding it, which brings back the state before the request.
-  const wanted = runningRequest(placed.intent)?.before ?? wantedOf(placed, defaultReplicas);
+  const request = runningRequest(placed.intent);
+  const wanted = request?.before ?? wantedOf(placed, defaultReplicas);
   const isPlacement = placed.group === PLACEMENT_GROUP;
   const changesAckQuorum =
     wanted.ackQuorum > placed.ackQuorum || (wanted.ackQuorum < placed.ackQuorum && wanted.mayLower);
+  const keepsAckQuorum = wanted.ackQuorum < placed.ackQuorum && !wanted.mayLower && request === undefined;
   const figures =
     heard !== undefined && (heard.figures.leaderTerm ?? 0) >= placed.leader.term ? heard.figures : undefined;
   const leading = figures?.leaderReplicaId ?? placed.leader.replica;
@@ -77,6 +79,7 @@ export function viewGroup(
     wanted: isPlacement ? placementReplicaCount(wanted.voters, staying) : wanted.voters,
     ackQuorum: placed.ackQuorum,
     wantedAckQuorum: changesAckQuorum && !isPlacement ? wanted.ackQuorum : 0,
+    unappliedAckQuorum: keepsAckQuorum && !isPlacement ? wanted.ackQuorum : 0,
     wantedLearners: wanted.learners,
     pin: placed.intent && pinOf(placed.intent, wallMs),
     confVersion: placed.epoch.confVersion,

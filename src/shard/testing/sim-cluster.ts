@@ -39,6 +39,7 @@ export function simGroup(group: GroupId, nodes: readonly string[], rest: Partial
     wanted: nodes.length,
     ackQuorum: Math.floor(nodes.length / 2) + 1,
     wantedAckQuorum: 0,
+    unappliedAckQuorum: 0,
     wantedLearners: [],
     pin: undefined,
     current: true,

@@ -53,12 +53,12 @@ export function planRequest(picture: LeaderView, change: RequestedChange, base: 
     );
   // Such a request has no step for its ack quorum, so the placement driver must undo a raise that it has already ordered.
   const cancelsRaise = asked === now.ackQuorum && asked < before.ackQuorum;
-  const keepsAckQuorum = asked === 0 || (asked === now.ackQuorum && asked === before.ackQuorum);
+  const keepsAckQuorum = asked === 0 || asked === now.ackQuorum;
   const wanted: WantedState = {
     voters,
     ackQuorum: Math.min(voters, asked || before.ackQuorum),
     learners: wantedLearners(before.learners, change),
-    mayLower: keepsAckQuorum ? before.mayLower : cancelsRaise,
+    mayLower: cancelsRaise || (keepsAckQuorum && before.mayLower),
   };
   const steps = stepsOf(picture, change, asked === now.ackQuorum ? 0 : asked, base.preferred);
   const resizes = voters !== before.voters;

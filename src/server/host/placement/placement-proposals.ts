@@ -40,7 +40,7 @@ export function proposePlacement(
           retryAfterMs: 200,
         }),
       );
-    const result = replica.propose(encodePlacementEntry(command, { timeMs, caller, recoveryEpoch }), {
+    const result = replica.propose(encodePlacementEntry(command, { timeMs, caller, recoveryEpoch, level }), {
       answered: ([answer]) =>
         answer === undefined ? fail('the log entry produced no answer') : resolve(answer),
       unknown: fail,
