@@ -1,18 +1,16 @@
-/** Opens what commit ba68ff37 wrote: three killed nodes that know each other's boot ids, a held cluster level, and a continuous backup. */
+/** Opens what releases 0.6 and 0.7 wrote: three killed nodes that know each other's boot ids, a held cluster level, and a continuous backup. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { VERSIONS } from '../../src/proto/versions.js';
 import { OlderFixture, PASSING, type Step, scriptOf, setClock, useRealClock } from './older-fixture.js';
 import { START_MS_MAX } from './server-process.js';
 
-const COMMIT = 'ba68ff37';
-const LEVEL = 28;
-const script = scriptOf(COMMIT) as Record<'writes' | 'reads', readonly Step[]> & { readonly endedMs: number };
+type Script = Record<'writes' | 'reads', readonly Step[]> & { readonly endedMs: number };
+
 const POLL = { timeout: START_MS_MAX, interval: 250 };
 
-beforeEach(() => setClock(script.endedMs));
 afterEach(useRealClock);
 
-async function expectWhole(old: OlderFixture): Promise<void> {
+async function expectWhole(old: OlderFixture, script: Script, level: number): Promise<void> {
   const status = async (): Promise<unknown> => (await old.run('status')).json;
   // Any replica may respond to a read.
   const read = (): Promise<void> => old.replay(script.reads, [...PASSING, 'nodeId']);
@@ -20,7 +18,7 @@ async function expectWhole(old: OlderFixture): Promise<void> {
   await old.serve();
   await expect.poll(status, POLL).toMatchObject({ levelHeld: true, nodes });
   await read();
-  expect(await status()).toMatchObject({ level: LEVEL });
+  expect(await status()).toMatchObject({ level });
   await old.done('level release');
   await expect.poll(status, POLL).toMatchObject({ level: VERSIONS.level, levelHeld: false });
   await read();
@@ -33,20 +31,26 @@ async function expectWhole(old: OlderFixture): Promise<void> {
   await old.stopAndAudit();
 }
 
-describe('of commit ba68ff37', () => {
+describe.each([
+  ['ba68ff37', 28],
+  ['a74bfaa5', 29],
+])('of commit %s', (commit, level) => {
+  const script = scriptOf(commit) as Script;
+  beforeEach(() => setClock(script.endedMs));
+
   it('the directories of killed nodes open with all their data, and keep the level until it is released', async () => {
-    await expectWhole(await OlderFixture.unpackFor(3, COMMIT, ['data']));
+    await expectWhole(await OlderFixture.unpackFor(3, commit, ['data']), script, level);
   });
 
   it('a snapshot is restored with all its data and the hold', async () => {
-    const old = await OlderFixture.unpack(COMMIT, 'snapshot');
+    const old = await OlderFixture.unpack(commit, 'snapshot');
     await old.restoreSnapshot();
-    await expectWhole(old);
+    await expectWhole(old, script, level);
   });
 
   it('a continuous backup is restored with the changes that followed its base', async () => {
-    const old = await OlderFixture.unpack(COMMIT, 'backup', 'keys');
+    const old = await OlderFixture.unpack(commit, 'backup', 'keys');
     await old.done('backup restore --target ./backup --key-from ./keys/backup.key --config cluster.yaml');
-    await expectWhole(old);
+    await expectWhole(old, script, level);
   });
 });
