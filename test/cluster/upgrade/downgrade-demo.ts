@@ -2,7 +2,9 @@
  * `npm run demo -- downgrade --from TREE`: follows "Trying an upgrade and taking it back" in docs/upgrading.md. A selling cluster of the
  * previous release is upgraded with its level held, downgraded, upgraded and released. Exits 0 only if every sale is kept.
  */
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { RailkvClient } from '../../../src/client/index.js';
@@ -15,7 +17,7 @@ import { Stage } from '../orders/stage.js';
 import type { SoldJourney } from '../orders/wishes.js';
 import { RailwayProcesses } from '../railway-processes.js';
 import { sdkOf } from '../sdk-of-build.js';
-import { ServerProcess } from '../server-process.js';
+import { ServerProcess, START_MS_MAX } from '../server-process.js';
 import { checkBuyers } from './buyer-lists.js';
 import { OperatorCli } from './operator-cli.js';
 import { ShopBuyers } from './shop-buyers.js';
@@ -24,7 +26,7 @@ const program = developmentCommand('demo downgrade')
   .description(
     'Holds the cluster level of a selling cluster of an older build. Then upgrades, downgrades and again upgrades its nodes, services, ' +
       'gateway and backup, and releases the level. Exit code 1 when a sale is missing, or when the older build cannot read ' +
-      'a data directory, a snapshot or the backup.',
+      'a data directory, a snapshot or the backup, or does not refuse the directories after the release.',
   )
   .requiredOption('--from <tree>', 'a checkout of the previous release in which npm ci has run')
   .option('--keep', 'keeps data and logs')
@@ -46,6 +48,16 @@ const BACKUP = ['--target', './backup', '--key-from', './keys/backup.key'];
 const say = (text: string): void => {
   process.stdout.write(`${text}\n`);
 };
+
+/** A hash of the names and contents of all files in a directory. */
+function hashOf(directory: string): string {
+  const hash = createHash('sha256');
+  for (const name of readdirSync(directory, { recursive: true, encoding: 'utf8' }).sort()) {
+    const path = join(directory, name);
+    hash.update(name).update(statSync(path).isFile() ? readFileSync(path) : '');
+  }
+  return hash.digest('hex');
+}
 
 /** The processes that the stage does not have. */
 interface Sidecars {
@@ -119,6 +131,7 @@ class Trial {
       say((await cli.done('level', 'release')).trim());
       await cli.until('the level has risen', ({ level }) => level === VERSIONS.level);
     });
+    await this.#tryOldAfterRelease();
     const left = await last.settle();
     if (left !== undefined) say(`FAILED: ${left}`);
     const ended = [gateway, backup, ...this.stage.services].filter(({ hasFailed }) => hasFailed);
@@ -149,6 +162,25 @@ class Trial {
     for (const line of wrong.slice(0, 20)) say(`WRONG: ${line}`);
     this.#wrong.push(...wrong);
     return sale;
+  }
+
+  /** Once the level has risen, the older build must refuse every directory without writing to it. */
+  async #tryOldAfterRelease(): Promise<void> {
+    const { nodes } = this.stage;
+    for (const { id } of nodes.nodes) {
+      await nodes.end(id, id === KILLED ? 'SIGKILL' : 'SIGTERM');
+      const before = hashOf(nodes.dataDirectory(id));
+      const args = [MAIN.old, 'serve', '--config', nodes.configPath, '--node', id];
+      const { stderr } = spawnSync(process.execPath, args, { encoding: 'utf8', timeout: START_MS_MAX });
+      if (!stderr.includes('this directory has format'))
+        throw new Error(`the old build has not refused the directory of ${id}:\n${stderr}`);
+      if (hashOf(nodes.dataDirectory(id)) !== before)
+        throw new Error(`the old build has changed the directory of ${id}`);
+      say(`the old build refuses the directory of ${id}, and leaves it unchanged`);
+      nodes.start(id);
+      await nodes.ready([id]);
+      await this.#cli.new.until(`${id} is healthy`, ({ problems }) => problems.length === 0);
+    }
   }
 
   async #upgrade(): Promise<void> {
