@@ -27,6 +27,7 @@ import type { NodeCondition } from '../peers/node-condition.js';
 import { OldCopies } from '../peers/old-copies.js';
 import { PeerLiveness } from '../peers/peer-liveness.js';
 import { PeerVersions } from '../peers/peer-versions.js';
+import { votingNodes } from '../peers/voting-nodes.js';
 import type { ReadHold } from '../placement/level-raiser.js';
 import { NodeReports } from '../placement/node-reports.js';
 import { PlacementAgent } from '../placement/placement-agent.js';
@@ -133,7 +134,7 @@ export class NodeCore implements NodeComponents {
     this.#startedMs = env.clock.monotonicMs();
 
     this.versions = new PeerVersions(config, env, transport);
-    this.liveness = new PeerLiveness(config, env.clock);
+    this.liveness = new PeerLiveness(config, env.clock, votingNodes(this));
     this.oldCopies = new OldCopies(this, transport);
     this.neighbours = new Neighbours(this, transport, memory);
     this.host = new GroupHost(this, store.log, this.versions);

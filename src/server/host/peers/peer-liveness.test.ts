@@ -5,11 +5,12 @@ import { PeerLiveness } from './peer-liveness.js';
 const beat = (wallMs = 0) => ({ wallMs });
 
 /** What node n1 knows of its peers, asked at a moment of its monotonic clock; its wall clock reads the same unless it has stepped. */
-function watching(tickMs = 100) {
+function watching(tickMs = 100, isVoter?: (nodeId: string) => boolean) {
   const clock = { nowMs: 0, stepMs: 0 };
   const peers = new PeerLiveness(
     { nodeId: 'n1', limits: { ...HOST_LIMITS, tickMs } },
     { monotonicMs: () => clock.nowMs, wallMs: () => clock.nowMs + clock.stepMs },
+    isVoter,
   );
   return (nowMs = 0, stepMs = 0): PeerLiveness => {
     Object.assign(clock, { nowMs, stepMs });
@@ -155,5 +156,33 @@ describe('peer liveness', () => {
     peers(0).heard('n2', 1, beat(0));
     expect(peers(20_000).clockSuspect()).toBe(false);
     expect(peers(20_000, 60_000).clockSuspect()).toBe(true);
+  });
+
+  it('accepts a step of our clock once it has been steady for longer than a leader outlives its peers', () => {
+    const peers = watching();
+    peers(0).heard('n2', 1, beat(0));
+    for (let atMs = 20_000; atMs < 30_000; atMs += 100) peers(atMs, 60_000).sweep();
+    for (let atMs = 30_000; atMs < 45_000; atMs += 100) peers(atMs, 120_000).sweep();
+    expect(peers(44_900, 120_000).clockSuspect()).toBe(true);
+    peers(45_000, 120_000).sweep();
+    expect(peers(45_000, 120_000).clockSuspect()).toBe(false);
+    peers(45_100, 120_000).heard('n2', 1, beat(45_100));
+    expect(peers(45_100, 120_000).clockSuspect()).toBe(true);
+  });
+
+  it('lets a node that is no voter speak for our clock, but not against it', () => {
+    const peers = watching(undefined, (nodeId) => nodeId === 'n2');
+    peers(0).heard('n3', 1, beat(60_000));
+    expect([peers(0).clockSuspect(), peers(0).disagrees('n3')]).toEqual([false, false]);
+    peers(0).heard('n2', 1, beat(60_000));
+    expect(peers(0).clockSuspect()).toBe(true);
+    peers(0).heard('n4', 1, beat(0));
+    expect(peers(0).clockSuspect()).toBe(false);
+  });
+
+  it('never doubts the clock of the only voter', () => {
+    const peers = watching(undefined, () => false);
+    peers(0).heard('n2', 1, beat(0));
+    expect(peers(20_000, 60_000).clockSuspect()).toBe(false);
   });
 });

@@ -11,6 +11,7 @@ import { isOutvoted } from '../../../proto/node-condition.js';
 import type { GroupId } from '../../../raft/ids.js';
 import type { NodeConfig } from '../node-config.js';
 import { AdaptiveTimeout, factorFor } from './adaptive-timeout.js';
+import { ClockStep } from './clock-step.js';
 import { FIT, type NodeCondition } from './node-condition.js';
 
 interface Peer {
@@ -81,6 +82,11 @@ const SLOW_ALONE_TIMEOUTS = 5;
  * on a busy machine.
  */
 const LOST_TIMEOUTS = 10;
+/**
+ * A node without reachable peers accepts a step of its clock after this many election timeouts. That is longer than `LOST_TIMEOUTS`,
+ * so a leader that needs those peers has stepped down, and proposes no entry with the new time that they could commit later.
+ */
+const STEADY_CLOCK_TIMEOUTS = LOST_TIMEOUTS + 5;
 /** Group 0 counts as leaderless after this many election timeouts without contact with a leader. That outlasts a normal failover. */
 const NO_PLACEMENT_TIMEOUTS = 3;
 /** Contact with a peer counts as lost once it has echoed no heartbeat of this many election timeouts. */
@@ -88,11 +94,7 @@ const NO_CONTACT_TIMEOUTS = 3;
 
 export class PeerLiveness {
   readonly #peers = new Map<string, Peer>();
-  /**
-   * Our wall clock minus our monotonic clock when the last heartbeat arrived. While no peer is reachable, a change in this
-   * difference shows that our wall clock has jumped.
-   */
-  #aheadMs: number | undefined;
+  readonly #clockStep: ClockStep;
 
   /** When this node last led group 0, or last exchanged heartbeats with its leader. */
   #placementLeaderMs: number;
@@ -110,12 +112,15 @@ export class PeerLiveness {
   constructor(
     { nodeId, limits }: Pick<NodeConfig, 'nodeId' | 'limits'>,
     private readonly clock: Pick<Clock, 'monotonicMs' | 'wallMs'>,
+    /** Whether a node is a voter of some group. Only such a node's clock can speak against another. */
+    private readonly isVoter: (nodeId: string) => boolean = () => true,
   ) {
     this.#nodeId = nodeId;
     this.#placementLeaderMs = clock.monotonicMs();
     this.#silenceMs = limits.tickMs * limits.electionTicks;
     this.#echoHeldMs = limits.peerHeartbeatMs + limits.tickMs;
     this.#clockOffsetMsMax = limits.clockOffsetMsMax;
+    this.#clockStep = new ClockStep(limits.clockOffsetMsMax, STEADY_CLOCK_TIMEOUTS * this.#silenceMs);
   }
 
   /** Records that a frame arrived from a peer. @returns whether the peer has restarted or has become reachable again */
@@ -146,7 +151,7 @@ export class PeerLiveness {
       if (heartbeat.leadsPlacement && isAnswered) this.notePlacementLeader();
       peer.samples.push(heartbeat.wallMs - nowMs);
       if (peer.samples.length > SAMPLES) peer.samples.shift();
-      this.#aheadMs = this.clock.wallMs() - nowMs;
+      this.#clockStep.accept(nowMs, this.clock.wallMs());
     }
     return news;
   }
@@ -236,6 +241,7 @@ export class PeerLiveness {
    */
   sweep(): string[] {
     const nowMs = this.clock.monotonicMs();
+    this.#clockStep.tick(nowMs, this.clock.wallMs());
     const late = nowMs - (this.#sweptMs ?? nowMs) > this.#silenceMs / 2;
     this.#sweptMs = nowMs;
     this.#lateTurns = late ? this.#lateTurns + 1 : 0;
@@ -339,21 +345,23 @@ export class PeerLiveness {
 
   /**
    * True if this node's wall clock cannot be trusted: it differs too much from more than half of the reachable peers, or it has
-   * stepped while no peer was reachable. Such a node must not propose entries, because a timestamp far in the future would make
-   * every later command expire.
+   * just stepped while no peer was reachable. Such a node must not propose entries, because a timestamp far in the future would make
+   * every later command expire. A peer that is no voter counts only if it agrees, and a cluster's only voter never doubts its clock.
    */
   clockSuspect(): boolean {
     const nowMs = this.clock.monotonicMs();
     const wallMs = this.clock.wallMs();
     let heard = 0;
     let far = 0;
-    for (const peer of this.#peers.values()) {
+    for (const [nodeId, peer] of this.#peers) {
       if (peer.samples.length === 0 || this.#missedMs(peer, nowMs) >= 0) continue;
+      const isFar = Math.abs(offsetOf(peer, nowMs, wallMs)) > this.#clockOffsetMsMax;
+      if (isFar && !this.isVoter(nodeId)) continue;
       heard += 1;
-      if (Math.abs(offsetOf(peer, nowMs, wallMs)) > this.#clockOffsetMsMax) far += 1;
+      if (isFar) far += 1;
     }
     if (heard > 0) return isOutvoted(far, heard);
-    return this.#aheadMs !== undefined && Math.abs(wallMs - nowMs - this.#aheadMs) > this.#clockOffsetMsMax;
+    return this.#clockStep.hasStepped(nowMs, wallMs) && [...this.#peers.keys()].some(this.isVoter);
   }
 
   /**
@@ -364,22 +372,22 @@ export class PeerLiveness {
     const wallMs = this.clock.wallMs();
     if (!this.clockSuspect()) return wallMs;
     const nowMs = this.clock.monotonicMs();
-    const offsets = this.#withClocks(nowMs)
+    const offsets = this.#withClocks()
       .map((peer) => offsetOf(peer, nowMs, wallMs))
       .sort((a, b) => a - b);
     const medianMs = offsets[offsets.length >> 1];
-    return medianMs === undefined ? nowMs + (this.#aheadMs ?? 0) : wallMs + medianMs;
+    return medianMs === undefined ? this.#clockStep.withoutStep(nowMs) : wallMs + medianMs;
   }
 
   /** Returns the best estimate of the time. It is `peersWallMs`, except that a single peer does not outvote this node's clock. */
   clusterWallMs(): number {
-    return this.#withClocks(this.clock.monotonicMs()).length === 1 ? this.clock.wallMs() : this.peersWallMs();
+    return this.#withClocks().length === 1 ? this.clock.wallMs() : this.peersWallMs();
   }
 
-  /** Returns the reachable peers that have reported their time. */
-  #withClocks(nowMs: number): Peer[] {
-    return [...this.#peers.values()].filter(
-      (peer) => peer.samples.length > 0 && this.#missedMs(peer, nowMs) < 0,
+  /** Returns the reachable peers whose clocks count for or against ours. */
+  #withClocks(): Peer[] {
+    return [...this.#peers].flatMap(([nodeId, peer]) =>
+      this.agrees(nodeId) || this.disagrees(nodeId) ? [peer] : [],
     );
   }
 
@@ -392,10 +400,13 @@ export class PeerLiveness {
     return Math.abs(offsetMs) <= this.#clockOffsetMsMax;
   }
 
-  /** True if the node is reachable and its clock is known to differ from ours by more than the allowed offset. */
+  /** True if the node is a reachable voter, and its clock is known to differ from ours by more than the allowed offset. */
   disagrees(nodeId: string): boolean {
     return (
-      (this.#peers.get(nodeId)?.samples.length ?? 0) > 0 && this.isReachable(nodeId) && !this.agrees(nodeId)
+      (this.#peers.get(nodeId)?.samples.length ?? 0) > 0 &&
+      this.isReachable(nodeId) &&
+      !this.agrees(nodeId) &&
+      this.isVoter(nodeId)
     );
   }
 
@@ -413,9 +424,10 @@ export class PeerLiveness {
     let far = Math.abs(offsetMs) > this.#clockOffsetMsMax ? 1 : 0;
     for (const [other, { samples }] of this.#peers) {
       if (other === nodeId || samples.length === 0 || !this.isReachable(other)) continue;
+      const isFar = Math.abs(offsetOf({ samples }, nowMs, wallMs) - offsetMs) > this.#clockOffsetMsMax;
+      if (isFar && !this.isVoter(other)) continue;
       heard += 1;
-      const between = offsetOf({ samples }, nowMs, wallMs) - offsetMs;
-      if (Math.abs(between) > this.#clockOffsetMsMax) far += 1;
+      if (isFar) far += 1;
     }
     return isOutvoted(far, heard);
   }
