@@ -2,7 +2,7 @@
 import { PLACEMENT_GROUP } from '../proto/keys.js';
 import { type ClusterFacts, type GroupFacts, sellsNow, sellsWithout } from '../proto/selling-quorum.js';
 import { plural } from '../text/format.js';
-import { conditionOf, type GroupView, laggingOf } from './cluster-view.js';
+import { type ClusterView, conditionOf, type GroupView, laggingOf } from './cluster-view.js';
 import { lacksSpace } from './disk-space.js';
 import { Network } from './network.js';
 import type { Problem } from './problem.js';
@@ -44,10 +44,7 @@ export function availabilityOf(view: SalesView, problems: readonly Problem[]): A
   // Sales continue without the placement driver.
   const groups = view.groups.filter(({ group }) => group !== PLACEMENT_GROUP);
   const cluster = clusterFacts(view, network);
-  const selling = groups
-    .filter((group) => !isRefusing(group))
-    .map((group) => groupFacts(group, network))
-    .filter((group) => sellsNow(cluster, group));
+  const selling = sellingGroups({ ...view, groups }).map((group) => groupFacts(group, network));
   const cause = groups.some(lacksSpace) ? ' (disks are full)' : '';
   const pools = servicePools(view, network);
   const textFor = (texts: Readonly<Record<string, string>>): string | undefined =>
@@ -93,6 +90,14 @@ export function availabilityOf(view: SalesView, problems: readonly Problem[]): A
   };
 }
 
+/** Returns the groups whose leader can acknowledge a write now. */
+export function sellingGroups(view: ClusterView): GroupView[] {
+  const network = new Network(view);
+  const cluster = clusterFacts(view, network);
+  const sells = (group: GroupFacts): boolean => sellsNow(cluster, group);
+  return view.groups.filter((group) => !isRefusing(group) && sells(groupFacts(group, network)));
+}
+
 /** Returns, for each service that a sale needs, the addresses of the processes that provide it now. */
 function servicePools(view: SalesView, network: Network): string[][] {
   if (!needsServices(view)) return [];
@@ -124,7 +129,7 @@ export function leaderNodeOf({ leader, replicas }: GroupView, network: Network):
     .find((nodeId) => !replicas.some((replica) => replica.nodeId === nodeId));
 }
 
-function clusterFacts(view: SalesView, network: Network): ClusterFacts {
+function clusterFacts(view: ClusterView, network: Network): ClusterFacts {
   const running = view.nodes.map(({ node }) => node.nodeId).filter((nodeId) => network.isRunning(nodeId));
   const conditions = new Map(running.map((nodeId) => [nodeId, conditionOf(view, nodeId)]));
   // Each link is looked up once, because every group asks for it once for every node that could fail.

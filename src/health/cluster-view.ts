@@ -42,6 +42,8 @@ export interface ClusterView {
   readonly cluster: Cluster;
   readonly nodes: readonly NodeView[];
   readonly groups: readonly GroupView[];
+  /** The caller's wall clock when the nodes had responded, if the caller has given it. */
+  readonly callerMs?: number | undefined;
 }
 
 export const NODE_TIMEOUT_MS = 2_000;

@@ -18,6 +18,3 @@ export function loweredConnections({ node: { nodeId }, status }: NodeView): Prob
 /** Whether a process accepted the connection and then closed it, as a full listener does. A stopped node refuses it instead. */
 export const wasTurnedAway = (error: { readonly message: string } | undefined): boolean =>
   error?.message.includes('the connection was lost') === true;
-
-export const NEXT_IF_TURNED_AWAY =
-  'all client connections of the node are probably in use, because it accepted this one and closed it: look for "connection limit reached" in its log, then close unused clients or raise limits.clientConnections; otherwise the node has just stopped, or a proxy or TLS setting is wrong';

@@ -2,19 +2,15 @@
 import { formatBytes, plural } from '../text/format.js';
 import type { ClusterView, GroupView, NodeView } from './cluster-view.js';
 import type { Problem } from './problem.js';
-
-const PROCEDURE = 'docs/operations.md#a-full-cluster';
+import type { Remedies } from './remedies.js';
+import { advice } from './step.js';
 
 /** True if the group's leader refuses commands that add data. */
 export const lacksSpace = ({ leader }: GroupView): boolean => leader?.status.spaceRefusal !== undefined;
 
-export const diskSpaceProblems = ({ groups, nodes }: ClusterView): Problem[] => [
-  ...refusedWrites(groups.filter(lacksSpace)),
-  ...nodes.flatMap(shortOfSpace),
-];
-
 /** Reports all groups as one problem, because the groups of a node run out of space together. */
-function refusedWrites(groups: readonly GroupView[]): Problem[] {
+export function refusedWrites(view: ClusterView, remedies: Remedies): Problem[] {
+  const groups = view.groups.filter(lacksSpace);
   const [first] = groups;
   if (first === undefined) return [];
   return [
@@ -22,19 +18,20 @@ function refusedWrites(groups: readonly GroupView[]): Problem[] {
       kind: 'writes-refused',
       subject: 'cluster',
       message: `new sales, publications and values are refused in ${plural(groups.length, 'group')}, because too few replicas have disk space; one of them is group ${first.group} (${first.holds})`,
-      next: `enlarge the disks, delete keys, or archive departed runs with railkv archive; writes then resume automatically: ${PROCEDURE}`,
+      ...advice(remedies.forGroup(first)),
     },
   ];
 }
 
-function shortOfSpace({ node: { nodeId }, status }: NodeView): Problem[] {
+export function shortOfSpace({ node: { nodeId }, status }: NodeView): Problem[] {
   if (status?.lowOnDisk !== true) return [];
   const { diskFull, diskFreeBytes, dataDirectory } = status;
+  const remedy = advice({ action: 'free-space', nodes: [nodeId], directory: dataDirectory });
   const low: Problem = {
     kind: 'low-disk',
     subject: nodeId,
     message: `${nodeId} is low on disk space: it gets no new replicas, and transfers its leaderships if a better node can take them`,
-    next: `free some space on the disk of ${dataDirectory}`,
+    ...remedy,
   };
   if (diskFull === undefined) return [low];
   const effect = diskFull.exhausted
@@ -46,7 +43,7 @@ function shortOfSpace({ node: { nodeId }, status }: NodeView): Problem[] {
       kind: 'disk-full',
       subject: nodeId,
       message: `the disk of ${nodeId} is full: ${effect}. It has ${formatBytes(diskFreeBytes)} free, and needs ${formatBytes(diskFull.neededBytes)}`,
-      next: `free space on the disk of ${dataDirectory}, or enlarge it: ${PROCEDURE}`,
+      ...remedy,
     },
     low,
   ];

@@ -2,12 +2,22 @@
 
 import { PLACEMENT_GROUP } from '../proto/keys.js';
 import { shellWord } from '../text/shell-word.js';
-import type { GroupView } from './cluster-view.js';
+import type { GroupView, NodeView } from './cluster-view.js';
+import { startNode } from './jobs.js';
+import type { Step } from './step.js';
 
-/** @param unreachable The nodes that did not respond. */
-export function nextForDiverged(group: GroupView, unreachable: ReadonlySet<string>): string {
-  const away = group.members.filter((node) => unreachable.has(node));
-  if (away.length > 0) return `start ${away.join(', ')}: the replicas there break the tie`;
+/** The replica on a node that does not respond breaks the tie once it runs again. */
+export function stepForDiverged(group: GroupView, nodes: readonly NodeView[]): Step {
+  const away = group.members.filter((id) =>
+    nodes.some(({ node, status }) => node.nodeId === id && status === undefined),
+  );
+  const [first] = away;
+  return first === undefined
+    ? { action: 'follow-procedure', nodes: group.members, procedure: procedureOf(group) }
+    : { action: 'start', nodes: away, command: startNode(first, nodes) };
+}
+
+function procedureOf(group: GroupView): string {
   const find = 'find the bad replicas: railkv store audit on copies of the directories';
   const remove = `remove them: railkv group remove-replica ${group.group} --node NODE`;
   const { leader } = group;

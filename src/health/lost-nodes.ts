@@ -1,9 +1,4 @@
-/**
- * Finds the nodes that were declared permanently lost during a recovery from quorum loss, so that the advice in `status` and
- * `doctor` never suggests starting them again.
- */
-
-import { shellWord } from '../text/shell-word.js';
+/** Finds the nodes that must not or cannot be started again, so that `status` and `doctor` never suggest it. */
 import type { ClusterView } from './cluster-view.js';
 
 /** Maps each lost node's id to the epoch of the recovery that declared it lost. */
@@ -15,23 +10,17 @@ export function declaredLost({ nodes }: Pick<ClusterView, 'nodes'>): ReadonlyMap
   return lost;
 }
 
-/**
- * Returns advice for a group's unreachable nodes (`away`): start them, or run a recovery if they were declared lost.
- * @param start Builds the advice for the nodes that may be started again.
- */
-export function nextForUnreachable(
-  away: readonly string[],
-  lost: ReadonlyMap<string, number>,
-  start: (nodes: readonly string[]) => string,
-): string {
-  const back = away.filter((node) => !lost.has(node));
-  const gone = away.filter((node) => lost.has(node));
-  const words = back.length > 0 ? [start(back)] : [];
-  if (gone.length > 0) {
-    const [first] = gone;
-    words.push(
-      `${gone.join(', ')} ${gone.length === 1 ? 'was' : 'were'} declared lost (recovery epoch ${lost.get(first ?? '') ?? 0}) and must not come back: railkv recover plan --lost ${shellWord([...lost.keys()].sort().join(','))}`,
-    );
-  }
-  return words.join('; ');
+/** Returns the nodes that have exited because their directories are old copies. Starting them again changes nothing. */
+export function refusedNodes(view: Pick<ClusterView, 'nodes'>): ReadonlySet<string> {
+  const peers = view.nodes.flatMap(({ status }) => status?.peers ?? []);
+  const lost = declaredLost(view);
+  return new Set(
+    view.nodes
+      .filter(({ node, status }) => status === undefined && !lost.has(node.nodeId))
+      .map(({ node }) => node.nodeId)
+      .filter((nodeId) => {
+        const reports = peers.filter((peer) => peer.nodeId === nodeId);
+        return reports.some(({ oldCopy }) => oldCopy) && !reports.some(({ heard }) => heard);
+      }),
+  );
 }

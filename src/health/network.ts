@@ -1,7 +1,7 @@
 /** Finds network faults between nodes, from each node's report of the peers whose heartbeats it receives. */
-import { shellWord } from '../text/shell-word.js';
 import type { ClusterView, NodeView } from './cluster-view.js';
 import type { Problem } from './problem.js';
+import { advice, type Step } from './step.js';
 
 /** A shorter gap between heartbeats is not reported, because a busy process can pause for that long. */
 const SILENCE_MS = 3_000;
@@ -40,6 +40,17 @@ export class Network {
     return (this.#peer(a, b)?.revertedNode ?? this.#peer(b, a)?.revertedNode) !== undefined;
   }
 
+  /** Whether the network keeps two running nodes apart. */
+  isBroken(a: string, b: string): boolean {
+    return !this.connects(a, b) && !this.staysApart(a, b);
+  }
+
+  /** Returns the step that repairs the links between these nodes. */
+  repairOf(nodes: readonly string[]): Step {
+    const addresses = nodes.flatMap((id) => this.#nodes.get(id)?.node.peerAddress ?? []);
+    return { action: 'repair-network', nodes, addresses };
+  }
+
   #peer(from: string, to: string) {
     return this.#nodes.get(to)?.status?.peers.find(({ nodeId }) => nodeId === from);
   }
@@ -50,30 +61,29 @@ export function networkProblems(view: ClusterView): Problem[] {
   const network = new Network(view);
   const running = view.nodes.map(({ node }) => node).filter(({ nodeId }) => network.isRunning(nodeId));
   const othersOf = (id: string) => running.map(({ nodeId }) => nodeId).filter((other) => other !== id);
-  const isBroken = (a: string, b: string): boolean => !network.connects(a, b) && !network.staysApart(a, b);
   // If only two nodes are running, neither is more isolated than the other, so their link is reported instead.
   const isolated = running.filter(
-    ({ nodeId }) => running.length > 2 && othersOf(nodeId).every((other) => isBroken(nodeId, other)),
+    ({ nodeId }) => running.length > 2 && othersOf(nodeId).every((other) => network.isBroken(nodeId, other)),
   );
   const rest = running.filter((node) => !isolated.includes(node));
   const pairs = rest.flatMap((a, at) => rest.slice(at + 1).map((b) => [a, b] as const));
   return [
     ...isolated.map(
-      ({ nodeId, peerAddress }): Problem => ({
+      ({ nodeId }): Problem => ({
         kind: 'node-isolated',
         subject: nodeId,
         message: `${nodeId} is running, but is isolated from its peers: ${describeLoss(network, nodeId, othersOf(nodeId))}`,
-        next: `do not stop another node; check the routes and firewalls between ${peerAddress} and the other peer addresses, and the log of ${nodeId} for a refused handshake: railkv node show ${shellWord(nodeId)}`,
+        ...advice(network.repairOf([nodeId, ...othersOf(nodeId)])),
       }),
     ),
     ...pairs
-      .filter(([a, b]) => isBroken(a.nodeId, b.nodeId))
+      .filter(([a, b]) => network.isBroken(a.nodeId, b.nodeId))
       .map(
         ([a, b]): Problem => ({
           kind: 'network-partition',
           subject: `${a.nodeId}, ${b.nodeId}`,
           message: `the network between ${a.nodeId} and ${b.nodeId} is partitioned: ${describeLoss(network, a.nodeId, [b.nodeId])}`,
-          next: `do not stop another node; check the routes and firewalls between ${a.peerAddress} and ${b.peerAddress}, and the logs of both nodes for a refused handshake`,
+          ...advice(network.repairOf([a.nodeId, b.nodeId])),
         }),
       ),
   ];

@@ -1,9 +1,10 @@
 /** Reports the faults that nodes state about themselves, and the nodes whose replicas have not caught up. */
 import type { NodeFault, StatedCondition } from '../client/index.js';
-import { plural } from '../text/format.js';
-import { shellWord } from '../text/shell-word.js';
+import { formatElapsed, plural } from '../text/format.js';
 import { type ClusterView, conditionOf, laggingOf, type NodeView } from './cluster-view.js';
 import type { Problem } from './problem.js';
+import { type Remedies, stepForClock } from './remedies.js';
+import { advice, type Step } from './step.js';
 
 /**
  * Clock skew above this is reported, because it makes seat holds expire late and timestamps confusing. Nodes stop proposing log
@@ -11,12 +12,14 @@ import type { Problem } from './problem.js';
  */
 const CLOCK_OFFSET_MS = 1_000;
 
-const WAIT = 'do not stop another node';
+/** A command expires at most 15 minutes after its client has sent it, so sales fail not far beyond this difference. */
+const CALLER_OFFSET_MS = 10 * 60_000;
 
-export const nodeFaultProblems = (view: ClusterView): Problem[] => [
+export const nodeFaultProblems = (view: ClusterView, remedies: Remedies): Problem[] => [
   ...view.nodes.flatMap((node) => {
     const condition = conditionOf(view, node.node.nodeId);
-    const stated = condition?.faults.flatMap((fault) => statedProblem(node, condition, fault)) ?? [];
+    const stated =
+      condition?.faults.flatMap((fault) => statedProblem(node, condition, fault, remedies)) ?? [];
     return stated.some(({ kind }) => kind === 'clock') ? stated : [...stated, ...skewedClock(node)];
   }),
   ...view.nodes.flatMap(({ node }) => behind(view, node.nodeId)),
@@ -27,25 +30,25 @@ function statedProblem(
   { node: { nodeId }, status }: NodeView,
   condition: StatedCondition,
   { reason, forMs }: NodeFault,
+  remedies: Remedies,
 ): Problem[] {
   const since = `found ${Math.round(forMs / 1_000)} s ago`;
-  const disk =
-    status === undefined ? `the disk of ${nodeId}` : `the disk of ${status.dataDirectory} on ${nodeId}`;
-  const problem = (kind: Problem['kind'], message: string, next: string): Problem[] => [
-    { kind, subject: nodeId, message: `${message} (${since})`, next },
+  const nodes = [nodeId];
+  const problem = (kind: Problem['kind'], message: string, step: Step): Problem[] => [
+    { kind, subject: nodeId, message: `${message} (${since})`, ...advice(step) },
   ];
   switch (reason) {
     case 'disk-hung':
       return problem(
         reason,
         `the disk of ${nodeId} does not complete its writes, so the node can neither acknowledge a sale nor vote`,
-        `${WAIT}; check ${disk} and the kernel log; if the disk is lost, kill the node and replace it: docs/operations.md#a-node-that-half-works`,
+        remedies.forHungDisk(nodeId),
       );
     case 'disk-slow':
       return problem(
         reason,
         `the disk of ${nodeId} is much slower than those of its peers${condition.syncMs > 0 ? `, at ${condition.syncMs} ms for a sync` : ', or was until a moment ago'}, so the node gives up its leaderships`,
-        `${WAIT}, because sales would then wait for this disk; check ${disk} for throttling and errors`,
+        { action: 'repair-disk', nodes, ...(status && { directory: status.dataDirectory }) },
       );
     case 'node-slow':
       // A node whose messages are lost also waits in vain for responses, but that is reported as a network fault.
@@ -54,14 +57,14 @@ function statedProblem(
       return problem(
         reason,
         `${nodeId} responds much more slowly than its peers, so it gives up its leaderships`,
-        `${WAIT}, because sales would then wait for this one; check the CPU, the memory and the network of ${nodeId}`,
+        { action: 'check-machine', nodes },
       );
     case 'clock': {
       const peers = condition.clockDiffers.join(', ') || 'its own earlier time';
       return problem(
         reason,
         `the clock of ${nodeId} differs too much from ${condition.clockDiffers.length > 0 ? `that of ${peers}` : peers}, so it accepts no sales as a leader`,
-        `${WAIT}; synchronise the clocks (NTP)`,
+        stepForClock(nodeId, condition),
       );
     }
     default:
@@ -80,7 +83,23 @@ function skewedClock({ node, status }: NodeView): Problem[] {
       kind: 'clock',
       subject: node.nodeId,
       message: `the clock of ${node.nodeId} is ${Math.abs(offsets[0]?.clockOffsetMs ?? 0)} ms off compared with ${offsets.map((peer) => peer.nodeId).join(', ')}`,
-      next: 'synchronise the clocks (NTP)',
+      ...advice({ action: 'set-clock', nodes: [node.nodeId, ...offsets.map((peer) => peer.nodeId)].sort() }),
+    },
+  ];
+}
+
+/** Clocks that are all wrong by the same amount agree with each other, so only the caller's clock shows the fault. */
+export function clocksOfAllNodes({ nodes, callerMs }: ClusterView): Problem[] {
+  if (callerMs === undefined) return [];
+  const offsets = nodes.flatMap(({ status }) => (status?.wallClockMs ? [status.wallClockMs - callerMs] : []));
+  const [offsetMs] = offsets;
+  if (offsetMs === undefined || offsets.some((ms) => Math.abs(ms) < CALLER_OFFSET_MS)) return [];
+  return [
+    {
+      kind: 'clock',
+      subject: 'cluster',
+      message: `the clocks of all nodes are ${formatElapsed(Math.abs(offsetMs))} ${offsetMs > 0 ? 'ahead of' : 'behind'} that of this machine; unless this machine's clock is the wrong one, clients cannot buy`,
+      ...advice({ action: 'set-clock', nodes: nodes.map(({ node }) => node.nodeId) }),
     },
   ];
 }
@@ -95,7 +114,7 @@ function behind(view: ClusterView, nodeId: string): Problem[] {
       kind: 'node-behind',
       subject: nodeId,
       message: `${nodeId} has not caught up in ${plural(groups.length, 'group')}, so it cannot acknowledge their sales yet; one of them is group ${first.group} (${first.holds})`,
-      next: `${WAIT} until it has caught up; to check the progress: railkv group show ${first.group}; if there is none, the node may lack disk space for a snapshot: railkv node show ${shellWord(nodeId)}`,
+      ...advice({ action: 'wait', until: 'caught-up', nodes: [nodeId], group: first.group }),
     },
   ];
 }

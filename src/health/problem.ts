@@ -1,4 +1,5 @@
 /** A problem in the cluster, as `railkv status` and `railkv doctor` report it. */
+import type { Step } from './step.js';
 
 /** The kind of a fault that a service process reports. The set is open, because the process may be newer than this program. */
 export type FaultKind = string & { readonly brand: 'FaultKind' };
@@ -68,5 +69,8 @@ export interface Problem {
   /** The affected node, group, job or service processes, or `cluster`, `orders` or `timetable`. */
   readonly subject: string;
   readonly message: string;
+  /** What to do, as a sentence. */
   readonly next: string;
+  /** The same as data. The problems of nodes and groups have it, apart from notes. */
+  readonly step?: Step;
 }

@@ -154,7 +154,7 @@ describe('the status of a cluster', () => {
     const half = sampleNode('n1', [sampleGroup(2, 1, 3)], { recoveries: recoveries.slice(0, 1) });
     const mixed = problemsOf(await viewOf(fakeClient(apisOf({ n1: half })), {}));
     expect(mixed.find(({ subject }) => subject === 'group 2')?.next).toMatch(
-      /^start n3: .*; n2 was declared lost .recovery epoch 1. and must not come back/,
+      /^start n3: .*railkv recover plan --lost n2,n3$/,
     );
   });
 
@@ -212,12 +212,12 @@ describe('the status of a cluster', () => {
     expect(next).toMatch(/remove-replica 0 --node n3\); then .*remove-replica 0 --node NODE$/);
   });
 
-  it('reports that corrupt replicas are replaced, and does not suggest starting a running node', async () => {
+  it('suggests a recovery if corrupt replicas have cost the quorum, and not starting a running node', async () => {
     const broken = (id: 1 | 2) => sampleGroup(2, id, 3, { role: 'damaged', damage: 'entry 17: CRC' });
     const nodes = { ...all, n1: sampleNode('n1', [broken(1)]), n2: sampleNode('n2', [broken(2)]) };
     const problems = problemsOf(await viewOf(fakeClient(apisOf(nodes)), {}));
     expect(problems.find(({ kind }) => kind === 'sales-refused')?.next).toBe(
-      'corrupt replicas are replaced automatically if a node can host them; to check the progress: railkv group why 2',
+      'turn n1 off permanently, and recover: railkv recover plan --lost n1',
     );
     expect(problems.find(({ kind }) => kind === 'replica-damaged')?.next).toContain('railkv group why 2');
   });
@@ -245,6 +245,39 @@ describe('the status of a cluster', () => {
       {},
     );
     expect(view.groups.find((group) => group.group === 2)?.leader?.nodeId).toBe('n3');
+  });
+
+  it('notices that the clocks of all nodes differ from its own machine', async () => {
+    const ahead = Object.entries(all).map(([id, node]) => [
+      id,
+      { ...node, wallClockMs: node!.wallClockMs + 3_600_000 },
+    ]);
+    const { stdout, code } = await runWith(['status', '-o', 'json'], apisOf(Object.fromEntries(ahead)));
+    expect(code).toBe(EXIT.attention);
+    expect(JSON.parse(stdout).problems).toMatchObject([
+      { kind: 'clock', subject: 'cluster', step: { action: 'set-clock', nodes: ['n1', 'n2', 'n3'] } },
+    ]);
+  });
+
+  it('blames the hung disk of a leader, and neither an election nor a stopped node', async () => {
+    const faults = [{ reason: 'disk-hung' as const, forMs: 1 }];
+    const condition = {
+      canAcknowledge: false,
+      shouldLead: false,
+      faults,
+      syncMs: 0,
+      unreachable: [],
+      clockDiffers: [],
+      clockAgrees: [],
+    };
+    const nodes = { ...all, n3: { ...all.n3!, condition }, n2: { ...all.n2!, condition } };
+    const problems = problemsOf(await viewOf(fakeClient(apisOf(nodes)), {}));
+    expect(problems[0]?.step).toEqual({
+      action: 'repair-disk',
+      nodes: ['n2', 'n3'],
+      otherwise: { action: 'recover', nodes: ['n2', 'n3'] },
+    });
+    expect(problems.map(({ next }) => next).join()).not.toMatch(/start|election/);
   });
 
   it('points at a clock that is off against most others', async () => {
@@ -286,9 +319,13 @@ describe('railkv status', () => {
     const ran = await runWith(['status'], apis);
     expect(ran.code).toBe(EXIT.attention);
     expect(ran.stdout).toContain('group 5 (huning) has no leader: it cannot serve writes or sales');
-    expect(ran.stdout).toContain(
-      'start n2, n3: railkv serve --node n2; if they are permanently lost: railkv recover plan',
-    );
+    const { problems } = JSON.parse((await runWith(['status', '-o', 'json'], apis)).stdout);
+    expect(problems.find(({ subject }: { subject: string }) => subject === 'group 5').step).toEqual({
+      action: 'start',
+      nodes: ['n2', 'n3'],
+      command: 'railkv serve --node n2',
+      otherwise: { action: 'restore', nodes: [], group: 5 },
+    });
     expect(ran.stdout).toContain('3 groups, 1 with a leader');
   });
 

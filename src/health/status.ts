@@ -1,9 +1,7 @@
 /** Collects the status of a cluster and finds its problems, for `railkv status` and the console. */
 import type { RailkvClient } from '../client/index.js';
-import { shellWord } from '../text/shell-word.js';
 import { type Availability, availabilityOf } from './availability.js';
 import { viewCluster } from './cluster-view.js';
-import { stateOf } from './node-state.js';
 import { askPlacement, ifAvailable, type PlacementStatus, type PlacementUnavailable } from './placement.js';
 import type { Problem } from './problem.js';
 import { problemsOf } from './problems.js';
@@ -19,15 +17,22 @@ export interface ClusterStatus {
   readonly availability: Availability;
 }
 
+export interface StatusOptions {
+  /** Reuses the comparison of waiting rooms with sale times, for a caller that polls. */
+  readonly roomCheck?: RoomCheck;
+  /** The caller's wall clock, with which the status can notice that the clocks of all nodes are wrong. */
+  readonly wallMs?: () => number;
+}
+
 /** @throws RailkvError if the list of nodes cannot be read, or if every node rejects the caller. */
 export async function askStatus(
   client: RailkvClient,
   call: { readonly timeoutMs?: number },
-  roomCheck?: RoomCheck,
+  { roomCheck, wallMs }: StatusOptions = {},
 ): Promise<ClusterStatus> {
   const [view, placement] = await Promise.all([
     viewCluster(client, call)
-      .then((taken) => askUnseen(client, taken, call))
+      .then((taken) => askUnseen(client, { ...taken, callerMs: wallMs?.() }, call))
       .then((taken) => viewSales(client, taken, call, roomCheck)),
     askPlacement(client, call),
   ]);
@@ -35,22 +40,6 @@ export async function askStatus(
 }
 
 export function statusOf(view: SalesView, placement: PlacementStatus | PlacementUnavailable): ClusterStatus {
-  const problems = problemsOf(view, ifAvailable(placement)?.replication).map((problem) => ({
-    ...problem,
-    next: nextOfLeaving(problem, ifAvailable(placement)) ?? problem.next,
-  }));
+  const problems = problemsOf(view, ifAvailable(placement));
   return { view, placement, problems, availability: availabilityOf(view, problems) };
-}
-
-/**
- * Returns the next step for an unreachable node that is being decommissioned, where the usual advice to restart it does not apply.
- * Returns undefined for any other problem.
- */
-function nextOfLeaving(
-  { kind, subject }: Problem,
-  placement: PlacementStatus | undefined,
-): string | undefined {
-  const state = stateOf(placement?.nodes.get(subject)?.node);
-  if (kind !== 'node-silent' || state !== 'decommissioning') return undefined;
-  return `it is being decommissioned, and each of its replicas needs a node that does not host that group yet; to check the progress: railkv node show ${shellWord(subject)}; to add a node: railkv serve --join`;
 }

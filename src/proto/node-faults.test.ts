@@ -1,5 +1,13 @@
+import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { abilitiesOf, faultRowsOf, HEALTHY, type NodeFaultReason, sellsAsLeader } from './node-faults.js';
+import {
+  abilitiesOf,
+  faultRowsOf,
+  HEALTHY,
+  NODE_FAULTS,
+  type NodeFaultReason,
+  sellsAsLeader,
+} from './node-faults.js';
 
 const having = (...reasons: string[]) => ({
   faults: reasons.map((reason) => ({ reason: reason as NodeFaultReason })),
@@ -29,4 +37,11 @@ it('names the most serious fault first', () => {
 it('counts an older node, and a fault that only a newer node knows, as healthy', () => {
   expect(abilitiesOf(undefined)).toEqual(HEALTHY);
   expect(abilitiesOf(having('cosmic-rays'))).toEqual(HEALTHY);
+});
+
+it('ARCHITECTURE.md shows the same table', () => {
+  const page = readFileSync('ARCHITECTURE.md', 'utf8');
+  const cell = (value: string | boolean) => (value === true ? 'yes' : value || 'no');
+  for (const [reason, { phrase: _phrase, ...can }] of Object.entries(NODE_FAULTS))
+    expect(page).toContain(`| \`${reason}\` | ${Object.values(can).map(cell).join(' | ')} |`);
 });

@@ -24,6 +24,10 @@ export interface GroupFacts {
   readonly lagging: readonly string[];
 }
 
+/** The votes that an election needs. With an ack quorum below a majority, that is more than a majority. */
+export const electionQuorumOf = (voters: number, ackQuorum: number): number =>
+  Math.max(Math.floor(voters / 2) + 1, voters - ackQuorum + 1);
+
 /** Whether the group's present leader can acknowledge a sale. */
 export function sellsNow(cluster: ClusterFacts, group: GroupFacts): boolean {
   const voters = new Voters(cluster, group, []);
@@ -63,8 +67,7 @@ class Voters {
     stopped: readonly string[],
   ) {
     this.#running = cluster.running.filter((node) => !stopped.includes(node));
-    const { length } = group.voters;
-    this.#electionQuorum = Math.max(Math.floor(length / 2) + 1, length - group.ackQuorum + 1);
+    this.#electionQuorum = electionQuorumOf(group.voters.length, group.ackQuorum);
   }
 
   /** Whether the node would accept a sale as the leader. A slow one does. */

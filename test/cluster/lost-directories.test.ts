@@ -63,6 +63,6 @@ describe('a missing or outdated data directory', () => {
     const { code, out } = await cluster.cliProcess(['status']);
     expect(code).toBe(5);
     expect(out).toMatch(/problem: n2 \(\S+\) does not respond/);
-    expect(out).toMatch(/next: start it: railkv serve --node n2/);
+    expect(out).toMatch(/next: start n2: railkv serve --node n2/);
   });
 });

@@ -81,7 +81,7 @@ describe('the nodes in railkv status', () => {
     const nodes = { n3: { node: { state: 2, health: 2 }, leftToMove: 3 } };
     const ran = await runWith(['status'], clusterOf({ nodes, silent: ['n3'] }));
     expect(ran.stdout).toContain('it is being decommissioned');
-    expect(ran.stdout).not.toContain('start it:');
+    expect(ran.stdout).not.toContain('start n3');
   });
 
   it('show their lifecycle state', async () => {
@@ -220,7 +220,7 @@ describe('railkv status with rejected credentials', () => {
     const ran = await runWith(['status'], refusedBy('n2'));
     expect(ran.code).toBe(EXIT.attention);
     expect(ran.stdout).toContain('n2 (127.0.0.1:7202) does not respond: a buyer may not');
-    expect(ran.stdout).toContain('give it the same CAs and token key');
+    expect(ran.stdout).toContain('give n2 the same CAs and token key');
     expect(ran.stdout).not.toContain('decommission');
   });
 });

@@ -63,7 +63,8 @@ export function addStatus(parent: Command, cli: Cli): void {
     .action((values: StatusValues) =>
       cli.run(command, 'reads', async (invocation) => {
         const client = await invocation.client();
-        return present(await askStatus(client, invocation.call), values, invocation);
+        const status = await askStatus(client, invocation.call, { wallMs: () => invocation.terminal.now() });
+        return present(status, values, invocation);
       }),
     );
 }

@@ -3,8 +3,9 @@
  * type ensures that every reason has an entry.
  */
 
-import { NEXT_IF_TURNED_AWAY, wasTurnedAway } from '../../health/connections.js';
+import { wasTurnedAway } from '../../health/connections.js';
 import { tryServices } from '../../health/outbox.js';
+import { describeStep, FREE_CONNECTIONS, NO_NODE_RESPONDS } from '../../health/step.js';
 import type { RailkvError, Reason } from '../../proto/errors.js';
 
 export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
@@ -25,7 +26,7 @@ export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
   RATE_LIMITED: 'try again a little later, or send fewer requests',
   SHUTTING_DOWN: 'try again: another node takes over',
   CLOCK_SUSPECT: "synchronise the nodes' clocks (railkv status shows their offsets)",
-  UNREACHABLE: 'start the cluster (railkv start), or name its client addresses with --cluster host:port,...',
+  UNREACHABLE: describeStep(NO_NODE_RESPONDS),
   READ_TOO_OLD: 'try again, or read with --read linearizable',
   DEADLINE_EXCEEDED: 'check that all nodes are up: railkv status; or allow more time with --timeout 30s',
   UNKNOWN: 'check that all nodes are up: railkv status; then check whether the change was applied',
@@ -154,7 +155,7 @@ export function nextStepOf({ reason, metadata, message }: RailkvError): string {
   if (cause === 'restore') return 'see the restore procedure in docs/backup.md#restoring';
   if (suspended !== undefined)
     return 'choose another train; if this one does run, staff can resume it: railkv run resume --train TRAIN --date DATE';
-  if (reason === 'UNREACHABLE' && wasTurnedAway({ message })) return NEXT_IF_TURNED_AWAY;
+  if (reason === 'UNREACHABLE' && wasTurnedAway({ message })) return FREE_CONNECTIONS;
   if (reason !== 'SERVICES_AWAY' || clusterId === undefined) return NEXT_STEPS[reason];
   return `check the log of the services for connection errors; or start them with a test bank: ${tryServices(clusterId)}`;
 }

@@ -16,6 +16,7 @@ import type { ExitCode } from '../../proto/exit-codes.js';
 import type { CliHost } from '../host.js';
 import { runCli } from '../program.js';
 import type { Terminal } from '../terminal.js';
+import { sampleNode } from './samples.js';
 
 export class FakeTerminal implements Terminal {
   stdout = '';
@@ -126,11 +127,18 @@ export interface Ran {
   readonly closed: boolean;
 }
 
+/** `railkv status` compares its machine's clock with those of the nodes, so it gets the time of the sample nodes. */
+function terminalFor([command]: readonly string[]): FakeTerminal {
+  const terminal = new FakeTerminal();
+  if (command === 'status') terminal.time = sampleNode('n1', []).wallClockMs;
+  return terminal;
+}
+
 /** Runs the CLI with the given arguments against a fake client. */
 export async function runWith(
   args: readonly string[],
   apis: FakeApis = {},
-  terminal = new FakeTerminal(),
+  terminal = terminalFor(args),
 ): Promise<Ran> {
   const client = fakeClient(apis);
   let connectedWith: ConnectOptions | undefined;

@@ -26,7 +26,7 @@ const CHECKS: readonly Check[] = [
     title:
       'nodes respond and reach each other, groups have leaders, and disk space, memory, clocks and versions are fine',
     run: (examination) => [
-      ...nodeProblems(examination.view),
+      ...nodeProblems(examination.view, examination.placement),
       ...backupProblems(examination.view),
       ...checkMemory(examination),
     ],
@@ -41,7 +41,7 @@ const CHECKS: readonly Check[] = [
     title: 'replicas are on the right nodes, and identical at the same log index',
     run: (examination) => [
       ...checkReplicas(examination),
-      ...stalledProblems(examination.view, examination.replication),
+      ...stalledProblems(examination.view, examination.placement?.replication),
     ],
   },
   { claim: 'holds ended at their deadlines', title: 'holds expired at their deadlines', run: checkHolds },

@@ -1,8 +1,7 @@
 /** Collects the input of `railkv doctor`: the view that `status` shows, the placement group's routes, and the lines. */
 import type { RailkvClient, Route } from '../../client/index.js';
 import { viewCluster } from '../cluster-view.js';
-import { askPlacement, ifAvailable } from '../placement.js';
-import type { Replication } from '../replication.js';
+import { askPlacement, ifAvailable, type PlacementStatus } from '../placement.js';
 import { type SalesView, viewSales } from '../sales.js';
 import { withUnseen } from '../unseen-groups.js';
 
@@ -12,8 +11,8 @@ export interface Examination {
   readonly routes: readonly Route[];
   /** The ids of all registered railway lines. */
   readonly lines: readonly string[];
-  /** Absent if the placement driver does not report it. */
-  readonly replication?: Replication | undefined;
+  /** Absent if the placement driver did not respond. */
+  readonly placement?: PlacementStatus | undefined;
 }
 
 /** @throws RailkvError if the list of nodes and groups cannot be read. */
@@ -33,6 +32,6 @@ export async function examine(
     view,
     routes,
     lines: lines.map(({ line }) => line),
-    replication: ifAvailable(placement)?.replication,
+    placement: ifAvailable(placement),
   };
 }

@@ -1,7 +1,8 @@
 /** Checks that replicas exist exactly on their group's members, keep up with the leader, and are identical at the same log index. */
 import type { NodeStatus } from '../../client/index.js';
-import type { GroupView, ReplicaView } from '../cluster-view.js';
-import { nextForDiverged } from '../diverged.js';
+import type { GroupView, NodeView, ReplicaView } from '../cluster-view.js';
+import { stepForDiverged } from '../diverged.js';
+import { describeStep } from '../step.js';
 import type { Examination } from './examination.js';
 import type { Finding } from './finding.js';
 
@@ -11,11 +12,8 @@ const BEHIND_ENTRIES = 10_000;
 export function checkReplicas({ view }: Examination): Finding[] {
   const up = new Map<string, NodeStatus>();
   for (const { node, status } of view.nodes) if (status !== undefined) up.set(node.nodeId, status);
-  const unreachable = new Set(
-    view.nodes.filter(({ status }) => status === undefined).map(({ node }) => node.nodeId),
-  );
   return view.groups.flatMap((group) => [
-    ...differing(group, unreachable),
+    ...differing(group, view.nodes),
     ...orphans(group),
     ...missing(group, up),
     ...behind(group),
@@ -25,7 +23,7 @@ export function checkReplicas({ view }: Examination): Finding[] {
 const describe = (group: GroupView): string => `group ${group.group} (${group.holds})`;
 
 /** Compares the digests of replicas at the same index. A replica has a digest only if its last applied index has a checkpoint. */
-function differing(group: GroupView, unreachable: ReadonlySet<string>): Finding[] {
+function differing(group: GroupView, nodes: readonly NodeView[]): Finding[] {
   const byIndex = new Map<number, ReplicaView[]>();
   for (const replica of group.replicas) {
     const { applied, digest, role } = replica.status;
@@ -39,7 +37,7 @@ function differing(group: GroupView, unreachable: ReadonlySet<string>): Finding[
       kind: 'replicas-differ',
       subject: `group ${group.group}`,
       message: `${describe(group)} has different rows at index ${index}: ${replicas.map(({ nodeId, status }) => `${nodeId} ${status.digest}`).join(', ')}`,
-      next: `keep all directories; ${nextForDiverged(group, unreachable)}`,
+      next: `keep all directories; ${describeStep(stepForDiverged(group, nodes))}`,
     });
   }
   return findings;

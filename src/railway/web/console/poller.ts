@@ -162,6 +162,6 @@ const shapeOf = (sample: Sample | undefined): string =>
     .join();
 
 async function askStatusWithoutBuyers(railkv: RailkvClient, roomCheck: RoomCheck): Promise<ClusterStatus> {
-  const { view, placement } = await askStatus(railkv, CALL, roomCheck);
+  const { view, placement } = await askStatus(railkv, CALL, { roomCheck });
   return statusOf(withoutBuyers(view), placement);
 }

@@ -1,0 +1,135 @@
+/**
+ * The step that resolves a problem of a node or a group, as data, and the sentence that people read. Programs find it in the field
+ * `step` of the JSON output, and the simulator performs it (test/sim/lasting/operator.ts), so the sentence is advice that was tried.
+ */
+import { shellWord } from '../text/shell-word.js';
+
+/** The names of actions and their fields appear in JSON output, and must not change. */
+export type Action =
+  | { readonly action: 'wait'; readonly until: 'elected' | 'caught-up' | 'moved'; readonly group: number }
+  | { readonly action: 'wait'; readonly until: 'decommissioned' }
+  /** `command` starts the first of the nodes. */
+  | { readonly action: 'start'; readonly command: string }
+  | { readonly action: 'reach-cluster' }
+  | { readonly action: 'repair-disk'; readonly directory?: string }
+  | { readonly action: 'free-space'; readonly directory?: string }
+  | { readonly action: 'check-machine' }
+  | { readonly action: 'set-clock' }
+  /** The links between the nodes, whose peer addresses are listed. */
+  | { readonly action: 'repair-network'; readonly addresses: readonly string[] }
+  /** The way from the caller to the nodes, whose client addresses are listed. */
+  | { readonly action: 'repair-route'; readonly addresses: readonly string[] }
+  | { readonly action: 'add-nodes'; readonly count: number }
+  | { readonly action: 'declare-lost' }
+  /** The newest data directory, in place of an old copy. */
+  | { readonly action: 'put-back' }
+  /** The nodes of both recoveries are the lost ones. */
+  | { readonly action: 'recover' | 'recover-directories' }
+  | { readonly action: 'restore'; readonly group: number }
+  | { readonly action: 'renew-certificate'; readonly host?: string }
+  | { readonly action: 'share-credentials' }
+  | { readonly action: 'free-connections' }
+  | { readonly action: 'enlarge-cache' }
+  | { readonly action: 'finish-upgrade'; readonly canReturn: boolean }
+  /** A procedure that needs a person's judgement, such as choosing between two histories. */
+  | { readonly action: 'follow-procedure'; readonly procedure: string };
+
+export type Step = Action & {
+  /** The nodes to which the action applies. */
+  readonly nodes: readonly string[];
+  /** The step to take if the action is possible for none of the nodes. */
+  readonly otherwise?: Step;
+};
+
+export const NO_NODE_RESPONDS: Step = { action: 'reach-cluster', nodes: [] };
+
+const CAUTION = 'do not stop another node';
+
+export const FREE_CONNECTIONS =
+  'all client connections of the node are probably in use, because it accepted this one and closed it: look for "connection limit reached" in its log, then close unused clients or raise limits.clientConnections; otherwise the node has just stopped, or a proxy or TLS setting is wrong';
+
+/** Returns the fields of a problem that say what to do. */
+export const advice = (step: Step): { readonly step: Step; readonly next: string } => ({
+  step,
+  next: describeStep(step),
+});
+
+export function describeStep(step: Step): string {
+  const { otherwise } = step;
+  return otherwise === undefined
+    ? sentenceOf(step)
+    : `${sentenceOf(step)}; ${failureOf(step)}: ${describeStep(otherwise)}`;
+}
+
+function failureOf({ action, nodes }: Step): string {
+  if (action !== 'start' && action !== 'repair-disk') return 'if that is impossible';
+  return nodes.length === 1 ? 'if its disk is permanently lost' : 'if their disks are permanently lost';
+}
+
+function sentenceOf(step: Step): string {
+  const [first = ''] = step.nodes;
+  const nodes = step.nodes.join(', ');
+  const isOne = step.nodes.length === 1;
+  const disks = (directory: string | undefined): string =>
+    `the ${isOne ? 'disk' : 'disks'} of ${directory === undefined ? '' : `${directory} on `}${nodes}`;
+  switch (step.action) {
+    case 'wait':
+      return waitOf(step);
+    case 'start':
+      return `start ${nodes}: ${step.command}; if ${isOne ? 'it' : 'one'} is running, read the end of its log`;
+    case 'reach-cluster':
+      return 'start the cluster (railkv start); if it is running, check the route to it, or name its client addresses with --cluster host:port,...';
+    case 'repair-disk':
+      return `${CAUTION}; check ${disks(step.directory)} for throttling and errors, and the kernel log: docs/operations.md#a-node-that-half-works`;
+    case 'free-space':
+      return `free space on ${disks(step.directory)}, or enlarge ${isOne ? 'it' : 'them'}; deleting keys or archiving departed runs with railkv archive helps too: docs/operations.md#a-full-cluster`;
+    case 'check-machine':
+      return `${CAUTION}, because sales would then wait for a slow one; check the CPU, the memory and the network of ${nodes}`;
+    case 'set-clock':
+      return `${CAUTION}; synchronise the ${isOne ? 'clock' : 'clocks'} of ${nodes} (NTP)`;
+    case 'repair-network':
+      return `${CAUTION}; check the routes and firewalls between ${step.addresses.join(', ')}, and the logs of ${nodes} for a refused handshake`;
+    case 'repair-route':
+      return `if ${nodes} stopped a moment ago, check again; otherwise check the route and the firewall from this machine to ${step.addresses.join(', ')}, and that the certificate is valid for that address`;
+    case 'add-nodes':
+      return `add ${step.count === 1 ? 'a node' : `${step.count} nodes`}, to which the replicas on ${nodes} then move: railkv serve --join`;
+    case 'declare-lost':
+      return `turn ${nodes} off permanently, and after 20 s run ${step.nodes.map((node) => `railkv node decommission ${shellWord(node)} --lost`).join('; ')}`;
+    case 'recover':
+      return `turn ${nodes} off permanently, and recover: railkv recover plan --lost ${shellWord(step.nodes.join(','))}`;
+    case 'put-back':
+      return `put the newest ${isOne ? 'directory' : 'directories'} of ${nodes} back, and start ${isOne ? 'it' : 'them'}`;
+    case 'recover-directories':
+      return `stop every node, keep all directories, and run railkv recover directories${step.nodes.length === 0 ? '' : ` --lost ${shellWord(step.nodes.join(','))}`}: docs/operations.md#a-reverted-disk`;
+    case 'restore':
+      return `no sound replica of group ${step.group} is left, so only a backup has its data: docs/backup.md#restoring`;
+    case 'renew-certificate':
+      return step.host === undefined
+        ? `create a new one and replace the file: railkv cert node ${shellWord(first)} --force`
+        : `run railkv deploy and install the folder of ${first}, or replace its files: railkv cert node ${shellWord(first)} --host ${shellWord(step.host)} --force`;
+    case 'share-credentials':
+      return `give ${nodes} the same CAs and token key as the other nodes: docs/security.md`;
+    case 'free-connections':
+      return FREE_CONNECTIONS;
+    case 'enlarge-cache':
+      return `raise limits.cache or give ${nodes} more memory, and restart it; or add nodes. On its machine, this shows what bounds the cache: railkv config cache`;
+    case 'finish-upgrade':
+      return `finish the upgrade: stop each node of the older version, one at a time, and start it with the newer one${step.canReturn ? '' : '; an older version that lacks the level cannot be started any more'}`;
+    case 'follow-procedure':
+      return step.procedure;
+  }
+}
+
+function waitOf(step: Step & { readonly action: 'wait' }): string {
+  const [first = ''] = step.nodes;
+  switch (step.until) {
+    case 'elected':
+      return 'an election may be in progress: check again in a few seconds';
+    case 'caught-up':
+      return `${CAUTION} until ${step.nodes.join(', ')} ${step.nodes.length === 1 ? 'has' : 'have'} caught up; to check the progress: railkv group show ${step.group}; if there is none, the node may lack disk space for a snapshot: railkv node show ${shellWord(first)}`;
+    case 'moved':
+      return `the ${step.nodes.length === 1 ? 'replica' : 'replicas'} on ${step.nodes.join(', ')} ${step.nodes.length === 1 ? 'is' : 'are'} replaced automatically; to check the progress: railkv group why ${step.group}`;
+    case 'decommissioned':
+      return `it is being decommissioned, and each of its replicas needs a node that does not host that group yet; to check the progress: railkv node show ${shellWord(first)}; to add a node: railkv serve --join`;
+  }
+}
