@@ -67,7 +67,7 @@ const SLOW = [
   'test/web/**/*.test.ts',
   'test/sim/regressions.test.ts',
   'test/sim/reverts/reverts.test.ts',
-  'test/sim/lasting/lasting.test.ts',
+  'test/sim/lasting/*.test.ts',
   'test/sim/interruptions/interruptions.test.ts',
   'bench/failover.test.ts',
   'examples/**/*.test.ts',

@@ -76,6 +76,7 @@ export function jobsOf(commit: string, { older, feed, from }: JobOptions): Job[]
     job('sim/railway', `${SIM} --railway ${seeds(50)}`),
     job('sim/reverts', `${SIM} --reverts ${seeds(300)}`),
     job('sim/lasting', `${SIM} --lasting ${seeds(300)}`),
+    job('sim/advice', `${SIM} --advice ${seeds(300)}`),
     job('sim/overload', `${SIM} --overload ${seeds(50)}`),
     job('sim/target', `SIM_SEED=${first} SIM_SEEDS=20 npx vitest run test/sim/target`),
     job('sim/planted', `${SIM} --planted`),

@@ -81,6 +81,8 @@ export class SimDisk {
   weather = PROMPT_DISK;
   /** No operation completes before this time. 0 means that the disk is not stalled. */
   stalledUntilMs = 0;
+  /** While the disk hangs: which operations do, and their completions. */
+  #hang: { readonly onlySyncs: boolean; readonly held: (() => void)[] } | undefined;
   readonly #armed = new Set<Armed>();
   /** Whether the disk holds staged rows of a snapshot that have not been deleted yet. */
   #installing = false;
@@ -127,6 +129,17 @@ export class SimDisk {
     this.onFull = undefined;
   }
 
+  /** Holds operations back until `resume`. */
+  hang(onlySyncs: boolean): void {
+    this.#hang ??= { onlySyncs, held: [] };
+  }
+
+  resume(): void {
+    for (const done of this.#hang?.held ?? [])
+      this.time.at(this.time.nowMs + 1, () => this.events.pass(done));
+    this.#hang = undefined;
+  }
+
   /** The disk interface that a node's process uses. */
   get disk(): Disk {
     const { memory } = this;
@@ -149,7 +162,10 @@ export class SimDisk {
   #probe(): Promise<void> {
     const { syncMsMin, syncMsMax } = this.weather;
     const atMs = Math.max(this.time.nowMs + Math.round((syncMsMin + syncMsMax) / 2), this.stalledUntilMs);
-    return new Promise((done) => this.time.at(atMs, () => this.events.pass(done)));
+    return new Promise((done) => {
+      if (this.#hang === undefined) this.time.at(atMs, () => this.events.pass(done));
+      else this.#hang.held.push(done);
+    });
   }
 
   /** Returns the Raft logs that are currently on the disk. */
@@ -178,7 +194,8 @@ export class SimDisk {
       complete();
       if (after) this.events.boundary('after', operation);
     };
-    if (atMs === this.time.nowMs) this.time.soon(() => this.events.pass(done));
+    if (this.#hang !== undefined && (operation.sync || !this.#hang.onlySyncs)) this.#hang.held.push(done);
+    else if (atMs === this.time.nowMs) this.time.soon(() => this.events.pass(done));
     else this.time.at(atMs, () => this.events.pass(done));
   }
 

@@ -2,6 +2,7 @@
 
 import { simulateCore } from '../core/core-simulation.js';
 import type { Figures } from '../figures.js';
+import { simulateAdvice } from '../lasting/advice.js';
 import { simulateLasting } from '../lasting/lasting.js';
 import { simulateOverload } from '../overload/overload.js';
 import { simulateRevert } from '../reverts/reverts.js';
@@ -43,6 +44,7 @@ async function runOnce(seed: number, run: RunFlags): Promise<Ran> {
   if (run.overload) return { ...(await simulateOverload(seed)), faults: [] };
   if (run.reverts) return { ...(await simulateRevert(seed)), faults: [] };
   if (run.lasting) return { ...(await simulateLasting(seed)), faults: [] };
+  if (run.advice) return { ...(await simulateAdvice(seed)), faults: [] };
   if (run.core) {
     const { schedule, hash, figures, failure } = simulateCore(seed);
     const shape = `${schedule.voters} cores, ack quorum ${schedule.ackQuorum}, ${schedule.steps} steps`;

@@ -1,16 +1,56 @@
 /** Finds the truth about a cluster by buying and writing in each group but group 0. */
-import type { RailkvClient } from '../../../src/client/index.js';
+import type { Order, RailkvClient } from '../../../src/client/index.js';
 import { RailkvError } from '../../../src/proto/errors.js';
 import { KEYS, SALES_CALLS } from '../../../src/proto/services.js';
 import { SimClientTransport } from '../client-transport.js';
-import type { Cluster, SimNode } from '../cluster.js';
+import { Cluster, type ClusterOptions, type SimNode } from '../cluster.js';
+import { lineEntry, publish, RUN } from '../sample-commands.js';
+import { connect } from '../split-world.js';
 
 export const KEY_GROUP = 1;
 const TIMEOUT_MS = 10_000;
 const DATE = '2026-12-02';
 
+const LINES = ['east', 'west'];
+
+/**
+ * Starts a cluster that sells one train on each of two lines.
+ * @param started gets the cluster as soon as it exists
+ */
+export async function openForSale(
+  options: ClusterOptions,
+  rows: number,
+  started: (cluster: Cluster) => void,
+): Promise<{ readonly client: RailkvClient; readonly attempts: Attempts }> {
+  const cluster = await Cluster.start({
+    ...options,
+    limits: { lowDiskBytes: 0, logKeepEntries: 2, checkpointAgeMs: 2_000, checkpointLogBytes: 512 },
+    storeLimits: { spaceScale: 1 / 64 },
+  });
+  started(cluster);
+  cluster.network.silentDeaths = 0.5;
+  const groups = await cluster.registerLines(LINES.map((line) => lineEntry(line)));
+  const lines = new Map(groups.map((group, at) => [group, LINES[at] ?? '']));
+  for (const [group, line] of lines)
+    await cluster.execute(group, publish(cluster.time.nowMs, { ...RUN, line, train: line }, rows));
+  const client = await connect(cluster, 'operator');
+  const attempts = new Attempts(cluster, client, lines);
+  await attempts.selling();
+  return { client, attempts };
+}
+
+export function ifRailkv(error: unknown): undefined {
+  if (!(error instanceof RailkvError)) throw error;
+  return undefined;
+}
+
+const seatOf = ({ tickets }: Order): string => tickets.map(({ coach, seat }) => `${coach}-${seat}`).join();
+
 export class Attempts {
   #count = 0;
+  /** The keys and the orders that the SDK has acknowledged. */
+  readonly #keys: string[] = [];
+  readonly #orders: { readonly group: number; readonly order: Order }[] = [];
   /** The last failure in each group. */
   readonly failures = new Map<number, string>();
 
@@ -27,11 +67,16 @@ export class Attempts {
 
   /** @returns how long one write through the SDK took, or infinity if it failed */
   sdk(group: number, timeoutMs = TIMEOUT_MS): Promise<number> {
-    return this.#timed(group, (id, line) => {
-      if (line === undefined) return this.client.kv.put(id, 'x', { timeoutMs });
+    return this.#timed(group, async (id, line) => {
+      if (line === undefined) {
+        await this.client.kv.put(id, 'x', { timeoutMs });
+        this.#keys.push(id);
+        return;
+      }
       const run = { line, train: line, date: DATE };
       const offer = { run, from: { station: 'VNP', stop: 0 }, to: { station: 'AOH', stop: 3 } };
-      return this.client.tickets.buy({ offer, class: 'second', passengers: [id], timeoutMs });
+      const order = await this.client.tickets.buy({ offer, class: 'second', passengers: [id], timeoutMs });
+      this.#orders.push({ group, order });
     });
   }
 
@@ -58,6 +103,29 @@ export class Attempts {
       Number.isFinite(await this.sdk(group)) || Number.isFinite(await this.sdk(group, 3 * TIMEOUT_MS));
     const results = await this.cluster.finish(Promise.all(groups.map(sells)));
     return groups.filter((_, at) => results[at]);
+  }
+
+  /** Counts the acknowledged writes that a group has lost, and finds a seat that two of its remaining orders have. */
+  async readBack(
+    group: number,
+    { kv, tickets }: RailkvClient,
+  ): Promise<{ lost: number; soldTwice?: string | undefined }> {
+    const call = { read: 'linearizable', timeoutMs: 6 * TIMEOUT_MS } as const;
+    if (group === KEY_GROUP) {
+      const values = await this.cluster.finish(Promise.all(this.#keys.map((key) => kv.get(key, call))));
+      return { lost: values.filter((value) => value === undefined).length };
+    }
+    const read = (order: Order): Promise<string[]> =>
+      tickets.order(order.reference, call).then(
+        (found) => (seatOf(found) === seatOf(order) ? [seatOf(order)] : []),
+        (error: RailkvError) => (error.reason === 'ORDER_NOT_FOUND' ? [] : Promise.reject(error)),
+      );
+    const sold = this.#orders.filter((each) => each.group === group);
+    const seats = (await this.cluster.finish(Promise.all(sold.map(({ order }) => read(order))))).flat();
+    return {
+      lost: sold.length - seats.length,
+      soldTwice: seats.find((seat, at) => seats.indexOf(seat) < at),
+    };
   }
 
   /** Returns the median of three attempts in a row. */

@@ -1,5 +1,6 @@
-/** Faults that begin and never end. Each says which nodes it affects, so that the checker needs nothing from the product. */
+/** Faults that last until they are repaired (site.ts). Each says which nodes it affects, so that the checker needs nothing from the product. */
 import type { Cluster, SimNode } from '../cluster.js';
+import { shuffled } from '../faults/fault.js';
 import { CLIENTS } from '../network.js';
 import type { SeededRandom } from '../seeded-random.js';
 
@@ -24,7 +25,18 @@ const on = (...nodes: SimNode[]): LastingFault => ({ nodes, lowersMargin: () => 
 /** A slow voter still counts. */
 const slowing = (node: SimNode): LastingFault => ({ nodes: [node], lowersMargin: () => false });
 
-const NEVER_MS = 1e9;
+const CLOCK_ERRORS_MS = [8_000, 120_000, 8 * 3_600_000].flatMap((ms) => [ms, -ms]);
+
+const starved = new WeakSet<SimNode>();
+
+export function endStarvation(node: SimNode): void {
+  starved.delete(node);
+}
+
+/** Leaves too little space for new data, or even for any entry. */
+function fill({ disk }: SimNode, freeKib: number): void {
+  disk.capacityBytes = disk.usedBytes + freeKib * 1_024;
+}
 
 export const setSyncMs = ({ store }: SimNode, ms: number): void => {
   store.weather = { syncMsMin: ms, syncMsMax: Math.round(1.1 * ms), readMsMax: 0 };
@@ -36,8 +48,7 @@ export const LASTING_FAULTS: Readonly<
   Record<string, (target: FaultTarget) => LastingFault | Promise<LastingFault>>
 > = {
   'hung disk': ({ node, random }) => {
-    if (random.chance(0.5)) setSyncMs(node, NEVER_MS);
-    else node.store.stalledUntilMs = NEVER_MS;
+    node.store.hang(random.chance(0.5));
     return on(node);
   },
   'slow disk': ({ node, random }) => {
@@ -45,14 +56,13 @@ export const LASTING_FAULTS: Readonly<
     return slowing(node);
   },
   'full disk': ({ node, random }) => {
-    node.disk.capacityBytes = node.disk.usedBytes + random.pick([480, 700]) * 1_024;
+    fill(node, random.pick([480, 700]));
     return on(node);
   },
   'wrong clock': ({ cluster, node, random }) => {
     // Two clocks that are wrong by the same amount would outvote a right one, which no node can detect.
-    const offsets = [8_000, 120_000, 8 * 3_600_000].flatMap((ms) => [ms, -ms]);
     node.clock.offsetMs += random.pick(
-      offsets.filter((ms) => cluster.nodes.every(({ clock }) => clock.offsetMs !== ms)),
+      CLOCK_ERRORS_MS.filter((ms) => cluster.nodes.every(({ clock }) => clock.offsetMs !== ms)),
     );
     return on(node);
   },
@@ -60,12 +70,14 @@ export const LASTING_FAULTS: Readonly<
     const { runQueue } = node.clock;
     const pauses = random.fork();
     const starve = (): void => {
+      if (!starved.has(node)) return;
       runQueue.pause();
       time.at(time.nowMs + pauses.between(1_500, 1_800), () => {
         runQueue.resume();
         time.at(time.nowMs + 150, starve);
       });
     };
+    starved.add(node);
     starve();
     return slowing(node);
   },
@@ -116,5 +128,35 @@ export const LASTING_FAULTS: Readonly<
         return leader !== undefined && leader.log.firstIndex() > raft.lastIndex + 1;
       });
     return { nodes: [node], lowersMargin: needsSnapshot };
+  },
+};
+
+/** Faults of all nodes at once, for which no healthy peer can stand in. */
+export const SHARED_FAULTS: Readonly<
+  Record<string, (cluster: Cluster, nodes: readonly SimNode[], random: SeededRandom) => void>
+> = {
+  'hung disks': (_, nodes, random) => {
+    for (const { store } of nodes) store.hang(random.chance(0.5));
+  },
+  'full disks': (_, nodes) => {
+    for (const node of nodes) fill(node, 700);
+  },
+  'the same wrong clock': (_, nodes, random) => {
+    const errorMs = random.pick(CLOCK_ERRORS_MS);
+    for (const { clock } of nodes) clock.offsetMs += errorMs;
+  },
+  'different wrong clocks': (_, nodes, random) => {
+    const errors = shuffled(random, CLOCK_ERRORS_MS);
+    for (const { clock } of nodes) clock.offsetMs += errors.pop() ?? 0;
+  },
+  'no network between the nodes': ({ network }, nodes) => {
+    const ids = nodes.map(({ id }) => id);
+    for (const id of ids) network.isolate(id, ids);
+  },
+  'no network to the clients': ({ network }, nodes) => {
+    for (const { id } of nodes) network.cut(id, CLIENTS);
+  },
+  'power cut': (_, nodes) => {
+    for (const node of nodes) node.kill();
   },
 };

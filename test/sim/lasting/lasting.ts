@@ -9,14 +9,11 @@
 import type { RailkvClient } from '../../../src/client/index.js';
 import { needsAttention } from '../../../src/health/problems.js';
 import { askStatus, type ClusterStatus } from '../../../src/health/status.js';
-import { RailkvError } from '../../../src/proto/errors.js';
-import { Cluster, type SimNode } from '../cluster.js';
+import type { Cluster, SimNode } from '../cluster.js';
 import { shuffled } from '../faults/fault.js';
 import { CLIENTS } from '../network.js';
-import { lineEntry, publish, RUN } from '../sample-commands.js';
 import { Scene, type SceneResult } from '../scene.js';
-import { connect } from '../split-world.js';
-import { Attempts } from './attempts.js';
+import { type Attempts, ifRailkv, openForSale } from './attempts.js';
 import { LASTING_FAULTS, type LastingFault, setSyncMs } from './lasting-faults.js';
 
 /** The time within which the status must show a fault. */
@@ -24,7 +21,6 @@ const JUDGED_AFTER_MS = 30_000;
 const FAILOVER_MS = 8_000;
 /** A sale takes about 10 ms in the simulator, and a sync of a slow disk at least 500 ms. */
 const NORMAL_MS = 300;
-const LINES = ['east', 'west'];
 
 export const simulateLasting = (seed: number): Promise<SceneResult> => new LastingScene(seed).run();
 
@@ -76,25 +72,13 @@ class LastingScene extends Scene {
     ] as const);
     this.#ackQuorum = random.chance(0.3) ? Math.ceil(replicas / 2) : random.between(1, replicas);
     this.shape = `${nodes} nodes, ${replicas} replicas, ack quorum ${this.#ackQuorum}`;
-    const cluster = await Cluster.start({
-      seed: this.seed,
-      nodes,
-      replicas,
-      ackQuorum: this.#ackQuorum,
-      limits: { lowDiskBytes: 0, logKeepEntries: 2, checkpointAgeMs: 2_000, checkpointLogBytes: 512 },
-      storeLimits: { spaceScale: 1 / 64 },
-      emit: (event) => this.see(event),
+    const shape = { seed: this.seed, nodes, replicas, ackQuorum: this.#ackQuorum };
+    const opened = await openForSale({ ...shape, emit: (event) => this.see(event) }, 60, (cluster) => {
+      this.cluster = this.#cluster = cluster;
     });
-    this.cluster = this.#cluster = cluster;
-    cluster.network.silentDeaths = 0.5;
-    const groups = await cluster.registerLines(LINES.map((line) => lineEntry(line)));
-    const lines = new Map(groups.map((group, at) => [group, LINES[at] ?? '']));
-    for (const [group, line] of lines)
-      await cluster.execute(group, publish(cluster.time.nowMs, { ...RUN, line, train: line }, 60));
-    this.#client = await connect(cluster, 'operator');
-    this.#attempts = new Attempts(cluster, this.#client, lines);
-    await this.#attempts.selling();
-    await cluster.run(random.between(1_000, 5_000));
+    this.#client = opened.client;
+    this.#attempts = opened.attempts;
+    await this.#cluster.run(random.between(1_000, 5_000));
   }
 
   #terms(): string {
@@ -311,9 +295,4 @@ class LastingScene extends Scene {
       `with ${faults}, ${fact}; the status says "${availability.summary}", and lists ${listed.join(', ') || 'nothing'}${failures.join('')}`,
     );
   }
-}
-
-function ifRailkv(error: unknown): undefined {
-  if (!(error instanceof RailkvError)) throw error;
-  return undefined;
 }

@@ -15,6 +15,7 @@ const SEEDS_AT_ONCE = {
   target: 8,
   reverts: 8,
   lasting: 8,
+  advice: 8,
   interruptions: 2,
 } as const;
 

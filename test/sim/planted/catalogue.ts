@@ -30,7 +30,8 @@ export type Where = (typeof PLACES)[number];
  * `nodes` simulates whole clusters with clients. `core` simulates only Raft, and runs many more schedules in the same time.
  * `railway` simulates weeks of feeds, trains and payments. `overload` simulates a flood at one node.
  * `target` simulates backup processes at a target that damages its objects. `reverts` reverts a node to an image of its disk.
- * `lasting` lets faults last, and judges the status. `interruptions` interrupts the order service between two writes.
+ * `lasting` lets faults last, and judges the status. `advice` follows its steps.
+ * `interruptions` interrupts the order service between two writes.
  */
 const STAGES = [
   'nodes',
@@ -40,6 +41,7 @@ const STAGES = [
   'target',
   'reverts',
   'lasting',
+  'advice',
   'interruptions',
 ] as const;
 export type Stage = (typeof STAGES)[number];

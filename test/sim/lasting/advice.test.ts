@@ -1,0 +1,10 @@
+import { expect, it } from 'vitest';
+import { simulateAdvice } from './advice.js';
+
+it.each([1, 2, 41, 52])(
+  'sales return by themselves or by the steps of the status in seed %i',
+  async (seed) => {
+    const { failure } = await simulateAdvice(seed);
+    expect(failure, `npm run sim -- --advice --seed ${seed}`).toBeUndefined();
+  },
+);
