@@ -6,6 +6,7 @@ import { shellWord } from '../text/shell-word.js';
 import { type ClusterView, clusterLevel } from './cluster-view.js';
 import { type Descriptor, healthOf, stateOf } from './node-state.js';
 import type { Problem } from './problem.js';
+import { advice } from './step.js';
 
 /** The groups that have the same actual and wanted numbers. */
 export interface ReplicationShape {
@@ -85,7 +86,7 @@ export function stalledProblems({ groups }: ClusterView, replication: Replicatio
         kind: 'group-stalled',
         subject: `group ${group}`,
         message: `the repair or drain of group ${group} (${led.get(group)}) is stalled: ${text}`,
-        next: `remove that cause, and it continues by itself; for the details: railkv group why ${group}`,
+        ...advice({ action: 'unblock', nodes: [], group }),
       }),
     );
   const unlisted = replication.stalledCount - replication.stalled.length;

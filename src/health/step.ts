@@ -25,7 +25,7 @@ export type Action =
   | { readonly action: 'put-back' }
   /** The nodes of both recoveries are the lost ones. */
   | { readonly action: 'recover' | 'recover-directories' }
-  | { readonly action: 'restore'; readonly group: number }
+  | { readonly action: 'restore' | 'unblock'; readonly group: number }
   | { readonly action: 'renew-certificate'; readonly host?: string }
   | { readonly action: 'share-credentials' }
   | { readonly action: 'free-connections' }
@@ -103,6 +103,8 @@ function sentenceOf(step: Step): string {
       return `stop every node, keep all directories, and run railkv recover directories${step.nodes.length === 0 ? '' : ` --lost ${shellWord(step.nodes.join(','))}`}: docs/operations.md#a-reverted-disk`;
     case 'restore':
       return `no sound replica of group ${step.group} is left, so only a backup has its data: docs/backup.md#restoring`;
+    case 'unblock':
+      return `remove that cause, and it continues by itself; for the details: railkv group why ${step.group}`;
     case 'renew-certificate':
       return step.host === undefined
         ? `create a new one and replace the file: railkv cert node ${shellWord(first)} --force`
