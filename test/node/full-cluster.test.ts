@@ -6,6 +6,7 @@ import { spaceThresholds } from '../../src/store/space-budget.js';
 import type { Cluster, SimNode } from '../sim/cluster.js';
 import { notAfter, publish, purchase, RUN } from '../sim/sample-commands.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
+import { runOn } from './simulated-cli.js';
 
 /** The disks of these tests are all small enough for the smallest write buffer, so they have the same thresholds. */
 const SCALE = 1 / 64;
@@ -125,6 +126,70 @@ describe('a group whose disks are all full', () => {
       expect(await send({ kvDelete: { key: `blob/${at}` } }, KEYS)).toBe('ok');
     await cluster.run(5_000);
     expect([await buy(), cluster.live().length]).toEqual(['ok', 3]);
+  });
+});
+
+describe('nodes that join a full cluster', () => {
+  const votersOf = (id: number): string[] =>
+    (cluster.leaderOf(id)?.replica(id)?.meta.members ?? []).flatMap(({ node, learner }) =>
+      learner ? [] : [node],
+    );
+  const hasMoved = (id: number, ...to: string[]): boolean => to.every((node) => votersOf(id).includes(node));
+
+  async function output(line: string): Promise<string> {
+    const { out, err } = await runOn(cluster, line);
+    return (out + err).replace(/\n {4,}/g, ' ');
+  }
+
+  it('take two voters of each group, which then sells', async () => {
+    await start();
+    await leave(FULL);
+    for (const id of ['n4', 'n5']) await cluster.join(id);
+    await cluster.until(
+      () => hasMoved(group, 'n4', 'n5') && hasMoved(KEYS, 'n4', 'n5'),
+      'the voters have moved',
+    );
+    await cluster.run(5_000);
+    expect([await buy(), await put('a')]).toEqual(['ok', 'ok']);
+  });
+
+  it('are not filled by a replica that is too large, which goes to another node', async () => {
+    await start();
+    for (let key = 0; key < 6; key += 1) expect(await put(`key-${key}`, 60_000)).toBe('ok');
+    await cluster.run(70_000); // A checkpoint writes the rows while there is space.
+    expect((await runOn(cluster, 'maintenance on')).code).toBe(0);
+    await leave(FULL);
+    await leave(FULL); // The full nodes have freed their logs meanwhile.
+    const [small] = [await cluster.join('n4'), await cluster.join('n5')];
+    await leave(1.6 * fullBytes, [small]);
+    expect(await output(`group why ${KEYS}`)).toMatch(/space +waits .*railkv maintenance off/);
+    await runOn(cluster, 'maintenance off');
+    await cluster.run(40_000);
+    expect(await output(`group why ${KEYS}`)).toMatch(/space +blocked .*does not fit on the disk of n4/);
+    expect(small.running.core.disk.full).toBe(false);
+    await cluster.join('n6');
+    await cluster.until(() => hasMoved(KEYS, 'n5', 'n6'), 'the keys have moved');
+    await cluster.run(5_000);
+    expect([await buy(), await put('a')]).toEqual(['ok', 'ok']);
+  });
+
+  it('get no replica while the voters store nothing, and the waiting commands say so', async () => {
+    await start();
+    await leave(EXHAUSTED);
+    for (const id of ['n4', 'n5']) await cluster.join(id);
+    await cluster.run(5_000);
+    const from = followers().find(({ id }) => votersOf(group).includes(id))!.id;
+    for (const line of [
+      `group why ${group}`,
+      `group move-replica ${group} --from ${from} --to n4 --timeout 5s`,
+      `node decommission ${from} --yes --timeout 20s`,
+    ]) {
+      expect(await output(line), line).toContain('stopped appending to their logs');
+    }
+    await leave(FULL, cluster.nodes.slice(0, 3));
+    await cluster.until(() => hasMoved(group, 'n4', 'n5'), 'the voters have moved');
+    await cluster.run(5_000);
+    expect(await buy()).toBe('ok');
   });
 });
 

@@ -130,6 +130,21 @@ describe('a recorded request', () => {
     await admin.cluster.until(() => (replica()?.id ?? 0) > id, 'a new learner runs');
   });
 
+  it('does not promote a learner while its clock is wrong, and says so', async () => {
+    const admin = await start(4);
+    const { cluster, client, group } = admin;
+    const node = admin.spares()[0]!;
+    cluster.node(node).clock.offsetMs += 60_000;
+    await cluster.run(5_000);
+    await admin.change({ kind: 'addReplica', node }, { wait: false });
+    await cluster.run(15_000);
+    expect(admin.learners()).toEqual([node]);
+    const { operator } = await cluster.finish(client.operations.explainGroup(group));
+    expect(operator?.doing).toContain(`${node} is not promoted while it has a wrong clock`);
+    cluster.node(node).clock.offsetMs -= 60_000;
+    await cluster.until(() => admin.voters().includes(node), 'it is promoted');
+  });
+
   it('is inherited by the child of a split', async () => {
     const admin = await start(4);
     await admin.change({ kind: 'addReplica', node: admin.spares()[0]!, ackQuorum: 3 });

@@ -26,7 +26,9 @@ export function balanceReplicas(
 ): Proposal | undefined {
   const nodes = picture.nodes().filter(takesPart);
   if (whyCannotStart(picture, { kind: 'balance-replica', steps: [] }, settings) !== '') return undefined;
-  const few = nodes.filter((entry) => whyNotNow(entry, settings) === '').sort(ascending);
+  const few = nodes
+    .filter((entry) => whyNotNow(entry, settings) === '' && !picture.relieved.has(entry.node.node))
+    .sort(ascending);
   const many = nodes.filter(({ leaving }) => leaving < settings.leavingMax).sort((a, b) => ascending(b, a));
   for (const from of many) {
     for (const to of few) {
@@ -57,6 +59,7 @@ function pick(
       const group = picture.group(id);
       if (group === undefined || to.carried.has(id) || to.copies.has(id) || !movable(group)) continue;
       if (votersOf(group).length === 1 || !keepsApart(picture, group, from, to)) continue;
+      if (to.node.oversized?.includes(id)) continue;
       if (takesFromLeaderZone(picture, group, from.node.node, to.node.node)) continue;
       if (!leads(group, from.node.node)) return move(picture, group, from, to);
       led ??= move(picture, group, from, to);

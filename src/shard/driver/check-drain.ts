@@ -4,7 +4,7 @@
  */
 import type { PlacementSettings } from '../placement-settings.js';
 import type { SchedulerView, ViewGroup } from './scheduler-view.js';
-import { leads, ledElsewhere, relocation, successor } from './steps.js';
+import { leads, ledElsewhere, relocation, successor, whyCannotStore } from './steps.js';
 import { chooseVoter, noTarget } from './target.js';
 import { blocked, fine, type PlacementVerdict, queued, waits, wants } from './verdict.js';
 
@@ -49,6 +49,8 @@ function moveAway(
     { ...settings, urgent: picture.node(from)?.node.health !== 'up' },
   );
   const why = `${from} is being decommissioned`;
+  const obstacle = whyCannotStore(picture, group);
+  if (obstacle !== '') return blocked(`${why}, but ${obstacle}`);
   if (target.kind === 'none') return noTarget(why, target);
   const leaving = picture.node(from)?.leaving ?? 0;
   if (leaving >= settings.leavingMax)

@@ -12,13 +12,15 @@ import { checkDrain } from './check-drain.js';
 import { checkIsolation } from './check-isolation.js';
 import { checkLeaderZone } from './check-leader-zone.js';
 import { checkRepair, whyUnchangeable } from './check-repair.js';
+import { checkSpace } from './check-space.js';
 import { whyCannotStart } from './could-move.js';
 import type { SchedulerView, ViewGroup, ViewOperator } from './scheduler-view.js';
 import { memberRank, votersOf } from './steps.js';
+import { newVoterOf, whyNoVoter } from './target.js';
 import { fine, type PlacementVerdict, type Proposal, queued, waits } from './verdict.js';
 
 export interface CheckResult {
-  readonly checker: 'joint' | 'ack-quorum' | 'repair' | 'drain' | 'isolation' | 'leader-zone';
+  readonly checker: 'joint' | 'ack-quorum' | 'repair' | 'drain' | 'space' | 'isolation' | 'leader-zone';
   readonly word: PlacementVerdict;
 }
 
@@ -27,6 +29,7 @@ const CHECKERS = [
   { checker: 'ack-quorum', check: checkAckQuorum },
   { checker: 'repair', check: checkRepair },
   { checker: 'drain', check: checkDrain },
+  { checker: 'space', check: checkSpace },
   { checker: 'isolation', check: checkIsolation },
   { checker: 'leader-zone', check: checkLeaderZone },
 ] as const;
@@ -70,7 +73,7 @@ export function decidingVerdict(
     if (word.verdict !== 'wants') waiting.push({ checker, word });
     else if (!mayPass(picture, group, word.proposal, waiting)) continue;
     else if (operator === undefined) return { checker, word };
-    else if (supersedes(picture, word.proposal, operator))
+    else if (supersedes(picture, group, word.proposal, operator))
       return { checker, word: { ...word, proposal: { ...word.proposal, replaces: operator.id } } };
   }
   if (operator !== undefined) return inProgress;
@@ -99,10 +102,16 @@ function mayPass(
 
 const URGENCY: Partial<Record<OperatorKind, number>> = { admin: 3, repair: 2, drain: 1 };
 
-/** A repair or a drain supersedes a less urgent operator, and any operator that waits for a node that is not up. */
-function supersedes(picture: SchedulerView, proposal: Proposal, running: ViewOperator): boolean {
+/** A repair or a drain supersedes a less urgent operator, and any operator that waits for a node that is not up or is faulty. */
+function supersedes(
+  picture: SchedulerView,
+  group: ViewGroup,
+  proposal: Proposal,
+  running: ViewOperator,
+): boolean {
   const isStalled = ({ steps }: Pick<Proposal, 'steps'>): boolean =>
-    targets(steps).some((node) => picture.node(node)?.node.health !== 'up');
+    targets(steps).some((node) => picture.node(node)?.node.health !== 'up') ||
+    whyNoVoter(picture, newVoterOf(group, steps) ?? '') !== '';
   if ((URGENCY[proposal.kind] ?? 0) > (URGENCY[running.kind] ?? 0)) return true;
   return isStalled(running) && !isStalled(proposal);
 }

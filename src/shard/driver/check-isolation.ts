@@ -6,7 +6,7 @@ import type { PlacementSettings } from '../placement-settings.js';
 import { crowding, crowdingOf, sharesZone } from './isolation.js';
 import type { SchedulerView, ViewGroup } from './scheduler-view.js';
 import { relocation } from './steps.js';
-import { chooseTarget, couldTake, places } from './target.js';
+import { chooseTarget, couldTake, places, tooSmallFor } from './target.js';
 import { blocked, describePin, fine, type PlacementVerdict, queued, waits, wants } from './verdict.js';
 
 export function checkIsolation(
@@ -17,7 +17,7 @@ export function checkIsolation(
   const nodes = group.members.filter(({ learner }) => !learner).map(({ node }) => node);
   const sum = crowdingOf(places(picture, nodes));
   if (sum === 0) return fine('every replica has a zone and a host of its own');
-  const taken = new Set(group.members.map(({ node }) => node));
+  const taken = new Set([...group.members.map(({ node }) => node), ...tooSmallFor(picture, group)]);
   let best: { from: string; to: string; gain: number } | undefined;
   let later = '';
   for (const from of nodes) {

@@ -4,6 +4,7 @@
  */
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
+import { changeQuorum } from '../faulty-members.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import { isLive, RANK } from '../replica-ranking.js';
 import { crowding } from './isolation.js';
@@ -30,7 +31,7 @@ export function whyUnchangeable(picture: SchedulerView, group: ViewGroup): strin
   const { voters, live } = liveVotersOf(picture, group);
   const majority = Math.floor(voters / 2) + 1;
   // If the ack quorum is below the majority, an existing leader can commit with fewer replicas than an election would need.
-  const needed = group.leader === '' ? majority : Math.min(majority, group.ackQuorum);
+  const needed = group.leader === '' ? majority : changeQuorum(voters, group.ackQuorum);
   if (live >= needed || voters === 0) return '';
   const away = votersOf(group).filter((member) => !isLive(memberRank(picture, member)));
   const nodes = (holds: (member: ViewMember) => boolean): string[] =>

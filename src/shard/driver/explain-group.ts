@@ -19,7 +19,7 @@ import type { LatestReports, Readiness } from './reports.js';
 import type { Agenda } from './round.js';
 import type { NodeEntry, SchedulerView, ViewGroup } from './scheduler-view.js';
 import { votersOf } from './steps.js';
-import { places, whyNotNow } from './target.js';
+import { isHealthy, places, tooSmallFor, whyNotNow, whyNoVoter } from './target.js';
 import { blocked, describePin, fine, type PlacementVerdict, waits } from './verdict.js';
 
 export interface ExplainParts {
@@ -121,7 +121,14 @@ function balanceVerdict(
     return fine(`no node has fewer ${several} than ${many.node.node}, which has ${many[sum].size}`);
   const text = `${many.node.node} has ${counted(many[sum].size)} and ${few.node.node}, which has fewest, ${few[sum].size}`;
   if (difference <= most) return fine(`${text}: a difference of up to ${most} is tolerated`);
-  const couldMove = own.some((from) => able.some((to) => couldGoTo(picture, group, from, to, sum, most)));
+  const targets = able.filter(
+    (entry) => sum === 'leads' || (isHealthy(entry) && !picture.relieved.has(entry.node.node)),
+  );
+  if (targets.every((to) => many[sum].size - to[sum].size <= most))
+    return fine(
+      `${text}, but ${isHealthy(few) ? 'its disk was full within the last hour' : whyNotNow(few, facts.settings)}`,
+    );
+  const couldMove = own.some((from) => targets.some((to) => couldGoTo(picture, group, from, to, sum, most)));
   if (!couldMove && picture.inLeaderZone(group, many.node.node))
     return fine(`${text}: the preference for zone ${group.leaderZone} takes priority over balance`);
   if (!couldMove)
@@ -175,9 +182,13 @@ function explainNode(
       : sharesZone(sum)
         ? 'it shares a zone with another replica'
         : 'it shares a host with another replica';
-  const why = whyNotNow(entry, facts.settings);
+  const why =
+    whyNotNow(entry, facts.settings) ||
+    (tooSmallFor(picture, group).includes(node) ? 'the replica does not fit on its disk' : '');
   if (held !== undefined) {
-    const text = [held.learner ? 'a learner (does not vote)' : 'a replica', near].filter(Boolean).join('; ');
+    const fault = held.learner ? whyNoVoter(picture, node) : '';
+    const role = held.learner ? 'a learner (does not vote)' : 'a replica';
+    const text = [role, fault && `it is not promoted while ${fault}`, near].filter(Boolean).join('; ');
     return {
       nodeId: node,
       member: true,

@@ -123,6 +123,7 @@ describe('explaining a group', () => {
       'ack-quorum',
       'repair',
       'drain',
+      'space',
       'isolation',
       'leader-zone',
       'balance-replica',

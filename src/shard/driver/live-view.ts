@@ -168,10 +168,11 @@ export class LiveView {
   }
 }
 
-/** The parts of a node's condition that decisions depend on. Its times change with every report. */
-const factsOf = ({ condition }: ViewNode): string =>
+/** The reported facts that decisions depend on. The times of a node's condition change with every report. */
+const factsOf = ({ condition, oversized }: ViewNode): string =>
   JSON.stringify([
     condition?.faults.map(({ reason }) => reason),
+    oversized,
     condition?.unreachable,
     condition?.clockDiffers,
     condition?.clockAgrees,

@@ -12,6 +12,7 @@ import type { PlacedGroup } from '../descriptor.js';
 import { type PlacedOperator, targets } from '../operator.js';
 import { whyLost } from './check-repair.js';
 import type { SchedulerView, ViewGroup } from './scheduler-view.js';
+import { newVoterOf, whyNoVoter } from './target.js';
 
 export type Progress =
   | { readonly kind: 'on'; readonly step: number; readonly doing: string; readonly waitsFor: string }
@@ -54,7 +55,7 @@ export function progressOf(operator: PlacedOperator, parts: ProgressParts): Prog
   if (stepReport !== undefined && (stepReport.refused ?? '') !== '')
     return ended('failed', `${stepReport.refusedReason ?? ''}: ${stepReport.refused ?? ''}`);
   const doing = stepReport?.doing || describeStep(step);
-  const waitsFor = group.leader === '' ? 'the group has no reachable leader' : '';
+  const waitsFor = group.leader === '' ? 'the group has no reachable leader' : whyOversized(operator, parts);
   return { kind: 'on', step: at, doing, waitsFor };
 }
 
@@ -102,8 +103,16 @@ function isDone(step: OperatorStep, group: ViewGroup, parts: ProgressParts, says
   }
 }
 
+/** Returns '' unless the new voter's node has refused the group's snapshot for lack of space. */
+function whyOversized({ steps }: PlacedOperator, { picture, group }: ProgressParts): string {
+  const node = (group && newVoterOf(group, steps)) ?? '';
+  const isOversized = group !== undefined && picture.node(node)?.node.oversized?.includes(group.group);
+  return isOversized ? `the replica does not fit on the disk of ${node}` : '';
+}
+
 /** Returns the reason why the operator has become obsolete, or '' if it has not. */
-function whyObsolete(operator: PlacedOperator, at: number, { picture, group }: ProgressParts): string {
+function whyObsolete(operator: PlacedOperator, at: number, parts: ProgressParts): string {
+  const { picture, group } = parts;
   const isRebalancing = !['admin', 'repair', 'drain'].includes(operator.kind);
   for (const step of operator.steps.slice(at)) {
     for (const target of targets([step])) {
@@ -128,7 +137,10 @@ function whyObsolete(operator: PlacedOperator, at: number, { picture, group }: P
     if (replaced !== undefined && wanted && whyLost(picture, replaced) === '')
       return `${step.remove} is back`;
   }
-  return '';
+  if (operator.kind === 'admin' || group === undefined) return '';
+  // A repair or a drain keeps its faulty learner, because the fault may pass. It is superseded if another node can take the replica.
+  const fault = isRebalancing ? whyNoVoter(picture, newVoterOf(group, operator.steps) ?? '') : '';
+  return fault || whyOversized(operator, parts);
 }
 
 const voterCount = (group: ViewGroup): number => group.members.filter(({ learner }) => !learner).length;

@@ -6,6 +6,7 @@
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import { describeStep } from '../../proto/operator-steps.js';
 import type { GroupId } from '../../raft/ids.js';
+import { departures } from '../operator.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import { balanceLeaders } from './balance-leaders.js';
 import { balanceReplicas } from './balance-replicas.js';
@@ -33,6 +34,9 @@ const BACKOFF_MS_MAX = 60_000;
 const STALLED_MS = 5 * 60_000;
 const STALLED_FAILURES = 5;
 
+/** How long the balancer gives a node no replicas after one has left its full disk, because they could fill it again. */
+export const RELIEVED_MS = 60 * 60_000;
+
 /** The scheduler's work lists, which are kept between rounds. */
 export class Agenda {
   /** Groups that the checkers must examine. */
@@ -40,8 +44,8 @@ export class Agenda {
   /** Groups that need a change which cannot start yet, each with the reason. */
   readonly waiting = new Map<GroupId, string>();
   /**
-   * Groups whose replicas share a zone or host, or whose leader is outside its preferred zone, because no better node exists. They
-   * are checked again when the nodes change.
+   * Groups whose replicas share a zone or host, or whose leader is outside its preferred zone, because no better node exists, and
+   * groups with a running operator, which another node might serve better. They are checked again when the nodes change.
    */
   readonly crowded = new Set<GroupId>();
   /** The waiting groups whose repair or drain has no limit on its wait, each with the time from which it counts as stalled. */
@@ -129,6 +133,11 @@ export function decide(
     agenda.balancedAt = -1;
     agenda.leadersBalancedAt = -1;
   }
+  for (const [node, untilMs] of picture.relieved) {
+    if (untilMs > nowMs) continue;
+    picture.relieved.delete(node);
+    agenda.balancedAt = -1;
+  }
 
   check(picture, agenda, settings, { ...limits, nowMs }, take, full);
   splitHot(picture, agenda, settings, nowMs, take, full);
@@ -182,15 +191,18 @@ function check(
     if (said === undefined || isOptional(said.checker)) agenda.needsNothing(id);
     if (said === undefined) return;
     const { checker, word } = said;
+    if (word.verdict === 'wants' && checker === 'space')
+      for (const node of departures(word.proposal.steps)) picture.relieved.set(node, nowMs + RELIEVED_MS);
     if (word.verdict === 'wants') take(word.proposal);
     else if (isOptional(checker) && word.verdict === 'blocked') agenda.crowded.add(id);
     // A group with a running operator is not put on the waiting list, because it is checked again whenever it or its nodes change.
     else if (group.operator === undefined || group.joint) {
       agenda.waiting.set(id, word.text);
+      if (checker === 'space') return; // `railkv status` reports full disks as such, and not once for each group.
       if (word.verdict === 'blocked') agenda.stalledFromMs.set(id, nowMs);
       else if (!isOptional(checker) && word.verdict === 'waits' && !word.limited)
         agenda.stalledFromMs.set(id, stalledFromMs);
-    }
+    } else agenda.crowded.add(id);
   };
   for (const id of [...agenda.dirty]) {
     if (examined >= checksMax || full()) return;

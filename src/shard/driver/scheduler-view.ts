@@ -23,6 +23,8 @@ export interface ViewNode {
   readonly state: NodeState;
   readonly health: NodeHealth;
   readonly lowOnDisk: boolean;
+  /** The groups whose snapshot has recently not fitted on the node's disk. */
+  readonly oversized?: readonly GroupId[];
   /** What the node has last stated about itself. An older node states nothing. */
   readonly condition?: StatedCondition | undefined;
   /** True if a recovery from a lost quorum declared the node permanently lost, or if an administrator did and it has not returned. */
@@ -140,6 +142,8 @@ interface Share {
 }
 
 export class SchedulerView {
+  /** The nodes from whose full disk a replica has been moved, and the monotonic time until which they are avoided as targets. */
+  readonly relieved = new Map<string, number>();
   readonly #nodes = new Map<string, Entry>();
   readonly #groups = new Map<GroupId, ViewGroup>();
   readonly #shares = new Map<GroupId, Share>();

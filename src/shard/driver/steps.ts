@@ -6,6 +6,7 @@
 import { compareText } from '../../env/sorted.js';
 import { abilitiesOf } from '../../proto/node-faults.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
+import { changeQuorum, whyTooFewStore } from '../faulty-members.js';
 import {
   canElect,
   canSurelyElect,
@@ -139,6 +140,16 @@ export const liveVotersOf = (picture: SchedulerView, group: ViewGroup): LiveVote
     votersOf(group).map((member) => memberRank(picture, member)),
     group.ackQuorum,
   );
+
+/** Returns why faults keep the voters from storing a change of the members, or '' if they do not. */
+export function whyCannotStore(picture: SchedulerView, group: ViewGroup): string {
+  const voters = votersOf(group).map(({ node }) => ({
+    node,
+    condition: picture.node(node)?.node.condition,
+    leads: node === group.leader,
+  }));
+  return whyTooFewStore(voters, changeQuorum(voters.length, group.ackQuorum));
+}
 
 /** Ranks a replica by the facts that the placement driver has (see ../replica-ranking.ts). */
 export function memberRank(picture: SchedulerView, member: ViewMember): Rank {

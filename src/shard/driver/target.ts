@@ -8,11 +8,13 @@
  */
 
 import { compareText } from '../../env/sorted.js';
-import { abilitiesOf, faultRowsOf } from '../../proto/node-faults.js';
+import { abilitiesOf } from '../../proto/node-faults.js';
+import type { OperatorStep } from '../../proto/operator-steps.js';
+import { promotionFault } from '../faulty-members.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import { crowding, type Place } from './isolation.js';
 import type { NodeEntry, SchedulerView, ViewGroup } from './scheduler-view.js';
-import { blocked, type PlacementVerdict, queued, waits } from './verdict.js';
+import { blocked, listed, type PlacementVerdict, queued, waits } from './verdict.js';
 
 export type Target =
   /** `begun` is true if the node already has a learner of the group. */
@@ -77,29 +79,31 @@ function whyMissing(picture: SchedulerView, taken: ReadonlySet<string>): string 
 /**
  * Chooses the node for a voter that a repair or a decommission needs. In order of preference, that is:
  * 1. a learner that an earlier operator has added,
- * 2. a new replica, if possible not on a node from which an administrator has just removed one,
+ * 2. a new replica, if possible not on an `avoided` node, nor on a node from which an administrator has just removed one,
  * 3. for an urgent move only, a learner whose purpose was never recorded.
  */
 export function chooseVoter(
   picture: SchedulerView,
   group: ViewGroup,
   staying: readonly string[],
-  limits: Limits,
+  limits: Limits & { readonly avoided?: readonly string[] },
 ): Target {
+  const tooSmall = tooSmallFor(picture, group);
   const learner = (isMeant: (node: string) => boolean): Target | undefined => {
     for (const { node, learner, damaged, unreachable } of group.members) {
       const entry = picture.node(node);
       if (!learner || damaged || unreachable || entry === undefined || !isMeant(node)) continue;
-      if (couldTake(entry) && isHealthy(entry))
+      if (couldTake(entry) && isHealthy(entry) && !tooSmall.includes(node))
         return { kind: 'node', node, crowding: crowding(entry.node, places(picture, staying)), begun: true };
     }
     return undefined;
   };
   const members = group.members.map(({ node }) => node);
   const without = (nodes: readonly string[]): Target =>
-    chooseTarget(picture, new Set([...members, ...nodes]), staying, limits);
+    chooseTarget(picture, new Set([...members, ...tooSmall, ...nodes]), staying, limits);
   const preferred =
-    learner((node) => group.placementLearners.includes(node)) ?? without(group.pin?.avoided ?? []);
+    learner((node) => group.placementLearners.includes(node)) ??
+    without([...(group.pin?.avoided ?? []), ...(limits.avoided ?? [])]);
   if (preferred.kind === 'node' || preferred.cause === 'busy') return preferred;
   const any = without([]);
   if (any.kind === 'node' || any.cause === 'busy') return any;
@@ -110,15 +114,56 @@ export function chooseVoter(
   const free = `, or free ${kept}, which hosts a learner (railkv group remove-replica ${group.group} --node ${kept})`;
   return (
     learner((node) => limits.urgent === true && !group.wantedLearners.includes(node)) ??
+    unfitTarget(picture, group, tooSmall, limits) ??
     (kept === undefined ? any : { ...any, why: `${any.why}${free}` })
   );
+}
+
+/** Names a node that would get the voter but for its fault or its lack of space, because that is more useful than "add a node". */
+function unfitTarget(
+  picture: SchedulerView,
+  group: ViewGroup,
+  tooSmall: readonly string[],
+  limits: Limits,
+): NoTarget | undefined {
+  const none = (why: string): NoTarget => ({ kind: 'none', why, cause: 'unhealthy' });
+  if (tooSmall.length > 0)
+    return none(
+      `the replica does not fit on the disk of ${listed(tooSmall)}: free some space, or add a node`,
+    );
+  for (const { node, learner } of group.members) {
+    const entry = picture.node(node);
+    if (learner && group.placementLearners.includes(node) && entry && couldTake(entry) && !isHealthy(entry))
+      return none(`the learner on ${node} is not promoted: ${whyNotNow(entry, limits)}`);
+  }
+  return undefined;
+}
+
+/** Returns the nodes without a voter of the group on whose disk its snapshot has recently not fitted. */
+export const tooSmallFor = (picture: SchedulerView, { group, members }: ViewGroup): string[] =>
+  picture
+    .nodes()
+    .filter(({ node }) => node.oversized?.includes(group))
+    .map(({ node }) => node.node)
+    .filter((node) => !members.some((member) => member.node === node && !member.learner));
+
+/** Returns the node that the steps have yet to make a voter, if there is one. */
+export const newVoterOf = ({ members }: ViewGroup, steps: readonly OperatorStep[]): string | undefined =>
+  steps
+    .flatMap((step) => (step.kind === 'joint' && step.add !== '' ? [step.add] : []))
+    .find((add) => !members.some(({ node, learner }) => node === add && !learner));
+
+/** Describes the fault for which the node gets no voter, or returns '' if it has none. */
+export function whyNoVoter(picture: SchedulerView, node: string): string {
+  const fault = promotionFault(picture.node(node)?.node.condition);
+  return fault === undefined ? '' : `${node} ${fault.phrase}`;
 }
 
 /** Returns the verdict of a checker that needs a target for the reason `why`, and has none. */
 export const noTarget = (why: string, target: NoTarget): PlacementVerdict =>
   ({ busy: queued, unhealthy: waits, missing: blocked })[target.cause](`${why}, and ${target.why}`);
 
-const isHealthy = ({ node }: NodeEntry): boolean =>
+export const isHealthy = ({ node }: NodeEntry): boolean =>
   node.health === 'up' && !node.lowOnDisk && abilitiesOf(node.condition).receivesReplicas;
 
 function isEligible(picture: SchedulerView, node: string): boolean {
@@ -143,7 +188,7 @@ export function whyNotNow({ node, arriving }: NodeEntry, { arrivingMax }: Limits
   if (node.health === 'down') return 'it is down';
   if (node.health === 'disconnected') return 'it has not reported recently';
   if (node.lowOnDisk) return 'it is low on disk: free some space, or add a node';
-  const fault = faultRowsOf(node.condition).find(({ receivesReplicas }) => !receivesReplicas);
+  const fault = promotionFault(node.condition);
   if (fault !== undefined) return `it ${fault.phrase}`;
   if (arriving >= arrivingMax) return `${arriving} replicas are already moving to it, which is the limit`;
   return '';

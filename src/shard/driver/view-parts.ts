@@ -23,6 +23,7 @@ export function viewNode(
     state: node.state,
     health: node.health,
     lowOnDisk: hearing.node(node.node)?.report.lowOnDisk === true,
+    oversized: hearing.node(node.node)?.report.oversizedGroups ?? [],
     condition: conditionFromWire(hearing.node(node.node)?.report.condition),
     lost: lost.has(node.node) || (node.lost && node.health !== 'up'),
   };

@@ -17,6 +17,7 @@ import { leaderZoneOf } from '../../../proto/leader-zones.js';
 import type { RequestKind } from '../../../proto/placement-names.js';
 import { LEVEL_OF } from '../../../proto/versions.js';
 import { wantedOf } from '../../../shard/descriptor.js';
+import { promotionFault } from '../../../shard/faulty-members.js';
 import {
   type GroupRequest,
   REQUESTS_KEPT,
@@ -196,7 +197,7 @@ export class GroupRequests {
     return { sent: true, waitsFor: 'group 0 has not recorded the request' };
   }
 
-  /** A request is `stuck` if it waits for a node that may never return. A new request supersedes it. */
+  /** A request is `stuck` if it waits for a node that may never return or recover. A new request supersedes it. */
   #fateOf(replica: HostedReplica, request: GroupRequest): 'done' | 'running' | 'stuck' {
     const change = changeRequested(request);
     if (change === undefined) return 'stuck';
@@ -205,8 +206,11 @@ export class GroupRequests {
     if (kind === 'done') return 'done';
     if (isJoint(picture)) return 'running';
     const isAway = targets(request.steps).some((node) => !this.node.liveness.isReachable(node));
+    const isFaulty = request.steps.some(
+      (step) => step.kind === 'catchUp' && promotionFault(picture.conditionOf(step.node)) !== undefined,
+    );
     const isAbandoned = request.operatorId === 0 && !isResumed(replica, request);
-    return kind === 'refused' || isAway || isAbandoned ? 'stuck' : 'running';
+    return kind === 'refused' || isAway || isFaulty || isAbandoned ? 'stuck' : 'running';
   }
 
   /** Proposes to record the request in the group's own log. A repeated proposal is rejected while the first is pending. */

@@ -80,6 +80,7 @@ export function leaderView(own: RankingNode, replica: HostedReplica, change: Gro
     removed: inState('removed'),
     leaving: inState('decommissioning'),
     rank: (node) => rankOn(own, group, node),
+    conditionOf: (node) => conditionOn(own, node).stated,
     lacksLinks: (node) => lacksLinksOn(own, replica, node),
     nextReplica: replicaId(meta.recoveryEpoch, meta.replicaCounter + 1),
     split: undefined,

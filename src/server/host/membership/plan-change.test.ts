@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { NODE_FAULTS, type NodeFaultReason } from '../../../proto/node-faults.js';
 import { RANK, type Rank } from '../../../shard/replica-ranking.js';
 import type { Member } from '../../../store/state/group-meta.js';
 import { changeOrdered, type GroupChange } from './group-change.js';
@@ -13,6 +14,7 @@ interface Copy {
   readonly damaged?: boolean;
   readonly learner?: boolean;
   readonly rank?: Rank;
+  readonly fault?: NodeFaultReason;
 }
 
 /** Copies on n1, n2 and so on, with replica ids in that order; n1 leads. */
@@ -51,6 +53,10 @@ function picture(ackQuorum: number, ...copies: readonly Copy[]): LeaderView {
     unknown: new Set(),
     removed: new Set(),
     leaving: new Set(),
+    conditionOf: (node) => {
+      const reason = copies[Number(node.slice(1)) - 1]?.fault;
+      return reason && { faults: [{ reason }] };
+    },
     lacksLinks: () => false,
     rank: (node) => {
       const { heard = true, damaged = false, rank = RANK.healthy } = copies[Number(node.slice(1)) - 1] ?? {};
@@ -64,6 +70,35 @@ function picture(ackQuorum: number, ...copies: readonly Copy[]): LeaderView {
 const remove = (node: string): GroupChange => ({ kind: 'removeReplica', node, ackQuorum: 0 });
 const SOUND: Copy = {};
 const LAGGING: Copy = { match: LAST - 129 };
+
+describe('faults of nodes', () => {
+  const move: GroupChange = { kind: 'moveReplica', from: 'n3', to: 'n4', ackQuorum: 0 };
+  const EXHAUSTED: Copy = { fault: 'disk-exhausted' };
+
+  it.each(Object.keys(NODE_FAULTS) as NodeFaultReason[])(
+    'keep a learner from being promoted: %s',
+    (fault) => {
+      const group = picture(2, SOUND, SOUND, SOUND, { learner: true, fault });
+      const doing = expect.stringContaining(`n4 is not promoted while it ${NODE_FAULTS[fault].phrase}`);
+      for (const change of [move, { kind: 'addReplica', node: 'n4', learner: false, ackQuorum: 0 } as const])
+        expect(planChange(group, change)).toEqual({ kind: 'wait', doing });
+    },
+  );
+
+  it('delay a change that too few of the present voters would store', () => {
+    expect(planChange(picture(2, EXHAUSTED, SOUND, EXHAUSTED), move).kind).toBe('propose');
+    expect(planChange(picture(2, SOUND, EXHAUSTED, EXHAUSTED), move)).toEqual({
+      kind: 'wait',
+      doing: expect.stringContaining('(n2 has a full disk, n3 has a full disk)'),
+    });
+  });
+
+  it('delay a joint configuration that the group could not leave', () => {
+    const learner = { learner: true };
+    expect(planChange(picture(3, SOUND, SOUND, EXHAUSTED, learner), move).kind).toBe('propose');
+    expect(planChange(picture(3, SOUND, EXHAUSTED, SOUND, learner), move).kind).toBe('wait');
+  });
+});
 
 describe('a replica that has nearly the whole log but applies it late', () => {
   const LATE: Copy = { late: true, match: LAST - 20 };

@@ -8,8 +8,10 @@
  */
 import { fail } from '../../../env/invariant.js';
 import type { Reason } from '../../../proto/errors.js';
+import type { Faulty } from '../../../proto/node-faults.js';
 import type { LogIndex, ReplicaId } from '../../../raft/ids.js';
 import type { Configuration } from '../../../raft/message.js';
+import { changeQuorum, promotionFault, whyTooFewStore } from '../../../shard/faulty-members.js';
 import { GROUPS_MAX } from '../../../shard/placement-check.js';
 import { canElect, electionQuorum, isLive, liveVoters, type Rank } from '../../../shard/replica-ranking.js';
 import type { Member } from '../../../store/state/group-meta.js';
@@ -50,6 +52,7 @@ export interface LeaderView {
   /** The nodes that are being decommissioned. */
   readonly leaving: ReadonlySet<string>;
   readonly rank: (node: string) => Rank;
+  readonly conditionOf: (node: string) => Faulty;
   /** Whether broken links would keep the node's replica from leading. */
   readonly lacksLinks: (node: string) => boolean;
   /** The id for a new replica. It has never been used, and is consumed only if the change that adds it commits. */
@@ -67,6 +70,38 @@ const refuse = (reason: Reason, message: string): Refused => ({ kind: 'refused',
 const wait = (doing: string): Step => ({ kind: 'wait', doing });
 
 export function planChange(picture: LeaderView, change: GroupChange): Step {
+  const step = nextStep(picture, change);
+  const why = step.kind === 'propose' ? whyNotStored(picture, step) : '';
+  return why === '' ? step : wait(why);
+}
+
+/** Returns why the present voters could not commit the entry, or the new ones could not leave its joint configuration, or ''. */
+function whyNotStored(picture: LeaderView, { changes, added, ackQuorum }: Decision): string {
+  const { configuration, members, leader } = picture;
+  const storing = (voters: readonly ReplicaId[]) =>
+    voters.map((voter) => {
+      const node = [...members, ...added].find(({ replica }) => replica === voter)?.node ?? '';
+      return { node, condition: picture.conditionOf(node), leads: voter === leader };
+    });
+  const now = configuration.voters;
+  const after = [...votersAfter(now, changes)];
+  const isJoint = ackQuorum !== 0 || after.join() !== now.join();
+  return (
+    whyTooFewStore(storing(now), changeQuorum(now.length, configuration.ackQuorum)) ||
+    (isJoint ? whyTooFewStore(storing(after), ackQuorum || configuration.ackQuorum) : '')
+  );
+}
+
+function votersAfter(now: readonly ReplicaId[], changes: Decision['changes']): Set<ReplicaId> {
+  const voters = new Set(now);
+  for (const { type, replica } of changes) {
+    if (type === 'addVoter') voters.add(replica);
+    else voters.delete(replica);
+  }
+  return voters;
+}
+
+function nextStep(picture: LeaderView, change: GroupChange): Step {
   const unknown = namedNodes(change).find(
     (node) => picture.unknown.has(node) && memberOn(picture, node) === undefined,
   );
@@ -196,11 +231,7 @@ type Decision = Omit<Extract<Step, { kind: 'propose' }>, 'kind'>;
 /** Plans a change of the voters or the ack quorum, after checking that it is valid and leaves enough working voters. */
 function decide(picture: LeaderView, decision: Decision): Step {
   const { configuration, members, group } = picture;
-  const voters = new Set(configuration.voters);
-  for (const { type, replica } of decision.changes) {
-    if (type === 'addVoter') voters.add(replica);
-    else voters.delete(replica);
-  }
+  const voters = votersAfter(configuration.voters, decision.changes);
   const ackQuorum = decision.ackQuorum === 0 ? configuration.ackQuorum : decision.ackQuorum;
   if (decision.changes.length === 0 && ackQuorum === configuration.ackQuorum) return { kind: 'done' };
   if (voters.size === 0)
@@ -294,7 +325,7 @@ function lagOf(picture: LeaderView, { replica, node }: Member): string | undefin
   return progress.ready ? undefined : `${node} has not answered this leader yet`;
 }
 
-/** Returns the next step towards an up-to-date replica on `node`, or the member itself once it has caught up. */
+/** Returns the next step towards an up-to-date replica on `node`, or the member itself once it is fit to vote. */
 function bring(picture: LeaderView, node: string): Step | Member {
   const member = memberOn(picture, node);
   if (member === undefined) {
@@ -309,6 +340,10 @@ function bring(picture: LeaderView, node: string): Step | Member {
       doing: `${node} is being added as a learner`,
     };
   }
+  const fault =
+    picture.heard.has(node) && !isVoter(picture, member) && promotionFault(picture.conditionOf(node));
+  if (fault)
+    return wait(`${node} is not promoted while it ${fault.phrase}: railkv status says how to fix that`);
   const lag = lagOf(picture, member);
   return lag === undefined ? member : wait(lag);
 }

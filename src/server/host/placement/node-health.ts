@@ -11,7 +11,10 @@ import { listensAt } from '../peers/peer-addresses.js';
 
 export interface ReportedNode extends NodeView {
   readonly store: NodeStore;
-  readonly installs: { readonly groups: ReadonlySet<GroupId> };
+  readonly installs: {
+    readonly groups: ReadonlySet<GroupId>;
+    oversized(freeBytes: number): Iterable<GroupId>;
+  };
   readonly disk: {
     readonly freeBytes: number | undefined;
     readonly totalBytes: number | undefined;
@@ -29,6 +32,7 @@ export function nodeReport(node: ReportedNode): pb.NodeReport.$Properties {
     condition: conditionToWire(node.condition.stated),
     damagedGroups: sorted(node.damaged.keys()),
     snapshotsReceiving: node.installs.groups.size,
+    oversizedGroups: sorted(node.installs.oversized(disk.freeBytes ?? 0)),
     placementRevision: view.revision,
     unknownGroups: sorted(hosted(node)).filter((group) => view.group(group) === undefined),
     recoveries: recoveriesToWire(recoveriesOf(node.store.recoveries)),

@@ -34,6 +34,9 @@ const BLOCKED_MS = 10_000;
 const SPACE_CHECK_BYTES = 16 << 20;
 /** After a snapshot did not fit on the disk, the group's offers are ignored for this long. */
 const NO_SPACE_MS = 10_000;
+/** The placement driver is told of such a group for this long, unless the free space grows by the factor `MORE_SPACE`. */
+const OVERSIZED_MS = 5 * 60_000;
+const MORE_SPACE = 1.1;
 
 export interface InstallingNode extends NodeView {
   readonly registry: {
@@ -81,6 +84,10 @@ export class SnapshotInstalls {
   /** The attempts and pulls in progress, which `stop` has to await and abort. */
   readonly #attempts = new Set<Promise<unknown>>();
   readonly #pulls = new Set<SnapshotPull>();
+  /** The bytes that each attempt in progress has staged, and will write again when it installs them. */
+  readonly #stagedBytes = new Map<GroupId, number>();
+  /** The groups whose last snapshot did not fit, with the free space before its transfer. */
+  readonly #oversized = new Map<GroupId, { readonly untilMs: number; readonly freeBytes: number }>();
   #stopped = false;
   /** The number of snapshots installed since the process started. */
   installed = 0;
@@ -94,6 +101,14 @@ export class SnapshotInstalls {
   /** The groups whose snapshot is being transferred or is waiting for its next attempt. */
   get groups(): ReadonlySet<GroupId> {
     return new Set([...this.#installs.keys()].filter((group) => this.isInstalling(group)));
+  }
+
+  /** Returns the groups whose snapshot has recently not fitted on the disk, so that the placement driver chooses another node. */
+  oversized(freeBytes: number): Iterable<GroupId> {
+    const nowMs = this.node.env.clock.monotonicMs();
+    for (const [group, failed] of this.#oversized)
+      if (nowMs >= failed.untilMs || freeBytes > MORE_SPACE * failed.freeBytes) this.#oversized.delete(group);
+    return this.#oversized.keys();
   }
 
   isInstalling(group: GroupId): boolean {
@@ -305,6 +320,7 @@ export class SnapshotInstalls {
       return await attempt;
     } finally {
       this.#attempts.delete(attempt);
+      this.#stagedBytes.delete(group);
     }
   }
 
@@ -329,7 +345,7 @@ export class SnapshotInstalls {
     }
   }
 
-  /** Yields the pull's chunks as long as the disk has space for the rows twice: once staged, and once installed. */
+  /** Yields the pull's chunks as long as the disk has space to install its staged rows, and those of the other pulls. */
   async *#checkSpaceWhilePulling(
     group: GroupId,
     pull: SnapshotPull,
@@ -341,18 +357,26 @@ export class SnapshotInstalls {
     const leftBytes = Math.max(config.limits.lowDiskBytes, neededBytes);
     let bytes = 0;
     let nextCheckBytes = 0;
+    let freeBytes: number | undefined;
     for (;;) {
       const next = await pull.next();
       if (next.done === true) return;
       const chunk = next.value;
       if (chunk.header) onHeader(chunk);
       for (const row of chunk.rows ?? []) bytes += (row.key?.length ?? 0) + (row.value?.length ?? 0);
+      this.#stagedBytes.set(group, bytes);
       if (bytes >= nextCheckBytes || chunk.footer) {
         nextCheckBytes = bytes + SPACE_CHECK_BYTES;
         const free = await this.store.freeBytes();
-        if (free !== undefined && free < leftBytes + bytes) {
-          this.#update(group, { noSpaceUntilMs: env.clock.monotonicMs() + NO_SPACE_MS });
-          throw new NoSpaceError(free, leftBytes + bytes);
+        const dueBytes = [...this.#stagedBytes.values()].reduce((sum, each) => sum + each, leftBytes);
+        freeBytes ??= free;
+        if (free !== undefined && free < dueBytes) {
+          const nowMs = env.clock.monotonicMs();
+          this.#update(group, { noSpaceUntilMs: nowMs + NO_SPACE_MS });
+          this.#stagedBytes.delete(group); // The other pulls may fit without this one.
+          if (free < leftBytes + bytes)
+            this.#oversized.set(group, { untilMs: nowMs + OVERSIZED_MS, freeBytes: freeBytes ?? free });
+          throw new NoSpaceError(free, dueBytes);
         }
       }
       yield chunk;
@@ -374,6 +398,7 @@ export class SnapshotInstalls {
     const result = await this.store.installStaged(staged, replaces);
     if (result.kind === 'installed') {
       this.installed += 1;
+      this.#oversized.delete(group);
       env.log.info({ group, index: result.meta.applied.index }, 'snapshot installed');
       return registry.open(group);
     }
