@@ -3,7 +3,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { pb } from '../../src/proto/index.js';
 import { spaceThresholds } from '../../src/store/space-budget.js';
-import type { Cluster, SimNode } from '../sim/cluster.js';
+import type { Cluster, ClusterOptions, SimNode } from '../sim/cluster.js';
 import { notAfter, publish, purchase, RUN } from '../sim/sample-commands.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
 import { runOn } from './simulated-cli.js';
@@ -21,9 +21,9 @@ let cluster: Cluster;
 let group: number;
 let requests = 0;
 
-async function start(): Promise<void> {
+async function start(options: Partial<ClusterOptions> = {}): Promise<void> {
   ({ cluster, group } = await trainOnSale(
-    { storeLimits: { spaceScale: SCALE }, limits: { lowDiskBytes: 0 } },
+    { storeLimits: { spaceScale: SCALE }, limits: { lowDiskBytes: 0 }, ...options },
     40,
   ));
 }
@@ -141,14 +141,15 @@ describe('nodes that join a full cluster', () => {
     return (out + err).replace(/\n {4,}/g, ' ');
   }
 
-  it('take two voters of each group, which then sells', async () => {
-    await start();
+  it.each([
+    { nodes: 1, ackQuorum: 1, added: ['n4'] },
+    { nodes: 2, ackQuorum: 2, added: ['n4', 'n5'] },
+    { nodes: 3, ackQuorum: 2, added: ['n4', 'n5'] },
+  ])('take an ack quorum of each group, which then sells: %j', async ({ nodes, ackQuorum, added }) => {
+    await start({ nodes, replicas: nodes, ackQuorum });
     await leave(FULL);
-    for (const id of ['n4', 'n5']) await cluster.join(id);
-    await cluster.until(
-      () => hasMoved(group, 'n4', 'n5') && hasMoved(KEYS, 'n4', 'n5'),
-      'the voters have moved',
-    );
+    for (const id of added) await cluster.join(id);
+    await cluster.until(() => hasMoved(group, ...added) && hasMoved(KEYS, ...added), 'the voters have moved');
     await cluster.run(5_000);
     expect([await buy(), await put('a')]).toEqual(['ok', 'ok']);
   });

@@ -3,6 +3,7 @@
  * another replica has that data.
  */
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
+import { faultRowsOf } from '../../proto/node-faults.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
 import { changeQuorum } from '../faulty-members.js';
 import type { PlacementSettings } from '../placement-settings.js';
@@ -40,8 +41,17 @@ export function whyUnchangeable(picture: SchedulerView, group: ViewGroup): strin
   const damaged = nodes(
     ({ node, damaged }) => damaged && picture.node(node)?.node.health === 'up' && !lost.includes(node),
   );
-  const back = nodes(({ node }) => !lost.includes(node) && !damaged.includes(node));
+  const others = nodes(({ node }) => !lost.includes(node) && !damaged.includes(node));
+  const faultOf = (node: string): string | undefined => {
+    const held = picture.node(node)?.node;
+    return held?.health === 'up'
+      ? faultRowsOf(held.condition).find(({ votes }) => !votes)?.phrase
+      : undefined;
+  };
+  const faults = others.flatMap((node) => (faultOf(node) ? [`${node} ${faultOf(node)}`] : []));
+  const back = others.filter((node) => !faultOf(node));
   const next = [
+    faults.length === 0 ? '' : `${listed(faults)} (railkv status says how to fix that)`,
     back.length === 0 ? '' : `start ${listed(back)}`,
     damaged.length === 0
       ? ''

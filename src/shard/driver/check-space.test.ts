@@ -122,3 +122,14 @@ it('a repair that waits for a faulty learner goes to another node once there is 
   sim.putNode(simNode('n4'));
   expect(sim.decide()).toMatchObject([{ replaces: 7, steps: [{ kind: 'addLearner', node: 'n4' }, {}, {}] }]);
 });
+
+it('a group that cannot be changed names the hung disks, and advises starting only a stopped node', () => {
+  const nodes = [
+    faulty('n1', 'disk-hung'),
+    faulty('n2', 'disk-hung', { health: 'disconnected' }),
+    simNode('n3'),
+  ];
+  expect(verdictOf(clusterOf(nodes, crowd(1, OLD)), 'repair')?.text).toMatch(
+    /changed: n1 has a disk that does not complete its writes .*; start n2$/,
+  );
+});
