@@ -80,6 +80,14 @@ describe('the voters and the ack quorum', () => {
     expect(groups[0]).toMatchObject({ replicas: { length: 1 }, intent: { wanted: { voters: 3 } } });
   });
 
+  it('follow a command that lowers the ack quorum, unless the group has raised it since group 0 was saved', () => {
+    const commands = [{ setReplication: { replicas: 3, ackQuorum: 1, all: true } }];
+    expect(restore({ commands, file: [3, 1, 1] }).numbers).toEqual(['3/1']);
+    const later = (group: PlacedGroup): PlacedGroup =>
+      group.group === 1 ? { ...group, ackQuorum: 3 } : group;
+    expect(restore({ commands, file: [3, 1, 1], later }).numbers).toEqual(['3/3']);
+  });
+
   it('of a running request count only if the group had carried it out', () => {
     const request = requestToWire({
       ...requestFromWire({ id: 'lower', group: 1, caller: 'test', text: 'lower', intentVersion: 1 }),

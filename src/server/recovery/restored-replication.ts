@@ -26,8 +26,9 @@ export function savedReplication(old: PlacedGroup, meta: GroupMeta, defaultRepli
   const { voters, ackQuorum, mayLower } =
     (isCarriedOut ? request?.wanted : request?.before) ?? wantedOf(old, defaultReplicas);
   if (isPlacement(old.group)) return byMajority(voters);
-  // The placement driver would not have lowered a higher ack quorum either.
-  const kept = mayLower ? ackQuorum : Math.max(ackQuorum, meta.configuration.ackQuorum);
+  // The permission does not cover a raise since the descriptor was saved, because a later command may have asked for it.
+  const lowers = mayLower && meta.configuration.ackQuorum <= old.ackQuorum;
+  const kept = lowers ? ackQuorum : Math.max(ackQuorum, meta.configuration.ackQuorum);
   return { voters: Math.max(voters, kept), ackQuorum: kept };
 }
 
