@@ -8,7 +8,8 @@ export const promotionFault = (condition: Faulty): FaultRow | undefined =>
 export interface StoringVoter {
   readonly node: string;
   readonly condition: Faulty;
-  readonly leads: boolean;
+  /** A leader appends to its own log even on a full disk, and so does every replica of group 0. */
+  readonly ignoresSpace: boolean;
 }
 
 /** A change of members needs no more than a majority, so that a group with an ack quorum of all its voters can replace one. */
@@ -17,10 +18,9 @@ export const changeQuorum = (voters: number, ackQuorum: number): number =>
 
 /** Returns the reason with the next step, or '' if the faults leave at least `needed` voters that store entries. */
 export function whyTooFewStore(voters: readonly StoringVoter[], needed: number): string {
-  const stopped = voters.flatMap(({ node, condition, leads }) => {
-    // A leader appends to its own log for as long as its disk works at all.
+  const stopped = voters.flatMap(({ node, condition, ignoresSpace }) => {
     const fault = faultRowsOf(condition).find(
-      (row) => row.acknowledges === 'nothing' && !(leads && row.votes),
+      (row) => row.acknowledges === 'nothing' && !(ignoresSpace && row.votes),
     );
     return fault === undefined ? [] : [`${node} ${fault.phrase}`];
   });

@@ -4,6 +4,7 @@
  */
 
 import { compareText } from '../../env/sorted.js';
+import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import { abilitiesOf } from '../../proto/node-faults.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
 import { changeQuorum, whyTooFewStore } from '../faulty-members.js';
@@ -146,7 +147,7 @@ export function whyCannotStore(picture: SchedulerView, group: ViewGroup): string
   const voters = votersOf(group).map(({ node }) => ({
     node,
     condition: picture.node(node)?.node.condition,
-    leads: node === group.leader,
+    ignoresSpace: node === group.leader || group.group === PLACEMENT_GROUP,
   }));
   return whyTooFewStore(voters, changeQuorum(voters.length, group.ackQuorum));
 }

@@ -87,6 +87,7 @@ describe('faults of nodes', () => {
 
   it('delay a change that too few of the present voters would store', () => {
     expect(planChange(picture(2, EXHAUSTED, SOUND, EXHAUSTED), move).kind).toBe('propose');
+    expect(planChange({ ...picture(2, SOUND, EXHAUSTED, EXHAUSTED), group: 0 }, move).kind).toBe('propose');
     expect(planChange(picture(2, SOUND, EXHAUSTED, EXHAUSTED), move)).toEqual({
       kind: 'wait',
       doing: expect.stringContaining('(n2 has a full disk, n3 has a full disk)'),

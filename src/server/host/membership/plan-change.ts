@@ -81,7 +81,11 @@ function whyNotStored(picture: LeaderView, { changes, added, ackQuorum }: Decisi
   const storing = (voters: readonly ReplicaId[]) =>
     voters.map((voter) => {
       const node = [...members, ...added].find(({ replica }) => replica === voter)?.node ?? '';
-      return { node, condition: picture.conditionOf(node), leads: voter === leader };
+      return {
+        node,
+        condition: picture.conditionOf(node),
+        ignoresSpace: voter === leader || isPlacement(picture.group),
+      };
     });
   const now = configuration.voters;
   const after = [...votersAfter(now, changes)];
