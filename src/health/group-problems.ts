@@ -1,8 +1,9 @@
 /** Reports the groups that do not sell, and the corrupt replicas. */
 import { PLACEMENT_GROUP } from '../proto/keys.js';
+import { plural } from '../text/format.js';
 import { leaderNodeOf, sellingGroups } from './availability.js';
 import type { ClusterView, GroupView } from './cluster-view.js';
-import { lacksSpace, refusedWrites } from './disk-space.js';
+import { lacksSpace } from './disk-space.js';
 import { stepForDiverged } from './diverged.js';
 import { Network } from './network.js';
 import type { Problem } from './problem.js';
@@ -70,6 +71,21 @@ function causeOf({ leader, replicas }: GroupView, network: Network): string {
   return up < configuration.ackQuorum
     ? `its ack quorum is ${configuration.ackQuorum}, and only ${up} of its replicas ${up === 1 ? 'is' : 'are'} up`
     : (refusal?.replace(/: nothing was done$/, '') ?? unfit);
+}
+
+/** Reports all groups as one problem, because the groups of a node run out of space together. */
+function refusedWrites(view: ClusterView, remedies: Remedies): Problem[] {
+  const groups = view.groups.filter(lacksSpace);
+  const [first] = groups;
+  if (first === undefined) return [];
+  return [
+    {
+      kind: 'writes-refused',
+      subject: 'cluster',
+      message: `new sales, publications and values are refused in ${plural(groups.length, 'group')}, because too few replicas have disk space; one of them is group ${first.group} (${first.holds})`,
+      ...advice(remedies.forGroup(first)),
+    },
+  ];
 }
 
 const disputeOf = ({ replicas }: GroupView): string | undefined =>

@@ -61,10 +61,10 @@ class AdviceScene extends Scene {
     if (this.#cluster.nodes.length > this.#replicas && random.chance(0.5)) await this.#shrink();
     if (random.chance(0.12)) await this.#admitFaultyNode();
     else {
-      const endsByItself = random.chance(0.35);
+      const endsByItself = random.chance(0.25);
       await this.#beginFaults(endsByItself);
       await this.#cluster.run(random.between(0, JUDGED_AFTER_MS));
-      if (random.chance(0.3)) await this.#changeMembers();
+      if (random.chance(0.4)) await this.#changeMembers();
       await this.#cluster.run(endsByItself ? random.between(0, JUDGED_AFTER_MS) : JUDGED_AFTER_MS);
       await (endsByItself ? this.#endFaults() : this.#followAdvice());
     }
@@ -77,7 +77,7 @@ class AdviceScene extends Scene {
     const { random } = this;
     const [nodes, replicas] = random.pick(SHAPES);
     this.#replicas = replicas;
-    this.#ackQuorum = random.chance(0.5) ? Math.floor(replicas / 2) + 1 : random.between(1, replicas);
+    this.#ackQuorum = random.pick([Math.floor(replicas / 2) + 1, replicas, random.between(1, replicas)]);
     this.shape = `${nodes} nodes, ${replicas} replicas, ack quorum ${this.#ackQuorum}`;
     this.happened(`nodes: ${nodes}`);
     const shape = { seed: this.seed, nodes, replicas, ackQuorum: this.#ackQuorum };
@@ -136,7 +136,7 @@ class AdviceScene extends Scene {
     const isDrawn = (kind: string): boolean =>
       !kind.includes('snapshots') && !(canEnd && /dead|corrupt|power/.test(kind));
     this.#noteHosts();
-    if (random.chance(0.3)) {
+    if (random.chance(0.25)) {
       const [kind, begin] = random.pick(Object.entries(SHARED_FAULTS).filter(([name]) => isDrawn(name)));
       begin(cluster, free, random);
       if (kind === 'full disks' && random.chance(0.5))
@@ -151,12 +151,12 @@ class AdviceScene extends Scene {
       ([kind]) => isDrawn(kind) && !(alone && /link|isolated/.test(kind)),
     );
     // These faults are drawn more often, because only they lead to the steps that can lose sales.
-    const grave = kinds.filter(([kind]) => /dead|hung/.test(kind));
+    const grave = kinds.filter(([kind]) => /dead|hung|corrupt/.test(kind));
     for (const node of free.slice(0, random.between(1, 3))) {
-      const [kind, begin] = random.pick(random.chance(0.4) ? grave : kinds);
+      const [kind, begin] = random.pick(random.chance(0.5) ? grave : kinds);
       const other = free.find((each) => each !== node) ?? node;
       const fault = await begin({ cluster, random, node, other, write: async () => {} });
-      node.lost = !canEnd && /dead|hung/.test(kind) && random.chance(0.6);
+      node.lost = !canEnd && /dead|hung/.test(kind) && random.chance(0.7);
       this.#tell(
         `${kind} (${fault.nodes.map(({ id }) => id).join(', ')})${node.lost ? ', permanently' : ''}`,
         `fault: ${kind}`,

@@ -118,7 +118,7 @@ export class Operator {
     const { cluster, site } = this;
     const client = await connect(cluster, 'operator');
     for (let left = count; left > 0; left -= 1) site.start(await admit(cluster, client, site.nextId()));
-    client.close();
+    await cluster.finish(client.close());
     return true;
   }
 
@@ -134,7 +134,7 @@ export class Operator {
     const client = await connect(cluster, 'operator');
     for (const { id } of nodes)
       await cluster.finish(client.operations.decommission(id, { lost: true, timeoutMs: 20_000 }));
-    client.close();
+    await cluster.finish(client.close());
     return true;
   }
 
