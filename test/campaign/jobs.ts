@@ -45,6 +45,7 @@ const DEMOS: Readonly<Record<string, string>> = {
   'orders-small-cache': 'orders --cache 16KiB',
   bookings: 'orders --scene bookings',
   disaster: 'orders --scene disaster',
+  images: 'orders --scene images',
   storm: 'storm',
   rush: 'rush',
 };

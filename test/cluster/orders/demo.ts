@@ -19,6 +19,7 @@ import {
   splitDuring,
 } from './booking-scene.js';
 import { disaster } from './disaster.js';
+import { restoreImages } from './images.js';
 import { measure } from './measure.js';
 import { OrderExport } from './order-export.js';
 import { playOn } from './play-on.js';
@@ -26,7 +27,7 @@ import { Sale, targetsOf } from './sale.js';
 import type { NewStageOptions, Stage } from './stage.js';
 import { walk } from './walk.js';
 
-const SCENES = ['walk', 'sale', 'bookings', 'disaster', 'measure', 'measure-itineraries'] as const;
+const SCENES = ['walk', 'sale', 'bookings', 'disaster', 'images', 'measure', 'measure-itineraries'] as const;
 
 interface Flags {
   readonly killsMax?: number;
@@ -164,6 +165,10 @@ if (scene === 'measure-itineraries')
 if (scene === 'disaster')
   good = await on('disaster', { services: [ALL, ALL], trouble: 0, fares: bookingFares() }, (stage) =>
     disaster(stage, values, say),
+  );
+if (scene === 'images')
+  good = await on('images', { nodes: 5, services: [ALL, ALL], trouble: 0, fares: bookingFares() }, (stage) =>
+    restoreImages(stage, values, say),
   );
 if (scene === undefined || scene === 'walk')
   good = await on('walk', { services: EACH, trouble: 0 }, (stage) => walk(stage, say));

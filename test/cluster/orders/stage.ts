@@ -35,6 +35,8 @@ export interface StageOptions {
 export interface NewStageOptions extends StageOptions {
   /** The number of days for which the sample's trains are on sale. With 0, nothing is published. */
   readonly days: number;
+  /** The number of nodes, by default 3. */
+  readonly nodes?: number;
   /** `limits.cache` of the nodes. */
   readonly cache?: string | undefined;
   readonly beforeInit?: ClusterOptions['beforeInit'];
@@ -58,15 +60,15 @@ export class Stage {
   ) {}
 
   static async start(options: NewStageOptions): Promise<Stage> {
-    const { directory, dist, cache, beforeInit } = options;
-    const certificates = options.secure ? certificatesFor(directory, 3, () => '127.0.0.1') : undefined;
+    const { directory, dist, cache, beforeInit, nodes: count = 3 } = options;
+    const certificates = options.secure ? certificatesFor(directory, count, () => '127.0.0.1') : undefined;
     const security = certificates && {
       security: certificates.section,
       environment: certificates.environment,
     };
     const nodes = await NodeProcesses.create({
       directory,
-      nodes: 3,
+      nodes: count,
       replicas: 3,
       ackQuorum: 2,
       dist,

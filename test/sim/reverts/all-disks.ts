@@ -3,7 +3,7 @@
  * the cluster is recovered from the images, which may have been started first.
  *
  * - RefusedIsSilent: a node that was refused sends no Raft message at a later start.
- * - RefusedIsNamed: the status names exactly the refused nodes, and gives none up while one of its groups has no leader.
+ * - RefusedIsNamed: the status names exactly the refused nodes, and advises replacing none while only they have a group.
  * - ForksAreNotMixed: the recovery is refused if an old copy has worked and a witness against it takes part.
  * - ImagesAreUsable: images on which no node has run are never refused.
  * - EarlierSalesAreKept: every sale from before the first image is kept, unless as many disks are lost as the ack quorum counts.
@@ -64,13 +64,15 @@ export class AllDisksScene extends Scene {
     await cluster.run(random.between(500, 2_000));
     const earlier = [...this.#sold];
     const lost = shuffled(random, cluster.nodes).slice(0, random.chance(0.3) ? shape.ackQuorum - 1 : 0);
-    await this.#takeImages(group, lost.length === 0);
+    // In the dangerous order, a majority is imaged at once, and later starts before its witnesses.
+    const together = random.chance(0.4) ? Math.floor(shape.nodes / 2) + 1 : 0;
+    await this.#takeImages(group, together, lost.length === 0);
     this.#selling = false;
     await cluster.finish(buying);
 
     const kept = cluster.nodes.filter((node) => !lost.includes(node));
     this.#putImagesBack();
-    if (random.chance(0.7)) await this.#startImages(kept);
+    if (random.chance(0.8)) await this.#startImages(kept, together);
     await this.#recover(kept, lost);
     await this.#judge(earlier);
   }
@@ -90,7 +92,7 @@ export class AllDisksScene extends Scene {
     }
   }
 
-  async #takeImages(group: number, mayMove: boolean): Promise<void> {
+  async #takeImages(group: number, together: number, mayMove: boolean): Promise<void> {
     const { random } = this;
     const cluster = this.#cluster;
     const watches: Witnesses[] = [];
@@ -104,6 +106,7 @@ export class AllDisksScene extends Scene {
       this.#witnessesOf.set(node, []);
       watches.push(new Witnesses(cluster, node));
       this.note(`an image of ${node.id} is taken`);
+      if (this.#images.size < together) continue;
       const key = random.chance(0.3) ? splitKeys.shift() : undefined;
       if (key !== undefined) await changeGroup(cluster, group, { splitGroup: { key } }).catch(unlessRailkv);
       if (mayMove && random.chance(0.3)) await this.#move(group);
@@ -129,7 +132,7 @@ export class AllDisksScene extends Scene {
     this.note('all images are put back');
   }
 
-  async #startImages(nodes: readonly SimNode[]): Promise<void> {
+  async #startImages(nodes: readonly SimNode[], together: number): Promise<void> {
     const { random } = this;
     const cluster = this.#cluster;
     const refused = new Set<string>();
@@ -139,9 +142,10 @@ export class AllDisksScene extends Scene {
       if (event.kind === 'delivered' && !event.message.type.startsWith('preVote'))
         this.#worked.add(cluster.node(event.to));
     };
-    for (const node of shuffled(random, nodes)) {
+    const first = [...this.#images.keys()].slice(0, together).filter((node) => nodes.includes(node));
+    for (const node of new Set([...first, ...shuffled(random, nodes)])) {
       await cluster.finish(node.start());
-      await cluster.run(random.pick([0, 0, 100, 4_000]));
+      await cluster.run(node === first.at(-1) ? 4_000 : random.pick([0, 0, 100, 4_000]));
     }
     await cluster.run(SETTLE_MS);
     for (const node of nodes.filter(isRefused)) {
