@@ -4,10 +4,12 @@ import { askStatus } from '../../src/health/status.js';
 import { LEVEL_HOLD_KEY } from '../../src/proto/level-hold.js';
 import { VERSIONS } from '../../src/proto/versions.js';
 import type { MemoryDiskImage } from '../../src/store/memory/memory-disk.js';
+import { BUCKET_PLACEMENT } from '../../src/store/state/key-bytes.js';
+import { TABLE_ROWS } from '../../src/store/state/physical-key.js';
 import { changeGroup } from '../sim/change-group.js';
 import type { Cluster, ClusterOptions } from '../sim/cluster.js';
 import { recoverDirectories } from '../sim/recover.js';
-import { lineEntry, purchase } from '../sim/sample-commands.js';
+import { LINE, lineEntry, purchase } from '../sim/sample-commands.js';
 import { at, connect, onSale, runOf, soldOf } from '../sim/split-world.js';
 
 let cluster: Cluster;
@@ -78,6 +80,13 @@ describe('a recovery from images of all disks', () => {
     },
   );
 
+  it('is refused unless every node is either given or lost', async () => {
+    await begin({});
+    cluster.shutDown();
+    cluster.nodes.pop();
+    await expect(recoverDirectories(cluster, ['n9'])).rejects.toThrow('no directory is given for n3');
+  });
+
   it('stops paid sales until the reconciliation, and keeps a held level', async () => {
     await begin({ sales: 'paid', versions: { ...VERSIONS, level: 29 } });
     await cluster.finish((await connect(cluster, 'operator')).kv.put(LEVEL_HOLD_KEY, 'held'));
@@ -145,6 +154,21 @@ describe('a recovery from images of all disks', () => {
     expect(await buy('G7', child)).toBe('1B');
   });
 
+  it('takes those rows from an older replica of the parent if the newest has split', async () => {
+    await begin({ nodes: 3, replicas: 2 });
+    const [early = '', late = ''] = (await membersOf(group)).sort();
+    const other = cluster.nodes.find(({ id }) => id !== early && id !== late)?.id ?? '';
+    await buy('G7');
+    takeImages(early, other);
+    const child = (await changeGroup(cluster, group, { splitGroup: { key: at('G5') } })).child?.group ?? 0;
+    await changeGroup(cluster, child, { moveReplica: { fromNodeId: late, toNodeId: other } });
+    await buy('G1');
+    await cluster.run(5_000);
+    putImagesBack();
+    await recoverDirectories(cluster, []);
+    expect([await sold('G1'), await sold('G7')]).toEqual([1, 1]);
+  });
+
   it('adds the groups that the newest directory of group 0 does not know', async () => {
     await begin({ nodes: 2, replicas: 2, withoutPlacement: 1 });
     takeImages('n1');
@@ -156,6 +180,22 @@ describe('a recovery from images of all disks', () => {
     await recoverDirectories(cluster, []);
     expect(await sold('G7')).toBe(1);
     expect(await cluster.registerLines([lineEntry('later')])).toEqual([added]);
+  });
+
+  it('continues from the next log if the newest replica is corrupt, and reports that', async () => {
+    await begin({ nodes: 2, replicas: 2 });
+    await buy();
+    takeImages('n1');
+    await buy();
+    await cluster.run(3_000);
+    const { disk } = cluster.node('n2');
+    await cluster.finish(cluster.node('n2').stop());
+    putImagesBack();
+    const isOfLine = (key: Uint8Array): boolean =>
+      key[0] === TABLE_ROWS && key[1] !== BUCKET_PLACEMENT && Buffer.from(key).includes(LINE);
+    expect(disk.flipBit('state', disk.keys('state').findLast(isOfLine)!, 3)).toBe(true);
+    expect((await recoverDirectories(cluster, [])).corrupt).toEqual([{ group, node: 'n2' }]);
+    expect(await sold()).toBe(1);
   });
 
   it('replaces a group that is gone only if that is allowed', async () => {

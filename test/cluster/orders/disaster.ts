@@ -40,7 +40,7 @@ export async function disaster(
       stage,
       restored,
       receipts,
-      { atMs: killedMs, event: 'the backup was killed', lossSeconds: options.lossSeconds },
+      { atMs: killedMs, event: 'the backup was killed', lossSeconds: options.lossSeconds, isExact: true },
       say,
     );
   } finally {

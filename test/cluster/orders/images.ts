@@ -6,6 +6,7 @@ import { cpSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect, RailkvError } from '../../../src/client/index.js';
+import type { Step } from '../../../src/health/step.js';
 import { EXIT } from '../../../src/proto/exit-codes.js';
 import type { NodeProcesses } from '../node-processes.js';
 import { publishConnections } from './booking-scene.js';
@@ -57,7 +58,7 @@ export async function restoreImages(
       stage,
       client,
       receipts,
-      { event: 'the first image', atMs: takenMs, lossSeconds: 0 },
+      { event: 'the first image', atMs: takenMs, lossSeconds: 0, isExact: false },
       say,
     );
   } finally {
@@ -99,13 +100,15 @@ async function sellWhileImaging(
 
 /** Starts the nodes that the status does not call refused, until it names the recovery. @returns that problem */
 async function startImages(nodes: NodeProcesses): Promise<string> {
-  let refused: { subject: string; message: string; next: string }[] = [];
+  let refused: { subject: string; message: string; next: string; step: Step }[] = [];
   nodes.startAll();
   for (const endMs = Date.now() + STATUS_MS_MAX; Date.now() < endMs; ) {
     await sleep(10_000);
     const { problems } = JSON.parse(expectExit(nodes, EXIT.attention, ['status', '-o', 'json']));
     refused = problems.filter(({ kind }: { kind: string }) => kind === 'node-refused');
-    const last = refused.find(({ next }) => next.startsWith('unless the newest'));
+    const last = refused.find(
+      ({ step }) => (step.otherwise ?? step).action === 'recover-directories' && step.action !== 'start',
+    );
     if (last !== undefined) return `status: ${last.message}\n  next: ${last.next}`;
     for (const { id } of nodes.nodes)
       if (!nodes.running.has(id) && !refused.some(({ subject }) => subject === id)) nodes.start(id);

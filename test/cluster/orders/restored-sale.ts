@@ -13,6 +13,8 @@ interface LossLimit {
   readonly event: string;
   readonly atMs: number;
   readonly lossSeconds: number;
+  /** An inexact restore may lose one leg of an itinerary, which then counts as a lost sale. */
+  readonly isExact: boolean;
 }
 
 export interface Receipt {
@@ -81,12 +83,12 @@ export async function audit(
   stage: Stage,
   client: RailkvClient,
   receipts: Receipt[],
-  { atMs, event, lossSeconds }: LossLimit,
+  { atMs, event, lossSeconds, isExact }: LossLimit,
   say: (text: string) => void,
 ): Promise<boolean> {
   await buy(client, 2 * receipts.length + 1_001, receipts);
   for (const endMs = Date.now() + SETTLED_MS_MAX; ; await sleep(1_000)) {
-    const { tickets, kept, refunded, lost, wrong } = await compare(stage, client, receipts);
+    const { tickets, kept, refunded, lost, wrong } = await compare(stage, client, receipts, isExact);
     if (wrong.length > 0 && Date.now() < endMs) continue;
     const oldestS = Math.max(0, ...lost.map(({ soldMs = atMs }) => atMs - soldMs)) / 1_000;
     if (oldestS > lossSeconds) wrong.push(`a lost sale is older than ${lossSeconds} s`);
@@ -101,7 +103,7 @@ export async function audit(
   }
 }
 
-async function compare(stage: Stage, client: RailkvClient, receipts: readonly Receipt[]) {
+async function compare(stage: Stage, client: RailkvClient, receipts: readonly Receipt[], isExact: boolean) {
   const found = { tickets: 0, kept: 0, refunded: 0, lost: [] as Receipt[], wrong: [] as string[] };
   const keptFor = new Map<string, number>();
   for (const { order, paid, refunds } of (
@@ -123,9 +125,9 @@ async function compare(stage: Stage, client: RailkvClient, receipts: readonly Re
     );
     for (const { run, tickets } of sold) seats.add(`${run.train} ${tickets[0]?.coach} ${tickets[0]?.seat}`);
     found.tickets += sold.length;
-    if (sold.length === 0 && soldMs !== undefined) found.lost.push(receipt);
+    if (sold.length < references.length && soldMs !== undefined) found.lost.push(receipt);
     const kept = keptFor.get(buyer) ?? 0;
-    if (kept !== sold.length * FARE || sold.length % references.length !== 0)
+    if (kept !== sold.length * FARE || (isExact && sold.length % references.length !== 0))
       found.wrong.push(
         `${buyer} has ${sold.length} of ${references.length} tickets, and the bank keeps ${kept} fen`,
       );

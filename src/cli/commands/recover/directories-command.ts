@@ -29,7 +29,7 @@ export async function recoverDirectories(invocation: Invocation, values: Directo
       'pass the time of the oldest image; if you are not sure of it, pass an earlier time',
     );
   const lost = lostNodesOf(values.lost ?? '');
-  const { manifest, groups, nodes, refused } = await directoriesToSnapshot(
+  const { manifest, groups, corrupt, nodes, refused } = await directoriesToSnapshot(
     jobOf(invocation),
     storeDirectories(values.data),
     { lost, takenMs, allowGone: values.allowGone === true },
@@ -51,8 +51,12 @@ export async function recoverDirectories(invocation: Invocation, values: Directo
     human: [
       `cluster ${clusterId}: directories of ${listed(nodes)}; refused as old copies: ${listed(refused)}; lost: ${listed(lost)}\n`,
       table,
+      ...corrupt.map(
+        ({ group, node }) =>
+          `${colours.yellow('corrupt:')} the replica of group ${group} on ${node} was not used, and counts as lost\n`,
+      ),
       `${colours.green('saved')} ${plural(groups.length, 'group')} in ${values.out}\n`,
-      `sales after ${savedAt} may be lost${lost.length > 0 ? ', and so may earlier sales that only the lost nodes had' : ''}\n`,
+      `sales after ${savedAt} may be lost${lost.length + corrupt.length > 0 ? ', and so may earlier sales that only the lost replicas had' : ''}\n`,
     ].join(''),
     next: [
       'a backup may be newer: railkv backup list',
@@ -65,6 +69,7 @@ export async function recoverDirectories(invocation: Invocation, values: Directo
       nodes: [...nodes],
       refused: [...refused],
       lostNodes: lost,
+      corrupt: corrupt.map((each) => ({ ...each })),
       groups: groups.map(({ saved: { group, term, index }, node }) => ({
         group,
         node: node ?? null,

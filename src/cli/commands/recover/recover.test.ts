@@ -72,6 +72,13 @@ describe('railkv recover', () => {
     expect(stale.stdout).toContain('term 4, index 9');
   });
 
+  it('warns that a plan cannot use the directory of a refused node', async () => {
+    const peers = [{ nodeId: 'n2', silentMs: 0, heard: false, clockOffsetMs: 0, oldCopy: true as const }];
+    const ran = await plan(survivor({}, { peers }));
+    expect(ran.code, ran.stderr).toBe(EXIT.ok);
+    expect(ran.stderr).toMatch(/the directories of n2, .* run railkv recover directories/);
+  });
+
   it('makes no plan while a node is neither reachable nor declared lost', async () => {
     const ran = await run(['plan', '--lost', 'n3', '--out', file], survivor());
     expect(ran.code).toBe(EXIT.refused);

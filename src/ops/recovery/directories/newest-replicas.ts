@@ -1,4 +1,4 @@
-/** Chooses the replica with the newest log of each group among the directories of stopped nodes, and reads it. */
+/** Ranks the replicas of each group in the directories of stopped nodes by their logs, and reads those logs. */
 import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
 import type { GroupId } from '../../../raft/ids.js';
@@ -10,16 +10,16 @@ import { survivorsOf } from '../survey.js';
 const READ_BYTES = 4 << 20;
 
 /**
- * Returns the store that has each group's newest log. By Raft's election rule, that log has every entry that was committed before the
+ * Returns the stores that have each group, with the newest log first. By Raft's election rule, that log has every entry that was committed before the
  * oldest image was taken, unless the replicas that had the entry are lost.
  */
-export function newestReplicas(stores: readonly NodeStore[]): ReadonlyMap<GroupId, NodeStore> {
+export function newestReplicas(stores: readonly NodeStore[]): ReadonlyMap<GroupId, readonly NodeStore[]> {
   const groups = new Set(stores.flatMap((store) => store.replicas().map(({ group }) => group)));
   const storeOf = new Map(stores.map((store) => [store.identity.node, store]));
   return new Map(
-    [...survivorsOf(surveyStores(stores, [...groups]))].map(([group, [best]]) => [
+    [...survivorsOf(surveyStores(stores, [...groups]))].map(([group, survivors]) => [
       group,
-      storeOf.get(best?.node ?? '') ?? fail(`group ${group} has no survivor`),
+      survivors.flatMap(({ node }) => storeOf.get(node) ?? []),
     ]),
   );
 }

@@ -4,16 +4,17 @@
  *
  * Each group is the result of its newest log, which is replayed in a scratch database. The directories may have different ages, so a
  * group may lack a split that another directory has. A group's first key never changes, which decides such a conflict: each group ends
- * where the next one begins. If no directory has the child of a split, the parent's rows take its place.
+ * where the next one begins. If no directory has the child of a split, a replica of the parent from before the split supplies its rows.
  */
 import type { Env } from '../../../env/env.js';
 import { fail } from '../../../env/invariant.js';
 import { compareKeys, inRange, PLACEMENT_GROUP } from '../../../proto/keys.js';
-import type { KeyRange } from '../../../proto/range-map.js';
+import { type KeyRange, overlaps } from '../../../proto/range-map.js';
 import type { GroupId } from '../../../raft/ids.js';
 import { firstMeta } from '../../../server/host/new-group.js';
 import { recoveriesOf } from '../../../server/host/peers/lost-nodes.js';
 import { takePlacementRows } from '../../../server/recovery/restore.js';
+import { nextGroupId } from '../../../shard/after-recovery.js';
 import { encodeGroup, newGroup, PLACEMENT_BUCKET, type PlacedGroup } from '../../../shard/descriptor.js';
 import { groupRow, HEAD_ROW } from '../../../shard/placement-rows.js';
 import { PlacementState } from '../../../shard/placement-state.js';
@@ -56,6 +57,8 @@ export interface Rebuilt {
   readonly manifest: Manifest;
   /** Sorted by id. */
   readonly groups: readonly RebuiltGroup[];
+  /** The replicas that were passed over because they are corrupt. They may have had sales that the snapshot lacks. */
+  readonly corrupt: readonly { readonly group: GroupId; readonly node: string }[];
 }
 
 /** @throws CommandFailed PLAN_REFUSED, NEWER_FORMAT */
@@ -64,15 +67,24 @@ export async function rebuild(parts: ReplayParts, input: RebuildInput): Promise<
   return await inScratch(parts, (env, engine) => new Rebuild(parts, input, env, engine).run());
 }
 
+/** A part of the range of the group `of` for which no rows have been found. */
+interface Gap {
+  readonly of: PlacedGroup;
+  readonly range: KeyRange;
+  readonly group: GroupId;
+}
+
 class Rebuild implements ReplayHost {
   readonly store: StateStore;
   readonly cache: RowCache;
-  readonly #newest: ReadonlyMap<GroupId, NodeStore>;
+  readonly #newest: ReadonlyMap<GroupId, readonly NodeStore[]>;
+  readonly #corrupt: Rebuilt['corrupt'][number][];
   readonly #starts = new GroupStarts();
   /** The groups in the scratch database. */
   readonly #stored = new Set<GroupId>();
   readonly #opened = new Map<GroupId, ReplayedGroup>();
   readonly #written = new Map<GroupId, RebuiltGroup & { readonly meta: GroupMeta }>();
+  #idsTaken = 0;
 
   constructor(
     private readonly parts: ReplayParts,
@@ -81,6 +93,13 @@ class Rebuild implements ReplayHost {
     engine: Engine,
   ) {
     this.#newest = newestReplicas(input.stores);
+    this.#corrupt = input.stores.flatMap((store) =>
+      store
+        .replicas()
+        // A replica below the tombstone was discarded by an earlier recovery.
+        .filter((each) => each.kind === 'damaged' && each.replica >= store.leastReplica(each.group))
+        .map(({ group }) => ({ group, node: store.identity.node })),
+    );
     this.cache = new RowCache(REPLAY_LIMITS.cacheBytes, env.clock);
     this.store = new StateStore({
       engine,
@@ -96,21 +115,25 @@ class Rebuild implements ReplayHost {
 
   async run(): Promise<Rebuilt> {
     const { job } = this.parts;
-    const { head, view } = await this.#replayPlacement();
+    const placementSource = await this.#replayNewest(PLACEMENT_GROUP);
+    const { head, view } = await this.#checkPlacement();
     const placed = view.groups().filter(({ group }) => group !== PLACEMENT_GROUP);
     const held = [...this.#newest]
       .filter(([group]) => group !== PLACEMENT_GROUP)
-      .map(([group, source]) => ({ group, source, start: source.state.openGroup(group).meta.range.start }))
+      .map(([group, [newest]]) => ({ group, start: newest!.state.openGroup(group).meta.range.start }))
       .sort((a, b) => compareKeys(a.start, b.start));
     for (const { group, range } of placed) this.#starts.put({ group, start: range.start, hasRows: false });
     for (const { group, start } of held) this.#starts.put({ group, start, hasRows: true });
-    await eachWithProgress(job, 'replaying groups', held, async ({ group, source }) => {
-      await this.#replay(group, source);
-      const children = [...this.#stored].filter((each) => each !== group && each !== PLACEMENT_GROUP);
-      for (const each of [group, ...children]) await this.#finish(each, source, each !== group);
+    await eachWithProgress(job, 'replaying groups', held, async ({ group }) => {
+      const source = await this.#replayNewest(group);
+      if (source === undefined) return;
+      for (const each of this.#pieces()) await this.#finish(each, source, each !== group);
     });
-    await this.#replaceGone(placed, head.nextGroup);
-    await this.#writePlacement(placed, head.revision);
+    // The closest ancestor of a missing group comes first, because it had the keys last.
+    const gone = await this.#fillGaps(placed, held.map(({ group }) => group).reverse());
+    await this.#replaceGone(gone);
+    await this.#listGroups(placed, head.revision);
+    await this.#write(PLACEMENT_GROUP, placementSource?.identity.node);
     const groups = [...this.#written.values()].sort((a, b) => a.saved.group - b.saved.group);
     const manifest = {
       clusterId: head.clusterId,
@@ -121,18 +144,16 @@ class Rebuild implements ReplayHost {
       groups: groups.map(({ saved }) => saved),
       exact: false,
     };
-    return { manifest, groups };
+    return { manifest, groups, corrupt: this.#corrupt };
   }
 
   /** @throws CommandFailed PLAN_REFUSED unless every node of the cluster is given or lost */
-  async #replayPlacement(): Promise<PlacementState> {
+  async #checkPlacement(): Promise<PlacementState> {
     const { stores, lost } = this.input;
-    const source = this.#newest.get(PLACEMENT_GROUP);
-    if (source !== undefined) await this.#replay(PLACEMENT_GROUP, source);
-    const rows = source && (await this.#placementRows());
+    const rows = this.store.has(PLACEMENT_GROUP) ? await this.#placementRows() : undefined;
     if (rows?.has(HEAD_ROW) !== true)
       throw refusal(
-        'no directory has the data of group 0, which lists the lines and the groups',
+        'no directory has a sound replica of group 0, which lists the lines and the groups',
         'add the directories of more nodes to --data, or restore a backup: docs/backup.md#restoring',
       );
     const state = PlacementState.fromRows(rows);
@@ -161,21 +182,36 @@ class Rebuild implements ReplayHost {
     return rows;
   }
 
-  async #replay(group: GroupId, source: NodeStore): Promise<void> {
+  /** Replays the newest replica that is not corrupt. @returns its store, if there is one */
+  async #replayNewest(group: GroupId): Promise<NodeStore | undefined> {
+    for (const source of this.#newest.get(group) ?? []) if (await this.#replay(group, source)) return source;
+    return undefined;
+  }
+
+  /** @returns false if the replica is corrupt */
+  async #replay(group: GroupId, source: NodeStore): Promise<boolean> {
+    const { node } = source.identity;
+    if (this.#corrupt.some((each) => each.group === group && each.node === node)) return false;
+    const replica = source.state.openGroup(group);
+    this.store.claim(group, [replica.meta.range]);
     try {
-      await loadGroup(this.store, group, source.state.openGroup(group).exportSnapshot());
+      await loadGroup(this.store, group, replica.exportSnapshot());
       await this.store.writeMeta(this.store.openGroup(group).meta); // the log may have no entry to checkpoint
       for await (const log of unappliedEntries(source, group))
         await this.#open(group).apply(log, Number.POSITIVE_INFINITY);
+      await this.#open(group).checkpoint();
+      return true;
     } catch (error) {
       if (!(error instanceof StoreError) || error.code !== 'DAMAGED') throw error;
-      const { node } = source.identity;
-      throw refusal(
-        `the replica of group ${group} on ${node} is corrupt: ${error.message}`,
-        `use another copy of that directory, or move ${node} from --data to --lost`,
-      );
+      this.#corrupt.push({ group, node });
+      for (const each of new Set([group, ...this.#pieces()])) await this.#remove(each);
+      return false;
     }
-    await this.#open(group).checkpoint();
+  }
+
+  /** Returns the group that was replayed last, and the children of the splits in its log. */
+  #pieces(): GroupId[] {
+    return [...this.#stored].filter((group) => group !== PLACEMENT_GROUP);
   }
 
   /**
@@ -192,26 +228,56 @@ class Rebuild implements ReplayHost {
     if (next !== undefined) await this.#finish(next.group, source, true);
   }
 
-  /** Gives an empty group to the keys that group 0 has assigned and no directory has. @throws CommandFailed PLAN_REFUSED */
-  async #replaceGone(placed: readonly PlacedGroup[], nextGroup: GroupId): Promise<void> {
+  /** Takes the keys that no group has yet from older replicas, which had them before a split. @returns the keys that remain */
+  async #fillGaps(placed: readonly PlacedGroup[], groups: readonly GroupId[]): Promise<Gap[]> {
+    let gaps = this.#gaps(placed);
+    for (const group of groups)
+      for (const source of this.#newest.get(group) ?? []) {
+        const { range } = source.state.openGroup(group).meta;
+        if (!gaps.some((gap) => overlaps(gap.range, range)) || !(await this.#replay(group, source))) continue;
+        for (const each of this.#pieces()) await this.#keepInGaps(each, source, gaps);
+        gaps = this.#gaps(placed);
+      }
+    return gaps;
+  }
+
+  /** Cuts a group in the scratch database at every known first key, and moves the parts that lie in a gap into the snapshot. */
+  async #keepInGaps(group: GroupId, source: NodeStore, gaps: readonly Gap[]): Promise<void> {
+    const { range } = this.store.openGroup(group).meta;
+    const next = this.#starts.firstInside(range);
+    if (next !== undefined) await this.#open(group).splitAt(next.start, next.group);
+    if (gaps.some((gap) => inRange(range.start, gap.range.start, gap.range.end))) {
+      this.#starts.put({ group, start: range.start, hasRows: true });
+      await this.#write(group, source.identity.node);
+    } else await this.#remove(group);
+    if (next !== undefined) await this.#keepInGaps(next.group, source, gaps);
+  }
+
+  /** Returns the keys that group 0 has assigned and the snapshot lacks so far. Each gap gets the id of a group. */
+  #gaps(placed: readonly PlacedGroup[]): Gap[] {
     const covered = [...this.#written.values()].map(({ range }) => range);
-    const gone = uncovered(placed, covered);
+    // The highest ids of group 0's recovery epoch are free, and the restored cluster assigns only those of a later epoch.
+    const idsEnd = nextGroupId(0, this.store.openGroup(PLACEMENT_GROUP).meta.recoveryEpoch + 1);
+    return uncovered(placed, covered).map(({ of, range }) => {
+      const group = this.#starts.at(range.start)?.group ?? idsEnd - ++this.#idsTaken;
+      this.#starts.put({ group, start: range.start, hasRows: false });
+      return { of, range, group };
+    });
+  }
+
+  /** Gives each gap an empty group. @throws CommandFailed PLAN_REFUSED unless that is allowed */
+  async #replaceGone(gone: readonly Gap[]): Promise<void> {
     if (gone.length > 0 && !this.input.allowGone)
       throw refusal(
         gone
           .map(
             ({ of }) =>
-              `group ${of.group}, or a part of it, is gone: it was on ${of.replicas.map(({ node }) => node).join(', ')}, and no given directory has it`,
+              `group ${of.group}, or a part of it, is gone: it was on ${of.replicas.map(({ node }) => node).join(', ')}, and no given directory has a sound replica`,
           )
           .join('\n       '),
         'add more directories to --data, or restore a backup (docs/backup.md#restoring); to go on without the runs, orders and keys of these groups, add --allow-gone',
       );
-    let unused = [...this.#written.keys(), ...placed.map(({ group }) => group)].reduce(
-      (least, group) => Math.max(least, group + 1),
-      nextGroup,
-    );
-    for (const { of, range } of gone) {
-      const group = this.#written.has(of.group) ? unused++ : of.group;
+    for (const { of, range, group } of gone) {
       const seed =
         firstMeta({ ...of, group, range }, of.replicas[0]?.node ?? '') ??
         fail(`group ${group} has no replica`);
@@ -222,7 +288,7 @@ class Rebuild implements ReplayHost {
   }
 
   /** Makes group 0 list exactly the groups of the snapshot. A group that it does not know gets the numbers of its parent. */
-  async #writePlacement(placed: readonly PlacedGroup[], revision: number): Promise<void> {
+  async #listGroups(placed: readonly PlacedGroup[], revision: number): Promise<void> {
     const { state, applied } = this.#open(PLACEMENT_GROUP);
     if (!state.isLoaded(PLACEMENT_BUCKET)) await state.load(PLACEMENT_BUCKET);
     const known = new Map(placed.map((each) => [each.group, each]));
@@ -241,7 +307,6 @@ class Rebuild implements ReplayHost {
       state.put(PLACEMENT_BUCKET, groupRow(group), encodeGroup({ ...before, group, range }));
     }
     await state.checkpoint(applied, {});
-    await this.#write(PLACEMENT_GROUP, this.#newest.get(PLACEMENT_GROUP)?.identity.node);
   }
 
   async #write(group: GroupId, node: string | undefined): Promise<void> {

@@ -66,3 +66,27 @@ describe('recover placement', () => {
     expect(statSync(directory('n3')).uid).toBe(65_534);
   });
 });
+
+describe('recover directories', () => {
+  const TAKEN = '2020-01-01T00:00:00Z';
+
+  it.each([
+    ['a time without an offset', ['--taken', '2020-01-01T00:00'], EXIT.usage, 'not a time with a UTC offset'],
+    ['a time in the future', ['--taken', '2999-01-01T00:00Z'], EXIT.usage, 'is in the future'],
+    ['a node that is both given and lost', ['--taken', TAKEN, '--lost', 'n2'], EXIT.refused, 'declared lost'],
+    ['a cluster that has never run', ['--taken', TAKEN], EXIT.refused, 'a sound replica of group 0'],
+  ])('refuses %s, and leaves its folder empty', async (_what, args, code, message) => {
+    const out = mkdtempSync(join(folder, 'out-'));
+    const ran = await runWith(['recover', 'directories', '--data', directory('n2'), '--out', out, ...args]);
+    expect(ran.stderr).toContain(message);
+    expect(ran.code).toBe(code);
+    expect(readdirSync(out)).toEqual([]);
+  });
+
+  it('refuses a folder that is not empty', async () => {
+    const args = ['--data', directory('n2'), '--taken', TAKEN, '--out', folder];
+    const ran = await runWith(['recover', 'directories', ...args]);
+    expect(ran.code).toBe(EXIT.refused);
+    expect(ran.stderr).toContain('is not empty');
+  });
+});
