@@ -79,10 +79,14 @@ export function availabilityOf(view: SalesView, problems: readonly Problem[]): A
       ? 'no single failure would stop that'
       : `one more failure would stop that (${shown.join(' or ')})`;
   const down = groups.length - selling.length;
+  // The caller cannot know whether its own clock or those of the nodes are wrong.
+  const limit = problems.some(({ kind, subject }) => kind === 'clock' && subject === 'cluster')
+    ? " only if the nodes' clocks are right"
+    : textFor(LIMITING);
   const state =
     down > 0
       ? `passengers can buy only in part, because ${down} of ${plural(groups.length, 'group')} cannot acknowledge a sale${cause}`
-      : `passengers can buy${textFor(LIMITING) ?? ''}`;
+      : `passengers can buy${limit ?? ''}`;
   return {
     canBuy: down > 0 ? 'partly' : 'yes',
     singlePointsOfFailure: [...nodes, ...processes],

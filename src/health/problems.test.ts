@@ -257,6 +257,7 @@ describe('the status of a cluster', () => {
     expect(JSON.parse(stdout).problems).toMatchObject([
       { kind: 'clock', subject: 'cluster', step: { action: 'set-clock', nodes: ['n1', 'n2', 'n3'] } },
     ]);
+    expect(stdout).toMatch(/passengers can buy only if the nodes' clocks are right/);
   });
 
   it('blames the hung disk of a leader, and neither an election nor a stopped node', async () => {
