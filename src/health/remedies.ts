@@ -217,10 +217,16 @@ export class Remedies {
     const nodes = voters.filter((id) => absent.includes(id) || full.includes(id) || isCorruptOn(view, id));
     const missing = (newestOf(view)?.configuration.ackQuorum ?? 1) - (voters.length - nodes.length);
     const spares = this.view.nodes.filter(
-      (each) => !voters.includes(each.node.nodeId) && this.#isSpare(each),
+      (each) => !voters.includes(each.node.nodeId) && this.#isSpare(each, group),
     );
     if (missing > spares.length) return { action: 'add-nodes', nodes, count: missing - spares.length };
-    if (missing > 0) return { action: 'wait', until: 'moved', nodes, group };
+    if (missing > 0) {
+      const { on, repairs } = this.placement?.maintenance ?? {};
+      // A move off a full disk does not count as a repair.
+      return on && (!repairs || full.length > 0)
+        ? { action: 'end-maintenance', nodes }
+        : { action: 'wait', until: 'moved', nodes, group };
+    }
     const lagging = laggingOf(view);
     if (lagging.length > 0) return { action: 'wait', until: 'caught-up', nodes: lagging, group };
     const slow = voters.filter((id) => this.#can(id).leads === 'slowly');
@@ -229,9 +235,10 @@ export class Remedies {
       : { action: 'wait', until: 'elected', nodes: [], group };
   }
 
-  #isSpare({ node: { nodeId }, status }: NodeView): boolean {
-    const isActive = stateOf(this.placement?.nodes.get(nodeId)?.node) === 'active';
-    return isActive && status?.lowOnDisk === false && this.#can(nodeId).receivesReplicas;
+  #isSpare({ node: { nodeId }, status }: NodeView, group: number): boolean {
+    const placed = this.placement?.nodes.get(nodeId);
+    const hasSpace = status?.lowOnDisk === false && !placed?.oversizedGroups?.includes(group);
+    return stateOf(placed?.node) === 'active' && hasSpace && this.#can(nodeId).receivesReplicas;
   }
 }
 

@@ -20,6 +20,8 @@ export type Action =
   /** The way from the caller to the nodes, whose client addresses are listed. */
   | { readonly action: 'repair-route'; readonly addresses: readonly string[] }
   | { readonly action: 'add-nodes'; readonly count: number }
+  /** Maintenance mode keeps the replicas of the nodes from moving. */
+  | { readonly action: 'end-maintenance' }
   | { readonly action: 'declare-lost' }
   /** The newest data directory, in place of an old copy. */
   | { readonly action: 'put-back' }
@@ -93,6 +95,8 @@ function sentenceOf(step: Step): string {
       return `if ${nodes} stopped a moment ago, check again; otherwise check the route and the firewall from this machine to ${step.addresses.join(', ')}, and that the certificate is valid for that address`;
     case 'add-nodes':
       return `add ${step.count === 1 ? 'a node' : `${step.count} nodes`}, to which the replicas on ${nodes} then move: railkv serve --join`;
+    case 'end-maintenance':
+      return `run railkv maintenance off, because maintenance mode keeps the replicas on ${nodes} from moving`;
     case 'declare-lost':
       return `turn ${nodes} off permanently, and after 20 s run ${step.nodes.map((node) => `railkv node decommission ${shellWord(node)} --lost`).join('; ')}`;
     case 'recover':

@@ -1,10 +1,13 @@
 /** Tests groups whose disks run out of space. They refuse new data, finish what they have begun, and resume by themselves. */
 
 import { afterEach, describe, expect, it } from 'vitest';
+import { askStatus } from '../../src/health/status.js';
+import type { Step } from '../../src/health/step.js';
 import type { pb } from '../../src/proto/index.js';
 import { spaceThresholds } from '../../src/store/space-budget.js';
 import type { Cluster, ClusterOptions, SimNode } from '../sim/cluster.js';
 import { notAfter, publish, purchase, RUN } from '../sim/sample-commands.js';
+import { connect } from '../sim/split-world.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
 import { runOn } from './simulated-cli.js';
 
@@ -141,6 +144,12 @@ describe('nodes that join a full cluster', () => {
     return (out + err).replace(/\n {4,}/g, ' ');
   }
 
+  /** Returns the step that the status names for refused writes if no space can be freed. */
+  async function alternative(): Promise<Step | undefined> {
+    const { problems } = await cluster.finish(askStatus(await connect(cluster, 'operator'), {}));
+    return problems.find(({ kind }) => kind === 'writes-refused')?.step?.otherwise;
+  }
+
   it.each([
     { nodes: 1, ackQuorum: 1, added: ['n4'] },
     { nodes: 2, ackQuorum: 2, added: ['n4', 'n5'] },
@@ -164,10 +173,12 @@ describe('nodes that join a full cluster', () => {
     const [small] = [await cluster.join('n4'), await cluster.join('n5')];
     await leave(1.6 * fullBytes, [small]);
     expect(await output(`group why ${KEYS}`)).toMatch(/space +waits .*railkv maintenance off/);
+    expect(await alternative()).toMatchObject({ action: 'end-maintenance' });
     await runOn(cluster, 'maintenance off');
     await cluster.run(40_000);
     expect(await output(`group why ${KEYS}`)).toMatch(/space +blocked .*does not fit on the disk of n4/);
     expect(small.running.core.disk.full).toBe(false);
+    expect(await alternative()).toMatchObject({ action: 'add-nodes', count: 1 });
     await cluster.join('n6');
     await cluster.until(() => hasMoved(KEYS, 'n5', 'n6'), 'the keys have moved');
     await cluster.run(5_000);

@@ -12411,6 +12411,9 @@ export namespace railkv {
             /** NodePicture commandsPerSecond. */
             commandsPerSecond: number;
 
+            /** NodePicture oversizedGroups. */
+            oversizedGroups: number[];
+
             /**
              * Creates a new NodePicture instance using the specified properties.
              * @param [properties] Properties to set
@@ -12484,6 +12487,9 @@ export namespace railkv {
 
                 /** NodePicture commandsPerSecond */
                 commandsPerSecond?: (number|null);
+
+                /** NodePicture oversizedGroups */
+                oversizedGroups?: (number[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

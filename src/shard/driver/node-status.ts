@@ -49,6 +49,7 @@ export function placedNodeStatus(parts: NodeStatusParts, node: PlacedNode): pb.N
     copiesArriving: entry?.arriving ?? 0,
     copiesLeaving: entry?.leaving ?? 0,
     commandsPerSecond: rate,
+    oversizedGroups: heard?.report.oversizedGroups ?? [],
   };
 }
 
