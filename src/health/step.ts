@@ -104,7 +104,7 @@ function sentenceOf(step: Step): string {
     case 'put-back':
       return `put the newest ${isOne ? 'directory' : 'directories'} of ${nodes} back, and start ${isOne ? 'it' : 'them'}`;
     case 'recover-directories':
-      return `stop every node, keep all directories, and run railkv recover directories${step.nodes.length === 0 ? '' : ` --lost ${shellWord(step.nodes.join(','))}`}: docs/operations.md#a-reverted-disk`;
+      return `stop every node, keep all directories, and run railkv recover directories${step.nodes.length === 0 ? '' : ` --lost ${shellWord(step.nodes.join(','))}`}: docs/operations.md#recovering-from-disk-images`;
     case 'restore':
       return `no sound replica of group ${step.group} is left, so only a backup has its data: docs/backup.md#restoring`;
     case 'unblock':
