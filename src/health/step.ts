@@ -78,7 +78,7 @@ function sentenceOf(step: Step): string {
     case 'wait':
       return waitOf(step);
     case 'start':
-      return `start ${nodes}: ${step.command}; if ${isOne ? 'it' : 'one'} is running, read the end of its log`;
+      return `start ${nodes}: ${step.command}; if ${isOne ? 'it' : 'one'} is running, read the end of its log and check its network`;
     case 'reach-cluster':
       return 'start the cluster (railkv start); if it is running, check the route to it, or name its client addresses with --cluster host:port,...';
     case 'repair-disk':

@@ -77,9 +77,10 @@ export class Operator {
       case 'wait':
         return true;
       case 'start': {
-        const running = nodes.find(({ up }) => up);
-        if (running !== undefined) throw new ImpossibleStep(`${running.id} is running`);
-        return each((node) => site.start(node));
+        // No status can tell a stopped node from one that nothing reaches, so the step covers both.
+        const reached = nodes.find((node) => node.up && !site.isCutOff(node));
+        if (reached !== undefined) throw new ImpossibleStep(`${reached.id} is running`);
+        return each((node) => (node.up ? site.reconnect(node) : site.start(node)));
       }
       case 'reach-cluster':
         return each(

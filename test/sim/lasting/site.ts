@@ -61,6 +61,22 @@ export class Site {
     return this.repairNetwork([id, CLIENTS]);
   }
 
+  /** Whether nothing that the node sends arrives at the clients or at a peer that they reach. */
+  isCutOff({ id }: SimNode): boolean {
+    const { network } = this.cluster;
+    const seen = this.cluster.live().filter((peer) => !network.isCut(peer.id, CLIENTS));
+    return (
+      network.isCut(id, CLIENTS) &&
+      seen.every((peer) => network.isCut(id, peer.id) || network.isCut(peer.id, id))
+    );
+  }
+
+  /** Repairs all links of one node. */
+  reconnect(node: SimNode): boolean {
+    for (const { id } of this.cluster.nodes) this.repairNetwork([node.id, id]);
+    return this.repairRoute(node);
+  }
+
   /** Ends every fault that can end, without starting a process. */
   endFaults(): void {
     this.fixedSize.clear();
