@@ -68,7 +68,7 @@ describe('a suggested command', () => {
     const lines = () => Promise.reject(new RailkvError('UNREACHABLE', 'nobody answers'));
     const apis = { tickets: { lines }, cluster: { routes: () => Promise.resolve([]) } };
     const { stderr } = await runWith(['line', 'list', '--cluster', 'h1:1', '--as', 'me'], apis);
-    expect(stderr).toContain('start the cluster (railkv start), or');
+    expect(stderr).toContain('start the cluster (railkv start); if');
   });
 
   it('that has them already is left alone', async () => {
