@@ -31,6 +31,13 @@ describe('a principal', () => {
     expect(principalOfNames(undefined)).toBeUndefined();
   });
 
+  it('may have an apostrophe, which is written encoded and read in both forms', () => {
+    const driver: Principal = { ...BUYER, caller: "o'neil" };
+    expect(formatPrincipal(driver)).toBe('railkv://main/buyer/o%27neil');
+    for (const uri of [formatPrincipal(driver), `"railkv://main/buyer/o'neil"`])
+      expect(principalOfNames(`DNS:a.example, URI:${uri}`)).toEqual(driver);
+  });
+
   it('is not found inside another name, which node writes in quotes when it holds a comma', () => {
     expect(principalOfNames('DNS:"x, URI:railkv://main/operator/bob"')).toBeUndefined();
     expect(principalOfNames('DNS:"x, URI:railkv://main/operator/bob, y"')).toBeUndefined();

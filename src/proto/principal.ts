@@ -44,10 +44,12 @@ export const NAME_SHAPE = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
 
 const NODE = 'node';
 /**
- * Matches a name that Node has quoted because it contains a comma or a quote. Such names are removed before splitting, so that a
- * crafted host name cannot pass for a second name.
+ * Matches a name that Node has quoted because it contains a comma, a quote or an apostrophe. Such names are removed before splitting,
+ * so that a crafted host name cannot pass for a second name.
  */
 const QUOTED = /"(?:[^"\\]|\\.)*"/g;
+/** Matches a name that is quoted only for its apostrophes. Other tools, and railkv before 0.8, do not encode them. */
+const QUOTED_PLAIN = /^"([^"\\,]*)"$/;
 const URI = /^railkv:\/\/([^/]+)\/([a-z]+)\/([^/]+)$/;
 
 export function isRole(text: unknown): text is CallerRole {
@@ -78,7 +80,8 @@ export function prefixesProblem(role: CallerRole, prefixes: unknown): string | u
 export function formatPrincipal(principal: Principal): string {
   const { cluster } = principal;
   if (principal.kind === 'node') return `railkv://${cluster}/${NODE}/${principal.node}`;
-  return `railkv://${cluster}/${principal.role}/${encodeURIComponent(principal.caller)}`;
+  // The apostrophe is encoded too, because a process before 0.8 cannot read a URI that has one.
+  return `railkv://${cluster}/${principal.role}/${encodeURIComponent(principal.caller).replaceAll("'", '%27')}`;
 }
 
 /** Returns undefined if the URI is not a valid railkv identity. */
@@ -99,7 +102,7 @@ export function parsePrincipal(uri: string): Principal | undefined {
  */
 export function principalOfNames(names: string | undefined): Principal | undefined {
   const uris = (names ?? '')
-    .replace(QUOTED, '')
+    .replace(QUOTED, (quoted) => QUOTED_PLAIN.exec(quoted)?.[1] ?? '')
     .split(', ')
     .filter((name) => name.startsWith('URI:railkv:'))
     .map((name) => name.slice('URI:'.length));
