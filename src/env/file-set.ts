@@ -46,7 +46,8 @@ export class FileSet<T> {
   #readStamp(): string {
     return this.paths
       .map((path) => {
-        const { mtimeMs, size, ino } = statSync(path);
+        // Whether a missing file is a fault is for the reader to say.
+        const { mtimeMs, size, ino } = statSync(path, { throwIfNoEntry: false }) ?? {};
         return `${mtimeMs}:${size}:${ino}`;
       })
       .join(' ');

@@ -60,6 +60,7 @@ export interface Served {
   /** What a scan waits for after each chunk. */
   scanned: Promise<void>;
   tokenKeys: ReturnType<typeof tokenKeysOf>;
+  withdrawals: Map<string, number>;
   connections(): number;
 }
 
@@ -110,6 +111,7 @@ export async function serve(): Promise<Served> {
     nowMs: () => Date.now(),
     scanned: Promise.resolve(),
     tokenKeys: tokenKeysOf(main.read('token.pub')),
+    withdrawals: new Map(),
     connections: () => 0,
   };
   const services = {
@@ -154,6 +156,7 @@ export async function serve(): Promise<Served> {
   const identity = new SecureIdentity({
     cluster: 'main',
     tokenKeys: () => served.tokenKeys,
+    withdrawals: () => served.withdrawals,
     nowMs: clock.wallMs,
   });
   const server = new ClientServer({

@@ -12,6 +12,7 @@ it.each(['Bearer', 'bearer', 'BEARER'])('a token is taken as %s, as HTTP has it'
   const identity = new SecureIdentity({
     cluster: 'main',
     tokenKeys: () => [publicKey],
+    withdrawals: () => new Map(),
     nowMs: () => 1_000_000,
   });
   const metadata = new Metadata();

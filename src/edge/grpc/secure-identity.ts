@@ -2,13 +2,14 @@
  * Identifies callers in a cluster with TLS: by the bearer token if the call has one, and otherwise by the client certificate. A
  * name that the caller merely claims in the metadata is ignored.
  */
-import { createPublicKey, type KeyObject, verify } from 'node:crypto';
+import { createHash, createPublicKey, type KeyObject, verify } from 'node:crypto';
 import { RailkvError } from '../../proto/errors.js';
 import { type Caller, describePrincipal } from '../../proto/principal.js';
 import { TOKEN_METADATA } from '../../proto/services.js';
 import { timeInDoubt } from '../identity/peer-time.js';
 import type { TlsSource } from '../identity/tls-source.js';
 import { expired, readToken, type TokenClaims } from '../identity/token.js';
+import { isWithdrawn, refuseWithdrawn, type Withdrawals } from '../identity/withdrawals.js';
 import type { CallerIdentity, IncomingCall } from './call-context.js';
 import { isDateFault, type PresentedCertificate, type TlsPolicy } from './tls-terminator.js';
 
@@ -17,10 +18,37 @@ export interface SecureIdentityParts {
   readonly cluster: string;
   /** Returns the current public keys for verifying tokens. If there are none, every token is rejected. */
   readonly tokenKeys: () => readonly KeyObject[];
+  /** Returns the current list of withdrawn holders. */
+  readonly withdrawals: () => Withdrawals;
   /** The wall clock. */
   readonly nowMs: () => number;
   /** Returns the peers' time if it contradicts the wall clock. A credential must then be valid at both times. */
   readonly dissentingMs?: (() => number | undefined) | undefined;
+}
+
+export interface VerifiedToken extends TokenClaims {
+  /** Identifies the key that has signed the token. */
+  readonly keyId: string;
+}
+
+/** What a session keeps of the token with which it began. A session of release 0.7 has only the name. */
+export interface TokenTrace {
+  readonly caller: string;
+  readonly issuedMs?: number | undefined;
+  readonly keyId?: string | undefined;
+}
+
+const KEY_IDS = new WeakMap<KeyObject, string>();
+
+function idOf(key: KeyObject): string {
+  const id =
+    KEY_IDS.get(key) ??
+    createHash('sha256')
+      .update(key.export({ type: 'spki', format: 'der' }))
+      .digest('base64url')
+      .slice(0, 16);
+  KEY_IDS.set(key, id);
+  return id;
 }
 
 /** The scheme name is case-insensitive (RFC 9110, section 11.1). */
@@ -29,7 +57,7 @@ const SCHEME = /^Bearer +/i;
 const REMEMBERED_MAX = 10_000;
 
 export class SecureIdentity {
-  readonly #verified = new Map<string, TokenClaims>();
+  readonly #verified = new Map<string, VerifiedToken>();
   #verifiedBy: readonly KeyObject[] = [];
 
   constructor(private readonly parts: SecureIdentityParts) {}
@@ -53,7 +81,19 @@ export class SecureIdentity {
   }
 
   /** @throws RailkvError UNAUTHENTICATED, TOKEN_EXPIRED, or UNREACHABLE if the result depends on which clock is right */
-  claimsOf(token: string): TokenClaims {
+  claimsOf(token: string): VerifiedToken {
+    const claims = this.#verify(token);
+    refuseWithdrawn(this.parts.withdrawals(), claims.caller, claims.issuedMs, 'token');
+    return claims;
+  }
+
+  /** Whether the holder of a token that was once verified has been withdrawn, or its key has been removed. */
+  isRevoked({ caller, issuedMs = 0, keyId }: TokenTrace): boolean {
+    const hasKey = keyId === undefined || this.parts.tokenKeys().some((key) => idOf(key) === keyId);
+    return !hasKey || isWithdrawn(this.parts.withdrawals(), caller, issuedMs);
+  }
+
+  #verify(token: string): VerifiedToken {
     const keys = this.parts.tokenKeys();
     if (keys.length === 0)
       throw new RailkvError(
@@ -65,10 +105,15 @@ export class SecureIdentity {
       this.#verifiedBy = keys;
     }
     const nowMs = this.parts.nowMs();
-    const readAt = (timeMs: number): TokenClaims =>
-      readToken(token, this.parts.cluster, timeMs, (signed, signature) =>
-        keys.some((key) => verify(null, Buffer.from(signed), key, signature)),
-      );
+    const readAt = (timeMs: number): VerifiedToken => {
+      let keyId = '';
+      const claims = readToken(token, this.parts.cluster, timeMs, (signed, signature) => {
+        const signer = keys.find((key) => verify(null, Buffer.from(signed), key, signature));
+        if (signer !== undefined) keyId = idOf(signer);
+        return signer !== undefined;
+      });
+      return { ...claims, keyId };
+    };
     const peersMs = this.parts.dissentingMs?.();
     if (peersMs !== undefined) {
       if (succeeds(() => readAt(nowMs)) !== succeeds(() => readAt(peersMs))) throw timeInDoubt('token');
@@ -107,6 +152,7 @@ export class SecureIdentity {
         'UNAUTHENTICATED',
         `the certificate of ${principal.caller} has expired since this connection was opened: reconnect with a new certificate`,
       );
+    refuseWithdrawn(this.parts.withdrawals(), principal.caller, shown.startsMs, 'certificate');
     return { id: principal.caller, role: principal.role };
   }
 }

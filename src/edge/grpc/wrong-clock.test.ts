@@ -21,6 +21,7 @@ function listener() {
   const { dissentingMs } = peerTime;
   const identity = new SecureIdentity({
     cluster: 'main',
+    withdrawals: () => new Map(),
     tokenKeys: (
       (keys) => () =>
         keys

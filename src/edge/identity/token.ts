@@ -18,6 +18,8 @@ export interface TokenClaims {
   /** The prefixes to which the caller's plain keys are limited, if they are. */
   readonly prefixes?: readonly string[] | undefined;
   readonly cluster: string;
+  /** The time of issue in milliseconds since the epoch. It is 0 if the token does not state it, so that a withdrawal covers it. */
+  readonly issuedMs: number;
   /** The expiry time in milliseconds since the epoch. */
   readonly expiresMs: number;
 }
@@ -46,7 +48,7 @@ export function readToken(token: string, cluster: string, nowMs: number, check: 
   if (alg !== 'EdDSA') throw bad(`is signed with ${shown(alg)}, but only EdDSA is accepted`);
   if (!check(`${header}.${payload}`, Buffer.from(signature, 'base64url')))
     throw bad('was not signed by a key of this cluster');
-  const { sub, role, aud, exp, nbf, prefixes } = fields(payload);
+  const { sub, role, aud, exp, nbf, iat, prefixes } = fields(payload);
   if (typeof sub !== 'string' || !CALLER_SHAPE.test(sub)) throw bad('has no valid caller name in `sub`');
   if (!isRole(role)) throw bad('has no valid railkv role in `role`');
   const audience: readonly unknown[] = Array.isArray(aud) ? aud : [aud];
@@ -62,11 +64,16 @@ export function readToken(token: string, cluster: string, nowMs: number, check: 
     role,
     prefixes: prefixes as TokenClaims['prefixes'],
     cluster,
+    issuedMs: issuedMsOf(iat, exp),
     expiresMs: exp * 1_000,
   };
   if (claims.expiresMs <= nowMs) throw expired(claims);
   return claims;
 }
+
+/** An `iat` in milliseconds would lie after every withdrawal, so one that is not a plausible number of seconds counts as missing. */
+const issuedMsOf = (iat: unknown, exp: number): number =>
+  typeof iat === 'number' && iat <= exp && iat < 1e11 ? iat * 1_000 : 0;
 
 /** The error for an expired token. It is used for new calls, and for streams that outlive their token. */
 export function expired({ caller, expiresMs }: Pick<TokenClaims, 'caller' | 'expiresMs'>): RailkvError {

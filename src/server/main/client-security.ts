@@ -10,7 +10,7 @@ import type { CredentialFiles } from './credential-files.js';
  * @param peerTime Only a node has it, because a service does not compare clocks.
  */
 export function clientSecurity(
-  credentials: Pick<CredentialFiles, 'client' | 'tokenKeys'>,
+  credentials: Pick<CredentialFiles, 'client' | 'tokenKeys' | 'withdrawals'>,
   cluster: string,
   env: Pick<Env, 'clock' | 'log'>,
   peerTime?: PeerTime,
@@ -25,6 +25,7 @@ export function clientSecurity(
     identity: new SecureIdentity({
       cluster,
       tokenKeys: () => credentials.tokenKeys(),
+      withdrawals: () => credentials.withdrawals(),
       nowMs: env.clock.wallMs,
       dissentingMs: peerTime?.dissentingMs,
     }),

@@ -9,6 +9,7 @@ import { createSecureContext } from 'node:tls';
 import { certificatesOf } from '../../edge/grpc/authorities.js';
 import { tokenKeysOf } from '../../edge/grpc/secure-identity.js';
 import type { TlsMaterial, TlsSource } from '../../edge/identity/tls-source.js';
+import { summarise, type Withdrawals } from '../../edge/identity/withdrawals.js';
 import { describe } from '../../env/describe.js';
 import type { Env } from '../../env/env.js';
 import { FILES_POLL_MS, FileSet } from '../../env/file-set.js';
@@ -16,11 +17,13 @@ import { fail } from '../../env/invariant.js';
 import { PeriodicTask } from '../../env/periodic-task.js';
 import { DAY_MS } from '../../proto/dates.js';
 import { describePrincipal, type Principal, principalOfNames } from '../../proto/principal.js';
+import type { WithdrawalSummary } from '../../proto/withdrawal-summary.js';
 import { readKeyFile } from '../../text/text-file.js';
 import type { ConfiguredTls, StoreConfig } from '../config/store-config.js';
 import { uncoveredHost } from './certificate-hosts.js';
 import { warnOfReadableSecrets } from './readable-secrets.js';
 import { NodeStartError } from './start-error.js';
+import { readWithdrawals, withdrawalsBeside } from './withdrawal-file.js';
 
 /** A warning is logged once a day when a certificate expires in fewer than this many days. */
 const WARN_DAYS = 30;
@@ -86,6 +89,7 @@ export class CredentialFiles {
   readonly #peerFiles: FileSet<CheckedTls> | undefined;
   readonly #clientFiles: FileSet<CheckedTls>;
   readonly #tokenFile: FileSet<readonly KeyObject[]> | undefined;
+  readonly #withdrawalFile: FileSet<{ readonly list: Withdrawals; readonly summary: WithdrawalSummary }>;
   readonly #poller: PeriodicTask;
   readonly #warned = new Map<string, number>();
 
@@ -109,6 +113,11 @@ export class CredentialFiles {
       this.#peerFiles = peer && tls(peer, () => readTls(peer, peer.holder));
       this.#clientFiles = tls(client, (current) => readClientTls(client, address, current));
       this.#tokenFile = tokens === undefined ? undefined : new FileSet([tokens], () => readTokenKeys(tokens));
+      const withdrawn = withdrawalsBeside(client.ca);
+      this.#withdrawalFile = new FileSet([withdrawn], (current) => {
+        const list = readWithdrawals(withdrawn, current?.list);
+        return { list, summary: summarise(list) };
+      });
     } catch (error) {
       throw new NodeStartError(
         'CREDENTIALS',
@@ -136,6 +145,18 @@ export class CredentialFiles {
     this.#tokenFile?.listeners.push(listener);
   }
 
+  withdrawals(): Withdrawals {
+    return this.#withdrawalFile.value.list;
+  }
+
+  withdrawalSummary(): WithdrawalSummary {
+    return this.#withdrawalFile.value.summary;
+  }
+
+  onWithdrawals(listener: () => void): void {
+    this.#withdrawalFile.listeners.push(listener);
+  }
+
   expiries(): CertificateExpiry[] {
     const client = { use: 'client', notAfterMs: this.#clientFiles.value.notAfterMs } as const;
     if (this.#peerFiles === undefined) return [client];
@@ -154,7 +175,12 @@ export class CredentialFiles {
 
   /** Checks the files for changes now, without waiting for the next poll. */
   reload(): void {
-    const sets = { peer: this.#peerFiles, client: this.#clientFiles, tokens: this.#tokenFile };
+    const sets = {
+      peer: this.#peerFiles,
+      client: this.#clientFiles,
+      tokens: this.#tokenFile,
+      withdrawn: this.#withdrawalFile,
+    };
     for (const [use, files] of Object.entries(sets)) {
       const result = files?.reload();
       if (result === 'taken') this.env.log.info({ use }, 'credentials reloaded; new connections use them');

@@ -7,6 +7,7 @@ import type { MessagePort } from 'node:worker_threads';
 import type { ListenError } from '../../edge/grpc/listener.js';
 import type { AuditLine } from '../../edge/identity/audit.js';
 import type { TlsMaterial } from '../../edge/identity/tls-source.js';
+import type { Withdrawals } from '../../edge/identity/withdrawals.js';
 import type { Limits } from '../config/limits.js';
 import type { ScrapedFigures } from '../http/metrics.js';
 import type { Taken } from '../relay/backpressure.js';
@@ -17,7 +18,13 @@ export interface ListenerSetup {
   readonly clusterName: string;
   readonly limits: Limits;
   /** Undefined if the listener uses plaintext. */
-  readonly credentials: { readonly tls: TlsMaterial; readonly tokenKeys: readonly KeyObject[] } | undefined;
+  readonly credentials:
+    | {
+        readonly tls: TlsMaterial;
+        readonly tokenKeys: readonly KeyObject[];
+        readonly withdrawals: Withdrawals;
+      }
+    | undefined;
   readonly taken: Taken;
   /** Delivers the setups of scratch listeners. They cannot use the mailbox, because each transfers a port. */
   readonly scratch: MessagePort;
@@ -37,6 +44,7 @@ export interface ToListener {
   serving(isServing: boolean, isCutOff: boolean): void;
   tls(material: TlsMaterial): void;
   tokenKeys(keys: readonly KeyObject[]): void;
+  withdrawals(list: Withdrawals): void;
   report(): void;
   drain(): void;
   finish(): void;

@@ -50,8 +50,8 @@ const peerTime = new PeerTime(env.clock);
 function securityOf(first: NonNullable<ListenerSetup['credentials']>): ClientSecurity {
   const listeners: (() => void)[] = [];
   const client = { current: first.tls, onChange: (listener: () => void) => listeners.push(listener) };
-  let { tokenKeys } = first;
-  mailbox.read<Pick<ToListener, 'tls' | 'tokenKeys'>>({
+  let { tokenKeys, withdrawals } = first;
+  mailbox.read<Pick<ToListener, 'tls' | 'tokenKeys' | 'withdrawals'>>({
     tls(material) {
       client.current = material;
       for (const listener of listeners) listener();
@@ -59,8 +59,16 @@ function securityOf(first: NonNullable<ListenerSetup['credentials']>): ClientSec
     tokenKeys(keys) {
       tokenKeys = keys;
     },
+    withdrawals(list) {
+      withdrawals = list;
+    },
   });
-  return clientSecurity({ client, tokenKeys: () => tokenKeys }, clusterName, env, peerTime);
+  return clientSecurity(
+    { client, tokenKeys: () => tokenKeys, withdrawals: () => withdrawals },
+    clusterName,
+    env,
+    peerTime,
+  );
 }
 
 const calls = new CallMetrics();
@@ -110,7 +118,7 @@ async function listen(address: string): Promise<void> {
   }
 }
 
-mailbox.read<Omit<ToListener, 'tls' | 'tokenKeys'>>({
+mailbox.read<Omit<ToListener, 'tls' | 'tokenKeys' | 'withdrawals'>>({
   listen: (address) => void listen(address),
   serving: (isServing, isCutOff) => server.setServing(isServing, isCutOff),
   peerTime: (wallMs) => peerTime.report(wallMs),

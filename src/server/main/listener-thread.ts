@@ -64,7 +64,11 @@ export class ListenerThread {
     this.host = (hosted) => port1.postMessage(hosted, [hosted.port]);
     const setup: ListenerSetup = {
       ...given,
-      credentials: credentials && { tls: credentials.client.current, tokenKeys: credentials.tokenKeys() },
+      credentials: credentials && {
+        tls: credentials.client.current,
+        tokenKeys: credentials.tokenKeys(),
+        withdrawals: credentials.withdrawals(),
+      },
       taken: nothingTaken(),
       scratch,
     };
@@ -92,6 +96,7 @@ export class ListenerThread {
     serveRelayedCalls(this.#mailbox, methods, env.log, scheduler);
     credentials?.client.onChange(() => this.#write('tls', credentials.client.current));
     credentials?.onTokenKeys(() => this.#write('tokenKeys', credentials.tokenKeys()));
+    credentials?.onWithdrawals(() => this.#write('withdrawals', credentials.withdrawals()));
   }
 
   /**

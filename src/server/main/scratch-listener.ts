@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { Admission } from '../../edge/admission/admission.js';
 import type { TlsMaterial } from '../../edge/identity/tls-source.js';
+import { NO_WITHDRAWALS } from '../../edge/identity/withdrawals.js';
 import { describe } from '../../env/describe.js';
 import { silentLogger } from '../../env/env.js';
 import { ClientServer } from '../grpc/client-server.js';
@@ -64,7 +65,11 @@ async function serve(setup: ScratchListenerSetup, mailbox: Mailbox): Promise<voi
   const { clusterId, clusterName, limits, tls, port } = setup;
   const env = { clock: realClock, random: cryptoRandom(), log: silentLogger };
   const calls = new CallMetrics();
-  const credentials = { client: { current: tls, onChange() {} }, tokenKeys: () => [] };
+  const credentials = {
+    client: { current: tls, onChange() {} },
+    tokenKeys: () => [],
+    withdrawals: () => NO_WITHDRAWALS,
+  };
   const server = new ClientServer({
     env,
     clusterId,

@@ -8,6 +8,7 @@ import { addCertBarcode } from './barcode.js';
 import { addCertClient, addCertNode } from './certificates.js';
 import { addCertShow } from './show.js';
 import { addCertToken } from './token.js';
+import { addCertWithdraw } from './withdraw.js';
 
 export function addCert(parent: Command, cli: Cli): void {
   const cert = parent
@@ -19,6 +20,7 @@ export function addCert(parent: Command, cli: Cli): void {
   addCertNode(cert, cli);
   addCertClient(cert, cli);
   addCertToken(cert, cli);
+  addCertWithdraw(cert, cli);
   addCertBarcode(cert, cli);
   addCertBackup(cert, cli);
   addCertShow(cert, cli);

@@ -18,6 +18,7 @@ import { type CallerRole, formatPrincipal, NAME_SHAPE } from '../../../proto/pri
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { type NewFile, readPem } from './secret-files.js';
+import { withdrawalsIn } from './withdraw.js';
 import { issue, type Usage } from './x509.js';
 
 export const DEFAULT_DIRECTORY = '.railkv/certs';
@@ -98,6 +99,7 @@ export function makeCaller(
   return issueSigned(authority, join(directory, encodeURIComponent(caller)), validity, {
     commonName: caller,
     unit: role,
+    earliestMs: withdrawalsIn(directory).get(caller),
     uri: formatPrincipal({ kind: 'caller', cluster: authority.cluster, role, caller }),
     ...(hosts.length === 0 ? { usages: ['client'] } : { usages: ['client', 'server'], hosts }),
   });
@@ -126,7 +128,7 @@ export function makeToken(
     role,
     prefixes,
     aud: cluster,
-    iat: seconds(nowMs),
+    iat: Math.max(seconds(nowMs), Math.ceil((withdrawalsIn(directory).get(caller) ?? 0) / 1_000)),
     exp: seconds(nowMs + lengthMs),
   };
   const part = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url');
@@ -170,6 +172,8 @@ function openAuthority(directory: string, name: AuthorityName): Authority {
 interface CertificateFields {
   readonly commonName: string;
   readonly unit?: string;
+  /** The certificate is not backdated beyond this time, because its holder's earlier ones are withdrawn. */
+  readonly earliestMs?: number | undefined;
   readonly uri: string;
   readonly usages: readonly Usage[];
   readonly hosts?: readonly string[];
@@ -188,7 +192,7 @@ function issueSigned(
     {
       subject: { commonName, organization: authority.cluster, ...(unit === undefined ? {} : { unit }) },
       publicKey: keys.publicKey,
-      notBeforeMs,
+      notBeforeMs: Math.max(notBeforeMs, Math.ceil((fields.earliestMs ?? 0) / 1_000) * 1_000),
       notAfterMs: Math.min(notAfterMs, Date.parse(authority.certificate.validTo)),
       usages,
       uris: [uri],

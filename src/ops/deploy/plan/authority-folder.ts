@@ -5,6 +5,7 @@
 import { X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { isWithdrawn, WITHDRAWALS_FILE } from '../../../edge/identity/withdrawals.js';
 import { DAY_MS } from '../../../proto/dates.js';
 import type { CallerRole } from '../../../proto/principal.js';
 import { coversHost, hostsOf } from '../../../server/main/certificate-hosts.js';
@@ -12,6 +13,7 @@ import { CommandFailed } from '../../../text/command-failed.js';
 import { BARCODE_PUBLIC_FILE, publicPemOf } from '../../local-cluster/barcode-key.js';
 import { makeAuthorities, makeCaller, makeNode, makeToken, type Validity } from '../pki/authority.js';
 import { type NewFile, writeNewFiles } from '../pki/secret-files.js';
+import { certificateOf, withdrawalsIn } from '../pki/withdraw.js';
 import { generateSecret, SECRETS } from './generated-secrets.js';
 
 const AUTHORITY_DAYS = 3_650;
@@ -112,10 +114,22 @@ export class AuthorityFolder {
   /** Issues a caller's certificate if it is due. @returns the names of its key and its certificate */
   caller(name: string, role: CallerRole, hosts: readonly string[] = []): string[] {
     const { directory, validity } = this.options;
-    const why = () => this.#whyRenew(name, 'client-ca', hosts);
+    const why = () =>
+      this.#isWithdrawn(name) ? 'it was withdrawn' : this.#whyRenew(name, 'client-ca', hosts);
     return this.#certify(name, pairOf(name), why, () =>
       makeCaller(directory, name, role, validity, this.#hostsFor(name, hosts)),
     );
+  }
+
+  /** Returns the name of the list of withdrawn holders, if there is one. @throws UsageError if it is invalid */
+  withdrawals(): string[] {
+    withdrawalsIn(this.options.directory);
+    return this.#has(WITHDRAWALS_FILE) ? [WITHDRAWALS_FILE] : [];
+  }
+
+  #isWithdrawn(name: string): boolean {
+    const { directory } = this.options;
+    return isWithdrawn(withdrawalsIn(directory), name, certificateOf(directory, name)?.startsMs ?? 0);
   }
 
   /** Signs a token. Ed25519 is deterministic, so the same arguments give the same token. */

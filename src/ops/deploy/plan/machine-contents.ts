@@ -97,6 +97,7 @@ export class MachineContents {
       'peer-ca.crt',
       'client-ca.crt',
       'token.pub',
+      ...this.sources.authority.withdrawals(),
       ...this.sources.authority.node(id, hostOf(client)),
     ]);
     this.directories.add(PLACES.data);
@@ -241,7 +242,7 @@ export class MachineContents {
       if (file.variable === undefined) clusterFile.setIn(file.key, this.#copy(file));
       else this.variables.add(file.variable);
     }
-    this.#addCredentials(['token.pub']);
+    this.#addCredentials(['token.pub', ...this.sources.authority.withdrawals()]);
   }
 
   /** Copies a file or a folder that the cluster file names. @returns its path relative to the machine's cluster file */

@@ -299,6 +299,7 @@ function operatorFiles({ deployment, record, authority, output }: FolderSources)
   const names = [
     'client-ca.crt',
     ...authority.caller('operator', 'operator'),
+    ...authority.withdrawals(),
     ...(hasBarcodes ? [BARCODE_PUBLIC_FILE] : []),
   ];
   const path = (name: string): string => shellWord(join(output, 'operator/certs', name));

@@ -1,7 +1,7 @@
 /** Connects the gateway to its process: the cluster file, the credentials, the ready line and the stop signals. */
 
 import { BarcodeVerifier, connect, RailkvError } from '../../../client/index.js';
-import { SecureIdentity } from '../../../edge/grpc/secure-identity.js';
+import { SecureIdentity, type TokenTrace } from '../../../edge/grpc/secure-identity.js';
 import { listenForStop } from '../../../env/stop-signals.js';
 import { readCertificate } from '../../../railway/services/http/webhook-listener.js';
 import { waitForCluster } from '../../../railway/services/main/connect-cluster.js';
@@ -61,6 +61,7 @@ export async function serveWeb(values: WebValues, { terminal }: Launcher, caller
     new SecureIdentity({
       cluster: file.config.cluster.name,
       tokenKeys: () => files.tokenKeys(),
+      withdrawals: () => files.withdrawals(),
       nowMs: env.clock.wallMs,
     });
   const certificate = certificateReader(settings);
@@ -90,8 +91,18 @@ export async function serveWeb(values: WebValues, { terminal }: Launcher, caller
   for (const each of credentials) each.start();
   try {
     const verifyToken = tokens && ((token: string) => tokens.claimsOf(token));
+    const isRevoked = (trace: TokenTrace): boolean => tokens?.isRevoked(trace) === true;
     const started = runGateway(
-      { ...settings, ...sites, staff, connectForKeys, certificate, verifyToken, defaultBuyer: caller },
+      {
+        ...settings,
+        ...sites,
+        staff,
+        connectForKeys,
+        certificate,
+        verifyToken,
+        isRevoked,
+        defaultBuyer: caller,
+      },
       env,
     );
     const gateway = await exitOnSignalDuring(started, signals);

@@ -5,10 +5,10 @@
 import { type Context, Hono } from 'hono';
 import { RailkvError } from '../../../proto/errors.js';
 import { ADMIN } from '../../../proto/services.js';
-import type { Buyer, Gateway } from '../gateway.js';
+import type { Gateway } from '../gateway.js';
 import type { RoutedApp } from '../http/routes.js';
 import { type SessionKeys, SignedCookie } from './signed-cookie.js';
-import { bearerToken, claimsOf, TokenSignIn, type VerifyToken } from './token-sign-in.js';
+import { bearerToken, claimsOf, type TokenChecks, type TokenSession, TokenSignIn } from './token-sign-in.js';
 
 /** The roles that may read the status of a node. `reader` comes first, because the sign-in form suggests the first role. */
 const ROLES = [...new Set(['reader' as const, ...ADMIN.nodeStatus.roles])];
@@ -23,11 +23,11 @@ export interface GuardedConsole {
 export function guardConsole(
   pages: RoutedApp,
   gateway: Gateway,
-  verify: VerifyToken,
+  checks: TokenChecks,
   keys: SessionKeys,
 ): GuardedConsole {
-  const session = new SignedCookie<Buyer>('railkv-console', keys, gateway);
-  const signIn = new TokenSignIn(gateway, session, verify, ROLES);
+  const session = new SignedCookie<TokenSession>('railkv-console', keys, gateway);
+  const signIn = new TokenSignIn(gateway, session, checks, ROLES);
   const refuse = (context: Context, fault?: string) => {
     const { pathname, search } = new URL(context.req.url);
     return signIn.form(context, 401, context.req.method === 'GET' ? `${pathname}${search}` : '/', fault);
@@ -35,8 +35,8 @@ export function guardConsole(
   const guard = new Hono().all('*', async (context) => {
     const token = bearerToken(context);
     try {
-      if (token !== undefined) claimsOf(token, verify, ROLES);
-      else if ((await session.get(context)) === undefined) return await refuse(context);
+      if (token !== undefined) claimsOf(token, checks.verifyToken, ROLES);
+      else if ((await signIn.visitorOf(context)) === undefined) return await refuse(context);
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
       return await refuse(context, error.message);

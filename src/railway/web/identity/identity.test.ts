@@ -2,7 +2,7 @@
 import { generateKeyPairSync, sign } from 'node:crypto';
 import { Hono } from 'hono';
 import { describe, expect, it } from 'vitest';
-import { SecureIdentity } from '../../../edge/grpc/secure-identity.js';
+import { SecureIdentity, type TokenTrace } from '../../../edge/grpc/secure-identity.js';
 import { routedApp } from '../http/routes.js';
 import { guardConsole } from './console-guard.js';
 import { safeReturnPath } from './return-path.js';
@@ -11,8 +11,14 @@ import { Browser, KEY, NOW_MS, testGateway, testShop } from './testing/test-shop
 
 const keys = generateKeyPairSync('ed25519');
 const publicKeys = [keys.publicKey];
-const tokens = new SecureIdentity({ cluster: 'main', tokenKeys: () => publicKeys, nowMs: () => NOW_MS });
+const tokens = new SecureIdentity({
+  cluster: 'main',
+  tokenKeys: () => publicKeys,
+  withdrawals: () => new Map(),
+  nowMs: () => NOW_MS,
+});
 const verifyToken = (token: string) => tokens.claimsOf(token);
+const isRevoked = (trace: TokenTrace) => tokens.isRevoked(trace);
 
 function tokenOf(sub: string, role: string, lifeMs = 86_400_000): string {
   const part = (claims: object): string => Buffer.from(JSON.stringify(claims)).toString('base64url');
@@ -133,7 +139,7 @@ describe('a visitor who signs in with a token', () => {
 
 describe('the console of a secure cluster', () => {
   const inner = routedApp([['ALL', '*', 'read', (context) => context.text('secret')]]);
-  const { auth, pages } = guardConsole(inner, testGateway().gateway, verifyToken, [KEY]);
+  const { auth, pages } = guardConsole(inner, testGateway().gateway, { verifyToken, isRevoked }, [KEY]);
   const app = new Hono()
     .all('/auth/*', ({ req }) => auth.fetch(req.raw))
     .mount('/', (request) => pages.fetch(request));

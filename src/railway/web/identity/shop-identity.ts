@@ -14,11 +14,12 @@ import { BUYER_HEADER, localIdentity } from './local-identity.js';
 import { OidcSignIn } from './oidc-sign-in.js';
 import { signInUrlOf } from './return-path.js';
 import { type SessionKeys, SignedCookie } from './signed-cookie.js';
-import { bearerToken, claimsOf, TokenSignIn, type VerifyToken } from './token-sign-in.js';
+import { bearerToken, claimsOf, type TokenChecks, TokenSignIn, type VerifyToken } from './token-sign-in.js';
 
 export interface IdentitySettings {
   /** Absent on an insecure cluster. */
   readonly verifyToken: VerifyToken | undefined;
+  readonly isRevoked: TokenChecks['isRevoked'];
   /** The buyer of requests that name none, on an insecure cluster. */
   readonly defaultBuyer: string;
   readonly oidc: OidcSettings | undefined;
@@ -33,13 +34,13 @@ export interface ShopIdentity {
 }
 
 export function shopIdentity(gateway: Gateway, settings: IdentitySettings): ShopIdentity {
-  const { verifyToken, oidc, sessionKeys } = settings;
+  const { verifyToken, isRevoked, oidc, sessionKeys } = settings;
   const limits = new ChangeLimits(settings.limits, gateway.clock);
   const local = localIdentity(settings.defaultBuyer, limits);
   const session = new SignedCookie<Buyer>('railkv-session', sessionKeys, gateway);
   const signIn = oidc
     ? new OidcSignIn(gateway, session, sessionKeys, oidc)
-    : verifyToken && new TokenSignIn(gateway, session, verifyToken, ['buyer']);
+    : verifyToken && new TokenSignIn(gateway, session, { verifyToken, isRevoked }, ['buyer']);
   if (signIn === undefined) return { identity: local };
   return {
     auth: signIn.app(),
@@ -56,7 +57,9 @@ export function shopIdentity(gateway: Gateway, settings: IdentitySettings): Shop
         return buyer;
       },
       async buyerOfSession(context, countedAs) {
-        const buyer = await session.get(context);
+        const buyer = await (signIn instanceof TokenSignIn
+          ? signIn.visitorOf(context)
+          : session.get(context));
         return buyer && limits.admit(countedAs ?? context.req.method, buyer);
       },
       signInUrl: (returnTo) => signInUrlOf(gateway, returnTo),

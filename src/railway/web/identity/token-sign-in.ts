@@ -5,6 +5,7 @@
  */
 import type { Context } from 'hono';
 import { html } from 'hono/html';
+import type { TokenTrace } from '../../../edge/grpc/secure-identity.js';
 import type { TokenClaims } from '../../../edge/identity/token.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { CallerRole } from '../../../proto/principal.js';
@@ -15,10 +16,23 @@ import { signInPage } from './sign-in-page.js';
 import { clearVisitorCookies, SESSION_MS, type SignedCookie } from './signed-cookie.js';
 
 /** Returns the claims of a valid token. @throws RailkvError UNAUTHENTICATED or TOKEN_EXPIRED */
-export type VerifyToken = (token: string) => TokenClaims;
+export type VerifyToken = (token: string) => TokenClaims & TokenTrace;
+
+export interface TokenChecks {
+  readonly verifyToken: VerifyToken;
+  /** Whether a token that was once valid has been revoked since. */
+  readonly isRevoked: (trace: TokenTrace) => boolean;
+}
+
+/** The session keeps a trace of its token, so that it ends when the token is revoked. */
+export type TokenSession = Buyer & Omit<TokenTrace, 'caller'>;
 
 /** @throws RailkvError UNAUTHENTICATED, TOKEN_EXPIRED, or PERMISSION_DENIED if the token has none of the roles. */
-export function claimsOf(token: string, verify: VerifyToken, roles: readonly CallerRole[]): TokenClaims {
+export function claimsOf(
+  token: string,
+  verify: VerifyToken,
+  roles: readonly CallerRole[],
+): ReturnType<VerifyToken> {
   const claims = verify(token);
   if (roles.includes(claims.role)) return claims;
   throw new RailkvError(
@@ -36,10 +50,18 @@ export class TokenSignIn {
   /** @param roles The roles that may sign in. The form suggests the first. */
   constructor(
     private readonly gateway: Gateway,
-    private readonly session: SignedCookie<Buyer>,
-    private readonly verify: VerifyToken,
+    private readonly session: SignedCookie<TokenSession>,
+    private readonly checks: TokenChecks,
     private readonly roles: readonly CallerRole[],
   ) {}
+
+  /** Returns the visitor who has signed in, unless the token has been revoked since. */
+  async visitorOf(context: Context): Promise<Buyer | undefined> {
+    const session = await this.session.get(context);
+    if (session === undefined || this.checks.isRevoked({ ...session, caller: session.name }))
+      return undefined;
+    return { name: session.name };
+  }
 
   /** Returns the routes under /auth. */
   app(): RoutedApp {
@@ -75,8 +97,17 @@ ${fault && html`<p role="alert">The sign-in failed, because ${fault}.</p>`}
     const form = new URLSearchParams(await context.req.text());
     const returnTo = safeReturnPath(form.get('returnTo'), this.gateway);
     try {
-      const { caller, role, expiresMs } = claimsOf(form.get('token')?.trim() ?? '', this.verify, this.roles);
-      await this.session.set(context, { name: caller }, Math.min(SESSION_MS, expiresMs - clock.wallMs()));
+      const token = form.get('token')?.trim() ?? '';
+      const { caller, role, expiresMs, issuedMs, keyId } = claimsOf(
+        token,
+        this.checks.verifyToken,
+        this.roles,
+      );
+      await this.session.set(
+        context,
+        { name: caller, issuedMs, keyId },
+        Math.min(SESSION_MS, expiresMs - clock.wallMs()),
+      );
       log.info({ caller, role }, 'signed in with a token');
       return context.redirect(`${basePath}${returnTo}`, 303);
     } catch (error) {

@@ -253,7 +253,7 @@ class GatewayRun {
   }
 
   #console(gateway: Gateway): Mount[] {
-    const { verifyToken, sessionKeys, shop, gateways } = this.options;
+    const { verifyToken, isRevoked, sessionKeys, shop, gateways } = this.options;
     const own = shop && [{ name: 'this process', read: () => this.#metrics.registry.metrics() }];
     this.#poller = new ClusterPoller(gateway);
     this.#poller.start();
@@ -265,7 +265,7 @@ class GatewayRun {
       gateways?.map(metricsAt) ?? own,
     );
     if (verifyToken === undefined) return [{ name: 'console', prefix: '', app }];
-    const { auth, pages } = guardConsole(app, gateway, verifyToken, sessionKeys);
+    const { auth, pages } = guardConsole(app, gateway, { verifyToken, isRevoked }, sessionKeys);
     return [
       { name: 'auth', prefix: '/auth', app: auth },
       { name: 'console', prefix: '', app: pages },

@@ -30,7 +30,7 @@ beforeEach(async () => {
     defaultBuyer: '',
     verifyToken(caller) {
       if (isExpired) throw new RailkvError('TOKEN_EXPIRED', 'the token has expired');
-      return { caller, role: 'operator', cluster: 'test', expiresMs: Number.POSITIVE_INFINITY };
+      return { caller, role: 'operator', issuedMs: 0, cluster: 'test', expiresMs: Number.POSITIVE_INFINITY };
     },
   });
   const clients = new TokenClients(async () => gateway.railkv, gateway.clock);

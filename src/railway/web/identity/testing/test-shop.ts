@@ -40,6 +40,7 @@ export function testShop(settings: Partial<IdentitySettings> = {}) {
   const { gateway, ...state } = testGateway();
   const { identity, auth = new Hono() } = shopIdentity(gateway, {
     verifyToken: undefined,
+    isRevoked: () => false,
     defaultBuyer: 'local',
     oidc: undefined,
     sessionKeys: [KEY],

@@ -1,0 +1,72 @@
+/** Reads and extends the list of withdrawn holders in the folder of a cluster's CAs. */
+import { X509Certificate } from 'node:crypto';
+import { join } from 'node:path';
+import {
+  formatWithdrawals,
+  WITHDRAWALS_FILE,
+  WITHDRAWALS_MAX,
+  type Withdrawals,
+} from '../../../edge/identity/withdrawals.js';
+import { describe } from '../../../env/describe.js';
+import { type CallerRole, principalOfNames } from '../../../proto/principal.js';
+import { readIfThere, writeDurably } from '../../../server/main/durable-file.js';
+import { readWithdrawals } from '../../../server/main/withdrawal-file.js';
+import { UsageError } from '../../../text/usage-error.js';
+import { readPem } from './secret-files.js';
+
+/** @throws UsageError if the file is invalid */
+export function withdrawalsIn(directory: string): Withdrawals {
+  try {
+    return readWithdrawals(join(directory, WITHDRAWALS_FILE));
+  } catch (error) {
+    throw new UsageError(describe(error), 'correct that file, but keep its names; nothing was written');
+  }
+}
+
+/**
+ * Withdraws a holder from the next whole second, because certificates and tokens state their times in seconds.
+ * @throws UsageError if the directory has no client CA, or an invalid or full list
+ */
+export function withdraw(directory: string, caller: string, nowMs: number): { path: string; fromMs: number } {
+  readPem(
+    join(directory, 'client-ca.crt'),
+    'the CA certificate',
+    "pass the directory of the cluster's CAs with --dir",
+  );
+  const list = new Map(withdrawalsIn(directory));
+  // A certificate that was issued on a machine with a fast clock may begin in the future.
+  const latestMs = Math.max(nowMs, certificateOf(directory, caller)?.startsMs ?? 0);
+  const fromMs = Math.max(Math.floor(latestMs / 1_000) * 1_000 + 1_000, list.get(caller) ?? 0);
+  const path = join(directory, WITHDRAWALS_FILE);
+  if (list.set(caller, fromMs).size > WITHDRAWALS_MAX)
+    throw new UsageError(
+      `${path} already lists ${WITHDRAWALS_MAX} names`,
+      'remove those whose old credentials have expired',
+    );
+  writeDurably(path, formatWithdrawals(list));
+  return { path, fromMs };
+}
+
+/** Describes the caller's certificate in the directory, if there is a valid one. */
+export function certificateOf(
+  directory: string,
+  caller: string,
+): { role: CallerRole; startsMs: number } | undefined {
+  const text = readIfThere(join(directory, `${encodeURIComponent(caller)}.crt`));
+  try {
+    const { subjectAltName, validFrom } = new X509Certificate(text ?? '');
+    const principal = principalOfNames(subjectAltName);
+    return principal?.kind === 'caller'
+      ? { role: principal.role, startsMs: Date.parse(validFrom) }
+      : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The names that `railkv deploy` gives to the certificates of its processes, jobs and operator. */
+const DEPLOYED_NAME = /^(operator$|(services|shop|console)\d*-|timetable-|jobs-)/;
+
+/** Whether one of the cluster's own processes uses the caller's certificate. */
+export const isOwnIdentity = (caller: string, role: CallerRole | undefined, isDeployed: boolean): boolean =>
+  role === 'service' || role === 'shop' || (role !== undefined && isDeployed && DEPLOYED_NAME.test(caller));
