@@ -8,6 +8,7 @@ import type { RailkvError } from '../../src/proto/errors.js';
 import { pb } from '../../src/proto/index.js';
 import { ADMIN, PLACEMENT, TICKETS } from '../../src/proto/services.js';
 import { until } from '../until.js';
+import { PKIS } from './company-pki.js';
 import {
   attempt,
   ca,
@@ -25,15 +26,15 @@ import {
   useListeners,
 } from './listener.js';
 
-useListeners();
-
 const tlsOf = (name: string): TlsOptions => ({
   ca: ca(),
   certificate: main.read(`${name}.crt`),
   key: main.read(`${name}.key`),
 });
 
-describe('a caller is', () => {
+describe.each(PKIS)('with %s, a caller is', (_, Authority) => {
+  useListeners(Authority);
+
   it('identified by its certificate, whatever its header claims', async () => {
     const served = await serve();
     await getOrder(certificate('alice'), served);
@@ -78,6 +79,8 @@ describe('a caller is', () => {
 });
 
 describe('the audit log', () => {
+  useListeners();
+
   it('records caller, action and result, including refusals, and records no sales', async () => {
     const served = await serve();
     const command = pb.Command.encode({ requestId: 'r-1', setSale: { run: RUN, open: false } }).finish();
@@ -128,7 +131,9 @@ describe('the audit log', () => {
   });
 });
 
-describe('authentication fails', () => {
+describe.each(PKIS)('with %s, authentication fails', (_name, Authority) => {
+  useListeners(Authority);
+
   it.each([
     [
       'without certificate and token',
@@ -194,6 +199,8 @@ describe('authentication fails', () => {
 });
 
 describe('a token that cannot be obtained', () => {
+  useListeners();
+
   const sealed = (): string => {
     throw new Error('the vault is sealed');
   };

@@ -4,7 +4,7 @@
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect as connectPlain, createServer } from 'node:net';
-import { afterAll, afterEach } from 'vitest';
+import { afterAll, afterEach, beforeAll } from 'vitest';
 import type { CallMetadata, ClientTransport } from '../../src/client/client-transport.js';
 import { GrpcTransport } from '../../src/client/grpc/grpc-transport.js';
 import type { SecurityOptions } from '../../src/client/options.js';
@@ -30,14 +30,16 @@ export const RUN = { line: 'jinghu', train: 'G1', date: '2026-12-01' };
 export const METADATA: CallMetadata = { caller: 'somebody-else' };
 export const CLEANUP: (() => Promise<unknown> | undefined)[] = [];
 
-/** Call this at the top of a test file. It creates separate CAs for that file. */
-export function useListeners(): void {
-  main = new TestAuthority('main')
-    .node('n1')
-    .caller('alice', 'buyer')
-    .caller('old', 'buyer', -1)
-    .caller('olga', 'operator');
-  other = new TestAuthority('other').caller('alice', 'operator').node('n1');
+/** Call this at the top of a test file or of a suite. It creates separate CAs for those tests. */
+export function useListeners(Authority = TestAuthority): void {
+  beforeAll(() => {
+    main = new Authority('main')
+      .node('n1')
+      .caller('alice', 'buyer')
+      .caller('old', 'buyer', -1)
+      .caller('olga', 'operator');
+    other = new Authority('other').caller('alice', 'operator').node('n1');
+  });
   afterEach(async () => {
     for (const clean of CLEANUP.splice(0).reverse()) await clean();
   });

@@ -12,6 +12,7 @@ import { ADMIN, KEYS, PLACEMENT, TICKETS } from '../../src/proto/services.js';
 import { DEFAULT_LIMITS } from '../../src/server/config/limits.js';
 import { until } from '../until.js';
 import { TestAuthority } from './certificates.js';
+import { PKIS } from './company-pki.js';
 import {
   attempt,
   ca,
@@ -31,9 +32,9 @@ import {
   useListeners,
 } from './listener.js';
 
-useListeners();
+describe.each(PKIS)('a listener with TLS and %s', (_, Authority) => {
+  useListeners(Authority);
 
-describe('a listener with TLS', () => {
   it('uses reloaded certificates for new connections, and a token key that was added', async () => {
     const served = await serve();
     const before = transport(certificate('alice'));

@@ -1,6 +1,6 @@
 /** Tests authentication at a node's peer listener, over real sockets. */
 import { Client, credentials, type ServiceError } from '@grpc/grpc-js';
-import { afterAll, afterEach, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { testEnv } from '../../src/edge/grpc/testing.js';
 import type { Env } from '../../src/env/env.js';
 import type { pb } from '../../src/proto/index.js';
@@ -10,15 +10,24 @@ import { GrpcPeerTransport } from '../../src/server/transport/grpc-peer-transpor
 import { helloMetadata } from '../../src/server/transport/handshake.js';
 import { peerError } from '../../src/server/transport/peer-channel.js';
 import { until } from '../until.js';
-import { ChangingTls, TestAuthority } from './certificates.js';
+import { ChangingTls, type TestAuthority } from './certificates.js';
+import { PKIS } from './company-pki.js';
 
 const LIMITS = { peerMessage: 2 ** 20, peerQueue: 2 ** 20 };
-const main = new TestAuthority('main').node('n1').node('n2').node('n3').caller('mallory', 'operator');
-const other = new TestAuthority('main').node('n2');
-const elsewhere = new TestAuthority('elsewhere').node('n2');
-afterAll(() => {
-  for (const authority of [main, other, elsewhere]) authority.remove();
-});
+let main: TestAuthority;
+let other: TestAuthority;
+let elsewhere: TestAuthority;
+
+function useAuthorities(Authority: typeof TestAuthority): void {
+  beforeAll(() => {
+    main = new Authority('main').node('n1').node('n2').node('n3').caller('mallory', 'operator');
+    other = new Authority('main').node('n2');
+    elsewhere = new Authority('elsewhere').node('n2');
+  });
+  afterAll(() => {
+    for (const authority of [main, other, elsewhere]) authority.remove();
+  });
+}
 
 interface Line {
   readonly fields: object;
@@ -98,7 +107,9 @@ async function start(...parts: ConstructorParameters<typeof PeerNode>): Promise<
   return node;
 }
 
-describe('nodes with certificates of one CA', () => {
+describe.each(PKIS)('nodes with certificates of %s', (_name, Authority) => {
+  useAuthorities(Authority);
+
   it('send frames to each other and pull from each other', async () => {
     const [a, b] = [await start('n1', main), await start('n2', main)];
     a.dial(b);
@@ -135,7 +146,7 @@ describe('nodes with certificates of one CA', () => {
     const [a, b] = [await start('n1', main), await start('n2', main)];
     a.dial(b);
     await until(() => a.connected);
-    const renewed = new TestAuthority('main').node('n1').node('n2');
+    const renewed = new Authority('main').node('n1').node('n2');
     const both = `${main.read('peer-ca.crt')}${renewed.read('peer-ca.crt')}`;
     for (const node of [a, b]) node.tls.replace({ ...renewed.tls('peer-ca', `${node.id}.peer`), ca: both });
     a.transport.send('n2', { heartbeat: { sequence: 1 } });
@@ -147,7 +158,7 @@ describe('nodes with certificates of one CA', () => {
 
   it('close connections of a removed CA, and reconnect with their current certificates', async () => {
     const [a, b, old] = [await start('n1', main), await start('n2', main), await start('n3', main)];
-    const renewed = new TestAuthority('main').node('n1').node('n2');
+    const renewed = new Authority('main').node('n1').node('n2');
     a.dial(b);
     old.dial(b);
     await until(() => a.connected && old.connected);
@@ -190,11 +201,14 @@ describe('nodes with certificates of one CA', () => {
   });
 });
 
-describe('a peer listener', () => {
+describe.each(PKIS)('a peer listener with %s', (_name, Authority) => {
+  useAuthorities(Authority);
+
   it.each([
-    ['another authority, though of a cluster of that name', other, 'main'],
-    ['another cluster', elsewhere, 'elsewhere'],
-  ])('refuses a node of %s, and says why on both sides', async (_, authority, cluster) => {
+    ['another authority, though of a cluster of that name', () => other, 'main'],
+    ['another cluster', () => elsewhere, 'elsewhere'],
+  ])('refuses a node of %s, and says why on both sides', async (_, authorityOf, cluster) => {
+    const authority = authorityOf();
     const [stranger, b] = [await start('n2', authority, 'n2.peer', 'n2', cluster), await start('n1', main)];
     stranger.dial(b);
     await until(() => stranger.said(/cannot reach a peer/));
@@ -234,7 +248,7 @@ describe('a peer listener', () => {
     const b = await start('n1', main);
     const bare = credentials.createSsl(Buffer.from(main.read('peer-ca.crt')), null, null, ANYBODY);
     expect(await refusalOf(new Client(b.address, bare, SNI))).toMatch(/no certificate was presented/);
-    const late = new TestAuthority('main').node('n2', -1);
+    const late = new Authority('main').node('n2', -1);
     const mixed = { ...late.tls('peer-ca', 'n2.peer'), ca: late.read('peer-ca.crt') };
     b.tls.replace({ ...b.tls.current, ca: mixed.ca });
     expect(await refusalOf(new Client(b.address, insecureOf(late, 'n2.peer'), SNI))).toMatch(/has expired/);

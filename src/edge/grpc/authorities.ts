@@ -1,34 +1,24 @@
 /**
- * Parses CA bundles and checks whether a certificate still chains to a trusted CA. TLS verifies a certificate only during the
- * handshake, but connections can stay open for weeks, and a CA may be removed in that time.
+ * Follows the removal of CAs. TLS verifies a certificate only during the handshake, but connections can stay open for weeks, and a CA
+ * may be removed in that time.
  */
-import { X509Certificate } from 'node:crypto';
+import type { X509Certificate } from 'node:crypto';
+import type { TLSSocket } from 'node:tls';
+import { certificatesOf } from '../../env/certificate-chain.js';
 
-const CERTIFICATE = /-----BEGIN CERTIFICATE-----[\s\S]*?-----END CERTIFICATE-----/g;
-/** The maximum number of certificates that are followed in a chain. */
-const CHAIN_MAX = 8;
+/** At most this many of the certificates that a peer sends are kept. */
+const SENT_MAX = 16;
 
-/**
- * Parses concatenated PEM certificates.
- * @throws Error if one of them is malformed.
- */
-export function certificatesOf(pem: string): X509Certificate[] {
-  return (pem.match(CERTIFICATE) ?? []).map((each) => new X509Certificate(each));
-}
-
-/**
- * Whether the certificate, or one of its issuers, was signed by one of the given CAs.
- * @param certificate The peer's certificate, with the chain that was verified during the handshake.
- */
-export function chainsToCa(authorities: readonly X509Certificate[], certificate: X509Certificate): boolean {
-  let link: X509Certificate | undefined = certificate;
-  for (let at = 0; link !== undefined && at < CHAIN_MAX; at += 1) {
-    const held: X509Certificate = link;
-    if (authorities.some((authority) => held.checkIssued(authority) && held.verify(authority.publicKey)))
-      return true;
-    link = held.issuerCertificate;
-  }
-  return false;
+/** Returns the peer's certificate, followed by its chain. Call it once for each socket, because Node.js returns the chain only once. */
+export function takeSentCertificates(socket: TLSSocket): X509Certificate[] {
+  const sent: X509Certificate[] = [];
+  for (
+    let link = socket.getPeerX509Certificate();
+    link && sent.length < SENT_MAX;
+    link = link.issuerCertificate
+  )
+    sent.push(link);
+  return sent;
 }
 
 /** Whether a CA in the PEM bundle `before` is missing from the PEM bundle `after`. */

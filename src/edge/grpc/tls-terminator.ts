@@ -3,19 +3,20 @@
  * error instead of a bare reset. It runs in front of the grpc-js server, because with the TLS support of grpc-js the listener
  * could not count connections, reload certificates or report why a client was rejected.
  */
-import { constants } from 'node:crypto';
+import { constants, type X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
+import { type Chain, certificatesOf, chainOf, notAfterMs, notBeforeMs } from '../../env/certificate-chain.js';
 import { RailkvError } from '../../proto/errors.js';
 import { type Principal, principalOfNames } from '../../proto/principal.js';
 import type { TlsSource } from '../identity/tls-source.js';
-import { certificatesOf, chainsToCa } from './authorities.js';
+import { takeSentCertificates } from './authorities.js';
 
 /** The verified certificate that the peer presented. */
 export interface PresentedCertificate {
   /** Undefined if the certificate has no railkv URI among its subject alternative names. */
   readonly principal: Principal | undefined;
-  /** The expiry time in milliseconds since the epoch. */
+  /** When it or one of the intermediate CAs that came with it expires, in milliseconds since the epoch. */
   readonly expiresMs: number;
   /** When the certificate becomes valid. */
   readonly startsMs: number;
@@ -48,19 +49,31 @@ export interface TlsEvents {
   distrust(socket: TLSSocket): void;
 }
 
+/** The expiry of a CA in the CA file does not count, because that file can be renewed while the connection is open. */
+function presented({ links }: Chain, authorities: readonly X509Certificate[]): PresentedCertificate {
+  const [certificate] = links;
+  return {
+    principal: principalOfNames(certificate.subjectAltName),
+    startsMs: notBeforeMs(certificate),
+    expiresMs: Math.min(...links.filter((link) => !authorities.includes(link)).map(notAfterMs)),
+  };
+}
+
 const TLS_HANDSHAKE = 0x16;
 const HTTP2_PREFACE = 0x50; // the P of PRI * HTTP/2.0
 
 export class TlsTerminator {
   readonly #server: Server;
-  /** The open, accepted connections that presented a certificate. */
-  readonly #accepted = new Set<TLSSocket>();
+  /** The open, accepted connections that presented a certificate, each with the certificates that it sent. */
+  readonly #accepted = new Map<TLSSocket, readonly X509Certificate[]>();
+  #authorities: readonly X509Certificate[];
 
   constructor(
     private readonly policy: TlsPolicy,
     private readonly events: TlsEvents,
     handshakeTimeoutMs: number,
   ) {
+    this.#authorities = certificatesOf(policy.source.current.ca);
     this.#server = createServer({
       ...this.#context(),
       requestCert: true,
@@ -75,6 +88,7 @@ export class TlsTerminator {
     });
     policy.source.onChange(() => {
       this.#server.setSecureContext(this.#context());
+      this.#authorities = certificatesOf(policy.source.current.ca);
       this.#recheckConnections();
     });
   }
@@ -97,24 +111,19 @@ export class TlsTerminator {
 
   #secured(socket: TLSSocket): void {
     socket.on('error', () => {}); // A close event follows every error, and the listener handles that.
-    const certificate = socket.getPeerCertificate();
-    const isShown = Object.keys(certificate).length > 0;
-    const shown = isShown
-      ? {
-          principal: principalOfNames(certificate.subjectaltname),
-          startsMs: Date.parse(certificate.valid_from),
-          expiresMs: Date.parse(certificate.valid_to),
-        }
-      : undefined;
-    const error =
-      isShown && !socket.authorized
-        ? this.policy.unaccepted(why(socket.authorizationError))
-        : isShown && !this.#isTrusted(socket) // The CA was removed during the handshake.
-          ? this.policy.unaccepted('was signed by a CA that has been removed')
-          : this.policy.check(shown);
+    const sent = takeSentCertificates(socket);
+    // The chain of a rejected certificate is not followed, because anyone can send one that is costly to verify.
+    const isRejected = sent.length > 0 && !socket.authorized;
+    const chain = isRejected ? undefined : this.#chainOf(sent);
+    const shown = chain && presented(chain, this.#authorities);
+    const error = isRejected
+      ? this.policy.unaccepted(why(socket.authorizationError))
+      : chain?.isTrusted === false // The CA was removed during the handshake.
+        ? this.policy.unaccepted('was signed by a CA that has been removed')
+        : this.policy.check(shown);
     if (error === undefined) {
       if (shown !== undefined) {
-        this.#accepted.add(socket);
+        this.#accepted.set(socket, sent);
         socket.once('close', () => this.#accepted.delete(socket));
       }
       this.events.welcome(socket, shown);
@@ -124,16 +133,15 @@ export class TlsTerminator {
     this.events.refuse(socket, error);
   }
 
-  #isTrusted(socket: TLSSocket, authorities = certificatesOf(this.policy.source.current.ca)): boolean {
-    const certificate = socket.getPeerX509Certificate();
-    return certificate !== undefined && chainsToCa(authorities, certificate);
+  #chainOf([certificate, ...issuers]: readonly X509Certificate[]): Chain | undefined {
+    // OpenSSL has checked the dates, so the time only has to select the longest-lived version of each CA.
+    return certificate && chainOf(certificate, issuers, this.#authorities, Number.POSITIVE_INFINITY);
   }
 
   /** Checks all open connections against the current CAs, because TLS verifies a certificate only during the handshake. */
   #recheckConnections(): void {
-    const authorities = certificatesOf(this.policy.source.current.ca);
-    for (const socket of this.#accepted) {
-      if (this.#isTrusted(socket, authorities)) continue;
+    for (const [socket, sent] of this.#accepted) {
+      if (this.#chainOf(sent)?.isTrusted) continue;
       this.#accepted.delete(socket);
       this.policy.failed(
         formatPeer(socket),

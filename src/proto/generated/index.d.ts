@@ -1527,6 +1527,9 @@ export namespace railkv {
             /** NodeStatusResponse memoryWarning. */
             memoryWarning: string;
 
+            /** NodeStatusResponse credentials. */
+            credentials?: (railkv.v1.CredentialReport|null);
+
             /**
              * Creates a new NodeStatusResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -1673,12 +1676,252 @@ export namespace railkv {
                 /** NodeStatusResponse memoryWarning */
                 memoryWarning?: (string|null);
 
+                /** NodeStatusResponse credentials */
+                credentials?: (railkv.v1.CredentialReport.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a NodeStatusResponse. */
             type $Shape = railkv.v1.NodeStatusResponse.$Properties;
+        }
+
+        /**
+         * Properties of a CredentialReport.
+         * @deprecated Use railkv.v1.CredentialReport.$Properties instead.
+         */
+        interface ICredentialReport extends railkv.v1.CredentialReport.$Properties {
+        }
+
+        /** Represents a CredentialReport. */
+        class CredentialReport {
+
+            /**
+             * Constructs a new CredentialReport.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.CredentialReport.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CredentialReport certificates. */
+            certificates: railkv.v1.CertificateInUse[];
+
+            /** CredentialReport findings. */
+            findings: railkv.v1.CredentialFinding[];
+
+            /**
+             * Creates a new CredentialReport instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CredentialReport instance
+             */
+            static create(properties: railkv.v1.CredentialReport.$Shape): railkv.v1.CredentialReport & railkv.v1.CredentialReport.$Shape;
+            static create(properties?: railkv.v1.CredentialReport.$Properties): railkv.v1.CredentialReport;
+
+            /**
+             * Encodes the specified CredentialReport message. Does not implicitly {@link railkv.v1.CredentialReport.verify|verify} messages.
+             * @param message CredentialReport message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.CredentialReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CredentialReport message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.CredentialReport & railkv.v1.CredentialReport.$Shape} CredentialReport
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.CredentialReport & railkv.v1.CredentialReport.$Shape;
+        }
+
+        namespace CredentialReport {
+
+            /** Properties of a CredentialReport. */
+            interface $Properties {
+
+                /** CredentialReport certificates */
+                certificates?: (railkv.v1.CertificateInUse.$Properties[]|null);
+
+                /** CredentialReport findings */
+                findings?: (railkv.v1.CredentialFinding.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CredentialReport. */
+            type $Shape = railkv.v1.CredentialReport.$Properties;
+        }
+
+        /**
+         * Properties of a CertificateInUse.
+         * @deprecated Use railkv.v1.CertificateInUse.$Properties instead.
+         */
+        interface ICertificateInUse extends railkv.v1.CertificateInUse.$Properties {
+        }
+
+        /** Represents a CertificateInUse. */
+        class CertificateInUse {
+
+            /**
+             * Constructs a new CertificateInUse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.CertificateInUse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CertificateInUse use. */
+            use: string;
+
+            /** CertificateInUse file. */
+            file: string;
+
+            /** CertificateInUse notAfterMs. */
+            notAfterMs: number;
+
+            /** CertificateInUse limitedBy. */
+            limitedBy: string;
+
+            /**
+             * Creates a new CertificateInUse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CertificateInUse instance
+             */
+            static create(properties: railkv.v1.CertificateInUse.$Shape): railkv.v1.CertificateInUse & railkv.v1.CertificateInUse.$Shape;
+            static create(properties?: railkv.v1.CertificateInUse.$Properties): railkv.v1.CertificateInUse;
+
+            /**
+             * Encodes the specified CertificateInUse message. Does not implicitly {@link railkv.v1.CertificateInUse.verify|verify} messages.
+             * @param message CertificateInUse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.CertificateInUse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CertificateInUse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.CertificateInUse & railkv.v1.CertificateInUse.$Shape} CertificateInUse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.CertificateInUse & railkv.v1.CertificateInUse.$Shape;
+        }
+
+        namespace CertificateInUse {
+
+            /** Properties of a CertificateInUse. */
+            interface $Properties {
+
+                /** CertificateInUse use */
+                use?: (string|null);
+
+                /** CertificateInUse file */
+                file?: (string|null);
+
+                /** CertificateInUse notAfterMs */
+                notAfterMs?: (number|null);
+
+                /** CertificateInUse limitedBy */
+                limitedBy?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CertificateInUse. */
+            type $Shape = railkv.v1.CertificateInUse.$Properties;
+        }
+
+        /**
+         * Properties of a CredentialFinding.
+         * @deprecated Use railkv.v1.CredentialFinding.$Properties instead.
+         */
+        interface ICredentialFinding extends railkv.v1.CredentialFinding.$Properties {
+        }
+
+        /** Represents a CredentialFinding. */
+        class CredentialFinding {
+
+            /**
+             * Constructs a new CredentialFinding.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.CredentialFinding.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CredentialFinding use. */
+            use: string;
+
+            /** CredentialFinding file. */
+            file: string;
+
+            /** CredentialFinding state. */
+            state: string;
+
+            /** CredentialFinding why. */
+            why: string;
+
+            /**
+             * Creates a new CredentialFinding instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CredentialFinding instance
+             */
+            static create(properties: railkv.v1.CredentialFinding.$Shape): railkv.v1.CredentialFinding & railkv.v1.CredentialFinding.$Shape;
+            static create(properties?: railkv.v1.CredentialFinding.$Properties): railkv.v1.CredentialFinding;
+
+            /**
+             * Encodes the specified CredentialFinding message. Does not implicitly {@link railkv.v1.CredentialFinding.verify|verify} messages.
+             * @param message CredentialFinding message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.CredentialFinding.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CredentialFinding message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.CredentialFinding & railkv.v1.CredentialFinding.$Shape} CredentialFinding
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.CredentialFinding & railkv.v1.CredentialFinding.$Shape;
+        }
+
+        namespace CredentialFinding {
+
+            /** Properties of a CredentialFinding. */
+            interface $Properties {
+
+                /** CredentialFinding use */
+                use?: (string|null);
+
+                /** CredentialFinding file */
+                file?: (string|null);
+
+                /** CredentialFinding state */
+                state?: (string|null);
+
+                /** CredentialFinding why */
+                why?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CredentialFinding. */
+            type $Shape = railkv.v1.CredentialFinding.$Properties;
         }
 
         /**
@@ -30681,6 +30924,9 @@ export namespace railkv {
             /** ServiceStatusResponse freeAlone. */
             freeAlone: string[];
 
+            /** ServiceStatusResponse credentials. */
+            credentials?: (railkv.v1.CredentialReport|null);
+
             /**
              * Creates a new ServiceStatusResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -30727,6 +30973,9 @@ export namespace railkv {
 
                 /** ServiceStatusResponse freeAlone */
                 freeAlone?: (string[]|null);
+
+                /** ServiceStatusResponse credentials */
+                credentials?: (railkv.v1.CredentialReport.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

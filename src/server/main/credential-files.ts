@@ -6,10 +6,10 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { dirname, resolve } from 'node:path';
 import { createSecureContext } from 'node:tls';
-import { certificatesOf } from '../../edge/grpc/authorities.js';
 import { tokenKeysOf } from '../../edge/grpc/secure-identity.js';
 import type { TlsMaterial, TlsSource } from '../../edge/identity/tls-source.js';
 import { summarise, type Withdrawals } from '../../edge/identity/withdrawals.js';
+import { certificatesOf } from '../../env/certificate-chain.js';
 import { describe } from '../../env/describe.js';
 import type { Env } from '../../env/env.js';
 import { FILES_POLL_MS, FileSet } from '../../env/file-set.js';

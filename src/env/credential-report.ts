@@ -1,0 +1,62 @@
+/** What a process reports about its credentials. `railkv status`, `railkv doctor`, the metrics and the alerts all read this report. */
+
+/** The credentials that a process uses, and the files that it could not use in full. */
+export interface CredentialReport {
+  /** The certificates in use. */
+  readonly certificates: readonly CertificateInUse[];
+  /** The files that were refused, are faulty, or were partly ignored. */
+  readonly findings: readonly CredentialFinding[];
+}
+
+/** A certificate that a process presents. */
+export interface CertificateInUse {
+  /** Its purpose: `peer` or `client` at a node, `service` or `webhooks` at a service process, and a site or `https` at a gateway. */
+  readonly use: string;
+  /** The path on the process's machine. */
+  readonly file: string;
+  /** The earliest expiry in its chain, in milliseconds since the epoch. */
+  readonly notAfterMs: number;
+  /** The subject of the CA that expires at that time. It is empty if the certificate itself expires first. */
+  readonly limitedBy: string;
+}
+
+/** A credential file that a process could not use in full. */
+export interface CredentialFinding {
+  /** The purpose of the credential: that of a certificate, or another such as `tokens`. */
+  readonly use: string;
+  /** The path on the process's machine. */
+  readonly file: string;
+  /**
+   * - `refused`: the file has changed, but the process keeps its earlier content.
+   * - `faulty`: the file is in use, and connections will fail.
+   * - `doubtful`: the file has failed a check since the start, but may be intended.
+   * - `ignored`: a part of the file has no effect.
+   */
+  readonly state: 'refused' | 'faulty' | 'doubtful' | 'ignored';
+  /** The fault, as a sentence that names the file. */
+  readonly why: string;
+}
+
+export const FINDING_STATES: readonly CredentialFinding['state'][] = [
+  'refused',
+  'faulty',
+  'doubtful',
+  'ignored',
+];
+
+export const mergeReports = (reports: readonly (CredentialReport | undefined)[]): CredentialReport => ({
+  certificates: reports.flatMap((report) => report?.certificates ?? []),
+  findings: reports.flatMap((report) => report?.findings ?? []),
+});
+
+/** Returns the fields that a node and a service process add to their status. */
+export function statusFields({ certificates, findings }: CredentialReport): {
+  readonly certificateUntilMs: number;
+  readonly credentials: { certificates: CertificateInUse[]; findings: CredentialFinding[] };
+} {
+  const ends = certificates.map(({ notAfterMs }) => notAfterMs);
+  return {
+    certificateUntilMs: ends.length === 0 ? 0 : Math.min(...ends),
+    credentials: { certificates: [...certificates], findings: [...findings] },
+  };
+}
