@@ -36,6 +36,7 @@ import type {
   OrdersService,
   PaymentsService,
 } from '../services.js';
+import { SettlementLimit } from './settlement-limit.js';
 
 /** The services that this process runs. An absent service is not served. */
 export interface ServedHere {
@@ -61,11 +62,13 @@ export class ServicesServer {
   readonly #listener: CallListener;
   readonly #streams: BatchStreams;
   readonly #streamed: StreamedMethod[] = [];
+  readonly #settlements: SettlementLimit;
 
   constructor(
     private readonly parts: ServicesServerParts,
     { orders, payments, notifications, rooms, itineraries }: ServedHere,
   ) {
+    this.#settlements = new SettlementLimit(parts.env.clock);
     const names = [
       ...(orders ? ['railkv.v1.Orders'] : []),
       ...(orders && rooms ? ['railkv.v1.Rooms'] : []),
@@ -182,6 +185,7 @@ export class ServicesServer {
     const run: typeof serve = async (caller, request, deadlineMs) => {
       const refusal = needsNodes ? this.parts.refusal?.('nodes') : undefined;
       if (refusal !== undefined) throw refusal;
+      this.#settlements.admit(method, caller);
       return await serve(caller, request, deadlineMs);
     };
     if (STREAMED_CALLS.has(path))
