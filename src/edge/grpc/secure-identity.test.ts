@@ -21,3 +21,25 @@ it.each(['Bearer', 'bearer', 'BEARER'])('a token is taken as %s, as HTTP has it'
   const caller = identity.of(() => undefined).identify(call);
   expect(caller).toEqual({ id: 'kiosk-7', role: 'seller' });
 });
+
+it('accepts a token whose exp is in milliseconds, and warns of such tokens once a minute', () => {
+  let nowMs = 1_800_000_000_000;
+  const warned: unknown[] = [];
+  const identity = new SecureIdentity({
+    cluster: 'main',
+    tokenKeys: () => [publicKey],
+    withdrawals: () => new Map(),
+    nowMs: () => nowMs,
+    log: { warn: ({ caller }) => void warned.push(caller) },
+  });
+  const present = (sub: string, exp: number): void => {
+    const text = `${part({ alg: 'EdDSA' })}.${part({ sub, role: 'seller', aud: 'main', exp })}`;
+    identity.claimsOf(`${text}.${sign(null, Buffer.from(text), privateKey).toString('base64url')}`);
+  };
+  present('right', nowMs / 1_000 + 60);
+  present('first', nowMs);
+  present('second', nowMs);
+  nowMs += 60_000;
+  present('third', nowMs);
+  expect(warned).toEqual(['first', 'third']);
+});

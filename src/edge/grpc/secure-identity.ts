@@ -3,12 +3,13 @@
  * name that the caller merely claims in the metadata is ignored.
  */
 import { createHash, createPublicKey, type KeyObject, verify } from 'node:crypto';
+import type { Logger } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import { type Caller, describePrincipal } from '../../proto/principal.js';
 import { TOKEN_METADATA } from '../../proto/services.js';
 import { timeInDoubt } from '../identity/peer-time.js';
 import type { TlsSource } from '../identity/tls-source.js';
-import { expired, readToken, type TokenClaims } from '../identity/token.js';
+import { expired, expiresInMilliseconds, readToken, type TokenClaims } from '../identity/token.js';
 import { isWithdrawn, refuseWithdrawn, type Withdrawals } from '../identity/withdrawals.js';
 import type { CallerIdentity, IncomingCall } from './call-context.js';
 import { isDateFault, type PresentedCertificate, type TlsPolicy } from './tls-terminator.js';
@@ -24,6 +25,7 @@ export interface SecureIdentityParts {
   readonly nowMs: () => number;
   /** Returns the peers' time if it contradicts the wall clock. A credential must then be valid at both times. */
   readonly dissentingMs?: (() => number | undefined) | undefined;
+  readonly log?: Pick<Logger, 'warn'>;
 }
 
 export interface VerifiedToken extends TokenClaims {
@@ -55,10 +57,12 @@ function idOf(key: KeyObject): string {
 const SCHEME = /^Bearer +/i;
 /** The size of the cache of verified tokens. Verifying a signature takes 0.1 ms, and callers send the same token with every call. */
 const REMEMBERED_MAX = 10_000;
+const WARNING_INTERVAL_MS = 60_000;
 
 export class SecureIdentity {
   readonly #verified = new Map<string, VerifiedToken>();
   #verifiedBy: readonly KeyObject[] = [];
+  #warnedMs = Number.NEGATIVE_INFINITY;
 
   constructor(private readonly parts: SecureIdentityParts) {}
 
@@ -126,9 +130,19 @@ export class SecureIdentity {
       throw expired(known);
     }
     const claims = readAt(nowMs);
+    if (expiresInMilliseconds(claims)) this.#warnOfExpiry(claims, nowMs);
     if (this.#verified.size >= REMEMBERED_MAX) this.#verified.clear();
     this.#verified.set(token, claims);
     return claims;
+  }
+
+  #warnOfExpiry({ caller, role }: TokenClaims, nowMs: number): void {
+    if (Math.abs(nowMs - this.#warnedMs) < WARNING_INTERVAL_MS) return;
+    this.#warnedMs = nowMs;
+    this.parts.log?.warn(
+      { caller, role },
+      'accepted a token that never expires, because its exp seems to be in milliseconds: make its issuer use seconds',
+    );
   }
 
   #fromCertificate(shown: PresentedCertificate | undefined): Caller {

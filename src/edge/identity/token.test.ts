@@ -20,6 +20,7 @@ describe('a token', () => {
       role: 'buyer',
       cluster: 'main',
       expiresMs: NOW + 60_000,
+      issuedMs: 0,
     });
   });
 
@@ -51,6 +52,10 @@ describe('a token', () => {
     expect(read(token({ ...CLAIMS, nbf: NOW / 1_000 + 60 }))).toMatchObject({ caller: 'alice' });
   });
 
+  it('may name its algorithm Ed25519, and have an empty crit and a null nbf', () => {
+    expect(read(token({ ...CLAIMS, nbf: null }, { alg: 'Ed25519', crit: [] })).caller).toBe('alice');
+  });
+
   it('has expired if its time is before the range of a Date', () => {
     expect(() => read(token({ ...CLAIMS, exp: -1e20 }))).toThrow('expired at 1970');
   });
@@ -75,6 +80,9 @@ describe('a token', () => {
     ['has an invalid caller name', token({ ...CLAIMS, sub: 'a b' }), /has no valid caller name/],
     ['never expires', token({ ...CLAIMS, exp: undefined }), /never expires/],
     ['is not valid yet', token({ ...CLAIMS, nbf: NOW / 1_000 + 61 }), /not valid yet/],
+    ['has a text as its nbf', token({ ...CLAIMS, nbf: '1' }), /`nbf` that is not a number/],
+    ['has a critical extension', token(CLAIMS, { alg: 'EdDSA', crit: ['x'], x: 1 }), /extensions \["x"\]/],
+    ['has a text as its crit', token(CLAIMS, { alg: 'EdDSA', crit: 'x' }), /unknown extensions x/],
     ['chooses no signature', token(CLAIMS, { alg: 'none' }), /signed with none, but only EdDSA/],
     ['has two parts', 'a.b', /three parts/],
     ['is not JSON', 'a.b.c', /not a valid JSON Web Token/],

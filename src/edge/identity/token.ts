@@ -44,8 +44,12 @@ export function readToken(token: string, cluster: string, nowMs: number, check: 
   const [header, payload, signature, ...more] = token.split('.');
   if (header === undefined || payload === undefined || signature === undefined || more.length > 0)
     throw bad('does not consist of three parts separated by dots');
-  const { alg } = fields(header);
-  if (alg !== 'EdDSA') throw bad(`is signed with ${shown(alg)}, but only EdDSA is accepted`);
+  const { alg, crit } = fields(header);
+  // RFC 9864 gives EdDSA with this curve the name Ed25519.
+  if (alg !== 'EdDSA' && alg !== 'Ed25519')
+    throw bad(`is signed with ${shown(alg)}, but only EdDSA is accepted`);
+  // railkv knows no extension, so it must reject every critical one (RFC 7515, section 4.1.11).
+  if ([crit ?? []].flat().length > 0) throw bad(`needs the unknown extensions ${shown(crit)} in \`crit\``);
   if (!check(`${header}.${payload}`, Buffer.from(signature, 'base64url')))
     throw bad('was not signed by a key of this cluster');
   const { sub, role, aud, exp, nbf, iat, prefixes } = fields(payload);
@@ -55,6 +59,7 @@ export function readToken(token: string, cluster: string, nowMs: number, check: 
   if (!audience.includes(cluster))
     throw bad(`is for cluster ${audience.map(shown).join(', ')}, and this is ${cluster}`);
   if (typeof exp !== 'number' || !Number.isFinite(exp)) throw bad('never expires: give it an `exp`');
+  if (typeof (nbf ?? 0) !== 'number') throw bad('has an `nbf` that is not a number of seconds');
   if (typeof nbf === 'number' && nbf * 1_000 > nowMs + EARLY_MS_MAX)
     throw bad('is not valid yet: check the clocks');
   const fault = prefixes === undefined ? undefined : prefixesProblem(role, prefixes);
@@ -74,6 +79,10 @@ export function readToken(token: string, cluster: string, nowMs: number, check: 
 /** An `iat` in milliseconds would lie after every withdrawal, so one that is not a plausible number of seconds counts as missing. */
 const issuedMsOf = (iat: unknown, exp: number): number =>
   typeof iat === 'number' && iat <= exp && iat < 1e11 ? iat * 1_000 : 0;
+
+/** Whether `exp` is after the year 5000, which means that its issuer has probably counted milliseconds. */
+export const expiresInMilliseconds = ({ expiresMs }: Pick<TokenClaims, 'expiresMs'>): boolean =>
+  expiresMs > 1e14;
 
 /** The error for an expired token. It is used for new calls, and for streams that outlive their token. */
 export function expired({ caller, expiresMs }: Pick<TokenClaims, 'caller' | 'expiresMs'>): RailkvError {

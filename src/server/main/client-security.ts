@@ -27,6 +27,7 @@ export function clientSecurity(
       tokenKeys: () => credentials.tokenKeys(),
       withdrawals: () => credentials.withdrawals(),
       nowMs: env.clock.wallMs,
+      log: env.log,
       dissentingMs: peerTime?.dissentingMs,
     }),
   };

@@ -63,6 +63,7 @@ export async function serveWeb(values: WebValues, { terminal }: Launcher, caller
       tokenKeys: () => files.tokenKeys(),
       withdrawals: () => files.withdrawals(),
       nowMs: env.clock.wallMs,
+      log: env.log,
     });
   const certificate = certificateReader(settings);
   const tls = files && presentTls(files, false);
