@@ -15,6 +15,9 @@ tests:
       - { series: 'railkv_commands_total{instance="n1", outcome="SERVER_BUSY"}', values: 0+9x20 }
       - { series: 'railkv_web_refusals_total{instance="w1", cause="rate"}', values: 0+900x20 }
       - { series: 'railkv_web_view_age_seconds{instance="w1"}', values: 3x20 }
+      - { series: 'railkv_web_sign_ins_total{instance="w1", result="succeeded"}', values: 0+20x20 }
+      - { series: 'railkv_web_sign_ins_total{instance="w1", result="refused"}', values: 0+30x20 }
+      - { series: 'railkv_web_sign_ins_total{instance="w1", result="failed"}', values: 0+1x20 }
       - { series: 'railkv_command_seconds_bucket{instance="n1", le="0.0438"}', values: 0+1000x20 }
       - { series: 'railkv_command_seconds_bucket{instance="n1", le="+Inf"}', values: 0+1001x20 }
       - { series: 'railkv_web_request_seconds_count{instance="w1", app="api", route="/v1/orders", status="409"}', values: 0+900x20 }
@@ -238,6 +241,30 @@ tests:
         eval_time: 10m
         exp_samples:
           - { labels: 'ALERTS{alertstate="firing", alertname="RailkvWebErrors", app="api", instance="w1", severity="critical"}', value: 1 }
+
+  - name: the client secret has expired
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_web_sign_ins_total{instance="w1", result="succeeded"}', values: 50x20 }
+      - { series: 'railkv_web_sign_ins_total{instance="w1", result="failed"}', values: 0+3x20 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvSignInsFail", instance="w1", severity="critical"}', value: 1 }
+
+  - name: no account has a required claim
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_web_sign_ins_total{instance="w1", result="succeeded"}', values: 50x20 }
+      - { series: 'railkv_web_sign_ins_total{instance="w1", result="refused"}', values: 0+3x20 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvSignInsFail", instance="w1", severity="critical"}', value: 1 }
 
   - name: a refund is not sent
     interval: 30s

@@ -144,6 +144,19 @@ groups:
           summary: '{{ $labels.instance }} answers {{ $value | humanizePercentage }} of the {{ $labels.app }} requests with a 5xx status.'
           remedy: 'For 503 and 504, check the nodes and the services: railkv status; for 500, read the log of that gateway'
 
+      # The second condition finds a mistake that looks like the visitors' own, such as a required claim that no account has.
+      - alert: RailkvSignInsFail
+        expr: >-
+          sum without (result) (increase(railkv_web_sign_ins_total{result="failed"}[10m])) > 2
+          > sum without (result) (increase(railkv_web_sign_ins_total{result="succeeded"}[10m]))
+          or sum without (result) (increase(railkv_web_sign_ins_total{result="refused"}[30m])) > 20
+          unless sum without (result) (increase(railkv_web_sign_ins_total{result="succeeded"}[30m])) > 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Most sign-ins at {{ $labels.instance }} fail, so visitors without a session cannot buy.'
+          remedy: 'Read the lines "sign-in failed" and "sign-in refused" in the log of that gateway: journalctl -u railkv-web'
+
       - alert: RailkvMoneyPending
         expr: max without (instance) (railkv_owed_money_oldest_ms) / 1000 > 300
         for: 1m

@@ -44,6 +44,9 @@ const oidc = z.strictObject({
   subjectClaim: word('the name of a claim').optional(),
   emailVerifiedClaim: word('the name of a claim').optional(),
   prompt: z.enum(['login', 'select_account'], 'must be login or select_account').optional(),
+  clockTolerance: limit({ kind: 'duration', default: 60_000, min: 1_000, max: 600_000 }),
+  // Browsers drop a cookie of more than 4,096 bytes.
+  idTokenBytes: limit({ kind: 'count', default: 1_500, min: 1, max: 4_000 }),
   scopes: z.array(word('a scope'), 'must be a list of scopes').default(['email']),
   require: z
     .preprocess(

@@ -4,8 +4,8 @@
  * testing/provider-profiles.ts lists the differences that are handled here.
  */
 import * as oidc from 'openid-client';
-import { describe } from '../../../env/describe.js';
 import type { Gateway } from '../gateway.js';
+import { failureOf } from './sign-in-failure.js';
 
 export interface OidcSettings {
   readonly issuer: string;
@@ -24,6 +24,10 @@ export interface OidcSettings {
   readonly emailVerifiedClaim?: string | undefined;
   /** The `prompt` that makes the provider ask for the account again. The default is `login`, or `select_account` for Google. */
   readonly prompt?: 'login' | 'select_account' | undefined;
+  /** How far the provider's clock may differ from the gateway's, in milliseconds. */
+  readonly clockTolerance?: number | undefined;
+  /** The length of the longest ID token that is kept for the sign-out. */
+  readonly idTokenBytes?: number | undefined;
   readonly nameKey: string;
 }
 
@@ -49,6 +53,9 @@ export interface Account {
 type Claims = Readonly<Record<string, unknown>>;
 
 const TIMEOUT_S = 10;
+const CLOCK_TOLERANCE_MS = 60_000;
+/** The age at which the provider's metadata is read again, because its endpoints can move. */
+const METADATA_MS = 5 * 60_000;
 const GOOGLE = 'https://accounts.google.com';
 /** RFC 5321 allows no longer address. */
 const EMAIL_BYTES_MAX = 254;
@@ -69,23 +76,16 @@ export const newFlowSecrets = (): FlowSecrets => ({
   verifier: oidc.randomPKCECodeVerifier(),
 });
 
-/** Returns why a step of a sign-in failed, and whether the visitor caused that by cancelling or by using a callback twice. */
-export function failureOf(error: unknown): { readonly why: string; readonly isByVisitor: boolean } {
-  const isRefusal =
-    error instanceof oidc.AuthorizationResponseError || error instanceof oidc.ResponseBodyError;
-  const why = isRefusal ? error.error : describe(error);
-  return { why, isByVisitor: isRefusal && (why === 'access_denied' || why === 'invalid_grant') };
-}
-
 export class IdentityProvider {
   readonly #callbackUrl: string;
   readonly #scopes: ReadonlySet<string>;
   readonly #subjectClaim: string;
   readonly #verifiedClaim: string;
   #discovered: Promise<oidc.Configuration> | undefined;
+  #askedMs = 0;
 
   constructor(
-    private readonly gateway: Pick<Gateway, 'publicUrl' | 'log'>,
+    private readonly gateway: Pick<Gateway, 'publicUrl' | 'log' | 'clock'>,
     private readonly settings: OidcSettings,
   ) {
     this.#callbackUrl = `${gateway.publicUrl}/auth/callback`;
@@ -182,28 +182,50 @@ export class IdentityProvider {
     } catch (error) {
       if (!hasRequired) throw error;
       this.gateway.log.warn(
-        { why: failureOf(error).why },
+        { why: (await failureOf(error)).why },
         'UserInfo request failed, signing in without an e-mail address',
       );
       return token;
     }
   }
 
-  /** Discovers the provider at the first sign-in, so that the gateway starts and serves searches while the provider is down. */
+  /**
+   * Discovers the provider at the first sign-in, so that the gateway starts and serves searches while the provider is down. Old
+   * metadata is read again in the background, and stays in use if that fails.
+   */
   #configuration(): Promise<oidc.Configuration> {
-    const { issuer, clientId } = this.settings;
-    // The cluster file accepts an http issuer only on loopback.
-    const execute = issuer.startsWith('http:') ? [oidc.allowInsecureRequests] : [];
-    this.#discovered ??= oidc
-      .discovery(new URL(issuer), clientId, undefined, clientAuthentication(this.settings), {
-        execute,
-        timeout: TIMEOUT_S,
-      })
-      .catch((error: unknown) => {
+    const { clock, log } = this.gateway;
+    const nowMs = clock.monotonicMs();
+    if (this.#discovered === undefined) {
+      this.#askedMs = nowMs;
+      this.#discovered = this.#discover().catch((error: unknown) => {
         this.#discovered = undefined;
         throw error;
       });
+    } else if (nowMs - this.#askedMs >= METADATA_MS) {
+      this.#askedMs = nowMs;
+      void this.#discover().then(
+        (configuration) => {
+          this.#discovered = Promise.resolve(configuration);
+        },
+        async (error: unknown) => {
+          const { why, next } = await failureOf(error);
+          log.warn({ why, next }, "refresh of the identity provider's metadata failed, keeping the old one");
+        },
+      );
+    }
     return this.#discovered;
+  }
+
+  #discover(): Promise<oidc.Configuration> {
+    const { issuer, clientId, clockTolerance = CLOCK_TOLERANCE_MS } = this.settings;
+    // The cluster file accepts an http issuer only on loopback.
+    const execute = issuer.startsWith('http:') ? [oidc.allowInsecureRequests] : [];
+    const client = { [oidc.clockTolerance]: clockTolerance / 1_000 };
+    return oidc.discovery(new URL(issuer), clientId, client, clientAuthentication(this.settings), {
+      execute,
+      timeout: TIMEOUT_S,
+    });
   }
 }
 

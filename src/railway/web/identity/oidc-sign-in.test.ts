@@ -215,7 +215,7 @@ it('never returns to another site', async () => {
 });
 
 it('offers another try after a cancelled sign-in, and while the provider is down', async () => {
-  const { app, provider, browser, signIn } = await scene();
+  const { app, provider, browser, signIn, signIns } = await scene();
   provider.down = '/';
   expect((await browser.get(app, '/auth/sign-in')).status).toBe(503);
   provider.down = undefined;
@@ -223,9 +223,20 @@ it('offers another try after a cancelled sign-in, and while the provider is down
   const cancelled = await signIn();
   expect(cancelled.status).toBe(400);
   expect(await cancelled.text()).toContain('href="/rail/auth/sign-in?returnTo=%2Fen%2Forders"');
+  provider.account = ALICE;
+  await signIn();
+  expect(signIns).toEqual(['failed', 'refused', 'succeeded']);
 });
 
 describe('a sign-out', () => {
+  it('has the ID token only if that fits the limit, and the gateway warns once otherwise', async () => {
+    const { signIn, signOut, warnings } = await scene({ idTokenBytes: 100 });
+    await signIn();
+    await signIn();
+    expect(signOutLinkIn(await (await signOut()).text())).not.toContain('id_token_hint');
+    expect(warnings).toEqual([expect.stringContaining('raise web.oidc.idTokenBytes')]);
+  });
+
   it("does not let the provider's old session sign the next visitor in", async () => {
     const { provider, signIn, signOut, buyer } = await scene({}, { ...PROFILES.Cognito, prompt: undefined });
     provider.authenticationAgeS = 300;

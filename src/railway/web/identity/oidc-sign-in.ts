@@ -12,14 +12,18 @@ import { type RoutedApp, routedApp } from '../http/routes.js';
 import {
   type Account,
   type FlowSecrets,
-  failureOf,
   IdentityProvider,
   newFlowSecrets,
   type OidcSettings,
 } from './identity-provider.js';
 import { safeReturnPath, signInUrlOf } from './return-path.js';
+import { failureOf } from './sign-in-failure.js';
 import { signInPage } from './sign-in-page.js';
 import { clearVisitorCookies, SESSION_MS, type SessionKeys, SignedCookie } from './signed-cookie.js';
+
+/** `refused` means that the visitor cancelled or does not qualify, and `failed` that the provider or the settings are at fault. */
+export const SIGN_IN_RESULTS = ['succeeded', 'refused', 'failed'] as const;
+export type CountSignIn = (result: (typeof SIGN_IN_RESULTS)[number]) => void;
 
 interface Attempt extends FlowSecrets {
   readonly returnTo: string;
@@ -32,7 +36,7 @@ const ATTEMPTS_MAX = 3;
 const ASK_AGAIN_MS = 30 * 24 * 3_600_000;
 /** Allows for the rounding of the provider's times to seconds, and for different clocks of two gateways. */
 const AGE_TOLERANCE_MS = 5_000;
-/** A longer ID token is not kept for the sign-out, because the headers of the callback's response must fit a proxy's buffer. */
+/** By default a longer ID token is not kept for the sign-out, because the headers of the callback's response must fit a proxy's buffer. */
 const ID_TOKEN_BYTES_MAX = 1_500;
 const ID_TOKEN_COOKIE = 'railkv-id-token';
 /** A sign-in waits this long for each call to the order service. */
@@ -98,12 +102,14 @@ export class OidcSignIn {
   readonly #signedOut: SignedCookie<number>;
   /** The ID token is needed only for the sign-out, so browsers send it only to /auth. */
   readonly #idTokenAttributes: Parameters<typeof setCookie>[3];
+  #hasWarnedOfLength = false;
 
   constructor(
     private readonly gateway: Gateway,
     private readonly session: SignedCookie<Buyer>,
     keys: SessionKeys,
     private readonly settings: OidcSettings,
+    private readonly count: CountSignIn,
   ) {
     this.#provider = new IdentityProvider(gateway, settings);
     this.#attempts = Array.from(
@@ -160,21 +166,39 @@ export class OidcSignIn {
     try {
       const account = await this.#provider.account(new URL(context.req.url).search, own.attempt);
       const refusal = await this.#refusalOf(context, account);
-      if (refusal !== undefined)
+      if (refusal !== undefined) {
+        this.count('refused');
         return await this.#page(context, refusal, returnTo, await this.#provider.signOutUrl(account.idToken));
+      }
       const { issuer, subject, email, idToken } = account;
       const buyer = { name: buyerNameOf(this.settings.nameKey, issuer, subject), ...(email && { email }) };
       await this.#followAddress(buyer);
       await this.session.set(context, buyer, SESSION_MS);
-      const maxAge = SESSION_MS / 1_000;
-      if (idToken.length > ID_TOKEN_BYTES_MAX)
-        deleteCookie(context, ID_TOKEN_COOKIE, this.#idTokenAttributes);
-      else setCookie(context, ID_TOKEN_COOKIE, idToken, { ...this.#idTokenAttributes, maxAge });
+      this.#keepIdToken(context, idToken);
       this.#signedOut.clear(context);
+      this.count('succeeded');
       return context.redirect(`${this.gateway.basePath}${returnTo}`, 303);
     } catch (error) {
       return await this.#failed(context, error, returnTo);
     }
+  }
+
+  #keepIdToken(context: Context, idToken: string): void {
+    const { idTokenBytes = ID_TOKEN_BYTES_MAX } = this.settings;
+    if (idToken.length <= idTokenBytes) {
+      setCookie(context, ID_TOKEN_COOKIE, idToken, {
+        ...this.#idTokenAttributes,
+        maxAge: SESSION_MS / 1_000,
+      });
+      return;
+    }
+    deleteCookie(context, ID_TOKEN_COOKIE, this.#idTokenAttributes);
+    if (this.#hasWarnedOfLength) return;
+    this.#hasWarnedOfLength = true;
+    this.gateway.log.warn(
+      { bytes: idToken.length, limit: idTokenBytes },
+      'ID token too long to keep, so the sign-out link has no id_token_hint: if the provider needs it, raise web.oidc.idTokenBytes',
+    );
   }
 
   async #refusalOf(
@@ -231,10 +255,14 @@ export class OidcSignIn {
     return await this.#page(context, 'signedOut', returnTo, providerUrl);
   }
 
-  #failed(context: Context, error: unknown, returnTo: string): Response | Promise<Response> {
-    const { why, isByVisitor } = failureOf(error);
-    this.gateway.log[isByVisitor ? 'info' : 'warn']({ why, issuer: this.settings.issuer }, 'sign-in failed');
-    return this.#page(context, isByVisitor ? 'failed' : 'unavailable', returnTo);
+  async #failed(context: Context, error: unknown, returnTo: string): Promise<Response> {
+    const { why, next, isByVisitor } = await failureOf(error);
+    this.count(isByVisitor ? 'refused' : 'failed');
+    this.gateway.log[isByVisitor ? 'info' : 'warn'](
+      { why, next, issuer: this.settings.issuer },
+      'sign-in failed',
+    );
+    return await this.#page(context, isByVisitor ? 'failed' : 'unavailable', returnTo);
   }
 
   /** @param providerUrl The address that ends the provider's own session. */

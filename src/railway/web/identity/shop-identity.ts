@@ -11,7 +11,7 @@ import type { RoutedApp } from '../http/routes.js';
 import { ChangeLimits, type ChangeRates } from './change-limits.js';
 import type { OidcSettings } from './identity-provider.js';
 import { BUYER_HEADER, localIdentity } from './local-identity.js';
-import { OidcSignIn } from './oidc-sign-in.js';
+import { type CountSignIn, OidcSignIn } from './oidc-sign-in.js';
 import { signInUrlOf } from './return-path.js';
 import { type SessionKeys, SignedCookie } from './signed-cookie.js';
 import { bearerToken, claimsOf, type TokenChecks, TokenSignIn, type VerifyToken } from './token-sign-in.js';
@@ -33,13 +33,17 @@ export interface ShopIdentity {
   readonly auth?: RoutedApp;
 }
 
-export function shopIdentity(gateway: Gateway, settings: IdentitySettings): ShopIdentity {
+export function shopIdentity(
+  gateway: Gateway,
+  settings: IdentitySettings,
+  countSignIn: CountSignIn,
+): ShopIdentity {
   const { verifyToken, isRevoked, oidc, sessionKeys } = settings;
   const limits = new ChangeLimits(settings.limits, gateway.clock);
   const local = localIdentity(settings.defaultBuyer, limits);
   const session = new SignedCookie<Buyer>('railkv-session', sessionKeys, gateway);
   const signIn = oidc
-    ? new OidcSignIn(gateway, session, sessionKeys, oidc)
+    ? new OidcSignIn(gateway, session, sessionKeys, oidc, countSignIn)
     : verifyToken && new TokenSignIn(gateway, session, { verifyToken, isRevoked }, ['buyer']);
   if (signIn === undefined) return { identity: local };
   return {

@@ -216,7 +216,7 @@ class GatewayRun {
 
   #shop(gateway: Gateway, watch: ClusterWatch): Mount[] {
     const blocker = (): Refusal | undefined => (watch.notReady === undefined ? undefined : NO_CLUSTER);
-    const { identity, auth } = shopIdentity(gateway, this.options);
+    const { identity, auth } = shopIdentity(gateway, this.options, (result) => this.#metrics.signIn(result));
     this.#view = new SearchView(gateway, this.options.limits.viewMemory);
     this.#viewLoaded = this.#view.start(this.options.limits.viewWait);
     const catalogue = new Catalogue(gateway, this.#view);

@@ -2,6 +2,7 @@
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
 import type { Work } from '../../../proto/services.js';
 import { ROUTE_CLASSES } from '../http/routes.js';
+import { SIGN_IN_RESULTS } from '../identity/oidc-sign-in.js';
 import type { ListenerEvents } from './web-listener.js';
 
 const SECONDS = [0.001, 0.005, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10];
@@ -29,11 +30,18 @@ export class WebMetrics implements ListenerEvents {
     labelNames: ['class'],
     registers: [this.registry],
   });
+  readonly #signIns = new Counter({
+    name: 'railkv_web_sign_ins_total',
+    help: 'Sign-ins at the identity provider, by result',
+    labelNames: ['result'],
+    registers: [this.registry],
+  });
 
   #replays = 0;
 
   constructor() {
     for (const work of [...ROUTE_CLASSES, 'sold-out'] as const) this.shed(work, 0);
+    for (const result of SIGN_IN_RESULTS) this.#signIns.inc({ result }, 0);
     collectDefaultMetrics({ register: this.registry });
     // promtool rejects gauges whose names end in `_total`. The gauges without that suffix have the same counts, by type.
     for (const kind of ['handles', 'requests', 'resources'])
@@ -94,6 +102,10 @@ export class WebMetrics implements ListenerEvents {
 
   shed(work: Work, count = 1): void {
     this.#shed.inc({ class: LABELS[work] ?? work }, count);
+  }
+
+  signIn(result: (typeof SIGN_IN_RESULTS)[number]): void {
+    this.#signIns.inc({ result });
   }
 
   refused(cause: string): void {

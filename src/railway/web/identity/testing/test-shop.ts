@@ -38,15 +38,20 @@ export function testGateway() {
 
 export function testShop(settings: Partial<IdentitySettings> = {}) {
   const { gateway, ...state } = testGateway();
-  const { identity, auth = new Hono() } = shopIdentity(gateway, {
-    verifyToken: undefined,
-    isRevoked: () => false,
-    defaultBuyer: 'local',
-    oidc: undefined,
-    sessionKeys: [KEY],
-    limits: { changesPerBuyer: 1, changesPerSeller: 2 },
-    ...settings,
-  });
+  const signIns: string[] = [];
+  const { identity, auth = new Hono() } = shopIdentity(
+    gateway,
+    {
+      verifyToken: undefined,
+      isRevoked: () => false,
+      defaultBuyer: 'local',
+      oidc: undefined,
+      sessionKeys: [KEY],
+      limits: { changesPerBuyer: 1, changesPerSeller: 2 },
+      ...settings,
+    },
+    (result) => signIns.push(result),
+  );
   const app = new Hono()
     .all('/auth/*', ({ req }) => auth.fetch(req.raw))
     .get('/buyer', async (context) => context.json((await identity.buyerOfSession(context)) ?? null))
@@ -55,7 +60,7 @@ export function testShop(settings: Partial<IdentitySettings> = {}) {
   /** Returns the buyer of an API request, or the reason of its refusal. */
   const program = async (headers: Record<string, string>, method = 'GET'): Promise<unknown> =>
     await (await app.request('/v1', { method, headers })).json();
-  return { app, identity, program, ...state };
+  return { app, identity, program, signIns, ...state };
 }
 
 interface Site {
