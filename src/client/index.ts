@@ -14,6 +14,7 @@ export { formatOrderReference, type OrderAddress, parseOrderReference } from '..
 export { documentEnding, normalizeDocument } from '../proto/passenger-document.js';
 export { passStanding } from '../proto/room-pass.js';
 export { roomOfRun } from '../proto/rooms.js';
+export type { WithdrawalSummary } from '../proto/withdrawal-summary.js';
 export type * from './admin/operations-api.js';
 export type * from './api.js';
 export type * from './call-options.js';

@@ -8,6 +8,7 @@ import {
   type RailkvClient,
   RailkvError,
   type StatedCondition,
+  type WithdrawalSummary,
 } from '../client/index.js';
 import { DAY_MS } from '../proto/dates.js';
 import { hasFault } from '../proto/node-condition.js';
@@ -44,6 +45,8 @@ export interface ClusterView {
   readonly groups: readonly GroupView[];
   /** The caller's wall clock when the nodes had responded, if the caller has given it. */
   readonly callerMs?: number | undefined;
+  /** The list of withdrawn holders beside the caller's own CA file. */
+  readonly callerWithdrawals?: WithdrawalSummary | undefined;
 }
 
 export const NODE_TIMEOUT_MS = 2_000;

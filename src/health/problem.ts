@@ -34,6 +34,7 @@ export const PROBLEM_KINDS = [
   'backup-overdue',
   'clock',
   'certificate',
+  'withdrawals-differ',
   'versions-differ',
   'level-held',
   'leaders-outside-zone',

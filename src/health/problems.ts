@@ -27,6 +27,7 @@ import { hasWrongCertificate, Remedies } from './remedies.js';
 import { replicationNotes, stalledProblems } from './replication.js';
 import { isTimetableNote, type SalesView, salesProblems, unpricedSales } from './sales.js';
 import { advice } from './step.js';
+import { withdrawalProblems } from './withdrawals.js';
 
 /** A cache is reported as too small once the node spends this fraction of its time reloading rows. Eviction alone is normal. */
 const RELOAD_SHARE_MAX = 0.2;
@@ -68,6 +69,7 @@ export const problemsOf = (view: SalesView, placement?: PlacementStatus): Proble
   ...nodeProblems(view, placement),
   ...stalledProblems(view, placement?.replication),
   ...salesProblems(view),
+  ...withdrawalProblems(view),
   ...outboxProblems(view),
   ...backupProblems(view),
   ...overloadNotes(view),

@@ -1,5 +1,5 @@
 /** Collects the status of a cluster and finds its problems, for `railkv status` and the console. */
-import type { RailkvClient } from '../client/index.js';
+import type { RailkvClient, WithdrawalSummary } from '../client/index.js';
 import { type Availability, availabilityOf } from './availability.js';
 import { viewCluster } from './cluster-view.js';
 import { askPlacement, ifAvailable, type PlacementStatus, type PlacementUnavailable } from './placement.js';
@@ -22,17 +22,21 @@ export interface StatusOptions {
   readonly roomCheck?: RoomCheck;
   /** The caller's wall clock, with which the status can notice that the clocks of all nodes are wrong. */
   readonly wallMs?: () => number;
+  /** The caller's own list of withdrawn holders, with which the status can notice that no process has it. */
+  readonly withdrawals?: WithdrawalSummary | undefined;
 }
 
 /** @throws RailkvError if the list of nodes cannot be read, or if every node rejects the caller. */
 export async function askStatus(
   client: RailkvClient,
   call: { readonly timeoutMs?: number },
-  { roomCheck, wallMs }: StatusOptions = {},
+  { roomCheck, wallMs, withdrawals }: StatusOptions = {},
 ): Promise<ClusterStatus> {
   const [view, placement] = await Promise.all([
     viewCluster(client, call)
-      .then((taken) => askUnseen(client, { ...taken, callerMs: wallMs?.() }, call))
+      .then((taken) =>
+        askUnseen(client, { ...taken, callerMs: wallMs?.(), callerWithdrawals: withdrawals }, call),
+      )
       .then((taken) => viewSales(client, taken, call, roomCheck)),
     askPlacement(client, call),
   ]);

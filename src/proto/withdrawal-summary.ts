@@ -1,4 +1,5 @@
 /** What a process reports about its list of withdrawn holders (edge/identity/withdrawals.ts). */
+import type { pb } from './index.js';
 
 /** The list of withdrawn holders that a process uses. */
 export interface WithdrawalSummary {
@@ -9,3 +10,13 @@ export interface WithdrawalSummary {
   /** Equal for processes that have the same list. */
   readonly checksum: number;
 }
+
+/** Returns the field `withdrawn` of a status, or no field if the process has reported no list. */
+export const withdrawnFromWire = (
+  wire: pb.WithdrawalSummary.$Properties | null | undefined,
+): { readonly withdrawn?: WithdrawalSummary } =>
+  wire
+    ? {
+        withdrawn: { holders: wire.holders ?? 0, latestMs: wire.latestMs ?? 0, checksum: wire.checksum ?? 0 },
+      }
+    : {};

@@ -114,6 +114,24 @@ describe.each(PKIS)('a listener with TLS and %s', (_, Authority) => {
     expect(stays.ended).toBeUndefined();
   });
 
+  it('ends the streams of a withdrawn holder, by certificate and by token, and keeps the others', async () => {
+    const served = await serve();
+    const ended = [
+      await opened(certificate('alice'), served),
+      await opened(token(main.token('alice', 'clerk')), served),
+    ];
+    const stays = await opened(token(main.token('carol', 'buyer')), served);
+    served.withdrawals = new Map([['alice', Date.now() + 1_000]]);
+    await until(() => ended.every((stream) => stream.ended !== undefined));
+    for (const stream of ended)
+      expect(stream.ended).toMatchObject({
+        reason: 'UNAUTHENTICATED',
+        message: expect.stringContaining('was withdrawn'),
+      });
+    stays.send(2);
+    await until(() => stays.outcomes === 2);
+  });
+
   it('reports an unknown outcome for commands sent on such a stream, and a definite failure if the caller was never admitted', async () => {
     const served = await serve();
     served.answers = false;

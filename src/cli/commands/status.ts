@@ -18,6 +18,7 @@ import { needsAttention } from '../../health/problems.js';
 import type { SalesView } from '../../health/sales.js';
 import { askStatus, type ClusterStatus } from '../../health/status.js';
 import { type WeakerGroup, weakerGroups } from '../../health/weaker-groups.js';
+import { ownWithdrawals } from '../../ops/launch/own-withdrawals.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { salesModeName } from '../../proto/placement-names.js';
 import { formatElapsed, plural } from '../../text/format.js';
@@ -63,7 +64,10 @@ export function addStatus(parent: Command, cli: Cli): void {
     .action((values: StatusValues) =>
       cli.run(command, 'reads', async (invocation) => {
         const client = await invocation.client();
-        const status = await askStatus(client, invocation.call, { wallMs: () => invocation.terminal.now() });
+        const status = await askStatus(client, invocation.call, {
+          wallMs: () => invocation.terminal.now(),
+          withdrawals: ownWithdrawals(command.opts(), invocation.terminal.env),
+        });
         return present(status, values, invocation);
       }),
     );

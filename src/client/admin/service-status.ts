@@ -1,6 +1,7 @@
 /** Asks one service process which services it runs and which faults it has. */
 import { RailkvError } from '../../proto/errors.js';
 import { type Method, MONITORING, NOTIFICATIONS, ORDERS, PAYMENTS } from '../../proto/services.js';
+import { withdrawnFromWire } from '../../proto/withdrawal-summary.js';
 import type { ClientContext } from '../context.js';
 import type { Deadline } from '../retry/deadline.js';
 import type { ServiceStatus } from '../routing/cluster-types.js';
@@ -16,7 +17,7 @@ export async function serviceStatus(
   deadline: Deadline,
 ): Promise<ServiceStatus> {
   try {
-    const { services, faults, certificateUntilMs, faresHash, freeAlone } = await transport.unary(
+    const { services, faults, certificateUntilMs, faresHash, freeAlone, withdrawn } = await transport.unary(
       address,
       MONITORING.serviceStatus,
       {},
@@ -25,6 +26,7 @@ export async function serviceStatus(
     return {
       services,
       ...(certificateUntilMs > 0 && { certificateUntilMs }),
+      ...withdrawnFromWire(withdrawn),
       ...(faresHash !== '' && { faresHash, freeAlone }),
       faults: faults.map(({ kind, cause, next, node }) => ({
         ...(node && { node }),

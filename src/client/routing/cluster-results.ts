@@ -7,6 +7,7 @@ import type { pb } from '../../proto/index.js';
 import { conditionFromWire, type StatedCondition } from '../../proto/node-condition.js';
 import { salesFromWire } from '../../proto/placement-names.js';
 import { levelFromWire } from '../../proto/versions.js';
+import { withdrawnFromWire } from '../../proto/withdrawal-summary.js';
 import type { ReplicaChunk } from '../types/export-types.js';
 import type {
   BackupStatus,
@@ -157,6 +158,7 @@ export function nodeStatusFrom(status: pb.NodeStatusResponse): NodeStatus {
         openFilesLimit: status.loweredConnections.openFilesLimit,
       },
     }),
+    ...withdrawnFromWire(status.withdrawn),
     ...(status.memoryWarning ? { memoryWarning: status.memoryWarning } : {}),
     ...(status.overload && {
       overload: { refused: [...status.overload.refused], busiestCaller: status.overload.busiestCaller },

@@ -6,6 +6,7 @@ import type { LeaderZone } from '../../proto/leader-zones.js';
 import type { StatedCondition } from '../../proto/node-condition.js';
 import type { SalesMode } from '../../proto/placement-names.js';
 import type { KeyRange } from '../../proto/range-map.js';
+import type { WithdrawalSummary } from '../../proto/withdrawal-summary.js';
 
 export type { Epoch, KeyRange, LeaderZone, SalesMode };
 
@@ -65,6 +66,8 @@ export interface ServiceStatus {
   readonly faults: readonly ServiceFault[] | undefined;
   /** When the process's certificate expires, in milliseconds since the epoch. Absent if it has none, or has an older version. */
   readonly certificateUntilMs?: number;
+  /** The list of withdrawn holders that the process uses. Absent without TLS, and before release 0.8. */
+  readonly withdrawn?: WithdrawalSummary;
   /** Equal for processes that have the same fares and reduced fares. Absent if the process takes no orders, or has an older version. */
   readonly faresHash?: string;
   /** The kinds of passenger who travel free without a paying passenger. It is present together with `faresHash`. */
@@ -318,6 +321,8 @@ export interface NodeStatus {
   };
   /** Absent unless the memory is too small for the node or its cache. It includes the remedy. */
   readonly memoryWarning?: string;
+  /** The list of withdrawn holders that the process uses. Absent without TLS, and before release 0.8. */
+  readonly withdrawn?: WithdrawalSummary;
   /** Absent unless the node has refused requests as busy within the last 10 seconds. */
   readonly overload?: {
     /** The admission classes of the refused requests, such as `query` or `sale`. */

@@ -5,6 +5,7 @@ import { outboxProblems } from '../outbox.js';
 import { nodeProblems } from '../problems.js';
 import { stalledProblems } from '../replication.js';
 import { isTimetableNote, salesProblems } from '../sales.js';
+import { withdrawalProblems } from '../withdrawals.js';
 import type { Examination } from './examination.js';
 import type { Finding } from './finding.js';
 import { checkHolds } from './holds.js';
@@ -28,6 +29,7 @@ const CHECKS: readonly Check[] = [
     run: (examination) => [
       ...nodeProblems(examination.view, examination.placement),
       ...backupProblems(examination.view),
+      ...withdrawalProblems(examination.view),
       ...checkMemory(examination),
     ],
   },

@@ -24,7 +24,7 @@ export interface SecuritySource {
 
 /** @throws UsageError if a file cannot be read, or if a certificate or token is given without a CA. */
 export function findSecurity(source: SecuritySource): SecurityOptions {
-  const ca = named(source, 'ca') ?? caOfFile(source);
+  const ca = findCa(source);
   const cert = named(source, 'cert');
   const token = named(source, 'token');
   if (ca === undefined) {
@@ -46,6 +46,9 @@ export function findSecurity(source: SecuritySource): SecurityOptions {
     },
   };
 }
+
+/** Returns the path of the client CA, from the option, the environment or the cluster file. */
+export const findCa = (source: SecuritySource): string | undefined => named(source, 'ca') ?? caOfFile(source);
 
 function named(source: SecuritySource, name: 'ca' | 'cert' | 'key' | 'token'): string | undefined {
   const fromEnv = source.env[`RAILKV_${name.toUpperCase()}`];

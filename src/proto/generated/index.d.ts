@@ -1524,6 +1524,9 @@ export namespace railkv {
             /** NodeStatusResponse condition. */
             condition?: (railkv.v1.NodeCondition|null);
 
+            /** NodeStatusResponse withdrawn. */
+            withdrawn?: (railkv.v1.WithdrawalSummary|null);
+
             /** NodeStatusResponse memoryWarning. */
             memoryWarning: string;
 
@@ -1672,6 +1675,9 @@ export namespace railkv {
 
                 /** NodeStatusResponse condition */
                 condition?: (railkv.v1.NodeCondition.$Properties|null);
+
+                /** NodeStatusResponse withdrawn */
+                withdrawn?: (railkv.v1.WithdrawalSummary.$Properties|null);
 
                 /** NodeStatusResponse memoryWarning */
                 memoryWarning?: (string|null);
@@ -5356,6 +5362,83 @@ export namespace railkv {
 
             /** Shape of a NodeFault. */
             type $Shape = railkv.v1.NodeFault.$Properties;
+        }
+
+        /**
+         * Properties of a WithdrawalSummary.
+         * @deprecated Use railkv.v1.WithdrawalSummary.$Properties instead.
+         */
+        interface IWithdrawalSummary extends railkv.v1.WithdrawalSummary.$Properties {
+        }
+
+        /** Represents a WithdrawalSummary. */
+        class WithdrawalSummary {
+
+            /**
+             * Constructs a new WithdrawalSummary.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.WithdrawalSummary.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** WithdrawalSummary holders. */
+            holders: number;
+
+            /** WithdrawalSummary latestMs. */
+            latestMs: number;
+
+            /** WithdrawalSummary checksum. */
+            checksum: number;
+
+            /**
+             * Creates a new WithdrawalSummary instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns WithdrawalSummary instance
+             */
+            static create(properties: railkv.v1.WithdrawalSummary.$Shape): railkv.v1.WithdrawalSummary & railkv.v1.WithdrawalSummary.$Shape;
+            static create(properties?: railkv.v1.WithdrawalSummary.$Properties): railkv.v1.WithdrawalSummary;
+
+            /**
+             * Encodes the specified WithdrawalSummary message. Does not implicitly {@link railkv.v1.WithdrawalSummary.verify|verify} messages.
+             * @param message WithdrawalSummary message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.WithdrawalSummary.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a WithdrawalSummary message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.WithdrawalSummary & railkv.v1.WithdrawalSummary.$Shape} WithdrawalSummary
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.WithdrawalSummary & railkv.v1.WithdrawalSummary.$Shape;
+        }
+
+        namespace WithdrawalSummary {
+
+            /** Properties of a WithdrawalSummary. */
+            interface $Properties {
+
+                /** WithdrawalSummary holders */
+                holders?: (number|null);
+
+                /** WithdrawalSummary latestMs */
+                latestMs?: (number|null);
+
+                /** WithdrawalSummary checksum */
+                checksum?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a WithdrawalSummary. */
+            type $Shape = railkv.v1.WithdrawalSummary.$Properties;
         }
 
         /**
@@ -30921,6 +31004,9 @@ export namespace railkv {
             /** ServiceStatusResponse faresHash. */
             faresHash: string;
 
+            /** ServiceStatusResponse withdrawn. */
+            withdrawn?: (railkv.v1.WithdrawalSummary|null);
+
             /** ServiceStatusResponse freeAlone. */
             freeAlone: string[];
 
@@ -30970,6 +31056,9 @@ export namespace railkv {
 
                 /** ServiceStatusResponse faresHash */
                 faresHash?: (string|null);
+
+                /** ServiceStatusResponse withdrawn */
+                withdrawn?: (railkv.v1.WithdrawalSummary.$Properties|null);
 
                 /** ServiceStatusResponse freeAlone */
                 freeAlone?: (string[]|null);

@@ -105,6 +105,7 @@ export class NodeAdminService implements AdminService {
       deployed,
       overload,
       loweredConnections: vitals.loweredConnections ?? null,
+      withdrawn: vitals.withdrawn ?? null,
       memoryWarning: vitals.memoryWarning ?? '',
       owed: owedStatus(core),
       disconnectedServices: core.outbox.consumers.disconnected(core.env.clock.wallMs()),

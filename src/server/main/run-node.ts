@@ -202,6 +202,7 @@ class NodeRun {
         ...this.#deployed(),
         ...overload.vitals(),
         ...(lowered && { loweredConnections: lowered }),
+        withdrawn: credentials?.withdrawalSummary(),
         memoryWarning: this.#cache.warning,
       }),
       memory: {

@@ -2,7 +2,9 @@
 import { X509Certificate } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { isWithdrawn } from '../../../edge/identity/withdrawals.js';
 import { filesIn } from '../../../ops/deploy/folder-files.js';
+import { withdraw, withdrawalsIn } from '../../../ops/deploy/pki/withdraw.js';
 import { brandOf, shopUrlOf } from '../../../ops/launch/brand.js';
 import { readClusterFile } from '../../../ops/local-cluster/cluster-file.js';
 import { DAY_MS } from '../../../proto/dates.js';
@@ -35,6 +37,26 @@ deploy:
 `;
 
 describe('railkv deploy', () => {
+  it('distributes a withdrawal to every listener, and renews its own certificate if that was withdrawn', async () => {
+    const site = new TrialSite(FILE);
+    await site.deploy();
+    const before = site.read('site/operator/certs/operator.crt');
+    withdraw(site.path('site/authority'), 'operator', site.nowMs);
+    await site.deploy();
+    for (const folder of [
+      'operator',
+      ...['m1', 's2', 'w1', 'w2'].map((machine) => `machines/${machine}/etc`),
+    ])
+      expect(site.read(`site/${folder}/certs/withdrawn.txt`)).toMatch(/^operator \S+\n$/);
+    const isRefused = (text: string): boolean =>
+      isWithdrawn(
+        withdrawalsIn(site.path('site/authority')),
+        'operator',
+        Date.parse(new X509Certificate(text).validFrom),
+      );
+    expect([before, site.read('site/operator/certs/operator.crt')].map(isRefused)).toEqual([true, false]);
+  });
+
   it('gives each machine only the secrets of its roles, and a certificate for its own address', async () => {
     const site = new TrialSite(FILE);
     const report = await site.deploy();

@@ -9,6 +9,7 @@ import type { SecurityOptions, TlsOptions } from '../../../client/index.js';
 import type { ClientSecurity } from '../../../edge/grpc/call-listener.js';
 import type { Env } from '../../../env/env.js';
 import { describePrincipal, principalOfNames } from '../../../proto/principal.js';
+import type { WithdrawalSummary } from '../../../proto/withdrawal-summary.js';
 import { uncoveredHost } from '../../../server/main/certificate-hosts.js';
 import { clientSecurity } from '../../../server/main/client-security.js';
 import { CredentialFiles } from '../../../server/main/credential-files.js';
@@ -23,6 +24,7 @@ export interface ServicesCredentials {
   readonly listen: ClientSecurity | undefined;
   /** Returns when the certificate expires, in milliseconds since the epoch. Absent if the cluster does not use TLS. */
   readonly certificateUntilMs?: () => number;
+  readonly withdrawn?: () => WithdrawalSummary;
   /** Starts watching the credential files for changes. */
   start(): void;
   stop(): void;
@@ -80,6 +82,7 @@ export function credentialsOfServices(
     },
     listen: clientSecurity(files, cluster, env),
     certificateUntilMs: () => certificateEndOf(files),
+    withdrawn: () => files.withdrawalSummary(),
     start: () => files.start(),
     stop: () => files.stop(),
   };

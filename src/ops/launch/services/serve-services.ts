@@ -116,6 +116,7 @@ async function serveWith(
       connect: () => connect({ seeds, caller: 'services', ...credentials.connect }),
       limits: file?.config.limits ?? DEFAULT_LIMITS,
       security: credentials.listen,
+      withdrawn: credentials.withdrawn,
       certificateUntilMs: credentials.certificateUntilMs,
       version: host.version,
     },

@@ -28,6 +28,7 @@ import {
   type ServedAll,
   STREAMED_CALLS,
 } from '../../../proto/services.js';
+import type { WithdrawalSummary } from '../../../proto/withdrawal-summary.js';
 import type { Rooms } from '../rooms/rooms.js';
 import type {
   Fault,
@@ -56,6 +57,7 @@ export interface ServicesServerParts extends CallListenerParts {
   readonly refusal?: (needs: 'nodes' | 'provider') => RailkvError | undefined;
   /** Returns when the process's certificate expires, in milliseconds since the epoch. */
   readonly certificateUntilMs?: (() => number) | undefined;
+  readonly withdrawn?: (() => WithdrawalSummary) | undefined;
 }
 
 export class ServicesServer {
@@ -93,6 +95,7 @@ export class ServicesServer {
         services,
         faults: [...parts.faults()],
         certificateUntilMs: parts.certificateUntilMs?.() ?? 0,
+        withdrawn: parts.withdrawn?.() ?? null,
         ...orders?.tariffStatus?.(),
       }),
     });

@@ -13,6 +13,7 @@ import { CONNECTIONS_WITH_POSTS_MAX, HttpServer, type Post } from '../../../edge
 import type { Env, Timer } from '../../../env/env.js';
 import { fail } from '../../../env/invariant.js';
 import { ORDERS } from '../../../proto/services.js';
+import type { WithdrawalSummary } from '../../../proto/withdrawal-summary.js';
 import { ServicesServer, type ServicesServerParts } from '../grpc/services-server.js';
 import { ServicesMetrics } from '../http/metrics.js';
 import { WebhookListener, type WebhookListenerOptions } from '../http/webhook-listener.js';
@@ -83,6 +84,7 @@ export interface ServicesOptions extends Pick<ConnectClusterOptions, 'connect' |
   readonly security?: ClientSecurity | undefined;
   /** Returns when the process's certificate expires, in milliseconds since the epoch. Absent without TLS. */
   readonly certificateUntilMs?: (() => number) | undefined;
+  readonly withdrawn?: (() => WithdrawalSummary) | undefined;
   /** The railkv version, for the log. */
   readonly version: string;
 }
@@ -242,6 +244,7 @@ class ServicesRun {
         security: options.security,
         faults: () => this.#faults(),
         refusal: (needs) => readiness.refusal(needs),
+        withdrawn: options.withdrawn,
         certificateUntilMs: options.certificateUntilMs,
       },
       this.#made,

@@ -10,11 +10,12 @@ import { SESSION_MS } from './signed-cookie.js';
 import { Browser, KEY, NOW_MS, testGateway, testShop } from './testing/test-shop.js';
 
 const keys = generateKeyPairSync('ed25519');
-const publicKeys = [keys.publicKey];
+let publicKeys = [keys.publicKey];
+const withdrawn = new Map<string, number>();
 const tokens = new SecureIdentity({
   cluster: 'main',
   tokenKeys: () => publicKeys,
-  withdrawals: () => new Map(),
+  withdrawals: () => withdrawn,
   nowMs: () => NOW_MS,
 });
 const verifyToken = (token: string) => tokens.claimsOf(token);
@@ -155,6 +156,22 @@ describe('the console of a secure cluster', () => {
       303,
     );
     expect(await (await browser.get(app, '/groups')).text()).toBe('secret');
+  });
+
+  it.each([
+    ['its holder is withdrawn', () => withdrawn.set('ana', NOW_MS)],
+    ['its key is replaced', () => (publicKeys = [generateKeyPairSync('ed25519').publicKey])],
+  ])('ends the sessions of a token here and in the shop when %s', async (_, revoke) => {
+    const [browser, shop] = [new Browser(), testShop({ verifyToken, isRevoked }).app];
+    await browser.post(app, '/auth/sign-in', { token: tokenOf('ana', 'operator') });
+    await browser.post(shop, '/auth/sign-in', { token: tokenOf('ana', 'buyer') });
+    const seen = async () => [(await browser.get(app, '/groups')).status, await browser.buyerAt(shop)];
+    expect(await seen()).toEqual([200, { name: 'ana' }]);
+    revoke();
+    const after = await seen();
+    withdrawn.clear();
+    publicKeys = [keys.publicKey];
+    expect(after).toEqual([401, null]);
   });
 
   it('accepts a token in the header', async () => {

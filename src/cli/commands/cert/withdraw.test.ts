@@ -1,0 +1,89 @@
+import { X509Certificate } from 'node:crypto';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { SecureIdentity, tokenKeysOf } from '../../../edge/grpc/secure-identity.js';
+import { isWithdrawn } from '../../../edge/identity/withdrawals.js';
+import { EXIT } from '../../../proto/exit-codes.js';
+import { readWithdrawals } from '../../../server/main/withdrawal-file.js';
+import { FakeTerminal, runWith } from '../../testing/fakes.js';
+
+let dir = '';
+let nowMs = 0;
+const at = (name: string): string => join(dir, name);
+const list = () => readWithdrawals(at('withdrawn.txt'));
+
+async function cert(...args: string[]) {
+  const terminal = new FakeTerminal();
+  terminal.time = nowMs;
+  const ran = await runWith(['cert', ...args, '--dir', dir], {}, terminal);
+  nowMs = terminal.time;
+  return ran;
+}
+
+beforeEach(async () => {
+  dir = mkdtempSync(join(tmpdir(), 'railkv-withdraw-'));
+  nowMs = Date.UTC(2027, 0, 2, 9) + 400;
+  await cert('ca', '--cluster-name', 'main');
+});
+afterEach(() => rmSync(dir, { recursive: true }));
+
+it('withdraws the credentials of the same second, and none that is issued right afterwards', async () => {
+  const keys = tokenKeysOf(readFileSync(at('token.pub'), 'utf8'));
+  const identity = new SecureIdentity({
+    cluster: 'main',
+    tokenKeys: () => keys,
+    withdrawals: list,
+    nowMs: () => nowMs,
+  });
+  const issue = async () => {
+    await cert('client', 'ana', '--role', 'operator', '--force');
+    const startsMs = Date.parse(new X509Certificate(readFileSync(at('ana.crt'))).validFrom);
+    expect(startsMs).toBeLessThanOrEqual(nowMs);
+    return { startsMs, token: (await cert('token', 'ana', '--role', 'clerk')).stdout.trim() };
+  };
+  for (let round = 0; round < 2; round += 1) {
+    const old = await issue();
+    expect(isWithdrawn(list(), 'ana', old.startsMs)).toBe(false);
+    const trace = identity.claimsOf(old.token);
+    expect(identity.isRevoked(trace)).toBe(false);
+    expect((await cert('withdraw', 'ana')).code).toBe(EXIT.ok);
+    expect(isWithdrawn(list(), 'ana', old.startsMs)).toBe(true);
+    expect(() => identity.claimsOf(old.token)).toThrow(/the access of ana was withdrawn/);
+    expect(identity.isRevoked(trace)).toBe(true);
+  }
+  expect(readFileSync(at('withdrawn.txt'), 'utf8')).toBe('ana 2027-01-02T09:00:02Z\n');
+});
+
+it('asks before it withdraws an identity of the cluster itself', async () => {
+  await cert('client', 'services', '--role', 'service', '--host', '127.0.0.1');
+  const asked = await cert('withdraw', 'services');
+  expect(asked.stderr).toMatch(/one of the cluster's own identities[\s\S]*add --yes/);
+  expect(existsSync(at('withdrawn.txt'))).toBe(false);
+  expect((await cert('withdraw', 'services', '--yes')).code).toBe(EXIT.ok);
+  expect([...list().keys()]).toEqual(['services']);
+});
+
+it('points out a name without a certificate, which may be a typing error', async () => {
+  expect((await cert('withdraw', 'anna')).stdout).toContain('has no certificate of anna');
+});
+
+it('keeps a list that an editor on Windows has saved, and does not overwrite an invalid one', async () => {
+  writeFileSync(at('withdrawn.txt'), Buffer.from('\ufeffbo  2027-01-01T08:00:00+08:00 \r\n\r\n', 'utf16le'));
+  await cert('withdraw', 'ana');
+  expect(list().get('bo')).toBe(Date.UTC(2027, 0, 1));
+  writeFileSync(at('withdrawn.txt'), 'bo yesterday\n');
+  const ran = await cert('withdraw', 'ana');
+  expect([ran.code, readFileSync(at('withdrawn.txt'), 'utf8')]).toEqual([EXIT.usage, 'bo yesterday\n']);
+  expect(ran.stderr).toContain('line 1 is not a name and a time');
+});
+
+it('keeps the list in use if its file vanishes, and lifts a withdrawal only with a file that lacks it', async () => {
+  await cert('withdraw', 'ana');
+  const current = list();
+  rmSync(at('withdrawn.txt'));
+  expect(() => readWithdrawals(at('withdrawn.txt'), current)).toThrow(/withdrawn\.txt/);
+  writeFileSync(at('withdrawn.txt'), '');
+  expect(readWithdrawals(at('withdrawn.txt'), current).size).toBe(0);
+});

@@ -1,0 +1,42 @@
+import { expect, it } from 'vitest';
+import { parseWithdrawals, summarise } from '../edge/identity/withdrawals.js';
+import type { SalesView } from './sales.js';
+import { withdrawalProblems } from './withdrawals.js';
+
+const none = summarise(new Map());
+const one = summarise(parseWithdrawals('ana 2027-01-01T00:00:00Z'));
+const two = summarise(parseWithdrawals('ana 2027-01-01T00:00:00Z\nbo 2027-01-02T00:00:00Z'));
+const withoutAna = summarise(parseWithdrawals('bo 2027-01-02T00:00:00Z'));
+const OLD = undefined;
+
+type List = typeof none | undefined;
+
+const found = (nodes: List[], service: List, callerWithdrawals?: List): string[] =>
+  withdrawalProblems({
+    nodes: nodes.map((withdrawn, at) => ({ node: { nodeId: `n${at + 1}` }, status: { withdrawn } })),
+    services: [{ address: 's:1', status: { withdrawn: service } }],
+    callerWithdrawals,
+  } as unknown as SalesView).map(
+    ({ subject, message }) => `${subject}${message.includes('too old') ? ' is old' : ''}`,
+  );
+
+it('finds nothing while nobody is withdrawn, also during an upgrade', () => {
+  expect(found([none, OLD], OLD, none)).toEqual([]);
+});
+
+it('names the processes that lack the newest list, even if they are the majority', () => {
+  expect(found([one, two, none], one)).toEqual(['n1', 'n3', 's:1']);
+});
+
+it('names the process from whose list a holder was removed', () => {
+  expect(found([withoutAna, two, two], two)).toEqual(['n1']);
+});
+
+it('names a process that is too old to read a list', () => {
+  expect(found([one, OLD], one)).toEqual(['n2 is old']);
+});
+
+it('notices a list that has reached no process, and ignores an outdated list of the caller', () => {
+  expect(found([none, OLD], none, one)).toEqual(['n1', 'n2 is old', 's:1']);
+  expect(found([two, two], two, one)).toEqual([]);
+});
