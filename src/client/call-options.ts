@@ -23,7 +23,7 @@ export type ReadLevel = 'stale' | 'session' | 'linearizable';
 export interface BuyerOption {
   /**
    * The caller id of the buyer who owns the order (1 to 64 printable ASCII characters). Defaults to the caller itself. The order
-   * belongs to that buyer alone, and the audit log records the seller. Only the roles `seller`, `operator` and `service` may name
+   * belongs to that buyer alone, and the audit log records the seller. Only the roles `seller`, `agency`, `operator` and `service` may name
    * another buyer. Other roles get PERMISSION_DENIED.
    */
   readonly buyer?: string;
@@ -32,7 +32,7 @@ export interface BuyerOption {
 /** Lets staff declare that a purchase, hold or confirmation deliberately has no price. */
 export interface NoPriceOption {
   /**
-   * Writes the sale to the audit log as one without a price, and permits it in the sales mode `paid`. Only the roles `seller`,
+   * Writes the sale to the audit log as one without a price, and permits it in the sales mode `paid`. Only the roles `seller`, `agency`,
    * `operator` and `service` may set it. Other roles get PERMISSION_DENIED.
    */
   readonly noPrice?: boolean;

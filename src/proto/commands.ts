@@ -45,8 +45,8 @@ interface CommandRules {
    * - `withoutId`: it has no request id and never expires, because the order records whether it was applied.
    */
   readonly retry: 'recorded' | 'idempotent' | 'harmless' | 'withoutId';
-  /** Set if each use is recorded in the audit log, with its result. */
-  readonly audited?: true;
+  /** Whether each use is recorded in the audit log, with its result. A command that is sent on a buyer's behalf is always recorded. */
+  readonly audited: boolean;
   /** Set for order commands, which a seller may send on behalf of a buyer. */
   readonly forOthers?: true;
 }
@@ -80,6 +80,7 @@ const ofRun = ({ run }: { readonly run?: pb.RunKey.$Properties | null }) => run;
 
 const ON_ORDER = {
   isOnOrder: true,
+  audited: false,
   forOthers: true,
   work: 'settle',
   run: ({ order }: pb.Confirm.$Properties) => order?.run,
@@ -94,6 +95,7 @@ const BY_RAILWAY = { ...ON_RUN, roles: PUBLISHERS } as const;
 const WRITES_KEY = {
   roles: KEY_WRITERS,
   does: 'write plain keys',
+  audited: false,
   level: FIRST_LEVEL,
   work: 'sale',
   retry: 'recorded',
@@ -116,6 +118,7 @@ export const COMMANDS: { readonly [Kind in CommandKind]: CommandRow<Bodies[Kind]
   purchase: {
     roles: SALES,
     does: 'buy',
+    audited: false,
     level: FIRST_LEVEL,
     work: 'sale',
     retry: 'recorded',
@@ -148,6 +151,7 @@ export const COMMANDS: { readonly [Kind in CommandKind]: CommandRow<Bodies[Kind]
   getOutcome: {
     roles: SENDERS,
     does: 'settle request ids',
+    audited: false,
     level: FIRST_LEVEL,
     work: 'settle',
     retry: 'harmless',

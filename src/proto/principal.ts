@@ -18,6 +18,7 @@ export const ROLES = [
   'shop',
   'clerk',
   'keys',
+  'agency',
 ] as const;
 export type CallerRole = (typeof ROLES)[number];
 
@@ -31,6 +32,8 @@ export interface Caller {
    * has prefixes, because an older node rejects an unknown role, but would ignore an unknown claim.
    */
   readonly prefixes?: readonly string[] | undefined;
+  /** Set by a listener without TLS, where the caller only claims its name. */
+  readonly isClaimed?: true;
 }
 
 export type Principal =

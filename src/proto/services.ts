@@ -87,8 +87,13 @@ type ReadWork = 'bulk' | 'wait' | 'query' | 'poll' | 'read' | 'settle-read';
 
 export interface RpcRules {
   readonly roles: Roles;
-  /** Set if each call is recorded in the audit log, with its result. */
-  readonly audited?: true;
+  /**
+   * Which calls are recorded in the audit log, with their result. Every row must state it.
+   * - `forBuyer`: the calls that name another buyer than the caller.
+   * - `byStaff`: those of them that a clerk or an operator makes. Sellers and gateways poll their own sales too often to record them.
+   * - `carried`: the rows of the commands or calls that this method carries or makes decide.
+   */
+  readonly audited: 'always' | 'forBuyer' | 'byStaff' | 'carried' | 'never';
   /** `carried` means that each command or call inside the request has its own class, which `workOfCall` finds. */
   readonly work: Work | 'carried';
   /**
@@ -141,28 +146,34 @@ export const withEncodedResponse = <Req, DReq extends Req, Res, DRes extends Res
   responseDeserialize: (bytes) => bytes,
 });
 
-const SEARCHES: RpcRules = { roles: SEARCHERS, work: 'query' };
-const LOOKS_UP: RpcRules = { roles: SEARCHERS, work: 'query', batched: 'shared' };
-const READS_LINE: RpcRules = { roles: SEARCHERS, work: 'bulk', batched: 'shared' };
-const CUSTOMER_ASKS: RpcRules = { roles: CUSTOMERS, work: 'query' };
-const CUSTOMER_BUYS: RpcRules = { roles: CUSTOMERS, batched: 'personal', work: 'sale' };
-const WRITES_KEYS: RpcRules = { roles: KEY_WRITERS, work: 'sale' };
+const SEARCHES: RpcRules = { roles: SEARCHERS, audited: 'never', work: 'query' };
+const LOOKS_UP: RpcRules = { roles: SEARCHERS, audited: 'never', work: 'query', batched: 'shared' };
+const READS_LINE: RpcRules = { roles: SEARCHERS, audited: 'never', work: 'bulk', batched: 'shared' };
+const CUSTOMER_ASKS: RpcRules = { roles: CUSTOMERS, audited: 'never', work: 'query' };
+const CUSTOMER_BUYS: RpcRules = { roles: CUSTOMERS, batched: 'personal', audited: 'never', work: 'sale' };
+const WRITES_KEYS: RpcRules = { roles: KEY_WRITERS, audited: 'carried', work: 'sale' };
 // Administration has the class `settle`, because an overloaded cluster must stay manageable.
-const INSPECTS: RpcRules = { roles: WATCHERS, work: 'settle' };
-const ADMINISTERS: RpcRules = { roles: OPERATORS, audited: true, work: 'settle' };
-const CORRECTS: RpcRules = { roles: SERVICES, audited: true, work: 'settle' };
-const BETWEEN_NODES: RpcRules = { roles: [], work: 'settle' };
+const INSPECTS: RpcRules = { roles: WATCHERS, audited: 'never', work: 'settle' };
+const ADMINISTERS: RpcRules = { roles: OPERATORS, audited: 'always', work: 'settle' };
+const CORRECTS: RpcRules = { roles: SERVICES, audited: 'always', work: 'settle' };
+const BETWEEN_NODES: RpcRules = { roles: [], audited: 'never', work: 'settle' };
 
 export const TICKETS = {
   // COMMANDS decides which commands these two methods may carry. A role that may send no command may not call them at all.
-  execute: unary('Tickets/Execute', pb.ExecuteRequest, pb.Outcome, { roles: SENDERS, work: 'carried' }),
+  execute: unary('Tickets/Execute', pb.ExecuteRequest, pb.Outcome, {
+    roles: SENDERS,
+    audited: 'carried',
+    work: 'carried',
+  }),
   executeStream: bidi('Tickets/ExecuteStream', pb.CommandBatch, pb.OutcomeBatch, {
     roles: SENDERS,
+    audited: 'carried',
     work: 'carried',
   }),
   queryLine: unary('Tickets/QueryLine', pb.QueryLineRequest, pb.QueryLineResponse, LOOKS_UP),
   getRun: unary('Tickets/GetRun', pb.GetRunRequest, pb.GetRunResponse, {
     roles: SEARCHERS,
+    audited: 'never',
     work: 'read',
     batched: 'shared',
   }),
@@ -172,26 +183,29 @@ export const TICKETS = {
     'Tickets/ReadAvailability',
     pb.ReadAvailabilityRequest,
     pb.ReadAvailabilityResponse,
-    { roles: SEARCHERS, work: 'poll' },
+    { roles: SEARCHERS, audited: 'never', work: 'poll' },
   ),
   // A caller sees only its own orders, and those of a buyer for whom it may act.
   getOrder: unary('Tickets/GetOrder', pb.GetOrderRequest, pb.GetOrderResponse, {
     roles: [...SALES, 'clerk'],
+    audited: 'byStaff',
     work: 'read',
     batched: 'personal',
   }),
   listOrders: unary('Tickets/ListOrders', pb.ListOrdersRequest, pb.ListOrdersResponse, {
     roles: STAFF,
-    audited: true,
+    audited: 'always',
     work: 'settle',
   }),
   previewAmend: unary('Tickets/PreviewAmend', pb.PreviewAmendRequest, pb.PreviewAmendResponse, {
     roles: PUBLISHERS,
+    audited: 'never',
     work: 'settle',
   }),
   // Each query on the stream is checked against the permissions of its own method.
   queryStream: bidi('Tickets/QueryStream', pb.QueryBatch, pb.ReplyBatch, {
     roles: EVERY_ROLE,
+    audited: 'carried',
     work: 'carried',
   }),
 } as const;
@@ -199,28 +213,35 @@ export const TICKETS = {
 export const KV = {
   get: unary('Kv/Get', pb.KvGetRequest, pb.KvGetResponse, {
     roles: KEY_READERS,
+    audited: 'never',
     work: 'read',
     batched: 'personal',
   }),
-  scan: unary('Kv/Scan', pb.KvScanRequest, pb.KvScanResponse, { roles: KEY_READERS, work: 'query' }),
+  scan: unary('Kv/Scan', pb.KvScanRequest, pb.KvScanResponse, {
+    roles: KEY_READERS,
+    audited: 'never',
+    work: 'query',
+  }),
 } as const;
 
 /** The change feed. */
 export const CHANGES = {
   keys: unary('Changes/Keys', pb.ChangesRequest, pb.ChangesResponse, {
     roles: KEY_READERS,
+    audited: 'never',
     work: 'wait',
     batched: 'personal',
   }),
   runs: unary('Changes/Runs', pb.ChangesRequest, pb.ChangesResponse, {
     roles: SEARCHERS,
+    audited: 'never',
     work: 'wait',
     batched: 'shared',
   }),
   orders: unary('Changes/Orders', pb.ChangesRequest, pb.ChangesResponse, {
     roles: STAFF,
     work: 'wait',
-    audited: true,
+    audited: 'always',
   }),
 } as const;
 
@@ -229,12 +250,21 @@ export const CHANGES = {
 
 export const KEYS = {
   put: unary('Keys/Put', pb.PutKeyRequest, pb.PutKeyResponse, WRITES_KEYS),
-  get: unary('Keys/Get', pb.GetKeyRequest, pb.GetKeyResponse, { roles: KEY_READERS, work: 'read' }),
+  get: unary('Keys/Get', pb.GetKeyRequest, pb.GetKeyResponse, {
+    roles: KEY_READERS,
+    audited: 'never',
+    work: 'read',
+  }),
   delete: unary('Keys/Delete', pb.DeleteKeyRequest, pb.DeleteKeyResponse, WRITES_KEYS),
-  scan: unary('Keys/Scan', pb.ScanKeysRequest, pb.ScanKeysResponse, { roles: KEY_READERS, work: 'query' }),
+  scan: unary('Keys/Scan', pb.ScanKeysRequest, pb.ScanKeysResponse, {
+    roles: KEY_READERS,
+    audited: 'never',
+    work: 'query',
+  }),
   txn: unary('Keys/Txn', pb.TxnRequest, pb.TxnResponse, WRITES_KEYS),
   watch: serverStream('Keys/Watch', pb.WatchKeysRequest, pb.WatchKeysResponse, {
     roles: KEY_READERS,
+    audited: 'never',
     work: 'wait',
   }),
 } as const;
@@ -243,13 +273,19 @@ const RUN_SENDERS = SENDERS.filter((role) => role !== 'keys');
 
 export const SALES_CALLS = {
   search: unary('Sales/Search', pb.SearchTrainsRequest, pb.SearchTrainsResponse, SEARCHES),
-  buy: unary('Sales/Buy', pb.BuyTicketsRequest, pb.TicketOrder, { roles: RUN_SENDERS, work: 'sale' }),
+  buy: unary('Sales/Buy', pb.BuyTicketsRequest, pb.TicketOrder, {
+    roles: RUN_SENDERS,
+    audited: 'carried',
+    work: 'sale',
+  }),
   getOrder: unary('Sales/GetOrder', pb.GetTicketOrderRequest, pb.TicketOrder, {
     roles: TICKETS.getOrder.roles,
+    audited: 'carried',
     work: 'read',
   }),
   refund: unary('Sales/Refund', pb.RefundTicketsRequest, pb.TicketOrder, {
     roles: RUN_SENDERS,
+    audited: 'carried',
     work: 'settle',
   }),
 } as const;
@@ -263,10 +299,12 @@ export const TYPED_CALLS: readonly Rpc[] = [...Object.values(KEYS), ...Object.va
 export const PLACEMENT_CATALOGUE = {
   getCluster: unary('Placement/GetCluster', pb.GetClusterRequest, pb.GetClusterResponse, {
     roles: EVERY_ROLE,
+    audited: 'never',
     work: 'route',
   }),
   getRoutes: unary('Placement/GetRoutes', pb.GetRoutesRequest, pb.GetRoutesResponse, {
     roles: EVERY_ROLE,
+    audited: 'never',
     work: 'route',
     batched: 'shared',
   }),
@@ -279,12 +317,12 @@ export const PLACEMENT_CATALOGUE = {
   recordFares: unary('Placement/RecordFares', pb.RecordFaresRequest, pb.RecordFaresResponse, CORRECTS),
   changeRoom: unary('Placement/ChangeRoom', pb.ChangeRoomRequest, pb.ChangeRoomResponse, {
     roles: PUBLISHERS,
-    audited: true,
+    audited: 'always',
     work: 'settle',
   }),
   registerLines: unary('Placement/RegisterLines', pb.RegisterLinesRequest, pb.RegisterLinesResponse, {
     roles: PUBLISHERS,
-    audited: true,
+    audited: 'always',
     work: 'sale',
   }),
   findStations: unary('Placement/FindStations', pb.FindStationsRequest, pb.FindStationsResponse, LOOKS_UP),
@@ -369,10 +407,24 @@ export const ADMIN = {
 
 /** The outbox API, through which the payment and notification services get pending payments, refunds and notifications from nodes. */
 export const OWED = {
-  follow: bidi('Owed/Follow', pb.FollowRequest, pb.OwedBatch, { roles: SERVICES, work: 'settle' }),
-  // It lists the orders of all buyers.
+  follow: bidi('Owed/Follow', pb.FollowRequest, pb.OwedBatch, {
+    roles: SERVICES,
+    audited: 'never',
+    work: 'settle',
+  }),
+  // It lists the orders of all buyers. It is not audited, because every status check polls it.
   listOwed: unary('Owed/ListOwed', pb.ListOwedRequest, pb.ListOwedResponse, {
     roles: SERVICES,
+    audited: 'never',
+    work: 'settle',
+  }),
+} as const;
+
+/** Takes the audit records of a service process, which has no data directory. A node's client listener serves it by itself. */
+export const AUDIT = {
+  record: unary('Audit/Record', pb.RecordAuditRequest, pb.RecordAuditResponse, {
+    roles: SERVICES,
+    audited: 'carried',
     work: 'settle',
   }),
 } as const;
@@ -382,6 +434,7 @@ export const FORWARDING = {
   // Both nodes check the call against the permissions of its own method.
   forward: unary('Forwarding/Forward', pb.ForwardRequest, pb.ForwardResponse, {
     roles: [...SENDERS, 'reader'],
+    audited: 'carried',
     work: 'carried',
   }),
 } as const;
@@ -391,42 +444,60 @@ export const FORWARDING = {
 export const ORDERS = {
   fares: unary('Orders/Fares', pb.FaresRequest, pb.FaresResponse, SEARCHES),
   fareTables: unary('Orders/FareTables', pb.FareTablesRequest, pb.FareTablesResponse, SEARCHES),
-  place: unary('Orders/Place', pb.PlaceRequest, pb.PlacedOrder, CUSTOMER_BUYS),
+  place: unary('Orders/Place', pb.PlaceRequest, pb.PlacedOrder, { ...CUSTOMER_BUYS, audited: 'carried' }),
   identifyPassengers: unary(
     'Orders/IdentifyPassengers',
     pb.IdentifyPassengersRequest,
     pb.IdentifyPassengersResponse,
-    { roles: [...REFUNDERS, 'staff'], batched: 'personal', work: 'query' },
+    { roles: [...REFUNDERS, 'staff'], batched: 'personal', audited: 'never', work: 'query' },
   ),
   get: unary('Orders/Get', pb.GetPlacedRequest, pb.PlacedOrder, {
     roles: REFUNDERS,
     batched: 'personal',
+    audited: 'byStaff',
     work: 'query',
   }),
   list: unary('Orders/List', pb.ListPlacedRequest, pb.ListPlacedResponse, {
     roles: REFUNDERS,
+    audited: 'byStaff',
     work: 'query',
   }),
-  cancel: unary('Orders/Cancel', pb.GetPlacedRequest, pb.PlacedOrder, { roles: REFUNDERS, work: 'settle' }),
+  cancel: unary('Orders/Cancel', pb.GetPlacedRequest, pb.PlacedOrder, {
+    roles: REFUNDERS,
+    audited: 'carried',
+    work: 'settle',
+  }),
   quoteRefund: unary('Orders/QuoteRefund', pb.QuoteRefundRequest, pb.RefundQuote, {
     roles: REFUNDERS,
+    audited: 'byStaff',
     work: 'query',
   }),
   refund: unary('Orders/Refund', pb.RefundPlacedRequest, pb.PlacedOrder, {
     roles: REFUNDERS,
+    audited: 'carried',
     work: 'settle',
   }),
-  quoteChange: unary('Orders/QuoteChange', pb.QuoteChangeRequest, pb.ChangeQuote, CUSTOMER_ASKS),
+  quoteChange: unary('Orders/QuoteChange', pb.QuoteChangeRequest, pb.ChangeQuote, {
+    ...CUSTOMER_ASKS,
+    audited: 'byStaff',
+  }),
   refundInFull: unary('Orders/RefundInFull', pb.RefundInFullRequest, pb.PlacedOrder, {
     roles: [...SERVICES, 'clerk'],
-    audited: true,
+    audited: 'always',
     work: 'settle',
   }),
-  setContact: unary('Orders/SetContact', pb.Contact, pb.Contact, CUSTOMER_BUYS),
-  getContact: unary('Orders/GetContact', pb.GetContactRequest, pb.Contact, CUSTOMER_ASKS),
-  listPassengers: unary('Orders/ListPassengers', pb.ListPassengersRequest, pb.SavedPassengers, CUSTOMER_ASKS),
+  setContact: unary('Orders/SetContact', pb.Contact, pb.Contact, { ...CUSTOMER_BUYS, audited: 'forBuyer' }),
+  getContact: unary('Orders/GetContact', pb.GetContactRequest, pb.Contact, {
+    ...CUSTOMER_ASKS,
+    audited: 'byStaff',
+  }),
+  listPassengers: unary('Orders/ListPassengers', pb.ListPassengersRequest, pb.SavedPassengers, {
+    ...CUSTOMER_ASKS,
+    audited: 'byStaff',
+  }),
   updatePassengers: unary('Orders/UpdatePassengers', pb.UpdatePassengersRequest, pb.SavedPassengers, {
     roles: CUSTOMERS,
+    audited: 'forBuyer',
     work: 'sale',
   }),
   eraseBuyer: unary('Orders/EraseBuyer', pb.EraseBuyerRequest, pb.BuyerErasure, CORRECTS),
@@ -447,13 +518,15 @@ export const PAYMENTS = {
   begin: unary('Payments/Begin', pb.GetPlacedRequest, pb.PaymentWay, {
     roles: CUSTOMERS,
     batched: 'personal',
+    audited: 'never',
     work: 'settle',
   }),
-  look: unary('Payments/Look', pb.GetPlacedRequest, pb.PlacedOrder, CUSTOMER_ASKS),
+  look: unary('Payments/Look', pb.GetPlacedRequest, pb.PlacedOrder, { ...CUSTOMER_ASKS, audited: 'byStaff' }),
   payBackAgain: unary('Payments/PayBackAgain', pb.GetPlacedRequest, pb.PlacedOrder, CORRECTS),
   reconcile: serverStream('Payments/Reconcile', pb.ReconcileRequest, pb.ReconcileProgress, CORRECTS),
   listDifferences: unary('Payments/ListDifferences', pb.ListDifferencesRequest, pb.ListDifferencesResponse, {
     roles: SERVICES,
+    audited: 'never',
     work: 'settle',
   }),
   closeDifference: unary(
@@ -469,6 +542,7 @@ export const PAYMENTS = {
 export const NOTIFICATIONS = {
   listMessages: unary('Notifications/ListMessages', pb.ListMessagesRequest, pb.ListMessagesResponse, {
     roles: SALES,
+    audited: 'byStaff',
     work: 'query',
   }),
   resend: unary('Notifications/Resend', pb.ResendRequest, pb.Message, CORRECTS),
@@ -479,6 +553,7 @@ export const CALLS = {
   // Each call on the stream is checked against the permissions of its own method.
   stream: bidi('Calls/Stream', pb.QueryBatch, pb.ReplyBatch, {
     roles: [...REFUNDERS, 'staff'],
+    audited: 'carried',
     work: 'carried',
   }),
 } as const;
@@ -516,6 +591,7 @@ export const CLIENT_SERVICES = {
   'railkv.v1.Placement': PLACEMENT,
   'railkv.v1.Admin': ADMIN,
   'railkv.v1.Owed': OWED,
+  'railkv.v1.Audit': AUDIT,
   'railkv.v1.Forwarding': FORWARDING,
 } as const;
 

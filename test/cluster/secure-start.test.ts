@@ -90,7 +90,7 @@ describe('railkv start --secure', () => {
     const posing = await run('refund', reference, ...as('buyer'), '--buyer', 'somebody');
     expect(posing).toMatchObject({ code: 1, out: '' });
     expect(posing.err).toMatch(
-      /a buyer may not act for others, only seller, operator, service, shop, clerk may.*\(PERMISSION_DENIED\)/,
+      /a buyer may not act for others, only seller, agency, operator, service, shop, clerk may.*\(PERMISSION_DENIED\)/,
     );
     expect(await run('refund', reference, ...as('seller'), '--buyer', 'buyer')).toMatchObject({ code: 0 });
 

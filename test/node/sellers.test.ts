@@ -120,6 +120,32 @@ describe('a seller', () => {
   });
 });
 
+describe('an agency', () => {
+  const of = (caller: string, buyer = '1001'): Who => ({ caller, role: 'agency', buyer });
+
+  it("reaches its own customer's order, which no other agency, seller or buyer of that name does", async () => {
+    await onSale();
+    expect(reasonOf(await hold('o-1', of('north')))).toBe('done');
+    expect(await look('o-1', of('north'))).toBe('held');
+    for (const other of [of('south'), { ...SELLER, buyer: '1001' }, { ...BOB, caller: '1001' }]) {
+      expect(await look('o-1', other)).toBe('ORDER_NOT_FOUND');
+      expect(reasonOf(await act('cancel', 'o-1', other))).toBe('ORDER_NOT_FOUND');
+    }
+    const id = 'railkv:north:1001';
+    for (const other of [of('south', id), { ...SELLER, buyer: id }, { ...BOB, caller: id }])
+      expect(await look('o-1', other)).toBe('PERMISSION_DENIED');
+    expect(await look('o-1', { caller: 'carl', role: 'clerk', buyer: id })).toBe('held');
+    expect(reasonOf(await act('cancel', 'o-1', of('north')))).toBe('done');
+  });
+
+  it('never reaches the buyer who has its own name', async () => {
+    await onSale();
+    await hold('o-1', ALICE);
+    expect(await look('o-1', of('alice', 'alice'))).toBe('ORDER_NOT_FOUND');
+    expect(await look('o-1', of('alice', ''))).toBe('INVALID_REQUEST');
+  });
+});
+
 describe('a command', () => {
   it('is refused if its first body is not the effective one, because admission and audit read the first', async () => {
     await onSale();

@@ -73,6 +73,20 @@ it("shows a seller's order to its buyer and to no other caller", async () => {
   );
 });
 
+it('keeps apart two agencies whose customers have the same name, except for the rule of one ticket', async () => {
+  const [north, south] = ['north', 'south'].map((name) => ({
+    ...as(name, 'agency'),
+    'railkv-buyer': '1001',
+  }));
+  const placed = await place(cluster.shop, 'agency-key-1', 'E10000091', north!);
+  const order = placed.headers.get('location') ?? '';
+  expect((await fetch(order, { headers: south! })).status).toBe(404);
+  expect((await fetch(order, { headers: as('railkv:north:1001') })).status).toBe(403);
+  const second = await place(cluster.shop, 'agency-key-2', 'E10000091', south!);
+  expect(await second.json()).toMatchObject({ reason: 'PASSENGER_HOLDS_TRAIN' });
+  expect((await fetch(`${order}/cancel`, { method: 'POST', headers: north! })).status).toBe(200);
+});
+
 it('signs a visitor in, and refuses posts from another origin', async () => {
   const signIn = (origin: string) =>
     fetch(`${cluster.shop}/auth/sign-in`, {

@@ -77,6 +77,13 @@ export interface LedgerApi {
   /** Lists the outbox tasks of all nodes: those that are pending, and those that were given up. */
   listOutbox(options?: ListOutboxOptions): Promise<OutboxList>;
 
+  /**
+   * Appends records of calls that a service has served to the audit log of one node. After a failure they may have been appended,
+   * and the next call goes to another node.
+   * @throws RailkvError NOT_IMPLEMENTED from a node of release 0.7.
+   */
+  recordAudit(records: readonly AuditRecord[], options?: CallOptions): Promise<void>;
+
   /** @deprecated Use `recordRefund`. */
   moneyBack(reference: string, result: RefundResult, options?: OrderOptions): Promise<Order>;
 
@@ -88,6 +95,30 @@ export interface LedgerApi {
 
   /** @deprecated Use `listOutbox`. */
   owed(options?: ListOutboxOptions): Promise<OutboxList>;
+}
+
+/** One call that a service has served. The fields are those of the audit log in docs/security.md. */
+export interface AuditRecord {
+  /** When the call ended, in milliseconds since the epoch. */
+  readonly timeMs: number;
+  /** The name in the caller's certificate or token. */
+  readonly caller: string;
+  /** The caller's role. */
+  readonly role: string;
+  /** The caller's address and port. */
+  readonly from: string;
+  /** The method, such as `Orders/Get`. */
+  readonly act: string;
+  /** The buyer whom the call named. */
+  readonly buyer?: string;
+  /** The seller for which a gateway made the call. */
+  readonly seller?: string;
+  /** The order, the changed fields or the request. */
+  readonly on: string;
+  /** `DONE`, or the reason of the failure. */
+  readonly result: string;
+  /** How many rejections of this caller were omitted before this one. */
+  readonly leftOut?: number;
 }
 
 /** The price of an order. */

@@ -3,9 +3,9 @@
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { usesLinks } from '../../proto/order-links.js';
-import { OWED } from '../../proto/services.js';
+import { AUDIT, OWED } from '../../proto/services.js';
 import { LEVEL_OF } from '../../proto/versions.js';
-import type { HoldOptions } from '../call-options.js';
+import type { CallOptions, HoldOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { Placement } from '../routing/placement.js';
 import { amountOf, numberOf } from '../tickets/money-results.js';
@@ -21,6 +21,7 @@ import type {
 } from '../types/link-types.js';
 import type { HoldRequest, Order } from '../types/ticket-types.js';
 import type {
+  AuditRecord,
   FollowOptions,
   LedgerApi,
   ListOutboxOptions,
@@ -46,6 +47,9 @@ const linkToWire = (link: LinkRequest): pb.OrderLink.$Properties => ({
 });
 
 export class Ledger implements LedgerApi {
+  /** Selects the node that takes audit records. */
+  #auditFailures = 0;
+
   constructor(
     private readonly context: ClientContext,
     private readonly placement: Placement,
@@ -250,6 +254,20 @@ export class Ledger implements LedgerApi {
       answers,
       limit,
     );
+  }
+
+  async recordAudit(records: readonly AuditRecord[], options: CallOptions = {}): Promise<void> {
+    const { directory, transport, metadata } = this.context;
+    const addresses = [...directory.nodes].map(([, address]) => address);
+    const address = addresses[this.#auditFailures % addresses.length];
+    if (address === undefined) throw new RailkvError('UNREACHABLE', 'no node is known yet: retry');
+    try {
+      const attempt = this.context.readDeadline(options).attempt(metadata);
+      await transport.unary(address, AUDIT.record, { records: [...records] }, attempt);
+    } catch (error) {
+      this.#auditFailures += 1;
+      throw error;
+    }
   }
 
   moneyBack(reference: string, result: RefundResult, options?: OrderOptions): Promise<Order> {

@@ -387,7 +387,7 @@ export class Orders implements OrdersApi {
    */
   async updateContact(
     { email, webhook, secret = '', language = '' }: OrderContact,
-    options: CallOptions & BuyerOption = {},
+    options: CallOptions & BuyerOption & { readonly auditSeller?: string } = {},
   ): Promise<OrderContact> {
     const known = await this.contact(options).catch((error: unknown): OrderContact => {
       if (error instanceof RailkvError && error.metadata['field'] === 'contact') return {}; // The stored value is corrupt.
@@ -399,6 +399,7 @@ export class Orders implements OrdersApi {
       webhook: webhook ?? known.webhook ?? '',
       keepEmail: email === undefined,
       keepWebhook: webhook === undefined,
+      ...(options.auditSeller && { auditSeller: options.auditSeller }),
       secret,
       language,
     };

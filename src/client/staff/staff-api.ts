@@ -50,11 +50,12 @@ export interface StaffApi {
    * demand, and `timeoutMs` applies to each page. No order is listed twice, but the list as a whole is not a snapshot. The reads are
    * linearizable by default.
    * @param options.passenger Lists only the order in which this passenger has a held or sold ticket. A run has at most one.
+   * @param options.orderId Lists only the orders with this id, which the audit log then names. Two buyers can have chosen the same id.
    * @throws RailkvError RUN_NOT_FOUND, LINE_NOT_FOUND or VERSION_TOO_OLD.
    */
   orders(
     run: RunKey,
-    options?: ReadCallOptions & { readonly passenger?: string },
+    options?: ReadCallOptions & { readonly passenger?: string; readonly orderId?: string },
   ): AsyncIterable<ListedOrder>;
 
   /**

@@ -105,16 +105,17 @@ export class Staff implements StaffApi {
 
   async *orders(
     { line, train, date }: RunKey,
-    options: ReadCallOptions & { readonly passenger?: string } = {},
+    options: ReadCallOptions & { readonly passenger?: string; readonly orderId?: string } = {},
   ): AsyncGenerator<ListedOrder, void, undefined> {
     // On the wire an empty id means all passengers.
     if (options.passenger === '')
       throw new RailkvError('INVALID_REQUEST', 'the passenger id is empty: omit it to list all orders');
     const what = 'the call lists the orders of a run';
     await this.placement.requireLevel(LEVEL_OF.lifeCycle, what, this.context.readDeadline(options));
+    const { passenger: passengerId = '', orderId } = options;
     let after: Uint8Array = new Uint8Array();
     do {
-      const request = { run: { line, train, date }, passengerId: options.passenger ?? '', after };
+      const request = { run: { line, train, date }, passengerId, after, ...(orderId && { orderId }) };
       const { response } = await this.reads.at(
         runKey(line, train, date),
         options.read ?? 'linearizable',
@@ -122,7 +123,9 @@ export class Staff implements StaffApi {
         TICKETS.listOrders,
         (read) => ({ ...read, ...request }),
       );
-      for (const { buyer, order } of response.orders) yield { ...orderFrom(order), buyer };
+      const listed = response.orders.map(({ buyer, order }) => ({ ...orderFrom(order), buyer }));
+      // An older node ignores the order id.
+      yield* listed.filter((order) => orderId === undefined || order.orderId === orderId);
       after = response.next;
     } while (after.length > 0);
   }

@@ -39,7 +39,7 @@ export const callerFromMetadata: CallerIdentity = {
     const values = call.metadata.get(CALLER_METADATA);
     const id = values[0];
     if (values.length === 1 && typeof id === 'string' && CALLER_SHAPE.test(id))
-      return { id, role: 'operator' };
+      return { id, role: 'operator', isClaimed: true };
     const what =
       values.length === 0 ? 'is missing' : 'must be a single name of 1 to 64 visible ASCII characters';
     throw new RailkvError(
@@ -95,7 +95,7 @@ export class CallContexts {
     try {
       authoriseCall(caller.role, path);
     } catch (error) {
-      if (RPCS.get(path)?.audited)
+      if (RPCS.get(path)?.audited === 'always')
         this.audit({ ...auditedCall(caller, call.getPeer(), path, {}), result: 'PERMISSION_DENIED' });
       throw error;
     }

@@ -1,17 +1,18 @@
 /** Serves unary methods over a batching stream (Tickets.QueryStream at nodes, Calls.Stream at services), because one gRPC call costs
- *  more CPU than most of these methods do. Each call on the stream is authorised, admitted and counted as its unary form is. */
+ *  more CPU than most of these methods do. Each call on the stream is authorised, admitted, audited and counted as its unary form is. */
 
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { queryName, type Rpc, TICKETS } from '../../proto/services.js';
 import { failureOf } from '../failure.js';
+import { type AuditedAct, auditedRequest, mayBeAudited } from '../identity/audit.js';
 import { authoriseCall } from '../identity/permissions.js';
 import { type BatchStream, REPLY_BYTES, type TakeBatch } from './batch-streams.js';
 import type { CallContext } from './call-context.js';
 import { decodeRequest, type HandlerParts, workOfCall } from './method-handlers.js';
 
-/** A unary method that a stream may carry. The method must not require auditing, because streams do not write to the audit log. */
-export interface StreamedMethod extends Pick<Rpc, 'path' | 'work' | 'requestDeserialize'> {
+/** A unary method that a stream may carry. */
+export interface StreamedMethod extends Pick<Rpc, 'path' | 'work' | 'audited' | 'requestDeserialize'> {
   /** Starts one call, and later invokes exactly one of the two callbacks. */
   begin(
     context: CallContext,
@@ -58,14 +59,16 @@ class CallsOfStream {
   }
 
   #begin({ sequence, method: name, request, timeoutMs }: pb.Query.$Properties): void {
-    const { admission, clock, contexts, ended, log } = this.parts;
-    const { caller } = this.stream;
+    const { admission, audit, clock, contexts, ended, log } = this.parts;
+    const { caller, from } = this.stream;
     const startedMs = clock.monotonicMs();
     const method = this.methods.get(name ?? '');
     const path = method?.path ?? this.path;
     let admitted: string | undefined;
+    let audited: AuditedAct | undefined;
     const reply = (reply: pb.QueryReply.$Properties): void => {
       if (admitted !== undefined) admission.release(admitted);
+      if (audited) audit({ ...audited, result: reply.failure?.reason ?? 'DONE' });
       ended(path, reply.failure?.reason ?? 'OK', clock.monotonicMs() - startedMs);
       this.#reply({ sequence: sequence ?? 0, ...reply });
     };
@@ -76,6 +79,8 @@ class CallsOfStream {
       authoriseCall(caller.role, path);
       const deadlineMs = timeoutMs ? contexts.within(timeoutMs) : contexts.defaultDeadline();
       const bytes = request?.length ? (request as Buffer) : NO_MESSAGE;
+      if (mayBeAudited(method.audited, caller))
+        audited = auditedRequest(path, caller, from, decodeRequest(method.requestDeserialize, bytes));
       admitted = admission.admitCall(workOfCall(method), caller, () =>
         decodeRequest(method.requestDeserialize, bytes),
       );

@@ -16,12 +16,14 @@ describe('acting for a buyer', () => {
 
   it('is denied to other roles, with an error that lists the allowed ones', () => {
     for (const role of ROLES.filter(
-      (each) => !['seller', 'shop', 'clerk', 'operator', 'service'].includes(each),
+      (each) => !['seller', 'agency', 'shop', 'clerk', 'operator', 'service'].includes(each),
     ))
       expect(() => actingFor({ id: 'bob', role }, 'alice')).toThrow(
         expect.objectContaining({
           reason: 'PERMISSION_DENIED',
-          message: expect.stringContaining('only seller, operator, service, shop, clerk may') as string,
+          message: expect.stringContaining(
+            'only seller, agency, operator, service, shop, clerk may',
+          ) as string,
         }),
       );
   });

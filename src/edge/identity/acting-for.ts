@@ -1,12 +1,15 @@
 /**
  * Decides who owns an order when a caller acts on behalf of a buyer. The order belongs to the named buyer, and the Raft log entry
- * and the audit log also record the seller.
+ * and the audit log also record the seller. An agency's name for its customer is mapped to a buyer id here. The gateway and the services
+ * pass that id on under their own roles, and a node forwards a call with the unmapped name, so each name is mapped once.
  */
+import { agencyBuyerId, isAgencyBuyerId } from '../../proto/agency-buyers.js';
 import { RailkvError } from '../../proto/errors.js';
-import { CALLER_SHAPE, type CallerRole } from '../../proto/principal.js';
+import { CALLER_SHAPE, type Caller, type CallerRole } from '../../proto/principal.js';
+import { RESELLERS } from '../../proto/roles.js';
 
-/** The roles that may act for a buyer: sellers, web gateways, the services that place and pay orders, operators and clerks. */
-const SELLERS: readonly CallerRole[] = ['seller', 'operator', 'service', 'shop', 'clerk'];
+/** The roles that may act for a buyer: sellers, agencies, web gateways, the services that place and pay orders, operators and clerks. */
+const SELLERS: readonly CallerRole[] = ['seller', 'agency', 'operator', 'service', 'shop', 'clerk'];
 
 export interface Principals {
   /** The owner of the orders and request ids. */
@@ -15,28 +18,27 @@ export interface Principals {
   readonly seller: string;
 }
 
+type Actor = Pick<Caller, 'id' | 'role'>;
+
 /**
- * @param buyer The buyer named in the request. If it is empty or the caller's own id, the caller acts for itself.
- * @throws RailkvError PERMISSION_DENIED if the role may not act for others, or INVALID_REQUEST if the name is malformed or
- *   a shop names no buyer.
+ * @param buyer The buyer as the caller named it in the request. If it is empty or the caller's own id, the caller acts for itself,
+ *   unless it is an agency. Never pass a result of this function back with the same caller, because an agency's is already mapped.
+ * @throws RailkvError PERMISSION_DENIED if the role may not act for this buyer, or INVALID_REQUEST if the name is malformed or
+ *   a shop or an agency names no buyer.
  */
-export function actingFor(
-  caller: { readonly id: string; readonly role: CallerRole },
-  buyer: string | null | undefined,
-): Principals {
+export function actingFor(caller: Actor, buyer: string | null | undefined): Principals {
   const { id, role } = caller;
   // A shop must name the buyer. Otherwise a request that lost the name would place the order under the shop's own id, where all
-  // passengers with such a request would share their orders.
-  if (role === 'shop' && !buyer)
+  // passengers with such a request would share their orders. An agency's own id could also be the name of another party's buyer.
+  if ((role === 'shop' || role === 'agency') && !buyer)
     throw new RailkvError(
       'INVALID_REQUEST',
-      'a shop has no orders of its own: name the buyer in every call',
+      `${role === 'shop' ? 'a shop' : 'an agency'} has no orders of its own: name the buyer in every call`,
       {
         metadata: { field: 'buyer' },
       },
     );
-  if (buyer === null || buyer === undefined || buyer === '' || buyer === id)
-    return { caller: id, seller: '' };
+  if (!buyer || !isForOther(caller, buyer)) return { caller: ownBuyerId(id), seller: '' };
   if (!SELLERS.includes(role))
     throw new RailkvError(
       'PERMISSION_DENIED',
@@ -48,5 +50,32 @@ export function actingFor(
       'INVALID_REQUEST',
       'the buyer name is invalid: use 1 to 64 printable ASCII characters without spaces',
     );
-  return { caller: buyer, seller: id };
+  // A seller's customers may choose their own names, and could otherwise choose the id of an agency's customer.
+  if (RESELLERS.includes(role) && isAgencyBuyerId(buyer))
+    throw new RailkvError(
+      'PERMISSION_DENIED',
+      `the buyer id ${buyer} is reserved for an agency's customer: send your own name for the customer, without railkv:AGENCY:`,
+      { metadata: { role, buyer } },
+    );
+  return { caller: namedBuyerId(caller, buyer), seller: id };
+}
+
+/** Whether a request that names this buyer concerns the orders of another party than the caller. */
+export const isForOther = ({ id, role }: Actor, buyer: string): boolean =>
+  buyer !== '' && (buyer !== id || role === 'agency');
+
+/** Returns the id under which the orders of a named buyer are stored. It checks no permission. */
+export const namedBuyerId = ({ id, role }: Actor, buyer: string): string =>
+  role === 'agency' ? agencyBuyerId(id, buyer) : buyer;
+
+/**
+ * Returns the buyer id of a caller or a signed-in visitor who acts for itself.
+ * @throws RailkvError PERMISSION_DENIED
+ */
+export function ownBuyerId(name: string): string {
+  if (!isAgencyBuyerId(name)) return name;
+  throw new RailkvError(
+    'PERMISSION_DENIED',
+    `the name ${name} is reserved for an agency's customer: use a certificate or token whose name does not begin with railkv:`,
+  );
 }

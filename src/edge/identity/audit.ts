@@ -11,20 +11,24 @@ import {
 } from '../../proto/commands.js';
 import { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
-import { RPCS, TICKETS } from '../../proto/services.js';
+import { CLERKS } from '../../proto/roles.js';
+import { ORDERS, queryName, RPCS, type RpcRules, TICKETS } from '../../proto/services.js';
 import { bodyField, KIND_OF_FIELD } from '../admission/command-kind.js';
+import { isForOther, namedBuyerId } from './acting-for.js';
 
 /** One JSON line of the audit log. Fields may be added but never renamed. docs/security.md lists them. */
 export interface AuditLine {
+  /** When a service process served the call. The node adds the time to its own records. */
+  readonly time?: string;
   readonly caller: string;
   readonly role: string;
-  /** The caller's address and port, followed by `through node NODE` if that node forwarded the call. */
+  /** The caller's address and port, followed by `through node NODE` if that node forwarded the call, or by `through service NAME`. */
   readonly from: string;
   /** A command, e.g. `publish`, or a method, e.g. `Admin/ChangeGroup`. */
   readonly act: string;
   /** The owner of the order, if the caller acted on a buyer's behalf. */
   readonly buyer?: string;
-  /** The seller or shop that called the order service, if the caller is that service. */
+  /** The seller or shop that called the order service, if the caller is that service, or the seller that called a gateway. */
   readonly seller?: string;
   /** The subject of the action: a run, an order, a key, or the request as JSON. */
   readonly on: string;
@@ -70,12 +74,14 @@ export function auditedCommand(
   const isTrusted = caller.role === 'service' || caller.role === 'operator';
   const reason = isTrusted && declared?.auditReason;
   const seller = isTrusted && declared?.auditSeller;
-  const forOther = buyer !== '' && buyer !== caller.id;
+  const forOther = isForOther(caller, buyer);
   const act = (forOther || noPrice || reason ? KIND_OF_FIELD : AUDITED).get(bodyField(command));
   if (act === undefined) return undefined;
+  // A node rejects every refund of a clerk, which is how the CLI finds out that it must ask the order service. That refund is recorded.
+  if (act === 'refund' && caller.role === 'clerk') return undefined;
   const named = forOther
     ? {
-        buyer: buyer.slice(0, BUYER_LENGTH_MAX),
+        buyer: namedBuyerId(caller, buyer).slice(0, BUYER_LENGTH_MAX),
         ...(seller && { seller: seller.slice(0, BUYER_LENGTH_MAX) }),
       }
     : {};
@@ -118,12 +124,18 @@ function detailOf({ setBlock, setSale, setRunning, amend, suspend, undoCheck }: 
 
 const ORDER_ACTS: ReadonlySet<string> = new Set(COMMAND_KINDS.filter((kind) => COMMANDS[kind].forOthers));
 
-const STAFF_ACTS: ReadonlySet<string> = new Set(['Tickets/ListOrders', 'checked']);
+const STAFF_ACTS: ReadonlySet<string> = new Set([
+  queryName(TICKETS.listOrders),
+  'checked',
+  ...[...RPCS.values()]
+    .filter(({ audited }) => audited === 'byStaff' || audited === 'forBuyer')
+    .map(queryName),
+]);
 
 /**
  * Whether an audit record belongs in the log of routine order commands that were sent on a buyer's behalf, rather than in the log
  * of administrative actions. A sale without a price and a refund by staff count as administrative, so that the many routine sales
- * cannot rotate them away. The daily work of staff (STAFF_ACTS) counts as routine, because one report can take thousands of
+ * cannot rotate them away. The daily work of staff and changes of contacts (STAFF_ACTS) count as routine, because one report can take thousands of
  * paginated calls.
  */
 export const isOrderLine = ({ act, buyer, noPrice, reason, result }: AuditLine): boolean =>
@@ -147,7 +159,70 @@ export function auditedRequest(
     const { command, routed } = request as pb.ExecuteRequest;
     return auditedCommand(caller, from, command, routed?.buyer ?? '', routed);
   }
-  return RPCS.get(path)?.audited ? auditedCall(caller, from, path, request) : undefined;
+  const rule = RPCS.get(path)?.audited ?? 'never';
+  if (!mayBeAudited(rule, caller)) return undefined;
+  const fields = request as BuyerRequest;
+  if (rule === 'always') {
+    const act = auditedCall(caller, from, path, request);
+    const order = path === TICKETS.listOrders.path && referenceOf(request as pb.ListOrdersRequest);
+    return order ? { ...act, on: cut(order, ON_LENGTH_MAX) } : act;
+  }
+  const buyer = fields.buyer || (fields.routed?.buyer ?? '');
+  if (!isForOther(caller, buyer)) return undefined;
+  const seller = caller.role === 'shop' && fields.auditSeller;
+  // The request is not copied, because it can contain addresses, document numbers and secrets.
+  const on =
+    path === ORDERS.setContact.path
+      ? changedContacts(request as pb.Contact)
+      : fields.reference || fields.change?.reference || referenceOf(fields.order ?? {});
+  return {
+    ...auditedCall(caller, from, path, undefined),
+    buyer: namedBuyerId(caller, buyer).slice(0, BUYER_LENGTH_MAX),
+    ...(seller && { seller: seller.slice(0, BUYER_LENGTH_MAX) }),
+    on: cut(on, ON_LENGTH_MAX),
+  };
+}
+
+/** The fields with which the requests about one buyer name that buyer and an order. */
+interface BuyerRequest {
+  readonly buyer?: string;
+  readonly routed?: pb.Routed.$Properties | null;
+  readonly reference?: string;
+  readonly change?: pb.QuoteChangeRequest['change'];
+  readonly order?: pb.OrderRef.$Properties | null;
+  readonly auditSeller?: string;
+}
+
+const referenceOf = ({ run, orderId }: pb.OrderRef.$Properties): string =>
+  run && orderId ? `${run.line}/${run.train}/${run.date}/${orderId}` : '';
+
+const changedContacts = ({ keepEmail, keepWebhook }: pb.Contact): string =>
+  [...(keepEmail ? [] : ['email']), ...(keepWebhook ? [] : ['webhook'])].join(' ');
+
+/** Whether a method's rule can apply to this caller. It spares a stream the decoding of the calls that are never recorded. */
+export function mayBeAudited(rule: RpcRules['audited'], caller: Caller): boolean {
+  if (rule === 'always') return true;
+  // Without TLS, gateways and services count as operators, so these rules would record every read that a sale needs.
+  if (caller.isClaimed) return false;
+  return rule === 'forBuyer' || (rule === 'byStaff' && CLERKS.includes(caller.role));
+}
+
+/** Converts a record that a service process has sent. The line names that process's identity, because the node cannot verify the rest. */
+export function reportedLine(service: Caller, record: pb.AuditRecord.$Properties): AuditLine {
+  const name = (text: string | null | undefined): string => cut(text ?? '', BUYER_LENGTH_MAX);
+  const time = new Date(record.timeMs ?? 0);
+  return {
+    ...(time.getTime() > 0 && { time: time.toISOString() }),
+    caller: name(record.caller),
+    role: name(record.role),
+    from: `${name(record.from)} through service ${service.id}`,
+    act: name(record.act),
+    ...(record.buyer && { buyer: name(record.buyer) }),
+    ...(record.seller && { seller: name(record.seller) }),
+    on: cut(record.on ?? '', ON_LENGTH_MAX),
+    result: name(record.result),
+    ...(record.leftOut ? { leftOut: record.leftOut } : {}),
+  };
 }
 
 /** Truncates a field, because even a rejected caller controls the request and must not be able to fill the log with it. */

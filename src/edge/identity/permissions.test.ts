@@ -151,7 +151,7 @@ describe('a refusal', () => {
 
   it('of publishing concerns commands that are audited', () => {
     expect(COMMANDS.publish.audited).toBe(true);
-    expect(COMMANDS.purchase.audited).toBeUndefined();
+    expect(COMMANDS.purchase.audited).toBe(false);
   });
 });
 

@@ -3046,6 +3046,249 @@ export namespace railkv {
         }
 
         /**
+         * Properties of a RecordAuditRequest.
+         * @deprecated Use railkv.v1.RecordAuditRequest.$Properties instead.
+         */
+        interface IRecordAuditRequest extends railkv.v1.RecordAuditRequest.$Properties {
+        }
+
+        /** Represents a RecordAuditRequest. */
+        class RecordAuditRequest {
+
+            /**
+             * Constructs a new RecordAuditRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.RecordAuditRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RecordAuditRequest records. */
+            records: railkv.v1.AuditRecord[];
+
+            /**
+             * Creates a new RecordAuditRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RecordAuditRequest instance
+             */
+            static create(properties: railkv.v1.RecordAuditRequest.$Shape): railkv.v1.RecordAuditRequest & railkv.v1.RecordAuditRequest.$Shape;
+            static create(properties?: railkv.v1.RecordAuditRequest.$Properties): railkv.v1.RecordAuditRequest;
+
+            /**
+             * Encodes the specified RecordAuditRequest message. Does not implicitly {@link railkv.v1.RecordAuditRequest.verify|verify} messages.
+             * @param message RecordAuditRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.RecordAuditRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RecordAuditRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.RecordAuditRequest & railkv.v1.RecordAuditRequest.$Shape} RecordAuditRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RecordAuditRequest & railkv.v1.RecordAuditRequest.$Shape;
+        }
+
+        namespace RecordAuditRequest {
+
+            /** Properties of a RecordAuditRequest. */
+            interface $Properties {
+
+                /** RecordAuditRequest records */
+                records?: (railkv.v1.AuditRecord.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RecordAuditRequest. */
+            type $Shape = railkv.v1.RecordAuditRequest.$Properties;
+        }
+
+        /**
+         * Properties of a RecordAuditResponse.
+         * @deprecated Use railkv.v1.RecordAuditResponse.$Properties instead.
+         */
+        interface IRecordAuditResponse extends railkv.v1.RecordAuditResponse.$Properties {
+        }
+
+        /** Represents a RecordAuditResponse. */
+        class RecordAuditResponse {
+
+            /**
+             * Constructs a new RecordAuditResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.RecordAuditResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /**
+             * Creates a new RecordAuditResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RecordAuditResponse instance
+             */
+            static create(properties: railkv.v1.RecordAuditResponse.$Shape): railkv.v1.RecordAuditResponse & railkv.v1.RecordAuditResponse.$Shape;
+            static create(properties?: railkv.v1.RecordAuditResponse.$Properties): railkv.v1.RecordAuditResponse;
+
+            /**
+             * Encodes the specified RecordAuditResponse message. Does not implicitly {@link railkv.v1.RecordAuditResponse.verify|verify} messages.
+             * @param message RecordAuditResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.RecordAuditResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RecordAuditResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.RecordAuditResponse & railkv.v1.RecordAuditResponse.$Shape} RecordAuditResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RecordAuditResponse & railkv.v1.RecordAuditResponse.$Shape;
+        }
+
+        namespace RecordAuditResponse {
+
+            /** Properties of a RecordAuditResponse. */
+            interface $Properties {
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RecordAuditResponse. */
+            type $Shape = railkv.v1.RecordAuditResponse.$Properties;
+        }
+
+        /**
+         * Properties of an AuditRecord.
+         * @deprecated Use railkv.v1.AuditRecord.$Properties instead.
+         */
+        interface IAuditRecord extends railkv.v1.AuditRecord.$Properties {
+        }
+
+        /** Represents an AuditRecord. */
+        class AuditRecord {
+
+            /**
+             * Constructs a new AuditRecord.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.AuditRecord.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** AuditRecord timeMs. */
+            timeMs: number;
+
+            /** AuditRecord caller. */
+            caller: string;
+
+            /** AuditRecord role. */
+            role: string;
+
+            /** AuditRecord from. */
+            from: string;
+
+            /** AuditRecord act. */
+            act: string;
+
+            /** AuditRecord buyer. */
+            buyer: string;
+
+            /** AuditRecord seller. */
+            seller: string;
+
+            /** AuditRecord on. */
+            on: string;
+
+            /** AuditRecord result. */
+            result: string;
+
+            /** AuditRecord leftOut. */
+            leftOut: number;
+
+            /**
+             * Creates a new AuditRecord instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns AuditRecord instance
+             */
+            static create(properties: railkv.v1.AuditRecord.$Shape): railkv.v1.AuditRecord & railkv.v1.AuditRecord.$Shape;
+            static create(properties?: railkv.v1.AuditRecord.$Properties): railkv.v1.AuditRecord;
+
+            /**
+             * Encodes the specified AuditRecord message. Does not implicitly {@link railkv.v1.AuditRecord.verify|verify} messages.
+             * @param message AuditRecord message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.AuditRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an AuditRecord message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.AuditRecord & railkv.v1.AuditRecord.$Shape} AuditRecord
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.AuditRecord & railkv.v1.AuditRecord.$Shape;
+        }
+
+        namespace AuditRecord {
+
+            /** Properties of an AuditRecord. */
+            interface $Properties {
+
+                /** AuditRecord timeMs */
+                timeMs?: (number|null);
+
+                /** AuditRecord caller */
+                caller?: (string|null);
+
+                /** AuditRecord role */
+                role?: (string|null);
+
+                /** AuditRecord from */
+                from?: (string|null);
+
+                /** AuditRecord act */
+                act?: (string|null);
+
+                /** AuditRecord buyer */
+                buyer?: (string|null);
+
+                /** AuditRecord seller */
+                seller?: (string|null);
+
+                /** AuditRecord on */
+                on?: (string|null);
+
+                /** AuditRecord result */
+                result?: (string|null);
+
+                /** AuditRecord leftOut */
+                leftOut?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an AuditRecord. */
+            type $Shape = railkv.v1.AuditRecord.$Properties;
+        }
+
+        /**
          * Properties of a LogPins.
          * @deprecated Use railkv.v1.LogPins.$Properties instead.
          */
@@ -26371,6 +26614,9 @@ export namespace railkv {
             /** ListOrdersRequest passengerId. */
             passengerId: string;
 
+            /** ListOrdersRequest orderId. */
+            orderId: string;
+
             /**
              * Creates a new ListOrdersRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -26417,6 +26663,9 @@ export namespace railkv {
 
                 /** ListOrdersRequest passengerId */
                 passengerId?: (string|null);
+
+                /** ListOrdersRequest orderId */
+                orderId?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -34263,6 +34512,9 @@ export namespace railkv {
             /** Contact keepWebhook. */
             keepWebhook: boolean;
 
+            /** Contact auditSeller. */
+            auditSeller: string;
+
             /**
              * Creates a new Contact instance using the specified properties.
              * @param [properties] Properties to set
@@ -34321,6 +34573,9 @@ export namespace railkv {
 
                 /** Contact keepWebhook */
                 keepWebhook?: (boolean|null);
+
+                /** Contact auditSeller */
+                auditSeller?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

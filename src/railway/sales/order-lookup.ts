@@ -29,8 +29,7 @@ export async function ordersOfReference(
   const address = parseOrderReference(reference);
   if (address === undefined) return [];
   const found: ListedOrder[] = [];
-  for await (const order of staff.orders(address, call))
-    if (order.orderId === address.orderId) found.push(order);
+  for await (const order of staff.orders(address, { ...call, orderId: address.orderId })) found.push(order);
   return found;
 }
 

@@ -27,7 +27,7 @@ export interface Buyer {
   readonly name: string;
   /** The e-mail address that the identity provider has verified, if there is one. */
   readonly email?: string;
-  /** The subject of the token, if a program with the role `seller` acts for the buyer. */
+  /** The subject of the token, if a program with the role `seller` or `agency` acts for the buyer. */
   readonly seller?: string;
 }
 

@@ -7,8 +7,10 @@ import type { UntypedHandleCall } from '@grpc/grpc-js';
 import { BatchStreams } from '../../edge/grpc/batch-streams.js';
 import { CallListener, type CallListenerParts } from '../../edge/grpc/call-listener.js';
 import { type HandlerParts, serverStreamHandler, unaryHandler } from '../../edge/grpc/method-handlers.js';
+import { reportedLine } from '../../edge/identity/audit.js';
 import { pb } from '../../proto/index.js';
 import {
+  AUDIT,
   CLIENT_SERVICES,
   FORWARDING,
   OWED,
@@ -99,6 +101,11 @@ const withAddress = (asked: pb.ForwardRequest.$Properties, from: string): Buffer
   Buffer.from(pb.ForwardedCall.encode({ asked, from }).finish());
 
 function relayed(parts: HandlerParts, relay: Relay, given: Rpc): UntypedHandleCall {
+  if (given === AUDIT.record)
+    return unaryHandler(parts, AUDIT.record, async ({ caller }, { records }) => {
+      for (const record of records) parts.audit(reportedLine(caller, record));
+      return {};
+    });
   if (given === FORWARDING.forward)
     return unaryHandler(parts, withEncodedResponse(FORWARDING.forward), (context, asked, _, from, call) =>
       relay.unary(context, withAddress(asked, from), call),

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { Command } from 'commander';
 import { makeCaller, makeNode } from '../../../ops/deploy/pki/authority.js';
 import { hostsToKeep } from '../../../ops/deploy/pki/renewal.js';
+import { isAgencyBuyerId } from '../../../proto/agency-buyers.js';
 import { CALLER_SHAPE, type CallerRole, NAME_SHAPE } from '../../../proto/principal.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
@@ -115,6 +116,11 @@ export function addCertClient(parent: Command, cli: Cli): void {
 
 /** @throws UsageError if `caller` is not a valid caller name */
 export function checkCaller(caller: string): void {
+  if (isAgencyBuyerId(caller))
+    throw new UsageError(
+      `'${caller}' is reserved for an agency's customer`,
+      'use a name that does not begin with railkv:',
+    );
   if (!CALLER_SHAPE.test(caller))
     throw new UsageError(
       `'${caller}' is not a valid caller name`,

@@ -40,7 +40,8 @@ export async function orderOfCode(
   const client = await invocation.client();
   const { date } = await dayOf(client, typed, undefined, invocation);
   const order = single(await searchOrders(client, { code, train, date }, invocation.call), buyer);
-  if (order !== undefined) return order;
+  // The order is read again by its reference, because the audit record of the search names only the run.
+  if (order !== undefined) return await orderOfReference(order.reference, { buyer: order.buyer }, invocation);
   throw new CommandFailed('ORDER_NOT_FOUND', `no order on ${train} of ${date} has the booking code ${code}`, {
     next: 'compare the code, --train and --date with the ticket',
   });

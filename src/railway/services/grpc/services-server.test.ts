@@ -10,15 +10,7 @@ import { PURCHASE } from '../../../client/testing/test-client.js';
 import { Admission } from '../../../edge/admission/admission.js';
 import { testEnv } from '../../../edge/grpc/testing.js';
 import { RailkvError } from '../../../proto/errors.js';
-import {
-  CALLS,
-  MONITORING,
-  ORDERS,
-  PAYMENTS,
-  PLACEMENT,
-  RPCS,
-  STREAMED_CALLS,
-} from '../../../proto/services.js';
+import { CALLS, MONITORING, ORDERS, PAYMENTS, PLACEMENT } from '../../../proto/services.js';
 import type { Fault, OrdersService, PaymentsService } from '../services.js';
 import { type ServedHere, ServicesServer } from './services-server.js';
 
@@ -178,10 +170,6 @@ it('the services of a process without the status call are found by probing', asy
   expect(await cluster.serviceStatus(service.address)).toEqual({ services: ['payments'], faults: undefined });
   await service.server.stop();
   await expect(cluster.serviceStatus(service.address)).rejects.toMatchObject({ reason: 'UNREACHABLE' });
-});
-
-it('no audited method is streamed, because streams write no audit lines', () => {
-  expect([...STREAMED_CALLS].filter((path) => RPCS.get(path)?.audited)).toEqual([]);
 });
 
 it('counts a payment towards the load of the waiting rooms only under a buyer that the caller may name', async () => {

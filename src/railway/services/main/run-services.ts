@@ -10,10 +10,12 @@ import { Admission, type AdmissionLimits } from '../../../edge/admission/admissi
 import type { ClientSecurity } from '../../../edge/grpc/call-listener.js';
 import { descriptorLimit, fitConnections, loweredWarning } from '../../../edge/grpc/descriptors.js';
 import { CONNECTIONS_WITH_POSTS_MAX, HttpServer, type Post } from '../../../edge/http/http-server.js';
+import { rateLimitRefusals } from '../../../edge/identity/audit-rate-limit.js';
 import type { Env, Timer } from '../../../env/env.js';
 import { fail } from '../../../env/invariant.js';
 import { ORDERS } from '../../../proto/services.js';
 import type { WithdrawalSummary } from '../../../proto/withdrawal-summary.js';
+import { AuditSender } from '../audit-sender.js';
 import { ServicesServer, type ServicesServerParts } from '../grpc/services-server.js';
 import { ServicesMetrics } from '../http/metrics.js';
 import { WebhookListener, type WebhookListenerOptions } from '../http/webhook-listener.js';
@@ -154,6 +156,7 @@ class ServicesRun {
   /** The services that report faults, including a payment service that only the local order service uses. */
   #reporting: readonly (Partial<HasFaults> | undefined)[] = [];
   #listener: ServicesServer | undefined;
+  #audit: AuditSender | undefined;
   #working: readonly Partial<Worker>[] = [];
   /** A subscription that registers this process with the nodes, which direct buyers to it for as long as it is open. */
   #registration: Subscription | undefined;
@@ -229,7 +232,7 @@ class ServicesRun {
     this.#watch.start();
     const readiness = new Readiness(this.#watch, this.#monitor);
     this.#readiness = readiness;
-    const auditLog = env.log.child({}, { level: 'info' }); // audit records are written at every log level
+    this.#audit = new AuditSender(railkv.ledger, env);
     this.#listener = new ServicesServer(
       {
         env,
@@ -240,7 +243,7 @@ class ServicesRun {
           this.#metrics.callEnded(path, reason, elapsedMs);
           if (path === ORDERS.place.path) rooms?.placeEnded(reason);
         },
-        audit: (line) => auditLog.info({ ...line }, 'administrative action'),
+        audit: rateLimitRefusals(env, this.#audit.record),
         security: options.security,
         faults: () => this.#faults(),
         refusal: (needs) => readiness.refusal(needs),
@@ -311,6 +314,7 @@ class ServicesRun {
     this.#servingTimer?.cancel();
     await this.#registration?.stop();
     await Promise.all([this.#listener?.stop(), ...this.#working.map((worker) => worker.stop?.())]);
+    await this.#audit?.stop();
     await this.#railkv?.close();
     await Promise.all([this.#http.close(), this.#webhooks?.close(), this.#monitor?.stop()]);
   }

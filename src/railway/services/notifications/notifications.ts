@@ -10,6 +10,7 @@ import type { Env } from '../../../env/env.js';
 import type { pb } from '../../../proto/index.js';
 import { NO_CONTACT } from '../../../proto/order-reports.js';
 import type { Caller } from '../../../proto/principal.js';
+import { SERVICES } from '../../../proto/roles.js';
 import { waivedUntilMs } from '../../sales/rules/free-refund.js';
 import { DEFAULT_RULES } from '../../sales/rules/rules.js';
 import type { TransferRules } from '../../sales/rules/transfer-rules.js';
@@ -113,7 +114,7 @@ export class Notifications implements NotificationsService, Worker, HasMetrics, 
       const { order, buyer: whose } = await this.#order(caller, reference, buyer, deadlineMs);
       return { messages: messagesOf(order, whose).slice(0, most).map(shown) };
     }
-    if (caller.role === 'buyer' || caller.role === 'seller')
+    if (!SERVICES.includes(caller.role))
       throw new RailkvError(
         'PERMISSION_DENIED',
         `a ${caller.role} may not see the messages of all orders: give the reference of one of your orders`,

@@ -116,8 +116,9 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
       clock,
       log,
     });
+    // `buyer` is already mapped, so the service names it under its own role. An agency's role would map it again.
     const settle: SettleLinks = (caller, buyer, order, { timeoutMs = Infinity }) =>
-      this.#look(caller, { buyer }, order, clock.wallMs() + timeoutMs);
+      this.#look({ id: caller.id, role: 'service' }, { buyer }, order, clock.wallMs() + timeoutMs);
     this.#settling = new BoundedWaits(clock, SETTLE_MS_MAX);
     this.#placing = new Placing(this.#steps, options.payments.newOrders);
     this.#checkout = new Checkout(options);

@@ -12,6 +12,7 @@ import type { Env, Timer } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import type { Caller } from '../../../proto/principal.js';
+import { RESELLERS } from '../../../proto/roles.js';
 import { roomFromWire } from '../../../proto/room-pass.js';
 import { type RoomSettings, roomOfRun } from '../../../proto/rooms.js';
 import type { Fault, HasFaults, HasMetrics, MetricSample, RoomsService, Worker } from '../services.js';
@@ -272,7 +273,7 @@ export class Rooms implements RoomsService, Worker, HasMetrics, HasFaults {
  * @throws RailkvError PERMISSION_DENIED
  */
 function checkSeller({ id, role }: Caller, room: RoomSettings): void {
-  if (role !== 'seller' || room.sellers.includes(id)) return;
+  if (!RESELLERS.includes(role) || room.sellers.includes(id)) return;
   throw new RailkvError(
     'PERMISSION_DENIED',
     `waiting room ${room.id} does not list seller ${id}: buyers must join it themselves`,

@@ -88,7 +88,7 @@ export function parametersOf({ path, query, headers, creates, maxAgeS }: Operati
       name: 'Railkv-Buyer',
       in: 'header',
       required: false,
-      description: 'The buyer for whom a program with the role `seller` acts.',
+      description: 'The buyer for whom a program with the role `agency` or `seller` acts.',
       schema: { type: 'string', maxLength: 64 },
     });
   return parameters;
@@ -179,7 +179,7 @@ export function openApiDocument(publicUrl = 'http://127.0.0.1:7500'): object {
           type: 'http',
           scheme: 'bearer',
           description:
-            'A token from `railkv cert token` with the role `buyer` or `seller`, or with the role `keys` for plain keys. A local cluster needs none.',
+            'A token from `railkv cert token` with the role `buyer`, `agency` or `seller`, or with the role `keys` for plain keys. A local cluster needs none.',
         },
       },
     },

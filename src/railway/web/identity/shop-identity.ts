@@ -3,8 +3,9 @@
  * Visitors sign in at the identity provider if there is one, with a token if the cluster is secure, and otherwise not at all.
  */
 import type { Context } from 'hono';
-import { actingFor } from '../../../edge/identity/acting-for.js';
+import { actingFor, ownBuyerId } from '../../../edge/identity/acting-for.js';
 import { RailkvError } from '../../../proto/errors.js';
+import { RESELLERS } from '../../../proto/roles.js';
 import type { Buyer, Gateway, Identity } from '../gateway.js';
 import { isSafeMethod } from '../http/request-guard.js';
 import type { RoutedApp } from '../http/routes.js';
@@ -64,7 +65,9 @@ export function shopIdentity(
         const buyer = await (signIn instanceof TokenSignIn
           ? signIn.visitorOf(context)
           : session.get(context));
-        return buyer && limits.admit(countedAs ?? context.req.method, buyer);
+        return (
+          buyer && limits.admit(countedAs ?? context.req.method, { ...buyer, name: ownBuyerId(buyer.name) })
+        );
       },
       signInUrl: (returnTo) => signInUrlOf(gateway, returnTo),
       signOutUrl: `${gateway.basePath}/auth/sign-out`,
@@ -79,7 +82,7 @@ function buyerOfToken(context: Context, verify: VerifyToken): Buyer {
       'UNAUTHENTICATED',
       'this request needs the header "Authorization: Bearer TOKEN", with a token of railkv cert token',
     );
-  const { caller: id, role } = claimsOf(token, verify, ['buyer', 'seller']);
+  const { caller: id, role } = claimsOf(token, verify, ['buyer', ...RESELLERS]);
   const name = actingFor({ id, role }, context.req.header(BUYER_HEADER)).caller;
-  return role === 'seller' ? { name, seller: id } : { name };
+  return role === 'buyer' ? { name } : { name, seller: id };
 }

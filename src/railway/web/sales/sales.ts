@@ -318,7 +318,8 @@ export class Sales {
     buyer: Buyer,
     changes: Pick<OrderContact, 'email' | 'webhook' | 'language'>,
   ): Promise<OrderContact> {
-    return this.gateway.railkv.orders.updateContact(changes, { buyer: buyer.name });
+    const options = { buyer: buyer.name, ...(buyer.seller && { auditSeller: buyer.seller }) };
+    return this.gateway.railkv.orders.updateContact(changes, options);
   }
 
   /** Admits and runs a call that creates orders on `rides`, and drops the cached prices or seats that its refusal proves wrong. */

@@ -7,17 +7,55 @@ import { html } from 'hono/html';
 import { RailkvError } from '../../../client/index.js';
 import { describe } from '../../../env/describe.js';
 import { LANGUAGES } from '../../sales/texts/language.js';
-import { type Route, type RoutedApp, routedApp } from '../http/routes.js';
+import { type Route, type RoutedApp, type RouteWork, routedApp } from '../http/routes.js';
 import { safeReturnPath } from '../identity/return-path.js';
 import { field, message, notice } from '../shop/parts/layout.js';
 import { showCheck } from './check.js';
 import { cancelTrain, liftSuspension, previewCancellation, reportDelay, showTrain } from './dispatch.js';
 import { correctOrder, downloadTicket, findOrders, showOrder } from './orders.js';
-import { type Handler, Page, type StaffSite, statusOf, type Task } from './page.js';
+import { type Handler, Page, type StaffSite, statusOf, type Task, type TrainReader } from './page.js';
 import { showPassengers } from './passengers.js';
 import { refund, showRefund } from './refund.js';
 import { Timetable } from './timetable.js';
 import { showTrains } from './trains.js';
+
+/**
+ * Each page states whether it is audited. An audited page calls the cluster with the employee's token, and the rows of those calls
+ * record it. The handler of an unaudited page must accept a client that can only read trains, so it cannot show a passenger or change
+ * anything.
+ */
+type StaffRoute = readonly [
+  method: 'GET' | 'POST',
+  path: string,
+  work: RouteWork,
+  task: Task,
+  ...handler: ['audited', Handler] | ['unaudited', Handler<TrainReader>],
+];
+
+const firstPage = (page: Page): Response =>
+  page.redirect(page.employee?.role === 'clerk' ? '/orders' : '/trains');
+
+const PAGES: readonly StaffRoute[] = [
+  ['GET', '', 'read', 'view', 'unaudited', firstPage],
+  ['GET', '/', 'read', 'view', 'unaudited', firstPage],
+  ['GET', '/trains', 'query', 'view', 'unaudited', showTrains],
+  ['GET', '/trains/run', 'read', 'view', 'unaudited', showTrain],
+  ['POST', '/trains/run', 'sale', 'dispatch', 'audited', reportDelay],
+  ['GET', '/trains/resume', 'read', 'dispatch', 'unaudited', showTrain],
+  ['POST', '/trains/resume', 'sale', 'dispatch', 'audited', liftSuspension],
+  ['GET', '/trains/cancel', 'read', 'dispatch', 'unaudited', previewCancellation],
+  ['POST', '/trains/cancel', 'sale', 'dispatch', 'audited', cancelTrain],
+  ['GET', '/trains/check', 'read', 'check', 'audited', showCheck],
+  ['POST', '/trains/check', 'sale', 'check', 'audited', showCheck],
+  ['GET', '/trains/passengers', 'read', 'list', 'audited', showPassengers],
+  ['GET', '/orders', 'read', 'list', 'audited', findOrders],
+  ['POST', '/orders', 'sale', 'list', 'audited', findOrders],
+  ['GET', '/orders/order', 'read', 'list', 'audited', showOrder],
+  ['POST', '/orders/order', 'settle', 'refund', 'audited', correctOrder],
+  ['GET', '/orders/ticket', 'read', 'refund', 'audited', downloadTicket],
+  ['GET', '/orders/refund', 'read', 'refund', 'audited', showRefund],
+  ['POST', '/orders/refund', 'settle', 'refund', 'audited', refund],
+];
 
 export function staffApp(site: StaffSite): RoutedApp {
   const timetable = new Timetable(site.gateway);
@@ -38,32 +76,14 @@ export function staffApp(site: StaffSite): RoutedApp {
         throw new RailkvError('PERMISSION_DENIED', `the role ${page.employee.role} may not ${task}`);
       return site.clients.use(page.employee.token, (railkv) => handler(page, railkv));
     });
-  const first = guarded('view', (page) =>
-    page.redirect(page.employee?.role === 'clerk' ? '/orders' : '/trains'),
-  );
+  const first = guarded('view', firstPage);
   const routes: readonly Route[] = [
-    ['GET', '', 'read', first],
-    ['GET', '/', 'read', first],
     ['GET', '/sign-in', 'read', serve(signIn)],
     ['POST', '/sign-in', 'sale', serve(signIn)],
     ['POST', '/sign-out', 'sale', serve(signOut)],
-    ['GET', '/trains', 'query', guarded('view', showTrains)],
-    ['GET', '/trains/run', 'read', guarded('view', showTrain)],
-    ['POST', '/trains/run', 'sale', guarded('dispatch', reportDelay)],
-    ['GET', '/trains/resume', 'read', guarded('dispatch', showTrain)],
-    ['POST', '/trains/resume', 'sale', guarded('dispatch', liftSuspension)],
-    ['GET', '/trains/cancel', 'read', guarded('dispatch', previewCancellation)],
-    ['POST', '/trains/cancel', 'sale', guarded('dispatch', cancelTrain)],
-    ['GET', '/trains/check', 'read', guarded('check', showCheck)],
-    ['POST', '/trains/check', 'sale', guarded('check', showCheck)],
-    ['GET', '/trains/passengers', 'read', guarded('list', showPassengers)],
-    ['GET', '/orders', 'read', guarded('list', findOrders)],
-    ['POST', '/orders', 'sale', guarded('list', findOrders)],
-    ['GET', '/orders/order', 'read', guarded('list', showOrder)],
-    ['POST', '/orders/order', 'settle', guarded('refund', correctOrder)],
-    ['GET', '/orders/ticket', 'read', guarded('refund', downloadTicket)],
-    ['GET', '/orders/refund', 'read', guarded('refund', showRefund)],
-    ['POST', '/orders/refund', 'settle', guarded('refund', refund)],
+    ...PAGES.map(
+      ([method, path, work, task, , handler]): Route => [method, path, work, guarded(task, handler)],
+    ),
   ];
   const inLanguage = (language: string): Route[] =>
     routes.map(([method, path, ...rest]) => [method, `/${language}${path}`, ...rest]);

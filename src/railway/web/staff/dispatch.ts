@@ -7,12 +7,12 @@ import { dateIn, timeIn } from '../../../text/time-zones.js';
 import { applyDelays } from '../../sales/run-state.js';
 import { field, hidden, notice, select } from '../shop/parts/layout.js';
 import type { Html } from '../shop/view.js';
-import { attempt, fact, hiddenFields, type Page, reasonField, statusOf } from './page.js';
+import { attempt, fact, hiddenFields, type Page, reasonField, statusOf, type TrainReader } from './page.js';
 import { loadMeter, readTrain, type Train, trainHeading } from './train.js';
 
 const DELAY_MINUTES_MAX = DELAY_S_MAX / 60;
 
-export const showTrain = async (page: Page, railkv: RailkvClient): Promise<Response> =>
+export const showTrain = async (page: Page, railkv: TrainReader): Promise<Response> =>
   trainPage(page, await readTrain(page, railkv));
 
 /** @param failure The cluster's refusal of a delay, or the fault of the field with the minutes. */
@@ -112,7 +112,7 @@ ${refunds.map(({ amount, currency }) => fact(texts.refundAmount, format.money(am
 
 export async function previewCancellation(
   page: Page,
-  railkv: RailkvClient,
+  railkv: TrainReader,
   failure?: RailkvError,
 ): Promise<Response> {
   const { texts, format } = page;

@@ -46,7 +46,11 @@ const TASKS = {
 export type Task = keyof typeof TASKS;
 export type Query = Readonly<Record<string, string>>;
 /** @param railkv Acts with the token of the person who has signed in. */
-export type Handler = (page: Page, railkv: RailkvClient) => Response | Promise<Response>;
+export type Handler<Client = RailkvClient> = (page: Page, railkv: Client) => Response | Promise<Response>;
+/** The calls that a page may make without an audit record. */
+export interface TrainReader {
+  readonly tickets: Pick<RailkvClient['tickets'], 'run' | 'runs' | 'lines' | 'previewCancelRun'>;
+}
 
 const REASON_LENGTH_MAX = 200;
 

@@ -1,12 +1,12 @@
 /** What the pages of one train share: reading the run that the address names, its heading with the tabs, its status and its load. */
 import { html } from 'hono/html';
-import { type RailkvClient, RailkvError, type RunDetail } from '../../../client/index.js';
+import { RailkvError, type RunDetail } from '../../../client/index.js';
 import { progressAt } from '../../../proto/expected-times.js';
 import { isCalendarDate } from '../../../text/dates.js';
 import { delayMinutesOf, seatsOf } from '../../sales/run-state.js';
 import { badge, CURRENT } from '../shop/parts/layout.js';
 import type { Html } from '../shop/view.js';
-import type { Page } from './page.js';
+import type { Page, TrainReader } from './page.js';
 import type { NameOf } from './timetable.js';
 
 export interface Train extends RunDetail {
@@ -14,7 +14,7 @@ export interface Train extends RunDetail {
 }
 
 /** The read is linearizable, because a change redirects to a page that another gateway may serve. */
-export async function readTrain(page: Page, { tickets }: RailkvClient): Promise<Train> {
+export async function readTrain(page: Page, { tickets }: TrainReader): Promise<Train> {
   const run = { line: page.query('line'), train: page.query('train'), date: page.query('date') };
   if (run.line === '' || run.train === '' || !isCalendarDate(run.date))
     throw new RailkvError('RUN_NOT_FOUND', 'the address names no run');

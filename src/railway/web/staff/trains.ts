@@ -1,13 +1,13 @@
 /** The list of one day's trains on all lines, with their delays and loads. */
 import { html } from 'hono/html';
-import type { RailkvClient, RunDetail, RunSummary } from '../../../client/index.js';
+import type { RunDetail, RunSummary } from '../../../client/index.js';
 import { addDays } from '../../../proto/dates.js';
 import { isCalendarDate } from '../../../text/dates.js';
 import { dateIn, timeIn } from '../../../text/time-zones.js';
 import { RUNS_MAX, type RunQuery, readDetails } from '../console/run-search.js';
 import { badge, field, notice, select } from '../shop/parts/layout.js';
 import type { Html } from '../shop/view.js';
-import type { Page } from './page.js';
+import type { Page, TrainReader } from './page.js';
 import type { NameOf } from './timetable.js';
 import { loadMeter, statusBadge } from './train.js';
 
@@ -16,7 +16,7 @@ const SEARCH_LENGTH_MAX = 64;
 /** A train moves to the end of the list this long after its timetabled arrival. Until then it may merely be late. */
 const ARRIVED_MS = 2 * 3_600_000;
 
-export async function showTrains(page: Page, { tickets }: RailkvClient): Promise<Response> {
+export async function showTrains(page: Page, { tickets }: TrainReader): Promise<Response> {
   const { texts, format, timetable } = page;
   const date = page.query('date') || (await timetable.today());
   const query = {

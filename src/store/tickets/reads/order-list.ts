@@ -46,10 +46,12 @@ export function listOrders(
     ? { records: run.requests.liveOrdersOf(request.passengerId), next: '' }
     : pageAfter(run.requests, toLatin1(request.after ?? new Uint8Array()));
   return {
-    orders: records.map(({ caller, requestId, outcome }) => ({
-      buyer: caller,
-      order: describeOrder(run, requestId, outcome.order, plan, 'now'),
-    })),
+    orders: records
+      .filter(({ requestId }) => !request.orderId || requestId === request.orderId)
+      .map(({ caller, requestId, outcome }) => ({
+        buyer: caller,
+        order: describeOrder(run, requestId, outcome.order, plan, 'now'),
+      })),
     next: fromLatin1(next),
   };
 }
