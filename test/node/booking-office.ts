@@ -1,4 +1,5 @@
 /** The fixture of the booking tests: connecting trains on two lines, the order and payment services, and an SDK that calls them. */
+
 import { it } from 'vitest';
 import { connectOver } from '../../src/client/connect.js';
 import type {
@@ -11,6 +12,7 @@ import type {
 } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
+import type { Caller } from '../../src/proto/principal.js';
 import { readRules } from '../../src/railway/sales/rules/rules.js';
 import { Cluster } from '../sim/cluster.js';
 import { ALICE, OrderServices } from '../sim/order-services.js';
@@ -49,11 +51,11 @@ export const refusalOf = (call: Promise<unknown>): Promise<Record<string, string
 export const statesOf = ({ booking }: PlacedOrder): string[] =>
   booking?.orders.map(({ run, state }) => `${run.train} ${state}`) ?? [];
 
-function buyerOf(services: OrderServices): Promise<RailkvClient> {
+export function buyerOf(services: OrderServices, caller: Caller = ALICE): Promise<RailkvClient> {
   const { cluster, clock } = services;
   const env = { clock, random: cluster.random.fork(), log: silentLogger };
-  const options = { seeds: cluster.nodes.map(({ address }) => address), caller: ALICE.id };
-  return connectOver(new ServicesTransport(cluster, ALICE, () => services), env, options);
+  const options = { seeds: cluster.nodes.map(({ address }) => address), caller: caller.id };
+  return connectOver(new ServicesTransport(cluster, caller, () => services), env, options);
 }
 
 async function withTrains(): Promise<Cluster> {

@@ -7,6 +7,7 @@ import { Notifications } from '../../src/railway/services/notifications/notifica
 import { flatFares } from '../sim/order-services.js';
 import {
   type BookingOffice,
+  buyerOf,
   change,
   FARE,
   refusalOf,
@@ -229,6 +230,20 @@ describe('an itinerary', () => {
       expect(await refusalOf(call())).toMatchObject({ reason: 'VERSION_TOO_OLD' });
     expect(await office.free('G1', 'D1')).toEqual([5, 5]);
   });
+});
+
+scene("an agency changes its customer's ticket, and the service maps that customer once", async (office) => {
+  const buyer = 'railkv:north:1001';
+  const { orders: operator } = await buyerOf(office.services, { id: 'olga', role: 'operator' });
+  const { orders } = await buyerOf(office.services, { id: 'north', role: 'agency' });
+  const placed = await orders.placeItinerary({ ...TRIP, buyer: '1001' });
+  const { payment } = await orders.pay(placed.order.reference, { buyer: '1001' });
+  await office.services.bank.pay(payment);
+  const request = { ...ride('G5', 1, 3), buyer: '1001' };
+  const leg = legOf(await orders.get(placed.order.reference, { buyer: '1001' }), 1);
+  const changed = await orders.change(leg, await orders.quoteChange(leg, request), request);
+  expect(statesOf(changed)).toEqual(['G1 sold', 'G5 sold']);
+  expect((await operator.get(changed.order.reference, { buyer })).order.state).toBe('sold');
 });
 
 describe('a broken connection', () => {

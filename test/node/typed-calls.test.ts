@@ -236,6 +236,23 @@ describe('tickets', () => {
       { ...line, from: FROM },
     ]);
   });
+
+  it("map an agency's customer once, whether or not the call is forwarded", async () => {
+    await start();
+    const [leader, node] = [await cluster.waitForLeader(group), await other(group)];
+    const north: Caller = { id: 'north', role: 'agency' };
+    for (const each of [node, leader]) {
+      const purchase = { ...PURCHASE, passengers: [{ passengerId: each.id }], buyer: '1001' };
+      const { reference } = await call(each, SALES_CALLS.buy, purchase, north);
+      const read = (buyer: string, caller: Caller) =>
+        call(node, SALES_CALLS.getOrder, { reference, buyer }, caller);
+      expect(await read('1001', north)).toMatchObject({ reference });
+      expect(await read('railkv:north:1001', { id: 'carl', role: 'clerk' })).toMatchObject({ reference });
+      await expect(read('1001', { ...north, id: 'south' })).rejects.toMatchObject({
+        reason: 'ORDER_NOT_FOUND',
+      });
+    }
+  });
 });
 
 it("a token's prefixes and the reserved prefix apply at every node", async () => {
