@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { until } from '../../../test/until.js';
 import { silentLogger } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
-import { ADMIN, CLIENT_SERVICES, TICKETS } from '../../proto/services.js';
+import { ADMIN, AUDIT, CLIENT_SERVICES, TICKETS } from '../../proto/services.js';
 import type { Services } from '../node-api.js';
 import { NO_MESSAGE } from './call-messages.js';
 import { serverStream } from './method-shapes.js';
@@ -21,12 +21,12 @@ function relayOf(method: RelayedMethod): Relay {
 
 const caughtUp = (relay: Relay): Promise<void> => new Promise((done) => relay.caughtUp(() => done()));
 
-it('has a method for every client RPC except QueryStream, whose queries are relayed individually', () => {
+it('has a method for every client RPC except QueryStream, whose queries are relayed individually, and Audit/Record, which the listener serves', () => {
   const paths = Object.values(CLIENT_SERVICES).flatMap((methods) =>
     Object.values(methods).map(({ path }) => path),
   );
   const served = methodsOf({} as Services, () => {});
-  expect(paths.filter((path) => !served.has(path))).toEqual([TICKETS.queryStream.path]);
+  expect(paths.filter((path) => !served.has(path))).toEqual([TICKETS.queryStream.path, AUDIT.record.path]);
 });
 
 it('passes on a RailkvError in full, and hides the details of an internal error', async () => {
