@@ -93,6 +93,21 @@ tests:
         exp_samples:
           - { labels: 'ALERTS{alertstate="firing", alertname="RailkvCertificateExpires", instance="s1", severity="warning", use="service"}', value: 1 }
 
+  - name: a gateway has refused a certificate, and has another list of withdrawn holders
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_credential_findings{instance="w1", use="https", state="refused"}', values: 1x30 }
+      - { series: 'railkv_credential_findings{instance="w1", use="shop", state="ignored"}', values: 1x30 }
+      - { series: 'railkv_withdrawn_checksum{instance="w1"}', values: 7x30 }
+      - { series: 'railkv_withdrawn_checksum{instance="n1"}', values: 8x30 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 11m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvCredentialUnusable", instance="w1", severity="warning", state="refused", use="https"}', value: 1 }
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvWithdrawalsDiffer", severity="warning"}', value: 1 }
+
   - name: the timetable has been short for an hour
     interval: 30s
     input_series:

@@ -15,7 +15,7 @@ groups:
 
       - alert: RailkvProblem
         expr: >-
-          max without (instance) (railkv_problems{kind!~"node-isolated|network-partition|node-unreachable|provider-unreachable|backup-behind|cache-too-small|certificate|clock|job-overdue|service-missing|messages-late|messages-given-up|mail-failing|queue-unreachable|queue-refuses"}) > 0
+          max without (instance) (railkv_problems{kind!~"node-isolated|network-partition|node-unreachable|provider-unreachable|backup-behind|cache-too-small|certificate|service-certificate|credential-refused|clock|job-overdue|service-missing|messages-late|messages-given-up|mail-failing|queue-unreachable|queue-refuses"}) > 0
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -25,7 +25,7 @@ groups:
       # Sales continue with these kinds of problems.
       - alert: RailkvMinorProblem
         expr: >-
-          max without (instance) (railkv_problems{kind=~"cache-too-small|certificate|clock|job-overdue|service-missing|messages-late|messages-given-up|mail-failing|queue-unreachable|queue-refuses"}) > 0
+          max without (instance) (railkv_problems{kind=~"cache-too-small|certificate|service-certificate|credential-refused|clock|job-overdue|service-missing|messages-late|messages-given-up|mail-failing|queue-unreachable|queue-refuses"}) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -55,6 +55,22 @@ groups:
         annotations:
           summary: 'The {{ $labels.use }} certificate of {{ $labels.instance }} expires in {{ $value | humanize }} days.'
           remedy: 'Renew it and replace the file, which needs no restart; to see what a file contains: railkv cert show FILE'
+
+      - alert: RailkvCredentialUnusable
+        expr: railkv_credential_findings{state=~"refused|faulty"} > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'A {{ $labels.use }} credential file of {{ $labels.instance }} is {{ $labels.state }}.'
+          remedy: 'Correct the file that the log of that process names, before the process restarts; to see what a file contains: railkv cert show FILE'
+
+      - alert: RailkvWithdrawalsDiffer
+        expr: count(count_values("checksum", railkv_withdrawn_checksum)) > 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The processes use {{ $value }} different lists of withdrawn holders.'
+          remedy: 'Copy withdrawn.txt to every machine. The metric railkv_withdrawn_holders shows the gateways that differ, and this command the other processes: railkv status'
 
       - alert: RailkvTargetDown
         expr: up{job=~"railkv.*"} == 0

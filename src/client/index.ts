@@ -6,6 +6,7 @@ import { nodeEnv } from './grpc/node-env.js';
 import { traced } from './grpc/tracing.js';
 import type { ConnectOptions, SecurityOptions } from './options.js';
 
+export type { CertificateInUse, CredentialFinding, CredentialReport } from '../env/credential-report.js';
 export { BarcodeVerifier, type SignedTicket, type VerifiedBarcode } from '../proto/barcode.js';
 export { ERRORS, isReason, RailkvError, type Reason, type Retry } from '../proto/errors.js';
 export type { NodeFault, StatedCondition } from '../proto/node-condition.js';

@@ -76,8 +76,8 @@ export interface SecurityOptions {
   /** Files to read the credentials from, in place of `tls`, `token` or both. They are reloaded when they change. */
   readonly files?: CredentialPaths;
   /**
-   * Called once for each change of `files` that is incomplete or invalid. The client keeps its previous credentials. By default, the
-   * message becomes a process warning.
+   * Called once for each change of `files` that is incomplete or invalid. The client keeps its previous credentials. It is also called
+   * at the start for a file with which connections will fail. By default, the message becomes a process warning.
    */
   readonly onReloadError?: (error: Error) => void;
 }

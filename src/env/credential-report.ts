@@ -50,13 +50,14 @@ export const mergeReports = (reports: readonly (CredentialReport | undefined)[])
 });
 
 /** Returns the fields that a node and a service process add to their status. */
-export function statusFields({ certificates, findings }: CredentialReport): {
+export function statusFields(report: CredentialReport | undefined): {
   readonly certificateUntilMs: number;
-  readonly credentials: { certificates: CertificateInUse[]; findings: CredentialFinding[] };
+  readonly credentials: { certificates: CertificateInUse[]; findings: CredentialFinding[] } | null;
 } {
-  const ends = certificates.map(({ notAfterMs }) => notAfterMs);
+  if (report === undefined || report.certificates.length === 0)
+    return { certificateUntilMs: 0, credentials: null };
   return {
-    certificateUntilMs: ends.length === 0 ? 0 : Math.min(...ends),
-    credentials: { certificates: [...certificates], findings: [...findings] },
+    certificateUntilMs: Math.min(...report.certificates.map(({ notAfterMs }) => notAfterMs)),
+    credentials: { certificates: [...report.certificates], findings: [...report.findings] },
   };
 }

@@ -221,11 +221,11 @@ describe('the service processes in status', () => {
     expect(found).toEqual(['node-silent n3']);
   });
 
-  it('get a note, and exit code 0, for a certificate that expires within 14 days', async () => {
+  it('need attention for a certificate that expires within 14 days', async () => {
     const until = (days: number) => ({ certificateUntilMs: NOW_MS + days * DAY_MS });
     const { json, code, stdout } = await statusIn({ services: { 's1:1': until(3), 's2:1': until(30) } });
-    expect(code).toBe(EXIT.ok);
-    expect(json.notes).toMatchObject([{ kind: 'service-certificate', subject: 's1:1' }]);
+    expect(code).toBe(EXIT.attention);
+    expect(json.problems).toMatchObject([{ kind: 'service-certificate', subject: 's1:1' }]);
     expect(stdout).toContain('expires in 3 days');
   });
 });

@@ -3,6 +3,7 @@ import { PLACEMENT_GROUP } from '../proto/keys.js';
 import { type ClusterFacts, type GroupFacts, sellsNow, sellsWithout } from '../proto/selling-quorum.js';
 import { plural } from '../text/format.js';
 import { type ClusterView, conditionOf, type GroupView, laggingOf } from './cluster-view.js';
+import { hasExpiredCertificate } from './credentials.js';
 import { lacksSpace } from './disk-space.js';
 import { Network } from './network.js';
 import type { Problem } from './problem.js';
@@ -53,8 +54,7 @@ export function availabilityOf(view: SalesView, problems: readonly Problem[]): A
   const stopped =
     groups.length > 0 && selling.length === 0
       ? `no group can acknowledge a sale${cause}`
-      : (textFor(STOPPING) ??
-        (pools.some((pool) => pool.length === 0) ? 'no service process can complete an order' : undefined));
+      : (textFor(STOPPING) ?? (pools.some((pool) => pool.length === 0) ? noServiceCause(view) : undefined));
   if (stopped !== undefined) {
     // A cluster without services may hold only keys, so it need not have passengers.
     const isIdleStore =
@@ -93,6 +93,11 @@ export function availabilityOf(view: SalesView, problems: readonly Problem[]): A
     summary: `${state}; ${margin}`,
   };
 }
+
+const noServiceCause = ({ services }: SalesView): string =>
+  services.some(({ silence }) => hasExpiredCertificate(silence))
+    ? 'the certificate of the services has expired'
+    : 'no service process can complete an order';
 
 /** Returns the groups whose leader can acknowledge a write now. */
 export function sellingGroups(view: ClusterView): GroupView[] {

@@ -1,16 +1,11 @@
 /** Finds the problems in a view of the cluster, worst first, each with a next step. */
 
-import { formatBytes, plural } from '../text/format.js';
+import { formatBytes } from '../text/format.js';
 import { backupProblems } from './backup.js';
 import { isCallerRefused } from './caller-refused.js';
-import {
-  CERTIFICATE_DAYS,
-  type ClusterView,
-  certificateDaysLeft,
-  clusterLevel,
-  type NodeView,
-} from './cluster-view.js';
+import { type ClusterView, clusterLevel, type NodeView } from './cluster-view.js';
 import { loweredConnections } from './connections.js';
+import { hasExpiredCertificate, nodeCredentialProblems } from './credentials.js';
 import { shortOfSpace } from './disk-space.js';
 import { groupProblems } from './group-problems.js';
 import { leaderZoneProblems } from './leader-zones.js';
@@ -51,7 +46,7 @@ const NOTES: readonly string[] = [
   'fares-missing',
   'fares-differ',
   'free-fare-unlimited',
-  'service-certificate',
+  'credential-note',
 ];
 
 /**
@@ -61,7 +56,7 @@ const NOTES: readonly string[] = [
  * `railkv doctor` still reports an unfinished upgrade. Leaders outside their preferred zone are normal then too.
  *
  * A cluster also counts as healthy if it has nothing on sale, has fares for
- * only some journeys, or has trains on sale only for the next few days, or if a service's certificate expires soon.
+ * only some journeys, or has trains on sale only for the next few days.
  */
 export const needsAttention = ({ kind }: { readonly kind: string }): boolean => !NOTES.includes(kind);
 
@@ -106,7 +101,7 @@ export function nodeProblems(view: ClusterView, placement?: PlacementStatus): Pr
     ...leaderZoneProblems(view),
     ...view.nodes.flatMap(smallCache),
     ...view.nodes.flatMap(loweredConnections),
-    ...view.nodes.flatMap(certificates),
+    ...view.nodes.flatMap(nodeCredentialProblems),
     ...versions(view.nodes),
   ];
 }
@@ -136,6 +131,8 @@ function describeSilence(
     return `${name} was declared lost in recovery epoch ${lostIn}: its groups continued without it, and it must not come back, so its machine can join only with an empty directory and a new id`;
   if (hasWrongCertificate(silence))
     return `the certificate of ${node.nodeId} is not valid for its address ${node.clientAddress}: no client can connect, so the lines that it leads are off sale`;
+  if (hasExpiredCertificate(silence))
+    return `the certificate of ${name} or a CA in its chain has expired, so no client can connect`;
   const although =
     receivers.length > 0 && !isCallerRefused(silence)
       ? `, although ${receivers.join(', ')} receive${receivers.length === 1 ? 's' : ''} its heartbeats`
@@ -152,23 +149,6 @@ function smallCache({ node: { nodeId }, status }: NodeView): Problem[] {
       subject: nodeId,
       message: `the cache of ${nodeId} (${formatBytes(cache.limitBytes)}) is too small: the node spent ${Math.round(cache.reloadShare * 100)}% of the last minute loading rows while it evicted others`,
       ...advice({ action: 'enlarge-cache', nodes: [nodeId] }),
-    },
-  ];
-}
-
-function certificates({ node, status }: NodeView): Problem[] {
-  const days = status && certificateDaysLeft(status);
-  if (days === undefined || days >= CERTIFICATE_DAYS) return [];
-  const { nodeId } = node;
-  return [
-    {
-      kind: 'certificate',
-      subject: nodeId,
-      message:
-        days < 0
-          ? `a certificate of ${nodeId} has expired: connections to it fail`
-          : `a certificate of ${nodeId} expires in ${plural(days, 'day')}: connections to it will then fail`,
-      ...advice({ action: 'renew-certificate', nodes: [nodeId] }),
     },
   ];
 }

@@ -2,6 +2,7 @@
  * Chooses the step for a group that does not sell, and for a node that does not work. Repairs that lose nothing come first. A step
  * that gives a node up is only ever the alternative to repairing that node.
  */
+
 import type { GroupStatus, StatedCondition } from '../client/index.js';
 import { PLACEMENT_GROUP } from '../proto/keys.js';
 import { hasFault } from '../proto/node-condition.js';
@@ -11,6 +12,7 @@ import { leaderNodeOf } from './availability.js';
 import { isCallerRefused } from './caller-refused.js';
 import { type ClusterView, conditionOf, type GroupView, laggingOf, type NodeView } from './cluster-view.js';
 import { wasTurnedAway } from './connections.js';
+import { hasExpiredCertificate } from './credentials.js';
 import { startNode } from './jobs.js';
 import { declaredLost, refusedNodes } from './lost-nodes.js';
 import { Network } from './network.js';
@@ -90,7 +92,12 @@ export class Remedies {
 
   #runs(nodeId: string): boolean {
     const { silence } = this.#nodes.get(nodeId) ?? {};
-    return this.#network.isRunning(nodeId) || hasWrongCertificate(silence) || isCallerRefused(silence);
+    return (
+      this.#network.isRunning(nodeId) ||
+      hasWrongCertificate(silence) ||
+      hasExpiredCertificate(silence) ||
+      isCallerRefused(silence)
+    );
   }
 
   #can(nodeId: string): Abilities {
@@ -135,6 +142,7 @@ export class Remedies {
         nodes: one,
         host: node.clientAddress.replace(/^\[|\]?:\d+$/g, ''),
       };
+    if (hasExpiredCertificate(silence)) return { action: 'renew-certificate', nodes: one };
     if (isCallerRefused(silence)) return { action: 'share-credentials', nodes: one };
     if (wasTurnedAway(silence)) return { action: 'free-connections', nodes: one };
     return {

@@ -7,6 +7,7 @@ import { plural } from '../text/format.js';
 import { shellWord } from '../text/shell-word.js';
 import { ambiguousProblems, findAmbiguous, unamendedProblems } from './ambiguous-trains.js';
 import { type ClusterView, clusterTimeMs, NODE_TIMEOUT_MS } from './cluster-view.js';
+import { serviceCredentialProblems } from './credentials.js';
 import { findJobs, type JobView, jobProblems, missingProcesses, unstartedBackup } from './jobs.js';
 import { isLevelHeld } from './level-hold.js';
 import { type Blocker, findBlocker } from './on-sale.js';
@@ -18,7 +19,6 @@ import { type EmptyDates, findEmptyDates, windowShort } from './sale-window.js';
 import {
   askDisconnected,
   askServices,
-  expiringCertificates,
   isMissing,
   isServed,
   serviceProblems,
@@ -113,7 +113,7 @@ export const salesProblems = (view: SalesView): Problem[] => [
   ...missingProcesses(view.nodes, view.services),
   ...jobProblems(view.jobs),
   ...unstartedBackup(view.nodes),
-  ...expiringCertificates(view.services, clusterTimeMs(view)),
+  ...view.services.flatMap((each) => serviceCredentialProblems(each, clusterTimeMs(view))),
   ...timetableProblems(view),
   ...(view.roomNotes ?? []),
   ...ambiguousProblems(view.ambiguous),

@@ -1,9 +1,8 @@
 /** Asks every connected service process for its status, and reports the processes that do not respond or that have faults. */
 import { type RailkvClient, RailkvError, type ServiceFault, type ServiceStatus } from '../client/index.js';
-import { DAY_MS } from '../proto/dates.js';
 import { escapeControlsInLines } from '../text/escape.js';
-import { plural } from '../text/format.js';
-import { CERTIFICATE_DAYS, type ClusterView, NODE_TIMEOUT_MS } from './cluster-view.js';
+import { type ClusterView, NODE_TIMEOUT_MS } from './cluster-view.js';
+import { hasExpiredCertificate, RENEW_SERVICE } from './credentials.js';
 import { Network } from './network.js';
 import type { FaultKind, Problem } from './problem.js';
 import { tariffNotes } from './tariff-notes.js';
@@ -35,7 +34,7 @@ export function askServices(
 
 /**
  * Asks the processes whose streams to the nodes have broken, and returns those that respond. They are running, but may be cut off from
- * the nodes. A process that does not respond has probably exited.
+ * the nodes. A process that does not respond has probably exited, unless its certificate has expired.
  */
 export async function askDisconnected(
   client: RailkvClient,
@@ -44,7 +43,9 @@ export async function askDisconnected(
 ): Promise<ServiceView[]> {
   const addresses = new Set(nodes.flatMap(({ status }) => status?.disconnectedServices ?? []));
   const absent = [...addresses].filter((address) => !cluster.services.includes(address));
-  return (await askServices(client, absent, call)).filter(({ status }) => status !== undefined);
+  return (await askServices(client, absent, call)).filter(
+    ({ status, silence }) => status !== undefined || hasExpiredCertificate(silence),
+  );
 }
 
 /** Removes a process's reports that it cannot reach a node that has stopped, because the node itself is reported. */
@@ -72,6 +73,10 @@ export const serviceProblems = (services: readonly ServiceView[]): Problem[] => 
 
 function unreachable({ address, silence }: ServiceView): Problem[] {
   if (silence === undefined) return [];
+  if (hasExpiredCertificate(silence)) {
+    const message = `the certificate of the services at ${address} or a CA in its chain has expired, so neither buyers nor nodes accept the process`;
+    return [{ kind: 'service-silent', subject: address, message, next: RENEW_SERVICE }];
+  }
   return [
     {
       kind: 'service-silent',
@@ -80,20 +85,6 @@ function unreachable({ address, silence }: ServiceView): Problem[] {
       next: 'check that buyers can reach this address (--advertise sets it) and that the certificate of the services is valid for it; if the process hangs, restart it',
     },
   ];
-}
-
-/** @param nowMs The time in milliseconds since the epoch. */
-export function expiringCertificates(services: readonly ServiceView[], nowMs: number): Problem[] {
-  return services.flatMap(({ address, status }) => {
-    const days = Math.floor(((status?.certificateUntilMs ?? Number.POSITIVE_INFINITY) - nowMs) / DAY_MS);
-    if (days >= CERTIFICATE_DAYS) return [];
-    return {
-      kind: 'service-certificate',
-      subject: address,
-      message: `the certificate of the services at ${address} expires in ${plural(Math.max(0, days), 'day')}: connections to them and from them will then fail`,
-      next: 'renew it and replace the file, which the process loads without a restart: docs/security.md',
-    };
-  });
 }
 
 /** Reports a fault once, even if several processes have it, as they do when they share a provider or a fare file. */

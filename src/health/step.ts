@@ -28,7 +28,9 @@ export type Action =
   /** The nodes of both recoveries are the lost ones. */
   | { readonly action: 'recover' | 'recover-directories' }
   | { readonly action: 'restore' | 'unblock'; readonly group: number }
-  | { readonly action: 'renew-certificate'; readonly host?: string }
+  /** `ca` is the subject of a CA in the chain that expires first. */
+  | { readonly action: 'renew-certificate'; readonly host?: string; readonly ca?: string }
+  | { readonly action: 'replace-credential'; readonly file: string }
   | { readonly action: 'share-credentials' }
   | { readonly action: 'free-connections' }
   | { readonly action: 'enlarge-cache' }
@@ -109,7 +111,11 @@ function sentenceOf(step: Step): string {
       return `no sound replica of group ${step.group} is left, so only a backup has its data: docs/backup.md#restoring`;
     case 'unblock':
       return `remove that cause, and it continues by itself; for the details: railkv group why ${step.group}`;
+    case 'replace-credential':
+      return `correct or replace ${step.file} on ${nodes}, which loads it within seconds; do not restart ${nodes} before that`;
     case 'renew-certificate':
+      if (step.ca !== undefined)
+        return `renew the CA ${step.ca}, and replace the certificates of ${nodes} and their chains: docs/security.md#using-your-own-ca`;
       return step.host === undefined
         ? `create a new one and replace the file: railkv cert node ${shellWord(first)} --force`
         : `run railkv deploy and install the folder of ${first}, or replace its files: railkv cert node ${shellWord(first)} --host ${shellWord(step.host)} --force`;

@@ -4,18 +4,13 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { testEnv } from '../../src/edge/grpc/testing.js';
 import { parseClusterConfig } from '../../src/ops/config/cluster-config.js';
 import { CredentialFiles, credentialsOfNode } from '../../src/server/main/credential-files.js';
-import { TestAuthority } from './certificates.js';
+import type { TestAuthority } from './certificates.js';
+import { PKIS } from './company-pki.js';
 
 const authorities: TestAuthority[] = [];
 afterEach(() => {
   for (const authority of authorities.splice(0)) authority.remove();
 });
-
-function authority(cluster = 'main'): TestAuthority {
-  const made = new TestAuthority(cluster).node('n1');
-  authorities.push(made);
-  return made;
-}
 
 function open(of: TestAuthority, node = 'n1', says: string[] = []): CredentialFiles {
   const config = parseClusterConfig(
@@ -37,7 +32,26 @@ function open(of: TestAuthority, node = 'n1', says: string[] = []): CredentialFi
   return new CredentialFiles({ ...testEnv, log }, credentialsOfNode(config, config.security, node));
 }
 
-describe('the credentials of a node', () => {
+describe.each(PKIS)('the credentials of a node, from %s,', (_, Authority) => {
+  function authority(cluster = 'main'): TestAuthority {
+    const made = new Authority(cluster).node('n1');
+    authorities.push(made);
+    return made;
+  }
+
+  it('stay unchanged if the peer CA has not signed the new certificate, until that CA is added', () => {
+    const [main, next] = [authority(), authority()];
+    const files = open(main);
+    for (const name of ['n1.peer.crt', 'n1.peer.key']) writeFileSync(main.path(name), next.read(name));
+    files.reload();
+    expect(files.report().findings).toMatchObject([{ use: 'peer', state: 'refused' }]);
+    expect(open(main).report().findings).toMatchObject([{ use: 'peer', state: 'faulty' }]);
+    writeFileSync(main.path('peer-ca.crt'), main.read('peer-ca.crt') + next.read('peer-ca.crt'));
+    files.reload();
+    expect(files.peer.current.cert).toBe(next.read('n1.peer.crt'));
+    expect(files.report().findings).toEqual([]);
+  });
+
   it('are refused at startup if they are missing, mismatched, or belong to another node or cluster', () => {
     const main = authority();
     expect(() => open(main, 'n2')).toThrow(/n2\.peer\.crt/);
@@ -122,7 +136,7 @@ describe('the credentials of a node', () => {
     const files = open(main, 'n1', says);
     files.start();
     files.stop();
-    expect(files.expiries().map(({ use }) => use)).toEqual(['peer', 'client']);
+    expect(files.report().certificates.map(({ use }) => use)).toEqual(['peer', 'client']);
     expect(says).toHaveLength(2);
     expect(says[0]).toMatch(/expires soon/);
   });

@@ -5,9 +5,8 @@ import { describe, expect, it } from 'vitest';
 import type { CredentialPaths } from '../../src/client/index.js';
 import { TICKETS } from '../../src/proto/services.js';
 import { until } from '../until.js';
+import { PKIS } from './company-pki.js';
 import { attempt, ca, main, other, refusal, serve, transport, useListeners } from './listener.js';
-
-useListeners();
 
 function saved(name: string, content: string | Buffer): string {
   writeFileSync(main.path(name), content);
@@ -34,6 +33,8 @@ const certificateOf = (name: string, authority = main) => ({
 });
 
 describe('a token file', () => {
+  useListeners();
+
   it('is used by the first call after its renewal', async () => {
     const { caller, reports } = await withToken();
     expect(await caller()).toBe('first');
@@ -72,7 +73,8 @@ describe('a token file', () => {
   });
 });
 
-describe('certificate files', () => {
+describe.each(PKIS)('certificate files from %s', (_name, Authority) => {
+  useListeners(Authority);
   const withCertificate = () => clientOf({ ca: saved('ca', ca()), ...certificateOf('alice') });
 
   it.each<[string, () => unknown, RegExp]>([
@@ -98,14 +100,18 @@ describe('certificate files', () => {
   });
 });
 
-it('rejects paths that are missing, contradictory or secrets, without showing a secret', () => {
-  const path = main.path('client-ca.crt');
-  const token = main.token('first', 'buyer');
-  expect(() => transport({ files: { ca: main.path('none') } })).toThrow(/unusable: .*no such file.*none/);
-  expect(() => transport({ files: { token: saved('token', token) } })).toThrow(/unencrypted/);
-  expect(() => transport({ files: { ca: path }, tls: { ca: ca() } })).toThrow('both tls and files.ca');
-  expect(() => transport({ files: { ca: path, certificate: path } })).toThrow('pass both or neither');
-  expect(() => transport({ files: { ca: path, token } })).toThrow(
-    /^files.token is not the path of a file: pass contents in the options tls and token$/,
-  );
+describe('a client', () => {
+  useListeners();
+
+  it('rejects paths that are missing, contradictory or secrets, without showing a secret', () => {
+    const path = main.path('client-ca.crt');
+    const token = main.token('first', 'buyer');
+    expect(() => transport({ files: { ca: main.path('none') } })).toThrow(/unusable: .*no such file.*none/);
+    expect(() => transport({ files: { token: saved('token', token) } })).toThrow(/unencrypted/);
+    expect(() => transport({ files: { ca: path }, tls: { ca: ca() } })).toThrow('both tls and files.ca');
+    expect(() => transport({ files: { ca: path, certificate: path } })).toThrow('pass both or neither');
+    expect(() => transport({ files: { ca: path, token } })).toThrow(
+      /^files.token is not the path of a file: pass contents in the options tls and token$/,
+    );
+  });
 });

@@ -126,6 +126,25 @@ describe('the nodes in railkv status', () => {
     expect(ran.stdout).not.toContain('a certificate of n1');
   });
 
+  it('are reported with a step for a refused file and an expiring CA, and with a note for an ignored part', async () => {
+    const [use, file, notAfterMs] = ['peer', '/etc/n1.peer.crt', NOW + 3.5 * DAY_MS];
+    const credentials = {
+      certificates: [{ use, file, notAfterMs, limitedBy: 'CN=issuing' }],
+      findings: (['refused', 'ignored'] as const).map((state) => ({ use, file, state, why: 'it is wrong' })),
+    };
+    const status = { n1: { certificateUntilMs: notAfterMs, credentials } };
+    const ran = await runWith(['status', '-o', 'json'], clusterOf({ nodes: {}, status }));
+    expect(ran.code).toBe(EXIT.attention);
+    expect(JSON.parse(ran.stdout)).toMatchObject({
+      problems: [
+        { kind: 'credential-refused', step: { action: 'replace-credential', nodes: ['n1'], file } },
+        { kind: 'certificate', step: { action: 'renew-certificate', ca: 'CN=issuing' } },
+      ],
+      notes: expect.arrayContaining([expect.objectContaining({ kind: 'credential-note' })]),
+      nodes: expect.arrayContaining([expect.objectContaining({ credentials })]),
+    });
+  });
+
   it('are reported with the remedy if their certificate is not valid for their address', async () => {
     const hint = connectionHint(
       "IP: 127.0.0.1 is not in the cert's list; does not match certificate's altnames",

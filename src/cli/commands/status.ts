@@ -27,7 +27,7 @@ import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions } from '../options.js';
 import type { Colours } from '../output/colour.js';
 import type { Json } from '../output/json.js';
-import { nodeJson, renderNodes } from '../output/node-table.js';
+import { credentialsJson, nodeJson, renderNodes } from '../output/node-table.js';
 import { hanging, renderTable, right } from '../output/table.js';
 import { describeRunningOperators } from './operator/format.js';
 
@@ -127,6 +127,7 @@ export function statusJson(
     serviceProcesses: view.services.map(({ address, status }) => ({
       address,
       services: status === undefined ? null : [...status.services],
+      credentials: credentialsJson(status?.credentials),
     })),
     owed: { ...outboxStatsOf(view) },
     ...(backup && {

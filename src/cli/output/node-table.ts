@@ -1,5 +1,5 @@
 /** Renders the node table of `railkv status`. Optional columns appear only if some node has a value for them. */
-import type { NodeInfo } from '../../client/index.js';
+import type { CredentialReport, NodeInfo } from '../../client/index.js';
 import { certificateDaysLeft, type NodeView } from '../../health/cluster-view.js';
 import { healthOf, nodeStateWords, stateOf } from '../../health/node-state.js';
 import type { PlacementStatus } from '../../health/placement.js';
@@ -109,6 +109,14 @@ function stateCell({ view: { status }, driver }: Row, colours: Colours): string 
     .join(', ');
 }
 
+export const credentialsJson = (report: CredentialReport | undefined): Json =>
+  report === undefined
+    ? null
+    : {
+        certificates: report.certificates.map((each) => ({ ...each })),
+        findings: report.findings.map((each) => ({ ...each })),
+      };
+
 function certificateCell({ view: { status } }: Row, colours: Colours): string {
   const days = status && certificateDaysLeft(status);
   return days === undefined ? NOTHING : formatCertificateDays(days, colours);
@@ -151,6 +159,7 @@ export function nodeJson(
         ? null
         : { ...status.condition, faults: status.condition.faults.map((fault) => ({ ...fault })) },
     certificateDaysLeft: certificateDaysLeft(status) ?? null,
+    credentials: credentialsJson(status.credentials),
     dataDirectory: status.dataDirectory,
     peers: status.peers.map(({ condition: _stated, ...peer }) => peer),
   };

@@ -4,6 +4,7 @@ import { type Method, MONITORING, NOTIFICATIONS, ORDERS, PAYMENTS } from '../../
 import { withdrawnFromWire } from '../../proto/withdrawal-summary.js';
 import type { ClientContext } from '../context.js';
 import type { Deadline } from '../retry/deadline.js';
+import { credentialReportFrom } from '../routing/cluster-results.js';
 import type { ServiceStatus } from '../routing/cluster-types.js';
 
 /**
@@ -17,16 +18,13 @@ export async function serviceStatus(
   deadline: Deadline,
 ): Promise<ServiceStatus> {
   try {
-    const { services, faults, certificateUntilMs, faresHash, freeAlone, withdrawn } = await transport.unary(
-      address,
-      MONITORING.serviceStatus,
-      {},
-      deadline.attempt(metadata),
-    );
+    const { services, faults, certificateUntilMs, credentials, faresHash, freeAlone, withdrawn } =
+      await transport.unary(address, MONITORING.serviceStatus, {}, deadline.attempt(metadata));
     return {
       services,
       ...(certificateUntilMs > 0 && { certificateUntilMs }),
       ...withdrawnFromWire(withdrawn),
+      ...(credentials && { credentials: credentialReportFrom(credentials) }),
       ...(faresHash !== '' && { faresHash, freeAlone }),
       faults: faults.map(({ kind, cause, next, node }) => ({
         ...(node && { node }),

@@ -2,10 +2,12 @@
  * Creates the TLS credentials for connections to nodes. A node's certificate must be signed by the cluster's CA and must name the
  * address that the client dials.
  */
-import { X509Certificate } from 'node:crypto';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { checkServerIdentity, createSecureContext, type SecureContext } from 'node:tls';
 import { type ChannelCredentials, type ChannelOptions, credentials } from '@grpc/grpc-js';
+import { certificatesOf } from '../../env/certificate-chain.js';
+import { encryptedKeyFault, keyFault } from '../../env/certificate-faults.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { TlsOptions } from '../options.js';
 
@@ -37,7 +39,8 @@ export class SecureChannels {
         minVersion: 'TLSv1.2',
       });
     } catch (cause) {
-      const why = cause instanceof Error ? cause.message : String(cause);
+      const encrypted = encryptedKeyFault(bytes(key ?? '').toString(), 'the key');
+      const why = encrypted ?? (cause instanceof Error ? cause.message : String(cause));
       throw new RailkvError(
         'INVALID_REQUEST',
         `tls: a certificate or the key is not valid PEM, or they do not match: ${why}`,
@@ -61,6 +64,21 @@ export class SecureChannels {
   }
 }
 
+/** Returns a warning if the options are accepted, but no certificate would be sent because it does not match the key. */
+export function mismatchOf({ certificate, key }: TlsOptions): string | undefined {
+  if (certificate === undefined || key === undefined) return undefined;
+  const names = { cert: 'tls.certificate', key: 'tls.key' };
+  try {
+    return keyFault(
+      certificatesOf(Buffer.from(certificate).toString()),
+      createPrivateKey(Buffer.from(key)),
+      names,
+    );
+  } catch {
+    return undefined; // `SecureChannels` rejects a malformed key.
+  }
+}
+
 /**
  * Returns advice to append to the message of a failed TLS connection, or an empty string.
  * @param details The error text from OpenSSL or grpc-js.
@@ -71,8 +89,10 @@ export function connectionHint(details: string, isSecure: boolean): string {
     return '; its certificate is not valid for this address: create one with railkv cert node NODE --host ADDRESS, or for a service process with railkv cert client NAME --role service --host ADDRESS';
   if (/certificate has expired/i.test(details))
     return '; its certificate has expired: renew it with railkv cert node NODE --force, or for a service process with railkv cert client NAME --role service --force';
+  if (/certificate is not yet valid/i.test(details))
+    return '; its certificate is not valid yet: compare the clocks of this machine and of the machine that issued it';
   if (/self.signed|unable to (verify|get)|certificate/i.test(details))
-    return '; its certificate was not signed by the CA that this client was given: check --ca';
+    return '; its certificate was not signed by the CA that this client was given: check --ca, which must contain the root CA, and that its certificate file includes any intermediate CAs';
   if (/wrong version number|packet length too long|record/i.test(details))
     return '; it does not seem to use TLS: connect without --ca, or add a security section to the cluster file';
   return '';

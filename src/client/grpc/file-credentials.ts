@@ -2,14 +2,14 @@
  * Reads a client's credentials from files, and reloads them when they change. The files are checked before each call, so that a
  * renewal in the last moment is used, and by a timer, so that an invalid renewal is reported before the old credentials expire.
  */
-import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { describe } from '../../env/describe.js';
-import { FILES_POLL_MS, FileSet } from '../../env/file-set.js';
+import { FILES_POLL_MS, FileSet, type ReloadResult } from '../../env/file-set.js';
+import { TlsFiles } from '../../env/tls-files.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { CredentialPaths, SecurityOptions, TlsOptions } from '../options.js';
-import { SecureChannels } from './channel-credentials.js';
+import { mismatchOf } from './channel-credentials.js';
 
 export class FileCredentials {
   /** Returns the current certificates. It is undefined if they do not come from files. */
@@ -18,6 +18,7 @@ export class FileCredentials {
   readonly token: (() => string) | undefined;
   readonly #tokenPath: string | undefined;
   readonly #report: (error: Error) => void;
+  readonly #tlsFiles: TlsFiles | undefined;
   #timer: NodeJS.Timeout | undefined;
 
   /** @throws RailkvError INVALID_REQUEST if a file cannot be read, or if the options contradict each other. */
@@ -25,21 +26,32 @@ export class FileCredentials {
     const { ca, certificate, key, token } = checkedPaths(options);
     this.#report = options.onReloadError ?? (({ message }) => process.emitWarning(message, 'RailkvWarning'));
     this.#tokenPath = token;
+    const mismatch = typeof options.tls === 'object' ? mismatchOf(options.tls) : undefined;
+    if (mismatch !== undefined) this.#report(new Error(mismatch));
     if (ca !== undefined) {
-      const own = certificate === undefined || key === undefined ? undefined : { certificate, key };
-      this.tls = this.#follow<PemTexts>([ca, ...Object.values(own ?? {})], (current) =>
-        readTls(ca, own, current),
+      const own = certificate === undefined || key === undefined ? undefined : { cert: certificate, key };
+      // The CA of the nodes' certificates need not be that of the clients.
+      const optional = ['trust', 'usage'] as const;
+      this.#tlsFiles = opened(
+        () =>
+          new TlsFiles({ ca, own, usages: ['client'], optional, read: readAscii, nowMs: () => Date.now() }),
       );
+      this.tls = this.#followTls(this.#tlsFiles);
     }
-    if (token !== undefined)
-      this.token = this.#follow<string>([token], (current) => readToken(token, current));
+    if (token !== undefined) {
+      const file = opened(() => followToken(token));
+      this.token = () => {
+        this.#reportAll([file.reload()]);
+        return file.value;
+      };
+    }
   }
 
   /** Starts checking the files. The timer does not keep the process alive. */
   start(): void {
     if (this.tls === undefined && this.token === undefined) return;
     this.#timer = setInterval(() => {
-      this.tls?.();
+      this.#reportAll(this.#tlsFiles?.reload(true) ?? []);
       this.token?.();
     }, FILES_POLL_MS).unref();
   }
@@ -55,23 +67,39 @@ export class FileCredentials {
     return error;
   }
 
-  #follow<T>(paths: readonly string[], read: (current?: T) => T): () => T {
-    let files: FileSet<T>;
-    try {
-      files = new FileSet(paths, read);
-    } catch (cause) {
-      throw new RailkvError('INVALID_REQUEST', `the credential files are unusable: ${describe(cause)}`, {
-        cause,
-      });
-    }
+  #followTls(files: TlsFiles): () => TlsOptions {
+    for (const { state, why } of files.report('client').findings)
+      if (state === 'faulty') this.#report(new Error(why));
+    const read = (): TlsOptions => {
+      const { ca, cert, key } = files.current;
+      return { ca, ...(cert !== '' && { certificate: cert, key }) };
+    };
+    let tls = read();
+    files.onChange(() => {
+      tls = read();
+    });
     return () => {
-      const result = files.reload();
+      this.#reportAll(files.reload());
+      return tls;
+    };
+  }
+
+  #reportAll(results: readonly ReloadResult[]): void {
+    for (const result of results)
       if (typeof result === 'object')
         this.#report(
           new Error(`the renewed credentials are invalid, so the old ones stay in use: ${result.wrong}`),
         );
-      return files.value;
-    };
+  }
+}
+
+function opened<Files>(open: () => Files): Files {
+  try {
+    return open();
+  } catch (cause) {
+    throw new RailkvError('INVALID_REQUEST', `the credential files are unusable: ${describe(cause)}`, {
+      cause,
+    });
   }
 }
 
@@ -110,58 +138,9 @@ function readAscii(path: string): string {
     .replaceAll('\0', '');
 }
 
-interface PemTexts extends TlsOptions {
-  readonly ca: string;
-  readonly certificate?: string;
-}
-
-/** @param current The credentials in use. At the start there are none to keep, so the nodes judge the certificate. */
-function readTls(
-  ca: string,
-  own: { readonly certificate: string; readonly key: string } | undefined,
-  current: PemTexts | undefined,
-): PemTexts {
-  const next = {
-    ca: readAscii(ca),
-    ...(own && { certificate: readAscii(own.certificate), key: readAscii(own.key) }),
-  };
-  if (current === undefined) return next;
-  const authorities = parsed(ca, () => certificatesIn(next.ca));
-  if (own !== undefined) {
-    const [certificate] = parsed(own.certificate, () => certificatesIn(next.certificate));
-    if (!certificate.checkPrivateKey(parsed(own.key, () => createPrivateKey(next.key ?? ''))))
-      throw new Error(`${own.key} is not the key of ${own.certificate}`);
-    if (Date.parse(certificate.validTo) <= Date.now())
-      throw new Error(`${own.certificate} expired at ${certificate.validTo}`);
-    // The CA of the nodes' certificates need not be that of the clients, so this is checked only if it held before.
-    const [previous] = certificatesIn(current.certificate);
-    if (isSigned(previous, certificatesIn(current.ca)) && !isSigned(certificate, authorities))
-      throw new Error(`${own.certificate} was not signed by a CA in ${ca}`);
-  }
-  new SecureChannels(next); // It throws if the TLS library rejects the files.
-  return next;
-}
-
-const isSigned = (certificate: X509Certificate, authorities: readonly X509Certificate[]): boolean =>
-  authorities.some(({ publicKey }) => certificate.verify(publicKey));
-
-/** @throws Error if the text has no certificate, or an incomplete one. */
-function certificatesIn(pem = ''): [X509Certificate, ...X509Certificate[]] {
-  const [first, ...others] = pem
-    .split(/(?=-----BEGIN CERTIFICATE)/)
-    .filter((block) => block.startsWith('-----BEGIN CERTIFICATE'))
-    .map((block) => new X509Certificate(block));
-  if (first === undefined) throw new Error('it contains no certificate');
-  return [first, ...others];
-}
-
-function parsed<T>(path: string, parse: () => T): T {
-  try {
-    return parse();
-  } catch (cause) {
-    throw new Error(`${path} is incomplete or not valid PEM: ${describe(cause)}`, { cause });
-  }
-}
+/** Follows a token file. A renewal is refused if it is incomplete or has expired. */
+export const followToken = (path: string): FileSet<string> =>
+  new FileSet<string>([path], (current) => readToken(path, current));
 
 /** A JSON Web Token with an Ed25519 signature, which has 86 characters. */
 const WHOLE_TOKEN = /^[\w-]+\.([\w-]+)\.[\w-]{86}$/;

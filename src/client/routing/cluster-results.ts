@@ -3,6 +3,7 @@
  * view that keeps the whole message in memory.
  */
 
+import { type CredentialReport, FINDING_STATES } from '../../env/credential-report.js';
 import type { pb } from '../../proto/index.js';
 import { conditionFromWire, type StatedCondition } from '../../proto/node-condition.js';
 import { salesFromWire } from '../../proto/placement-names.js';
@@ -105,6 +106,22 @@ function conditionField(wire: pb.NodeCondition.$Properties | null | undefined): 
   return condition === undefined ? {} : { condition };
 }
 
+/** A state that this version does not know counts as doubtful. */
+export const credentialReportFrom = ({ certificates, findings }: pb.CredentialReport): CredentialReport => ({
+  certificates: certificates.map(({ use, file, notAfterMs, limitedBy }) => ({
+    use,
+    file,
+    notAfterMs,
+    limitedBy,
+  })),
+  findings: findings.map(({ use, file, state, why }) => ({
+    use,
+    file,
+    state: FINDING_STATES.find((known) => known === state) ?? 'doubtful',
+    why,
+  })),
+});
+
 export function nodeStatusFrom(status: pb.NodeStatusResponse): NodeStatus {
   return {
     clusterId: status.clusterId,
@@ -139,6 +156,7 @@ export function nodeStatusFrom(status: pb.NodeStatusResponse): NodeStatus {
     }),
     wallClockMs: status.wallClockMs,
     certificateUntilMs: status.certificateUntilMs,
+    ...(status.credentials && { credentials: credentialReportFrom(status.credentials) }),
     ...(status.deployed && { deployed: deployedOf(status.deployed) }),
     disconnectedServices: status.disconnectedServices,
     owed: {

@@ -1,5 +1,6 @@
 /** Types of the cluster API: nodes, routes, and the status that a node reports about itself. */
 
+import type { CredentialReport } from '../../env/credential-report.js';
 import type { Epoch } from '../../proto/epoch.js';
 import type { RailkvError } from '../../proto/errors.js';
 import type { LeaderZone } from '../../proto/leader-zones.js';
@@ -66,6 +67,8 @@ export interface ServiceStatus {
   readonly faults: readonly ServiceFault[] | undefined;
   /** When the process's certificate expires, in milliseconds since the epoch. Absent if it has none, or has an older version. */
   readonly certificateUntilMs?: number;
+  /** Its certificates, and the credential files that it could not use in full. Absent without TLS, or if it has an older version. */
+  readonly credentials?: CredentialReport;
   /** The list of withdrawn holders that the process uses. Absent without TLS, and before release 0.8. */
   readonly withdrawn?: WithdrawalSummary;
   /** Equal for processes that have the same fares and reduced fares. Absent if the process takes no orders, or has an older version. */
@@ -287,6 +290,8 @@ export interface NodeStatus {
    * machine that signed the certificate. It is 0 if the node has no certificate.
    */
   readonly certificateUntilMs: number;
+  /** Its certificates, and the credential files that it could not use in full. Absent without TLS, or if it has an older version. */
+  readonly credentials?: CredentialReport;
   /** The epoch of the latest recovery from lost quorum in which the node took part, or 0 if there was none. */
   readonly recoveryEpoch: number;
   /** The nodes whose connections this node rejects, because a recovery declared them lost. */

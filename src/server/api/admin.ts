@@ -1,5 +1,6 @@
 /** The Admin service: a node's status and traffic, replica scans for audits and backups, scrubs, group changes and recovery. */
 
+import { statusFields } from '../../env/credential-report.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { conditionToWire } from '../../proto/node-condition.js';
@@ -57,7 +58,7 @@ export class NodeAdminService implements AdminService {
     if (request.groups === true) for (const replica of core.host.replicas()) replica.catchUp();
     const replicas = [...core.host.replicas()].sort((a, b) => a.group - b.group);
     const vitals = this.vitals();
-    const { rssBytes, cpuSeconds, certificateUntilMs = 0, deployed = null, overload = null } = vitals;
+    const { rssBytes, cpuSeconds, deployed = null, overload = null } = vitals;
     const own = core.view.node(core.config.nodeId);
     const { recoveries } = core.store;
     return {
@@ -101,7 +102,7 @@ export class NodeAdminService implements AdminService {
       recoveryEpoch: recoveryEpochOf(recoveries),
       lostNodes: [...lostNodesOf(recoveries)],
       recoveries: recoveriesToWire(mergeRecoveries(core.view.recoveries, recoveriesOf(recoveries))),
-      certificateUntilMs,
+      ...statusFields(vitals.credentials),
       deployed,
       overload,
       loweredConnections: vitals.loweredConnections ?? null,

@@ -3,6 +3,8 @@
  * names are a public interface, and docs/metrics.md lists them.
  */
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
+import { registerCredentialMetrics } from '../../edge/http/credential-metrics.js';
+import type { ProcessCredentials } from '../../edge/identity/credential-watch.js';
 import type { pb } from '../../proto/index.js';
 import type { NodeStats } from '../host/node/node-stats.js';
 import { OrderCounts } from '../traffic/order-counts.js';
@@ -169,7 +171,11 @@ export class NodeMetrics {
   readonly #commands = new Map<string, number>();
 
   /** @param orderCounts Returns undefined until the node has started. */
-  constructor(orderCounts: () => OrderCounts | undefined = () => undefined) {
+  constructor(
+    orderCounts: () => OrderCounts | undefined = () => undefined,
+    credentials: () => ProcessCredentials | undefined = () => undefined,
+  ) {
+    registerCredentialMetrics(this.#registry, credentials);
     const registers = [this.#registry];
     collectDefaultMetrics({
       register: this.#registry,

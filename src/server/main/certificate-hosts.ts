@@ -1,7 +1,7 @@
 /** Reads the host names and IP addresses for which a server's certificate is valid. */
 import { X509Certificate } from 'node:crypto';
-import { isIP } from 'node:net';
 import { isWildcardHost, parseAddress } from '../../edge/address.js';
+import { coversHost as covers } from '../../env/certificate-faults.js';
 
 /** Lists the host names and IP addresses among the subject alternative names of a certificate in PEM form. */
 export function hostsOf(certificate: string): string[] {
@@ -10,8 +10,7 @@ export function hostsOf(certificate: string): string[] {
 }
 
 export function coversHost(certificate: string, host: string): boolean {
-  const parsed = new X509Certificate(certificate);
-  return (isIP(host) === 0 ? parsed.checkHost(host) : parsed.checkIP(host)) !== undefined;
+  return covers(new X509Certificate(certificate), host);
 }
 
 /**

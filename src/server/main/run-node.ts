@@ -166,7 +166,10 @@ class NodeRun {
       security && new CredentialFiles(env, credentialsOfNode(options.config, security, own.id));
     this.#auditLog = new AuditLog(env, options.directory, own.id);
     const nowMs = env.clock.monotonicMs;
-    this.#metrics = new NodeMetrics(() => this.#node.orderCounts);
+    this.#metrics = new NodeMetrics(
+      () => this.#node.orderCounts,
+      () => this.#credentials?.report(),
+    );
     this.#scrubNote = new ScrubNote(options.directory);
     const credentials = this.#credentials;
     const peerTls = credentials && { source: credentials.peer, cluster: cluster.name };
@@ -198,7 +201,7 @@ class NodeRun {
       onScrub: (group) => this.#scrubNote.write(group),
       vitals: () => ({
         ...processVitals(),
-        ...certificateEnd(credentials),
+        credentials: credentials?.report(),
         ...this.#deployed(),
         ...overload.vitals(),
         ...(lowered && { loweredConnections: lowered }),
@@ -367,15 +370,10 @@ class NodeRun {
 
 /** Returns the days until each certificate expires. The value is negative after the expiry. */
 function certificateDays(credentials: CredentialFiles | undefined, nowMs: number): ScrapedFigures {
-  const ends = credentials?.expiries() ?? [];
+  const ends = credentials?.report().certificates ?? [];
   return Object.fromEntries(
     ends.map(({ use, notAfterMs }) => [`${use}CertificateDays`, Math.floor((notAfterMs - nowMs) / DAY_MS)]),
   );
-}
-
-function certificateEnd(credentials: CredentialFiles | undefined): Pick<Vitals, 'certificateUntilMs'> {
-  const ends = credentials?.expiries() ?? [];
-  return ends.length === 0 ? {} : { certificateUntilMs: Math.min(...ends.map((end) => end.notAfterMs)) };
 }
 
 function processVitals(): Vitals {

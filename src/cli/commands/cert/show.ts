@@ -1,6 +1,14 @@
 /** `railkv cert show`: describes a certificate, key or token file. It never prints a secret. */
 import { createPrivateKey, createPublicKey, X509Certificate } from 'node:crypto';
 import type { Command } from 'commander';
+import {
+  certificatesOf,
+  chainOf,
+  firstToExpire,
+  notAfterMs,
+  subjectOf,
+} from '../../../env/certificate-chain.js';
+import { encryptedKeyFault } from '../../../env/certificate-faults.js';
 import { fingerprint } from '../../../ops/deploy/pki/authority.js';
 import { readPem } from '../../../ops/deploy/pki/secret-files.js';
 import { DAY_MS } from '../../../proto/dates.js';
@@ -30,7 +38,8 @@ export function addCertShow(parent: Command, cli: Cli): void {
     .action((path: string) =>
       cli.run(command, 'reads', async ({ terminal, colours }) => {
         const text = readPem(path, 'the file', 'pass the path of a certificate, key or token');
-        const all = partsOf(text).map((part) => shown(part, path, terminal.now()));
+        const bundle = certificatesOf(text);
+        const all = partsOf(text).map((part) => shown(part, path, terminal.now(), bundle));
         const expired = all.some(({ expiresMs }) => expiresMs !== undefined && expiresMs <= terminal.now());
         return {
           human: all
@@ -50,9 +59,14 @@ function partsOf(text: string): string[] {
   return text.match(/-----BEGIN ([A-Z ]+)-----[\s\S]*?-----END \1-----/g) ?? [text.trim()];
 }
 
-function shown(text: string, path: string, nowMs: number): Shown {
+function shown(text: string, path: string, nowMs: number, bundle: readonly X509Certificate[]): Shown {
+  if (encryptedKeyFault(text, path) !== undefined)
+    return {
+      rows: [['is', 'encrypted private key, which railkv cannot use: decrypt it with openssl pkey']],
+      json: { kind: 'encrypted private key' },
+    };
   try {
-    if (text.includes('BEGIN CERTIFICATE')) return showCertificate(new X509Certificate(text), nowMs);
+    if (text.includes('BEGIN CERTIFICATE')) return showCertificate(new X509Certificate(text), nowMs, bundle);
     if (text.includes('PRIVATE KEY')) {
       const key = createPrivateKey(text);
       const publicPem = createPublicKey(key).export({ type: 'spki', format: 'pem' }).toString();
@@ -69,7 +83,16 @@ function shown(text: string, path: string, nowMs: number): Shown {
   }
 }
 
-function showCertificate(certificate: X509Certificate, nowMs: number): Shown {
+function showCertificate(
+  certificate: X509Certificate,
+  nowMs: number,
+  bundle: readonly X509Certificate[],
+): Shown {
+  const first = firstToExpire(chainOf(certificate, bundle, [], nowMs));
+  const chainRow = [
+    'chain until',
+    `${until(notAfterMs(first), nowMs)}, when ${subjectOf(first)} expires`,
+  ] as const;
   const principal = principalOfNames(certificate.subjectAltName);
   const is = certificate.ca
     ? 'authority'
@@ -85,6 +108,7 @@ function showCertificate(certificate: X509Certificate, nowMs: number): Shown {
       ['names', certificate.subjectAltName ?? '-'],
       ['from', new Date(Date.parse(certificate.validFrom)).toISOString()],
       ['until', until(expiresMs, nowMs)],
+      ...(first === certificate ? [] : [chainRow]),
       ['SHA-256', certificate.fingerprint256],
     ],
     json: {
@@ -95,6 +119,7 @@ function showCertificate(certificate: X509Certificate, nowMs: number): Shown {
       names: certificate.subjectAltName ?? '',
       notBefore: new Date(Date.parse(certificate.validFrom)).toISOString(),
       notAfter: new Date(expiresMs).toISOString(),
+      chainNotAfter: new Date(notAfterMs(first)).toISOString(),
       fingerprint: certificate.fingerprint256,
     },
     expiresMs,

@@ -5,8 +5,10 @@
 import { X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { followToken } from '../../../client/grpc/file-credentials.js';
 import type { SecurityOptions, TlsOptions } from '../../../client/index.js';
 import type { ClientSecurity } from '../../../edge/grpc/call-listener.js';
+import type { ProcessCredentials } from '../../../edge/identity/credential-watch.js';
 import type { Env } from '../../../env/env.js';
 import { describePrincipal, principalOfNames } from '../../../proto/principal.js';
 import type { WithdrawalSummary } from '../../../proto/withdrawal-summary.js';
@@ -22,8 +24,9 @@ export interface ServicesCredentials {
   readonly connect: SecurityOptions;
   /** The TLS settings of the listener for buyers. Undefined if the cluster does not use TLS. */
   readonly listen: ClientSecurity | undefined;
-  /** Returns when the certificate expires, in milliseconds since the epoch. Absent if the cluster does not use TLS. */
-  readonly certificateUntilMs?: () => number;
+  /** Returns the credential report. Absent if the cluster does not use TLS. */
+  readonly report?: () => ProcessCredentials;
+  /** Describes the list of withdrawn holders. Absent if the cluster does not use TLS. */
   readonly withdrawn?: () => WithdrawalSummary;
   /** Starts watching the credential files for changes. */
   start(): void;
@@ -57,15 +60,18 @@ export function credentialsOfServices(
     throw new UsageError('services of a secure cluster need a certificate of their own', MAKE);
   const keyOfShell = cert === source.env['RAILKV_CERT'] ? source.env['RAILKV_KEY'] || undefined : undefined;
   const key = source.key ?? keyOfShell ?? cert.replace(/(\.crt|\.pem)?$/, '.key');
+  const tokenFile = source.token ?? source.env['RAILKV_TOKEN'] ?? '';
+  const hasToken = tokenFile !== '';
   const files = new CredentialFiles(env, {
     client: { ca, cert, key },
+    use: 'service',
+    usages: hasToken ? ['server'] : ['server', 'client'],
+    caller: hasToken ? undefined : { role: 'service', cluster: file?.config.cluster.name },
     address,
     tokens: security?.tokens && place(security.tokens),
     namedIn: 'of these services',
     renewal: 'run railkv deploy again, or railkv cert client NAME --role service --force',
   });
-  const tokenFile = source.token ?? source.env['RAILKV_TOKEN'] ?? '';
-  const hasToken = tokenFile !== '';
   const cluster = file?.config.cluster.name ?? clusterIn(files.client.current.cert, cert);
   const host = address && uncoveredHost(files.client.current.cert.toString(), address);
   if (host)
@@ -73,24 +79,19 @@ export function credentialsOfServices(
       `${cert} is not valid for ${host}, so every call of a buyer to ${address} would fail`,
       `give this process a certificate of its own: railkv cert client NAME --role service --host ${host}`,
     );
+  const token = hasToken ? files.watch('token', followToken(readablePath(tokenFile, '--token'))) : undefined;
   return {
     connect: {
       tls: presentTls(files, !hasToken),
-      ...(hasToken && { files: { token: readablePath(tokenFile, '--token') } }),
-      onReloadError: ({ message }) =>
-        env.log.error({ use: 'token', why: message }, 'new credentials are invalid; keeping the old ones'),
+      ...(token && { token: () => token.value }),
     },
     listen: clientSecurity(files, cluster, env),
-    certificateUntilMs: () => certificateEndOf(files),
+    report: () => files.report(),
     withdrawn: () => files.withdrawalSummary(),
     start: () => files.start(),
     stop: () => files.stop(),
   };
 }
-
-/** Returns when the first of the current certificates expires, in milliseconds since the epoch. */
-export const certificateEndOf = (files: CredentialFiles): number =>
-  Math.min(...files.expiries().map(({ notAfterMs }) => notAfterMs));
 
 /**
  * Returns a getter for the current TLS options, which follows reloads of the files. If the services authenticate with a token,

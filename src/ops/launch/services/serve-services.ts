@@ -117,7 +117,7 @@ async function serveWith(
       limits: file?.config.limits ?? DEFAULT_LIMITS,
       security: credentials.listen,
       withdrawn: credentials.withdrawn,
-      certificateUntilMs: credentials.certificateUntilMs,
+      credentials: credentials.report,
       version: host.version,
     },
     factoriesOf({

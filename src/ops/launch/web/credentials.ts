@@ -43,6 +43,9 @@ export function credentialsOfSite(
     );
   const files = new CredentialFiles(env, {
     client: { ca, cert, key: cert.replace(/(\.crt|\.pem)?$/, '.key') },
+    use: site,
+    usages: ['client'],
+    caller: { role, cluster: config.cluster.name },
     tokens: security.tokens && resolve(dirname(path), security.tokens),
     namedIn: `${option} or web.${setting}`,
     renewal: `${create} --force`,

@@ -2,8 +2,11 @@
 
 import { BarcodeVerifier, connect, RailkvError } from '../../../client/index.js';
 import { SecureIdentity, type TokenTrace } from '../../../edge/grpc/secure-identity.js';
+import { PublicCertificate } from '../../../edge/http/public-certificate.js';
+import { mergeReports } from '../../../env/credential-report.js';
+import { describe } from '../../../env/describe.js';
+import type { Env } from '../../../env/env.js';
 import { listenForStop } from '../../../env/stop-signals.js';
-import { readCertificate } from '../../../railway/services/http/webhook-listener.js';
 import { waitForCluster } from '../../../railway/services/main/connect-cluster.js';
 import { runGateway, type SiteOptions } from '../../../railway/web/main/run-gateway.js';
 import type { CredentialFiles } from '../../../server/main/credential-files.js';
@@ -11,14 +14,14 @@ import { tuneGarbageCollector } from '../../../server/main/garbage-collector.js'
 import { warnOfReadableSecrets } from '../../../server/main/readable-secrets.js';
 import { realEnv } from '../../../server/main/real-env.js';
 import { exitOnSignalDuring, type Serving, serveUntilStopped } from '../../../server/main/serve-node.js';
-import { readTextFile, TextFileError } from '../../../text/text-file.js';
+import { readKeyFile, readTextFile, TextFileError } from '../../../text/text-file.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { secretFilesOf } from '../../config/named-files.js';
 import { readClusterFile } from '../../local-cluster/cluster-file.js';
 import { onParentGone } from '../../local-cluster/parent-pipe.js';
 import type { Launcher } from '../launcher.js';
 import { findSeeds } from '../seeds.js';
-import { certificateEndOf, presentTls } from '../services/credentials.js';
+import { presentTls } from '../services/credentials.js';
 import { credentialsOfSite } from './credentials.js';
 import { type Site, type WebSettings, type WebValues, webSettingsOf } from './settings.js';
 
@@ -51,7 +54,6 @@ export async function serveWeb(values: WebValues, { terminal }: Launcher, caller
     return {
       ...set,
       connect: async () => (await connected()).railkv,
-      certificateUntilMs: files && (() => certificateEndOf(files)),
     };
   };
   const sites = { shop: siteOf('shop'), console: siteOf('console'), staff: siteOf('staff') };
@@ -65,7 +67,8 @@ export async function serveWeb(values: WebValues, { terminal }: Launcher, caller
       nowMs: env.clock.wallMs,
       log: env.log,
     });
-  const certificate = certificateReader(settings);
+  const certificate = publicCertificateOf(settings, env);
+  const watched = [...credentials, ...(certificate ? [certificate] : [])];
   const tls = files && presentTls(files, false);
   const connectAs = (token: string) => connect({ seeds, caller, ...(tls && { tls, token }) });
   const connectForKeys = file.config.web?.plainKeys ? connectAs : undefined;
@@ -89,7 +92,7 @@ export async function serveWeb(values: WebValues, { terminal }: Launcher, caller
   onParentGone(() =>
     serving ? serving.stop('the process that started this gateway is gone') : process.exit(),
   );
-  for (const each of credentials) each.start();
+  for (const each of watched) each.start();
   try {
     const verifyToken = tokens && ((token: string) => tokens.claimsOf(token));
     const isRevoked = (trace: TokenTrace): boolean => tokens?.isRevoked(trace) === true;
@@ -100,6 +103,10 @@ export async function serveWeb(values: WebValues, { terminal }: Launcher, caller
         staff,
         connectForKeys,
         certificate,
+        credentials: () => ({
+          ...mergeReports(watched.map((each) => each.report())),
+          withdrawn: files?.withdrawalSummary(),
+        }),
         verifyToken,
         isRevoked,
         defaultBuyer: caller,
@@ -111,7 +118,7 @@ export async function serveWeb(values: WebValues, { terminal }: Launcher, caller
     void gateway.ready.then(() => terminal.err(`ready: ${Object.entries(gateway.urls).flat().join(' ')}\n`));
     await serving.stopped;
   } finally {
-    for (const each of credentials) each.stop();
+    for (const each of watched) each.stop();
   }
 }
 
@@ -127,15 +134,21 @@ function barcodeVerifierOf({ barcodeKeys }: WebSettings): BarcodeVerifier | unde
   }
 }
 
-/** Reads the certificate once immediately, so that a mistake is reported without waiting for the cluster. */
-function certificateReader({ tls }: WebSettings) {
+/** Reads the certificate immediately, so that a mistake is reported without waiting for the cluster. */
+function publicCertificateOf(
+  { tls, shop, console, staff }: WebSettings,
+  env: Env,
+): PublicCertificate | undefined {
   if (tls === undefined) return undefined;
-  const read = () => readCertificate(tls, 'the gateway');
+  const hosts = [shop, console, staff].flatMap((site) =>
+    site?.publicUrl === undefined ? [] : new URL(site.publicUrl).hostname.replaceAll(/[[\]]/g, ''),
+  );
   try {
-    read();
+    return new PublicCertificate(env, { use: 'https', own: tls, hosts, read: readKeyFile });
   } catch (error) {
-    if (!(error instanceof TextFileError)) throw error;
-    throw new UsageError(error.message, 'correct web.cert and web.key in the cluster file');
+    throw new UsageError(
+      `the gateway cannot use the certificate: ${describe(error)}`,
+      'correct web.cert and web.key in the cluster file',
+    );
   }
-  return read;
 }

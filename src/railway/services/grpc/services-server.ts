@@ -14,6 +14,7 @@ import {
 import { type StreamedMethod, takeCalls } from '../../../edge/grpc/call-stream.js';
 import { decodeRequest, serverStreamHandler, unaryHandler } from '../../../edge/grpc/method-handlers.js';
 import { actingFor } from '../../../edge/identity/acting-for.js';
+import { type CredentialReport, statusFields } from '../../../env/credential-report.js';
 import type { RailkvError } from '../../../proto/errors.js';
 import {
   CALLS,
@@ -55,8 +56,8 @@ export interface ServicesServerParts extends CallListenerParts {
   readonly faults: () => readonly Fault[];
   /** Returns the error for a call that needs a dependency which the process cannot reach now. */
   readonly refusal?: (needs: 'nodes' | 'provider') => RailkvError | undefined;
-  /** Returns when the process's certificate expires, in milliseconds since the epoch. */
-  readonly certificateUntilMs?: (() => number) | undefined;
+  /** Returns the credential report of the process. */
+  readonly credentials?: (() => CredentialReport) | undefined;
   readonly withdrawn?: (() => WithdrawalSummary) | undefined;
 }
 
@@ -94,7 +95,7 @@ export class ServicesServer {
       serviceStatus: async () => ({
         services,
         faults: [...parts.faults()],
-        certificateUntilMs: parts.certificateUntilMs?.() ?? 0,
+        ...statusFields(parts.credentials?.()),
         withdrawn: parts.withdrawn?.() ?? null,
         ...orders?.tariffStatus?.(),
       }),

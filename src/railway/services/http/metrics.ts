@@ -3,6 +3,8 @@
  * are read at each scrape. docs/metrics.md lists the names.
  */
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
+import { registerCredentialMetrics } from '../../../edge/http/credential-metrics.js';
+import type { ProcessCredentials } from '../../../edge/identity/credential-watch.js';
 import type { MetricSample } from '../services.js';
 
 const SECONDS = [0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10];
@@ -12,7 +14,11 @@ export class ServicesMetrics {
   readonly #calls: Histogram<'method' | 'reason'>;
 
   /** @param figures Returns the current values of the services' metrics. */
-  constructor(private readonly figures: () => readonly MetricSample[]) {
+  constructor(
+    private readonly figures: () => readonly MetricSample[],
+    credentials: () => ProcessCredentials | undefined = () => undefined,
+  ) {
+    registerCredentialMetrics(this.#registry, credentials);
     collectDefaultMetrics({ register: this.#registry });
     this.#calls = new Histogram({
       name: 'railkv_services_call_seconds',

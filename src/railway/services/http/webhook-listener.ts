@@ -1,12 +1,12 @@
 /**
  * A listener that serves only the webhooks of payment providers, so that it can face the internet without exposing the metrics. It
- * speaks HTTPS if it has a certificate, and rereads the files regularly, because public certificates are renewed every few weeks.
+ * speaks HTTPS if it has a certificate, and reloads the files when they change, because public certificates are renewed every few weeks.
  */
-import { createSecureContext } from 'node:tls';
-import { type HttpParts, HttpServer, type ServerCertificate } from '../../../edge/http/http-server.js';
+import { type HttpParts, HttpServer } from '../../../edge/http/http-server.js';
+import { PublicCertificate } from '../../../edge/http/public-certificate.js';
+import type { CredentialReport } from '../../../env/credential-report.js';
 import { describe } from '../../../env/describe.js';
 import type { Env } from '../../../env/env.js';
-import { PeriodicTask } from '../../../env/periodic-task.js';
 import { readKeyFile, TextFileError } from '../../../text/text-file.js';
 
 export interface WebhookListenerOptions {
@@ -16,20 +16,25 @@ export interface WebhookListenerOptions {
   readonly tls: { readonly cert: string; readonly key: string } | undefined;
 }
 
-const RELOAD_MS = 60_000;
-
 export class WebhookListener {
   readonly #server: HttpServer;
-  readonly #reload: PeriodicTask;
+  readonly #certificate: PublicCertificate | undefined;
 
   /** @throws TextFileError if the certificate cannot be used. */
   constructor(
     private readonly options: WebhookListenerOptions,
     posted: NonNullable<HttpParts['posted']>,
-    private readonly env: Pick<Env, 'clock' | 'log'>,
+    env: Pick<Env, 'clock' | 'log'>,
   ) {
-    this.#reload = new PeriodicTask(env.clock, RELOAD_MS, () => this.#reloadCertificate());
-    this.#server = new HttpServer({ posted, certificate: options.tls && readCertificate(options.tls) });
+    const { tls } = options;
+    try {
+      this.#certificate =
+        tls && new PublicCertificate(env, { use: 'webhooks', own: tls, hosts: [], read: readKeyFile });
+    } catch (error) {
+      throw new TextFileError(`the webhook listener cannot use the certificate: ${describe(error)}`);
+    }
+    this.#server = new HttpServer({ posted, certificate: this.#certificate?.current });
+    this.#certificate?.onChange((renewed) => this.#server.setCertificate(renewed));
   }
 
   get postsRefused(): number {
@@ -41,41 +46,16 @@ export class WebhookListener {
    * @throws ListenError
    */
   listen(): Promise<string> {
-    if (this.options.tls !== undefined) this.#reload.start();
+    this.#certificate?.start();
     return this.#server.listen(this.options.address);
   }
 
   close(): Promise<void> {
-    this.#reload.stop();
+    this.#certificate?.stop();
     return this.#server.close();
   }
 
-  #reloadCertificate(): void {
-    const { tls } = this.options;
-    if (tls === undefined) return;
-    try {
-      this.#server.setCertificate(readCertificate(tls));
-    } catch (error) {
-      this.env.log.warn(
-        { error: describe(error) },
-        'webhook certificate reload failed, keeping the previous one',
-      );
-    }
-  }
-}
-
-/** @throws TextFileError that names `listener`, if the files cannot be used. */
-export function readCertificate(
-  { cert, key }: NonNullable<WebhookListenerOptions['tls']>,
-  listener = 'the webhook listener',
-): ServerCertificate {
-  try {
-    const certificate = { cert: readKeyFile(cert), key: readKeyFile(key) };
-    createSecureContext(certificate); // Throws if a file is not PEM, or the key belongs to another certificate.
-    return certificate;
-  } catch (error) {
-    throw new TextFileError(
-      `${listener} cannot use the certificate ${cert} with the key ${key}: ${describe(error)}`,
-    );
+  credentials(): CredentialReport | undefined {
+    return this.#certificate?.report();
   }
 }

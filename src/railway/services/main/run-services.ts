@@ -11,6 +11,8 @@ import type { ClientSecurity } from '../../../edge/grpc/call-listener.js';
 import { descriptorLimit, fitConnections, loweredWarning } from '../../../edge/grpc/descriptors.js';
 import { CONNECTIONS_WITH_POSTS_MAX, HttpServer, type Post } from '../../../edge/http/http-server.js';
 import { rateLimitRefusals } from '../../../edge/identity/audit-rate-limit.js';
+import type { ProcessCredentials } from '../../../edge/identity/credential-watch.js';
+import { mergeReports } from '../../../env/credential-report.js';
 import type { Env, Timer } from '../../../env/env.js';
 import { fail } from '../../../env/invariant.js';
 import { ORDERS } from '../../../proto/services.js';
@@ -84,8 +86,8 @@ export interface ServicesOptions extends Pick<ConnectClusterOptions, 'connect' |
   readonly limits: ServicesServerParts['limits'] & AdmissionLimits;
   /** If absent, the process uses plain text and trusts the name that each caller claims. */
   readonly security?: ClientSecurity | undefined;
-  /** Returns when the process's certificate expires, in milliseconds since the epoch. Absent without TLS. */
-  readonly certificateUntilMs?: (() => number) | undefined;
+  /** Returns the credential report of the process. Absent without TLS. */
+  readonly credentials?: (() => ProcessCredentials) | undefined;
   readonly withdrawn?: (() => WithdrawalSummary) | undefined;
   /** The railkv version, for the log. */
   readonly version: string;
@@ -169,7 +171,10 @@ class ServicesRun {
     private readonly env: Env,
   ) {
     const { clock, random } = env;
-    this.#metrics = new ServicesMetrics(() => this.#figures());
+    this.#metrics = new ServicesMetrics(
+      () => this.#figures(),
+      () => this.#credentials(),
+    );
     this.#admission = new Admission({
       limits: options.limits,
       nowMs: clock.monotonicMs,
@@ -248,7 +253,7 @@ class ServicesRun {
         faults: () => this.#faults(),
         refusal: (needs) => readiness.refusal(needs),
         withdrawn: options.withdrawn,
-        certificateUntilMs: options.certificateUntilMs,
+        credentials: () => this.#credentials(),
       },
       this.#made,
     );
@@ -333,22 +338,16 @@ class ServicesRun {
     return [this.#readiness, ...this.#reporting].flatMap((each) => each?.faults?.() ?? []);
   }
 
+  #credentials(): ProcessCredentials {
+    const own = this.options.credentials?.();
+    return { ...own, ...mergeReports([own, this.#webhooks?.credentials()]) };
+  }
+
   #figures(): MetricSample[] {
     const { orders, rooms, payments, notifications } = this.#made;
     const { connections, turnedAway } = this.#listener?.figures() ?? { connections: 0, turnedAway: 0 };
     const { refused } = this.#admission.stats();
-    const untilMs = this.options.certificateUntilMs?.();
     return [
-      ...(untilMs === undefined
-        ? []
-        : [
-            {
-              name: 'railkv_certificate_expiry_timestamp_seconds',
-              help: 'When a certificate of this process expires, in seconds since the epoch',
-              labels: { use: 'service' },
-              value: untilMs / 1_000,
-            },
-          ]),
       { name: 'railkv_services_connections', help: 'Open client connections', value: connections },
       {
         name: 'railkv_services_connections_refused_total',

@@ -2,14 +2,15 @@
  * Runs a gateway process: one listener each for the shop with the API, the console, the staff site, and metrics with health checks.
  * It stores nothing, so any number of gateways can serve one cluster, and a crash loses nothing.
  */
-import { randomBytes, X509Certificate } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { ClusterWatch } from '../../../client/admin/cluster-watch.js';
 import type { BarcodeVerifier, RailkvClient } from '../../../client/index.js';
 import { descriptorLimit, loweredWarning } from '../../../edge/grpc/descriptors.js';
-import { HttpServer, type ServerCertificate } from '../../../edge/http/http-server.js';
-import { describe } from '../../../env/describe.js';
+import { registerCredentialMetrics } from '../../../edge/http/credential-metrics.js';
+import { HttpServer } from '../../../edge/http/http-server.js';
+import type { PublicCertificate } from '../../../edge/http/public-certificate.js';
+import type { ProcessCredentials } from '../../../edge/identity/credential-watch.js';
 import type { Env } from '../../../env/env.js';
-import { PeriodicTask } from '../../../env/periodic-task.js';
 import type { Brand } from '../../sales/brand.js';
 import { apiApp, refusalProblem } from '../api/app.js';
 import { refusesOrderEarly } from '../api/early-refusal.js';
@@ -44,8 +45,6 @@ export interface SiteOptions {
   readonly publicUrl: string | undefined;
   /** Resolves once the cluster has responded. The shop and the console connect with different roles. */
   connect(): Promise<RailkvClient>;
-  /** Returns when the certificate for those connections expires, in milliseconds since the epoch. Absent without TLS. */
-  readonly certificateUntilMs?: (() => number) | undefined;
 }
 
 export interface StaffSiteOptions extends SiteOptions {
@@ -66,8 +65,10 @@ export interface GatewayOptions extends IdentitySettings {
   readonly http: string;
   /** The metrics addresses of the gateways that the console shows. By default it shows this process, if that serves the shop. */
   readonly gateways?: readonly string[] | undefined;
-  /** Reads the HTTPS certificate. It is called again every minute, because public certificates are renewed every few weeks. */
-  readonly certificate: (() => ServerCertificate) | undefined;
+  /** The HTTPS certificate. The caller starts and stops the polling of its files. */
+  readonly certificate: PublicCertificate | undefined;
+  /** Returns the credential report of the process. */
+  readonly credentials: () => ProcessCredentials;
   readonly brand?: Brand | undefined;
   readonly trustedProxies: readonly string[];
   readonly limits: ListenerLimits &
@@ -94,7 +95,6 @@ export interface RunningGateway {
 
 /** How long a shutdown waits for requests in progress. It exceeds the SDK's timeout for a command, so that every order gets its response. */
 const DRAIN_MS = 12_000;
-const CERTIFICATE_RELOAD_MS = 60_000;
 
 /**
  * Starts the gateway, waiting indefinitely for the nodes of the cluster.
@@ -120,23 +120,16 @@ class GatewayRun {
   #view: SearchView | undefined;
   #viewLoaded: Promise<void> | undefined;
   #poller: ClusterPoller | undefined;
-  readonly #reload: PeriodicTask;
-  #httpsUntilMs: number | undefined;
   #notReady: string | undefined = 'the cluster has not answered yet';
 
   constructor(
     private readonly options: GatewayOptions,
     private readonly env: Env,
   ) {
-    this.#reload = new PeriodicTask(env.clock, CERTIFICATE_RELOAD_MS, () => this.#reloadCertificate());
     this.#metrics = new WebMetrics();
     this.#assets = { name: 'assets', prefix: '/assets', app: assetsApp(readAssets(options.brand)) };
     const { registry } = this.#metrics;
-    this.#metrics.watchCertificates(() => ({
-      shop: options.shop?.certificateUntilMs?.(),
-      console: (options.console ?? options.staff)?.certificateUntilMs?.(),
-      https: this.#httpsUntilMs,
-    }));
+    registerCredentialMetrics(registry, options.credentials);
     this.#http = new HttpServer({
       metrics: async () => ({ contentType: registry.contentType, text: await registry.metrics() }),
       notReady: () =>
@@ -156,7 +149,6 @@ class GatewayRun {
     const console =
       options.console && (await this.#serve(options.console, (gateway) => this.#console(gateway)));
     const staff = options.staff && (await this.#serveStaff(options.staff));
-    if (options.certificate !== undefined) this.#reload.start();
     // `railkv install` recognises a process that is starting by the end of this text.
     this.#notReady = 'the first dates are loading, because the gateway is starting';
     const ready = Promise.resolve(this.#viewLoaded).then(() => {
@@ -184,7 +176,7 @@ class GatewayRun {
     site: SiteOptions,
     mountsOf: (gateway: Gateway, watch: ClusterWatch) => readonly Mount[],
   ): Promise<WebListener> {
-    const { trustedProxies } = this.options;
+    const { trustedProxies, certificate } = this.options;
     const limits = { ...this.options.limits, connections: this.#fitConnections(site) };
     const { clock, log } = this.env;
     const railkv = await site.connect();
@@ -192,9 +184,10 @@ class GatewayRun {
     const watch = new ClusterWatch(railkv.cluster, this.env);
     this.#watches.push(watch);
     watch.start();
-    const settings = { ...site, trustedProxies, limits, log, certificate: this.#readCertificate() };
+    const settings = { ...site, trustedProxies, limits, log, certificate: certificate?.current };
     const listener = await WebListener.open(settings, clock, this.#metrics);
     this.#listeners.push(listener);
+    certificate?.onChange((renewed) => listener.setCertificate(renewed));
     const { publicUrl, basePath } = listener;
     const newKey = (): string => randomBytes(12).toString('hex');
     listener.mount([this.#assets, ...mountsOf({ railkv, clock, log, publicUrl, basePath, newKey }, watch)]);
@@ -284,24 +277,8 @@ class GatewayRun {
     });
   }
 
-  #readCertificate(): ServerCertificate | undefined {
-    const current = this.options.certificate?.();
-    if (current !== undefined) this.#httpsUntilMs = Date.parse(new X509Certificate(current.cert).validTo);
-    return current;
-  }
-
-  #reloadCertificate(): void {
-    try {
-      const current = this.#readCertificate();
-      if (current) for (const listener of this.#listeners) listener.setCertificate(current);
-    } catch (error) {
-      this.env.log.warn({ error: describe(error) }, 'certificate reload failed, keeping the previous one');
-    }
-  }
-
   async stop(): Promise<void> {
     this.#notReady = 'the gateway is shutting down';
-    this.#reload.stop();
     this.#poller?.stop();
     this.#view?.stop();
     for (const watch of this.#watches) watch.stop();

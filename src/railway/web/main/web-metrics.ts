@@ -77,20 +77,6 @@ export class WebMetrics implements ListenerEvents {
     });
   }
 
-  /** Exports when each certificate expires. @param read Returns the times by use, in milliseconds since the epoch. */
-  watchCertificates(read: () => Readonly<Record<string, number | undefined>>): void {
-    new Gauge({
-      name: 'railkv_certificate_expiry_timestamp_seconds',
-      help: 'When a certificate of this process expires, in seconds since the epoch',
-      labelNames: ['use'],
-      registers: [this.registry],
-      collect() {
-        for (const [use, untilMs] of Object.entries(read()))
-          if (untilMs !== undefined) this.set({ use }, untilMs / 1_000);
-      },
-    });
-  }
-
   responded(app: string, route: string, status: number, elapsedMs: number): void {
     this.#requests.observe({ app, route, status }, elapsedMs / 1_000);
   }

@@ -1,0 +1,139 @@
+/** Turns the credential reports of nodes and service processes into problems: expiring certificates, and files that were not used in full. */
+import type {
+  CertificateInUse,
+  CredentialFinding,
+  CredentialReport,
+  RailkvError,
+  ServiceStatus,
+} from '../client/index.js';
+import { DAY_MS } from '../proto/dates.js';
+import { escapeControls } from '../text/escape.js';
+import { plural } from '../text/format.js';
+import { CERTIFICATE_DAYS, type NodeView } from './cluster-view.js';
+import type { Problem } from './problem.js';
+import { advice } from './step.js';
+
+export const RENEW_SERVICE =
+  'run railkv deploy again, or railkv cert client NAME --role service --force, and replace the files, which the process loads without a restart: docs/security.md#rotating-certificates-and-cas';
+
+/** Whether a call failed because the certificate of the process, or a CA in its chain, has expired. */
+export const hasExpiredCertificate = (silence: RailkvError | undefined): boolean =>
+  silence?.message.includes('its certificate has expired') === true;
+
+export function nodeCredentialProblems({ node: { nodeId }, status }: NodeView): Problem[] {
+  if (status === undefined) return [];
+  const nodes = [nodeId];
+  const problems = (status.credentials?.findings ?? []).map((finding): Problem => {
+    const problem = findingProblem(finding, nodeId, nodeId);
+    if (problem.kind === 'credential-note') return problem;
+    return {
+      ...problem,
+      ...advice({ action: 'replace-credential', nodes, file: escapeControls(finding.file) }),
+    };
+  });
+  const expiry = expiryOf(status.certificateUntilMs, status.credentials, status.wallClockMs);
+  if (expiry === undefined) return problems;
+  const { days, when, ca } = expiry;
+  return [
+    ...problems,
+    {
+      kind: 'certificate',
+      subject: nodeId,
+      message: `a certificate of ${nodeId} ${when}: connections to it ${days < 0 ? '' : 'will then '}fail`,
+      ...advice({ action: 'renew-certificate', nodes, ...(ca && { ca }) }),
+    },
+  ];
+}
+
+/** @param nowMs The time in milliseconds since the epoch. */
+export function serviceCredentialProblems(
+  { address, status }: { readonly address: string; readonly status: ServiceStatus | undefined },
+  nowMs: number,
+): Problem[] {
+  const name = `the services at ${address}`;
+  const report = status?.credentials;
+  const problems = (report?.findings ?? []).map((finding) => findingProblem(finding, address, name));
+  const expiry = expiryOf(status?.certificateUntilMs ?? 0, report, nowMs);
+  if (expiry === undefined) return problems;
+  const { days, when, ca, first } = expiry;
+  const isPublic = first?.use === 'webhooks';
+  const affected = isPublic ? "the payment provider's webhooks" : 'connections to them and from them';
+  const renewal = isPublic ? 'renew it at its issuer, and replace its files' : RENEW_SERVICE;
+  return [
+    ...problems,
+    {
+      kind: 'service-certificate',
+      subject: address,
+      message: `the certificate of ${name} ${when}: ${affected} ${days < 0 ? '' : 'will then '}fail`,
+      next: ca
+        ? `renew the CA ${ca}, and replace the certificate and its chain: docs/security.md#using-your-own-ca`
+        : renewal,
+    },
+  ];
+}
+
+interface Expiry {
+  readonly days: number;
+  /** Completes "the certificate ...". */
+  readonly when: string;
+  /** The certificate that expires first. An older process does not name it. */
+  readonly first: CertificateInUse | undefined;
+  /** The subject of the CA that expires, or an empty string. */
+  readonly ca: string;
+}
+
+/** @param untilMs The earliest expiry among the certificates of a process, or 0 if it has none. */
+function expiryOf(untilMs: number, report: CredentialReport | undefined, nowMs: number): Expiry | undefined {
+  const days = Math.floor((untilMs - nowMs) / DAY_MS);
+  if (untilMs === 0 || days >= CERTIFICATE_DAYS) return undefined;
+  const first = report?.certificates.find(({ notAfterMs }) => notAfterMs === untilMs);
+  const ca = escapeControls(first?.limitedBy ?? '');
+  const detail =
+    first === undefined ? '' : ` (${escapeControls(first.file)}${ca && `, through its CA ${ca}`})`;
+  return {
+    days,
+    first,
+    ca,
+    when: `${days < 0 ? 'has expired' : `expires in ${plural(days, 'day')}`}${detail}`,
+  };
+}
+
+function findingProblem(
+  { use, file, state, why }: CredentialFinding,
+  subject: string,
+  name: string,
+): Problem {
+  const problem = (kind: Problem['kind'], what: string, next: string): Problem => ({
+    kind,
+    subject,
+    message: escapeControls(`${what}: ${why}`),
+    next: escapeControls(next),
+  });
+  const replace = `correct or replace ${file}, which is loaded within seconds`;
+  switch (state) {
+    case 'refused':
+      return problem(
+        'credential-refused',
+        `a new ${use} credential of ${name} was refused, so the earlier one stays in use`,
+        `${replace}; do not restart the process before that`,
+      );
+    case 'faulty':
+      return problem(
+        'credential-faulty',
+        `the ${use} credential of ${name} is faulty, so connections fail`,
+        replace,
+      );
+    case 'ignored':
+      return problem(
+        'credential-note',
+        `a part of the ${use} credential of ${name} is ignored`,
+        `follow that advice, and then remove the part from ${file}`,
+      );
+    default:
+      return problem(
+        'credential-note',
+        `the ${use} credential of ${name} fails a check`,
+        `unless that is intended, ${replace}`,
+      );
+  }
+}
