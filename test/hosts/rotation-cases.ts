@@ -74,7 +74,7 @@ async function rotateBarcodeKey(trial: Trial): Promise<void> {
   await railkv('cert barcode --dir new-barcode');
   write('both.pub', adminFile(`${AUTHORITY}/barcode.pub`) + adminFile('new-barcode/barcode.pub'));
   await runOn('admin', `cp new-barcode/barcode.* ${AUTHORITY}`);
-  await redeploy(['s1', 's2']);
+  await redeploy(['s1', 's2'], '--accept-secret barcode');
   for (const host of ['s1', 's2'] as const) {
     await runOn(host, 'systemctl restart railkv-services.service');
     await eventually(`${host} to be ready`, async () => (await readiness(host)).isReady);

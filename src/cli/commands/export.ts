@@ -142,7 +142,10 @@ function removeTornLine(path: string): void {
     readSync(file, tail, 0, tail.length, size - tail.length);
     const torn = tail.subarray(tail.lastIndexOf('\n') + 1);
     // After a power cut, the unwritten part of a file may read as zeros.
-    if (!LINE_START.startsWith(torn.toString('latin1', 0, LINE_START.length).replace(/\0+$/, '')))
+    const isTorn = LINE_START.startsWith(torn.toString('latin1', 0, LINE_START.length).replace(/\0+$/, ''));
+    // A file of complete lines without any JSON may be a secret, which appended orders would corrupt.
+    const isOther = !tail.includes('{') && /[^\s\0]/.test(tail.toString('latin1'));
+    if (!isTorn || isOther)
       throw new UsageError(
         `${path} does not end with an exported order`,
         'give --out a new file, or one from an earlier export',

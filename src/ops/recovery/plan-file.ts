@@ -1,7 +1,7 @@
 /** Reads and writes the recovery plan file. It is JSON with a checksum, so that the applied plan is the one that was reviewed. */
 
 import { createHash } from 'node:crypto';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { EXIT } from '../../proto/exit-codes.js';
 import { RECOVERY_PLAN_FORMAT } from '../../proto/versions.js';
 import { cryptoRandom } from '../../server/main/real-env.js';
@@ -22,7 +22,17 @@ interface PlanFile {
 const checksum = (plan: RecoveryPlan): string =>
   createHash('sha256').update(JSON.stringify(plan)).digest('hex');
 
+/** @throws CommandFailed ALREADY_EXISTS if the file has other content than an earlier plan, because that may be a secret */
 export function writePlan(path: string, plan: RecoveryPlan, nowMs: number): void {
+  const isFile = statSync(path, { throwIfNoEntry: false })?.isFile();
+  if (isFile && !/^\s*$|"railkvRecoveryPlan"/.test(readFileSync(path, 'utf8')))
+    throw new CommandFailed(
+      'ALREADY_EXISTS',
+      `${path} exists and is not a recovery plan, so it was not replaced`,
+      {
+        next: 'give --out another file',
+      },
+    );
   const file: PlanFile = {
     railkvRecoveryPlan: RECOVERY_PLAN_FORMAT,
     madeAt: new Date(nowMs).toISOString(),

@@ -29,7 +29,9 @@ export function addCertBackup(parent: Command, cli: Cli): void {
           });
         const added = newBackupKey();
         const id = parseKeys(added)[0].id.toString('hex');
-        const text = `${added.trim()} # key ${id}\n${rotate ? `${readSecret(key, key, { env: {} })}\n` : ''}`;
+        const earlier = rotate ? `${readSecret(key, key, { env: {} })}\n` : '';
+        const text = `${added.trim()} # key ${id}\n${earlier}`;
+        parseKeys(text); // Throws if the file holds another kind of secret, which the new line would corrupt.
         writeNewFiles([{ path: key, text, secret: true }], true);
         return {
           human: `  ${key}  encrypts the backup with the key ${id}; secret, 0600\n`,

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { DEFAULT_DIRECTORY } from '../../../ops/deploy/pki/authority.js';
+import { keepReplacedKeys } from '../../../ops/deploy/pki/replacing.js';
 import { writeNewFiles } from '../../../ops/deploy/pki/secret-files.js';
 import {
   BARCODE_KEY_FILE,
@@ -12,6 +13,7 @@ import {
 import { shellWord } from '../../../text/shell-word.js';
 import { type Cli, examples } from '../../cli.js';
 import { outputOption } from '../../options.js';
+import { keptNote, REPLACES_KEYS } from './cert-options.js';
 
 const NOTES = `Give barcode.key to the order service only, because it can sign any ticket. Give barcode.pub to the staff who check tickets. To change the key, create a second pair in another directory and give the staff both public keys before the service uses the new one.`;
 
@@ -20,7 +22,7 @@ export function addCertBarcode(parent: Command, cli: Cli): void {
     .command('barcode')
     .description('Create the key pair that signs the barcodes of tickets.')
     .option('--dir <directory>', 'directory for barcode.key and barcode.pub', DEFAULT_DIRECTORY)
-    .option('--force', 'replace the files if they exist');
+    .option('--force', REPLACES_KEYS);
   outputOption(command)
     .addHelpText('after', examples(['railkv cert barcode', 'railkv cert barcode --dir keys/2027'], NOTES))
     .action(({ dir, force }: { readonly dir: string; readonly force?: true }) =>
@@ -31,8 +33,10 @@ export function addCertBarcode(parent: Command, cli: Cli): void {
           { path: key, text, secret: true },
           { path: publicKey, text: publicPemOf(text), secret: false },
         ];
+        const aside = keptNote(keepReplacedKeys(files, force === true));
         writeNewFiles(files, force === true);
         return {
+          aside,
           human: `  ${key}  signs barcodes; secret, 0600\n  ${publicKey}  verifies them\n`,
           next: `railkv services --barcode-key-from ${shellWord(key)} ...`,
           json: { key, publicKey },

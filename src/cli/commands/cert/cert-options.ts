@@ -3,7 +3,8 @@ import { type Command, Option } from 'commander';
 import { DEFAULT_DIRECTORY, fingerprint, type Validity } from '../../../ops/deploy/pki/authority.js';
 import { type NewFile, writeNewFiles } from '../../../ops/deploy/pki/secret-files.js';
 import { DAY_MS } from '../../../proto/dates.js';
-import { type CallerRole, ROLES } from '../../../proto/principal.js';
+import { type CallerRole, NAME_SHAPE, ROLES } from '../../../proto/principal.js';
+import { UsageError } from '../../../text/usage-error.js';
 import { parseDurationFlag } from '../../dates.js';
 import type { Result } from '../../invocation.js';
 import { outputOption, parseCount } from '../../options.js';
@@ -17,7 +18,11 @@ export interface CertValues {
 const DAYS_MAX = 36_500;
 
 /** Adds the options of a command that creates certificates. @param days The default of --days. */
-export function certOptions(command: Command, days: number): Command {
+export function certOptions(
+  command: Command,
+  days: number,
+  force = 'replace an earlier certificate and its key',
+): Command {
   return outputOption(
     command
       .option(
@@ -26,7 +31,7 @@ export function certOptions(command: Command, days: number): Command {
         DEFAULT_DIRECTORY,
       )
       .option('--days <number>', 'validity period in days', String(days))
-      .option('--force', 'replace existing files'),
+      .option('--force', force),
   );
 }
 
@@ -46,6 +51,11 @@ export function durationValidity(span: string, nowMs: number): Validity {
 
 export type { CallerRole };
 
+export const REPLACES_KEYS = 'replace the existing files, and keep them as FILE.replaced-N';
+
+export const keptNote = (copies: readonly string[]): string =>
+  copies.map((path) => `note: the earlier file is kept as ${path}\n`).join('');
+
 /** Writes the files and returns a result that lists them, with the fingerprint of each file that is not secret. */
 export function writeAndReport(files: readonly NewFile[], force: boolean, next: readonly string[]): Result {
   writeNewFiles(files, force);
@@ -64,4 +74,13 @@ export function writeAndReport(files: readonly NewFile[], force: boolean, next: 
     next: next.join('\n'),
     json: { files: listed },
   };
+}
+
+/** @throws UsageError if the name is invalid */
+export function checkClusterName(cluster: string): void {
+  if (!NAME_SHAPE.test(cluster))
+    throw new UsageError(
+      `'${cluster}' is not a valid cluster name`,
+      'use cluster.name from the cluster file: at most 63 letters, digits, ".", "_" and "-"',
+    );
 }

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { X509Certificate } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { generateKeyPairSync, X509Certificate } from 'node:crypto';
+import { cpSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -113,8 +113,16 @@ describe('railkv cert', () => {
     },
   );
 
-  it('never lets a certificate outlive its CA', async () => {
-    await run('client', 'long', '--role', 'reader', '--days', '9999', '--dir', dir);
+  it('never lets a certificate outlive its CA, and says when it shortens one', async () => {
+    for (const args of [
+      ['client', 'long', '--role', 'reader'],
+      ['node', 'long'],
+    ]) {
+      expect((await run(...args, '--dir', dir)).stderr).not.toContain('its CA expires');
+      expect((await run(...args, '--days', '9999', '--dir', dir, '--force')).stderr).toContain(
+        'its CA expires',
+      );
+    }
     expect(cert('long.crt').validTo).toBe(cert('client-ca.crt').validTo);
   });
 
@@ -128,6 +136,33 @@ describe('railkv cert', () => {
     const later = await runWith(['cert', 'show', at('alice.crt')], {}, terminal);
     expect(later).toMatchObject({ code: EXIT.attention, stdout: expect.stringContaining('EXPIRED') });
     expect((await run('show', '/dev/null')).code).toBe(EXIT.usage);
+  });
+
+  it.each(['pkcs8', 'sec1'] as const)('says that a %s key is encrypted', async (type) => {
+    const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+    writeFileSync(
+      at('locked.pem'),
+      privateKey.export({ type, format: 'pem', cipher: 'aes-256-cbc', passphrase: 'a test' }),
+    );
+    expect((await run('show', at('locked.pem'))).stdout).toContain('encrypted private key');
+  });
+
+  it("signs a token for the cluster that --cluster-name names, if the CA is not railkv's", async () => {
+    cpSync(at('token.key'), at('company/token.key'));
+    cpSync(at('n1.client.crt'), at('company/client-ca.crt'));
+    const args = [
+      'token',
+      'bob',
+      '--role',
+      'buyer',
+      '--dir',
+      at('company'),
+      '--out',
+      at('company/bob.token'),
+    ];
+    expect((await run(...args)).stderr).toContain('--cluster-name');
+    await run(...args, '--cluster-name', 'rail');
+    expect((await run('show', at('company/bob.token'))).stdout).toContain('of cluster rail');
   });
 
   it('prints a token, or writes it where only its owner reads it', async () => {

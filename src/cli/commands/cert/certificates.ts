@@ -1,11 +1,20 @@
 /** `railkv cert node` and `railkv cert client`: issue certificates that are signed by one of the cluster's CAs. */
+import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import type { Command } from 'commander';
-import { makeCaller, makeNode } from '../../../ops/deploy/pki/authority.js';
+import { makeCaller, makeNode, type Validity } from '../../../ops/deploy/pki/authority.js';
 import { hostsToKeep } from '../../../ops/deploy/pki/renewal.js';
+import { certificateIn, checkReplacesCertificates } from '../../../ops/deploy/pki/replacing.js';
+import type { NewFile } from '../../../ops/deploy/pki/secret-files.js';
 import { isAgencyBuyerId } from '../../../proto/agency-buyers.js';
-import { CALLER_SHAPE, type CallerRole, NAME_SHAPE } from '../../../proto/principal.js';
+import {
+  CALLER_SHAPE,
+  type CallerRole,
+  describePrincipal,
+  NAME_SHAPE,
+  principalOfNames,
+} from '../../../proto/principal.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
@@ -48,14 +57,41 @@ export function addCertNode(parent: Command, cli: Cli): void {
           throw new UsageError(`'${node}' is not a valid node id`, 'use the id from the cluster file');
         for (const each of values.host ?? []) checkHost(each);
         const hosts = values.host ?? hostsToKeep(join(dir, `${node}.client.crt`)) ?? LOOPBACK;
-        const files = makeNode(dir, node, hosts, validityOf(values, terminal.now()));
+        const validity = validityOf(values, terminal.now());
+        const files = makeNode(dir, node, hosts, validity);
+        checkReplacesCertificates(files);
+        const notes = notesOn(files, validity);
         const report = writeAndReport(files, force === true, [
           `add the files to the cluster file: security.peer.cert: ${join(dir, '{node}.peer.crt')}, and so on (docs/configuration.md)`,
         ]);
         const advice = hosts === LOOPBACK ? '; for clients on other machines, pass --host ADDRESS' : '';
-        return { ...report, aside: `clients can reach ${node} at ${hosts.join(', ')}${advice}\n` };
+        return { ...report, aside: `${notes}clients can reach ${node} at ${hosts.join(', ')}${advice}\n` };
       }),
     );
+}
+
+function holderOf(certificate: X509Certificate | undefined): string | undefined {
+  const principal = principalOfNames(certificate?.subjectAltName);
+  return principal && describePrincipal(principal);
+}
+
+/** Reports each new certificate that is shorter than requested, or that replaces another holder's. Call it before they are written. */
+function notesOn(files: readonly NewFile[], { nowMs, lengthMs }: Validity): string {
+  return files
+    .filter(({ secret }) => !secret)
+    .flatMap(({ path, text }) => {
+      const certificate = new X509Certificate(text);
+      const untilMs = Date.parse(certificate.validTo);
+      const earlier = holderOf(certificateIn(path));
+      return [
+        untilMs <= nowMs + lengthMs - 1_000 &&
+          `note: ${path} is valid only until ${new Date(untilMs).toISOString()}, because its CA expires then; docs/security.md has the steps to replace a CA\n`,
+        earlier !== undefined &&
+          earlier !== holderOf(certificate) &&
+          `warning: ${path} belonged to ${earlier}, and now belongs to ${holderOf(certificate)}\n`,
+      ].filter((note) => note !== false);
+    })
+    .join('');
 }
 
 /** @throws UsageError if `host` is neither an IP address nor a host name */
@@ -105,11 +141,15 @@ export function addCertClient(parent: Command, cli: Cli): void {
           for (const each of host) checkHost(each);
           const replaced = join(dir, `${encodeURIComponent(caller)}.crt`);
           const hosts = values.host ?? (role === 'service' ? hostsToKeep(replaced) : undefined);
-          const files = makeCaller(dir, caller, role, validityOf(values, terminal.now()), hosts);
+          const validity = validityOf(values, terminal.now());
+          const files = makeCaller(dir, caller, role, validity, hosts);
+          checkReplacesCertificates(files);
+          const aside = notesOn(files, validity);
           const [key, certificate] = files;
-          return writeAndReport(files, force === true, [
+          const report = writeAndReport(files, force === true, [
             `railkv query --ca ${shellWord(join(dir, 'client-ca.crt'))} --cert ${shellWord(certificate?.path ?? '')} --key ${shellWord(key?.path ?? '')} ...`,
           ]);
+          return { ...report, aside };
         }),
     );
 }

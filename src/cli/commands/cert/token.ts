@@ -3,19 +3,21 @@
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { DEFAULT_DIRECTORY, makeToken } from '../../../ops/deploy/pki/authority.js';
+import { checkReplacesToken } from '../../../ops/deploy/pki/replacing.js';
 import { writeNewFiles } from '../../../ops/deploy/pki/secret-files.js';
 import { prefixesProblem, TOKEN_LENGTH_MAX } from '../../../proto/principal.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
 import { outputOption } from '../../options.js';
-import { type CallerRole, durationValidity, roleOption } from './cert-options.js';
+import { type CallerRole, checkClusterName, durationValidity, roleOption } from './cert-options.js';
 import { checkCaller } from './certificates.js';
 
 interface TokenValues {
   readonly role: CallerRole;
   readonly prefix?: readonly string[];
   readonly dir: string;
+  readonly clusterName?: string;
   readonly for: string;
   readonly out?: string;
   readonly force?: true;
@@ -37,8 +39,12 @@ export function addCertToken(parent: Command, cli: Cli): void {
     )
     .option('--for <duration>', 'how long the token is valid, such as 30m or 12h', '12h')
     .option('--dir <directory>', 'directory that holds token.key', DEFAULT_DIRECTORY)
+    .option(
+      '--cluster-name <name>',
+      "the cluster's name, if your own CA signs its certificates (default: from client-ca.crt)",
+    )
     .option('--out <file>', 'write the token to this file instead of printing it')
-    .option('--force', 'replace the file if it exists');
+    .option('--force', 'replace the file if it holds an earlier token');
   outputOption(command)
     .addHelpText(
       'after',
@@ -53,8 +59,9 @@ export function addCertToken(parent: Command, cli: Cli): void {
     )
     .action((caller: string, values: TokenValues) =>
       cli.run(command, 'reads', async ({ terminal }) => {
-        const { role, prefix: prefixes, dir, out, force } = values;
+        const { role, prefix: prefixes, dir, clusterName, out, force } = values;
         checkCaller(caller);
+        if (clusterName !== undefined) checkClusterName(clusterName);
         const fault = prefixes && prefixesProblem(role, prefixes);
         if (fault !== undefined)
           throw new UsageError(`--prefix is invalid: ${fault}`, 'see railkv cert token --help');
@@ -64,7 +71,7 @@ export function addCertToken(parent: Command, cli: Cli): void {
             `--for ${values.for} is too short for a token`,
             'use a duration of at least one second',
           );
-        const token = makeToken(dir, caller, role, validity, prefixes);
+        const token = makeToken(dir, caller, role, validity, prefixes, clusterName);
         if (token.length > TOKEN_LENGTH_MAX)
           throw new UsageError(
             `the token would have ${token.length} characters, and the limit is ${TOKEN_LENGTH_MAX}`,
@@ -75,6 +82,7 @@ export function addCertToken(parent: Command, cli: Cli): void {
         const expires = new Date(validity.nowMs + validity.lengthMs).toISOString();
         if (out === undefined)
           return { human: `${token}\n`, json: { caller, role, prefixes, expires, token } };
+        checkReplacesToken(out);
         writeNewFiles([{ path: out, text: `${token}\n`, secret: true }], force === true);
         return {
           human: `  ${out}  ${role} ${caller}, until ${expires}; secret, 0600\n`,

@@ -3,6 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { isWithdrawn } from '../../../edge/identity/withdrawals.js';
+import { newBackupKey } from '../../../ops/backup/continuous/encryption.js';
 import { filesIn } from '../../../ops/deploy/folder-files.js';
 import { withdraw, withdrawalsIn } from '../../../ops/deploy/pki/withdraw.js';
 import { brandOf, shopUrlOf } from '../../../ops/launch/brand.js';
@@ -251,10 +252,11 @@ describe('railkv deploy', () => {
     const site = new TrialSite(
       `${FILE}  backup: { host: b2 }\nbackup: { to: 's3://sales/main', keyFrom: own.key, credentialsFrom: 'env:S3_KEY' }\n`,
     );
-    writeFileSync(site.path('own.key'), 'the key of the backup');
+    const key = newBackupKey();
+    writeFileSync(site.path('own.key'), key);
     expect((await site.deploy()).notes.join()).toContain('b2 needs S3_KEY');
-    const holders = Object.entries(site.contents('site/machines')).filter(([, text]) =>
-      /the key of the backup|s3:\/\/sales/.test(text),
+    const holders = Object.entries(site.contents('site/machines')).filter(
+      ([, text]) => text === key || text.includes('s3://sales'),
     );
     expect(holders.map(([path]) => path)).toEqual(['b2/etc/cluster.yaml', 'b2/etc/secrets/backup.keyFrom']);
   });

@@ -8,6 +8,7 @@ import { RailkvError } from '../../../client/index.js';
 import type { Deployment } from '../../../ops/deploy/plan/deployment.js';
 import type { CreateData } from '../../../ops/deploy/plan/first-start.js';
 import type { FolderChanges } from '../../../ops/deploy/plan/output-folder.js';
+import { LASTING_SECRETS } from '../../../ops/deploy/plan/secret-checks.js';
 import { type DeployReport, writeDeployment } from '../../../ops/deploy/plan/write-deployment.js';
 import { packageRoot } from '../../../ops/launch/package-root.js';
 import { findSeeds } from '../../../ops/launch/seeds.js';
@@ -22,7 +23,7 @@ import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
 import { agree, confirm } from '../../confirm.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { outputOption } from '../../options.js';
+import { collect, outputOption } from '../../options.js';
 import { renderTable, right } from '../../output/table.js';
 import { validityOf } from '../cert/cert-options.js';
 import { restore } from '../snapshot/results.js';
@@ -32,6 +33,7 @@ interface DeployValues {
   readonly out: string;
   readonly days: string;
   readonly renew?: true;
+  readonly acceptSecret?: readonly string[];
   readonly restore?: string;
   readonly adopt?: string;
   readonly program: boolean;
@@ -44,6 +46,7 @@ with the CAs and secrets. Back up authority, and never copy it to a machine. Cop
 install.sh. The command contacts no machine, except that --restore checks whether the cluster is running. Give a drill its own --out.
 Run it again after you change the cluster file or upgrade railkv. It renews a certificate whose address has changed or that has less than
 a third of its validity left, and it never replaces a secret or a data directory. A node that is new in the file joins the running cluster.
+It refuses a secret that is corrupt, or that cannot be made again and has changed since the last run.
 docs/deploy.md has an example of the file, and the steps of each procedure.`;
 
 export function addDeploy(parent: Command, cli: Cli): void {
@@ -55,6 +58,11 @@ export function addDeploy(parent: Command, cli: Cli): void {
     .option('--dry-run', 'show what would change, and write nothing')
     .option('--renew', 'renew all certificates now')
     .option('--days <number>', 'validity of new certificates in days', '365')
+    .option(
+      '--accept-secret <name>',
+      `distribute this secret although it has changed: ${LASTING_SECRETS.join(', ')} (repeatable)`,
+      collect,
+    )
     .option('--restore <snapshot>', 'replace the cluster with a new one that has the data of this snapshot')
     .option('--yes', 'with --restore: replace the cluster without asking, even if it is running')
     .addOption(
@@ -92,6 +100,7 @@ export function addDeploy(parent: Command, cli: Cli): void {
           version: host.version,
           validity: validityOf(values, terminal.now()),
           renewsAll: values.renew === true,
+          acceptedSecrets: values.acceptSecret ?? [],
           withProgram: values.program,
           isDryRun: values.dryRun === true,
           restore: values.restore === undefined ? undefined : restoreOf(invocation, values.restore),

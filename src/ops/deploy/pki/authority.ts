@@ -13,10 +13,12 @@ import {
   sign,
   X509Certificate,
 } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type CallerRole, formatPrincipal, NAME_SHAPE } from '../../../proto/principal.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
+import { certificateIn } from './replacing.js';
 import { type NewFile, readPem } from './secret-files.js';
 import { withdrawalsIn } from './withdraw.js';
 import { issue, type Usage } from './x509.js';
@@ -112,8 +114,8 @@ export function makeToken(
   role: CallerRole,
   { nowMs, lengthMs }: Validity,
   prefixes?: readonly string[],
+  cluster = clusterOf(directory),
 ): string {
-  const { cluster } = openAuthority(directory, 'client-ca');
   const key = createPrivateKey(
     readPem(
       join(directory, 'token.key'),
@@ -121,6 +123,11 @@ export function makeToken(
       `create one with railkv cert ca --dir ${shellWord(directory)}`,
     ),
   );
+  if (key.asymmetricKeyType !== 'ed25519')
+    throw new UsageError(
+      `token.key in ${directory} is not an Ed25519 key, so no process would accept the token`,
+      'restore the file from your backup',
+    );
   const seconds = (ms: number): number => Math.floor(ms / 1_000);
   const header = { alg: 'EdDSA', typ: 'JWT' };
   const claims = {
@@ -135,6 +142,19 @@ export function makeToken(
   const text = `${part(header)}.${part(claims)}`;
   return `${text}.${sign(null, Buffer.from(text), key).toString('base64url')}`;
 }
+
+/** Only a CA that railkv has created is known to name the cluster. */
+function clusterOf(directory: string): string {
+  const subject = certificateIn(join(directory, 'client-ca.crt'))?.subject;
+  if (subject !== undefined && !isOwnAuthority(subject) && !existsSync(join(directory, 'client-ca.key')))
+    throw new UsageError(
+      `railkv did not create client-ca.crt in ${directory}, so it does not name the cluster`,
+      'pass cluster.name with --cluster-name',
+    );
+  return openAuthority(directory, 'client-ca').cluster;
+}
+
+export const isOwnAuthority = (subject: string): boolean => /^CN=railkv (peer|client)-ca$/m.test(subject);
 
 /** Returns the SHA-256 fingerprint of a whole certificate or of a public key, which lets operators compare two files. */
 export function fingerprint(pem: string): string {

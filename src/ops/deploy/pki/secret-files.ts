@@ -8,7 +8,7 @@ import {
   readFileSync,
   renameSync,
   rmSync,
-  writeSync,
+  writeFileSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
 import { CommandFailed } from '../../../text/command-failed.js';
@@ -24,10 +24,13 @@ export interface NewFile {
 
 /**
  * Writes all the files, or none if one already exists and `force` is false. Each file is renamed into place, so a node that
- * reloads its credentials never reads a partial file.
+ * reloads its credentials never reads a partial file. If the user chooses a path, check it with replacing.ts first.
  * @throws CommandFailed ALREADY_EXISTS
  */
-export function writeNewFiles(files: readonly NewFile[], force: boolean): void {
+export function writeNewFiles(
+  files: readonly (Omit<NewFile, 'text'> & { readonly text: string | Buffer })[],
+  force: boolean,
+): void {
   const present = files.find(({ path }) => existsSync(path));
   if (present !== undefined && !force) {
     throw new CommandFailed('ALREADY_EXISTS', `${present.path} already exists, and nothing was written`, {
@@ -39,7 +42,7 @@ export function writeNewFiles(files: readonly NewFile[], force: boolean): void {
     const temporary = `${path}.new`;
     rmSync(temporary, { force: true }); // Never reuse a leftover file: it may have wider permissions or be a symlink.
     const file = openSync(temporary, 'wx', secret ? 0o600 : 0o644);
-    writeSync(file, text);
+    writeFileSync(file, text);
     fsyncSync(file);
     closeSync(file);
     renameSync(temporary, path);

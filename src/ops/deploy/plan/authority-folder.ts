@@ -7,11 +7,12 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isWithdrawn, WITHDRAWALS_FILE } from '../../../edge/identity/withdrawals.js';
 import { DAY_MS } from '../../../proto/dates.js';
-import type { CallerRole } from '../../../proto/principal.js';
+import { type CallerRole, principalOfNames } from '../../../proto/principal.js';
 import { coversHost, hostsOf } from '../../../server/main/certificate-hosts.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { BARCODE_PUBLIC_FILE, publicPemOf } from '../../local-cluster/barcode-key.js';
 import { makeAuthorities, makeCaller, makeNode, makeToken, type Validity } from '../pki/authority.js';
+import { certificateIn, isKeyOf } from '../pki/replacing.js';
 import { type NewFile, writeNewFiles } from '../pki/secret-files.js';
 import { certificateOf, withdrawalsIn } from '../pki/withdraw.js';
 import { generateSecret, SECRETS } from './generated-secrets.js';
@@ -105,7 +106,8 @@ export class AuthorityFolder {
     const { directory, validity } = this.options;
     const names = [...pairOf(`${id}.peer`), ...pairOf(`${id}.client`)];
     const why = () =>
-      this.#whyRenew(`${id}.client`, 'client-ca', [host]) ?? this.#whyRenew(`${id}.peer`, 'peer-ca', []);
+      this.#whyRenew(`${id}.client`, 'client-ca', `node ${id}`, [host]) ??
+      this.#whyRenew(`${id}.peer`, 'peer-ca', `node ${id}`, []);
     return this.#certify(id, names, why, () =>
       makeNode(directory, id, this.#hostsFor(`${id}.client`, [host]), validity),
     );
@@ -115,7 +117,9 @@ export class AuthorityFolder {
   caller(name: string, role: CallerRole, hosts: readonly string[] = []): string[] {
     const { directory, validity } = this.options;
     const why = () =>
-      this.#isWithdrawn(name) ? 'it was withdrawn' : this.#whyRenew(name, 'client-ca', hosts);
+      this.#isWithdrawn(name)
+        ? 'it was withdrawn'
+        : this.#whyRenew(name, 'client-ca', `the role ${role}`, hosts);
     return this.#certify(name, pairOf(name), why, () =>
       makeCaller(directory, name, role, validity, this.#hostsFor(name, hosts)),
     );
@@ -170,14 +174,21 @@ export class AuthorityFolder {
 
   /** A renewal keeps the further addresses that an operator has given a certificate, unless the process has a new address. */
   #hostsFor(name: string, needed: readonly string[]): readonly string[] {
-    if (needed.length === 0 || !this.#has(`${name}.crt`)) return needed;
+    if (needed.length === 0 || !certificateIn(join(this.options.directory, `${name}.crt`))) return needed;
     const text = this.read(`${name}.crt`);
     return needed.every((host) => coversHost(text, host)) ? hostsOf(text) : needed;
   }
 
-  #whyRenew(name: string, issuer: string, hosts: readonly string[]): string | undefined {
-    const text = this.read(`${name}.crt`);
-    const certificate = new X509Certificate(text);
+  /** @param holder The node or the role that the certificate must name, such as `node n1` or `the role shop`. */
+  #whyRenew(name: string, issuer: string, holder: string, hosts: readonly string[]): string | undefined {
+    const path = join(this.options.directory, name);
+    const certificate = certificateIn(`${path}.crt`);
+    if (certificate === undefined || !isKeyOf(certificate, `${path}.key`))
+      return 'its files were corrupt or did not match';
+    const found = principalOfNames(certificate.subjectAltName);
+    const named = found && (found.kind === 'node' ? `node ${found.node}` : `the role ${found.role}`);
+    if (named !== holder) return `it named ${named ?? 'no holder'} instead of ${holder}`;
+    const text = certificate.toString();
     const lacking = hosts.find((host) => !coversHost(text, host));
     if (lacking !== undefined) return `it was not valid for ${lacking}`;
     if (!certificate.verify(new X509Certificate(this.read(`${issuer}.crt`)).publicKey))

@@ -36,6 +36,7 @@ import { notesOf } from './notes.js';
 import { type FolderChanges, updateFolder } from './output-folder.js';
 import { describeProgram, findPackage, packProgram } from './program.js';
 import { type DeploymentRecord, readRecord, writeRecord } from './record.js';
+import { checkSecrets, fingerprintsOf } from './secret-checks.js';
 import { isGenerated, sourceFilesOf } from './source-files.js';
 
 /** The settings of the keys that must stay the same after the first sale. */
@@ -50,6 +51,8 @@ export interface DeployOptions {
   /** The present time, and the validity of the certificates that are issued. */
   readonly validity: Validity;
   readonly renewsAll: boolean;
+  /** The names of the secrets whose change is intended. */
+  readonly acceptedSecrets: readonly string[];
   readonly withProgram: boolean;
   readonly isDryRun: boolean;
   /** Creates the data directories from a snapshot. The restored cluster replaces the recorded one. */
@@ -91,6 +94,7 @@ export async function writeDeployment(options: DeployOptions): Promise<DeployRep
   });
   checkRestoredKeys(deployment, options, earlier, authorityPath);
   const ownSecrets = checkOwnSecrets(deployment, earlier, authorityPath);
+  checkSecrets(deployment, authorityPath, earlier?.fingerprints, options.acceptedSecrets);
   checkProviders(deployment, options);
   await options.checkContents(deployment);
   if (options.restore !== undefined && earlier !== undefined && !isDryRun)
@@ -110,6 +114,7 @@ export async function writeDeployment(options: DeployOptions): Promise<DeployRep
   );
   record.secrets = [...new Set([...(earlier?.secrets ?? []), ...secrets])];
   record.ownSecrets = ownSecrets;
+  record.fingerprints = fingerprintsOf(deployment, authorityPath, earlier?.fingerprints);
   record.deployed = deployedProcesses(deployment, record.deployed, validity.nowMs);
   const sources: FolderSources = {
     ...{ deployment, record, authority, authorityPath, output, program, isDryRun, createsData },
