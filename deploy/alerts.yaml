@@ -171,7 +171,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'Most sign-ins at {{ $labels.instance }} fail, so visitors without a session cannot buy.'
-          remedy: 'Read the lines "sign-in failed" and "sign-in refused" in the log of that gateway: journalctl -u railkv-web'
+          remedy: 'Read "sign-in failed" and "sign-in refused" in the log of that gateway, correct web.oidc or its secret, and restart it: railkv web'
 
       - alert: RailkvMoneyPending
         expr: max without (instance) (railkv_owed_money_oldest_ms) / 1000 > 300

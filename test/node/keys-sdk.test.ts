@@ -114,4 +114,6 @@ it('railkv export orders continues from its cursor, repairs a torn line and mask
   expect(lines.join()).not.toContain('passport');
   writeFileSync(cursor, 'nonsense');
   expect(await run()).toMatchObject({ code: 2, stderr: expect.stringContaining('export all orders again') });
+  writeFileSync(out, 'a secret\n');
+  expect(await run()).toMatchObject({ code: 2, stderr: expect.stringContaining('give --out a new file') });
 });
