@@ -246,6 +246,10 @@ describe.skipIf(lacksBrowser)('the staff site', () => {
       'outcome=refunded',
     );
     await audited('clerk-1', 'refund', orderId);
+    expect(await cli('clerk-1', 'order', reference, '--buyer', buyer)).not.toContain('error');
+    await cli('clerk-1', 'orders', '--buyer', buyer);
+    await audited('clerk-1', 'Tickets/GetOrder', orderId);
+    await audited('clerk-1', 'Orders/List', buyer, 'through service');
     expect(await cli('clerk-1', 'refund', reference, '--buyer', buyer)).not.toContain('error');
     expect((await operator.tickets.order(reference, { buyer, read: 'linearizable' })).state).toBe('refunded');
   });
