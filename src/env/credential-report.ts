@@ -44,10 +44,14 @@ export const FINDING_STATES: readonly CredentialFinding['state'][] = [
   'ignored',
 ];
 
-export const mergeReports = (reports: readonly (CredentialReport | undefined)[]): CredentialReport => ({
-  certificates: reports.flatMap((report) => report?.certificates ?? []),
-  findings: reports.flatMap((report) => report?.findings ?? []),
-});
+/** A finding is listed once, although the sites of a gateway each read the same token keys. */
+export function mergeReports(reports: readonly (CredentialReport | undefined)[]): CredentialReport {
+  const findings = reports.flatMap((report) => report?.findings ?? []);
+  return {
+    certificates: reports.flatMap((report) => report?.certificates ?? []),
+    findings: [...new Map(findings.map((each) => [`${each.use} ${each.state} ${each.why}`, each])).values()],
+  };
+}
 
 /** Returns the fields that a node and a service process add to their status. */
 export function statusFields(report: CredentialReport | undefined): {

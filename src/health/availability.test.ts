@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { runWith } from '../cli/testing/fakes.js';
 import { sampleCluster, sampleGroup, sampleNode, sampleTimetable } from '../cli/testing/samples.js';
+import { connectionHint } from '../client/grpc/channel-credentials.js';
 import { RailkvError } from '../client/index.js';
 import { DAY_MS } from '../proto/dates.js';
 import { EXIT } from '../proto/exit-codes.js';
@@ -79,6 +80,7 @@ function clusterOf(scene: Scene) {
       nodeStatus,
       serviceStatus: (address: string) => {
         const own = services?.[address] ?? disconnected[address];
+        if (own instanceof RailkvError) return Promise.reject(own);
         return own ? Promise.resolve({ services: ALL_SERVICES, faults: [], ...own }) : unreachable();
       },
     },
@@ -219,6 +221,16 @@ describe('the service processes in status', () => {
   it('do not repeat that a node has stopped', async () => {
     const { found } = await statusIn({ stopped: ['n3'], services: { 's1:1': { faults: [lost('n3')] } } });
     expect(found).toEqual(['node-silent n3']);
+  });
+
+  it('name an expired certificate as the reason why passengers cannot buy', async () => {
+    const expired = new RailkvError('UNREACHABLE', connectionHint('certificate has expired', true));
+    const { first, found, stdout } = await statusIn({ services: {}, disconnected: { 's1:1': expired } });
+    expect(first).toBe(
+      'attention: passengers cannot buy, because the certificate of the services has expired',
+    );
+    expect(found).toEqual(['service-silent s1:1']);
+    expect(stdout).toContain('--role service --force');
   });
 
   it('need attention for a certificate that expires within 14 days', async () => {
