@@ -205,7 +205,7 @@ describe.skipIf(lacksOpenssl)("a process with a company's certificate", () => {
   it('is told by the SDK and the CLI what is wrong with its files', async () => {
     const warnings = (security: SecurityOptions): string[] => {
       const reports: string[] = [];
-      new GrpcTransport({ ...security, onReloadError: ({ message }) => reports.push(message) }).close();
+      void new GrpcTransport({ ...security, onReloadError: ({ message }) => reports.push(message) }).close();
       return reports;
     };
     const files = { ca: pki.path('client-ca.crt'), certificate: own().cert, key: own().key };
