@@ -10,7 +10,7 @@ import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:cr
 import { crc32c } from '@node-rs/crc32';
 import { BACKUP_FORMAT } from '../../../proto/versions.js';
 import { CommandFailed } from '../../../text/command-failed.js';
-import { UsageError } from '../../../text/usage-error.js';
+import { BACKUP_KEY_PREFIX, backupKeysIn } from '../../config/backup-key-file.js';
 
 const MARK = Buffer.from('RAILKVB');
 const [KEY_BYTES, NONCE_BYTES, ID_BYTES, TAG_BYTES, CRC_BYTES] = [32, 12, 8, 16, 4];
@@ -18,8 +18,6 @@ export const SALT_BYTES = 32;
 const ID_AT = MARK.length + 1;
 const SALT_AT = ID_AT + ID_BYTES;
 const HEAD_BYTES = SALT_AT + SALT_BYTES;
-const KEY_PREFIX = 'railkv-backup-';
-const KEY_LINE = new RegExp(`^${KEY_PREFIX}([0-9a-f]{${2 * KEY_BYTES}})$`, 'i');
 
 export interface BackupKey {
   readonly id: Buffer;
@@ -46,24 +44,14 @@ export class UnreadableObject extends CommandFailed {
   }
 }
 
-export const newBackupKey = (): string => `${KEY_PREFIX}${randomBytes(KEY_BYTES).toString('hex')}\n`;
+export const newBackupKey = (): string => `${BACKUP_KEY_PREFIX}${randomBytes(KEY_BYTES).toString('hex')}\n`;
 
 /** @throws UsageError unless the text has one key on each line, apart from comments */
 export function parseKeys(text: string): BackupKeys {
-  const [first, ...others] = text
-    .replaceAll(/#.*/g, '')
-    .trim()
-    .split(/\s+/)
-    .map((word, at) => {
-      const [, hex] = KEY_LINE.exec(word) ?? [];
-      if (hex === undefined)
-        throw new UsageError(
-          `key ${at + 1} of the backup's key file is not ${KEY_PREFIX} followed by 64 hexadecimal digits`,
-          'use the file that railkv cert backup wrote',
-        );
-      const secret = Buffer.from(hex, 'hex');
-      return { secret, id: derive(secret, Buffer.alloc(0), 'railkv backup key id', ID_BYTES) };
-    });
+  const [first, ...others] = backupKeysIn(text).map((hex) => {
+    const secret = Buffer.from(hex, 'hex');
+    return { secret, id: derive(secret, Buffer.alloc(0), 'railkv backup key id', ID_BYTES) };
+  });
   return [first!, ...others];
 }
 

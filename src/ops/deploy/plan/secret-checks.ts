@@ -9,7 +9,7 @@ import { dirname, join } from 'node:path';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { readKeyFile } from '../../../text/text-file.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { parseKeys } from '../../backup/continuous/encryption.js';
+import { backupKeysIn } from '../../config/backup-key-file.js';
 import { BARCODE_PUBLIC_FILE } from '../../local-cluster/barcode-key.js';
 import { sha256Of } from '../folder-files.js';
 import { fingerprint, isOwnAuthority } from '../pki/authority.js';
@@ -64,7 +64,7 @@ const KINDS = {
   },
   backup: {
     source: 'backup.keyFrom',
-    keysOf: (text) => parseKeys(text).map(({ id }) => id.toString('hex')),
+    keysOf: backupKeysIn,
     loss: 'the part of the backup that a removed key has encrypted could not be read',
     keepsAll: true,
   },
