@@ -1,12 +1,11 @@
 import { expect, it } from 'vitest';
-import { parseWithdrawals, summarise } from '../edge/identity/withdrawals.js';
 import type { SalesView } from './sales.js';
 import { withdrawalProblems } from './withdrawals.js';
 
-const none = summarise(new Map());
-const one = summarise(parseWithdrawals('ana 2027-01-01T00:00:00Z'));
-const two = summarise(parseWithdrawals('ana 2027-01-01T00:00:00Z\nbo 2027-01-02T00:00:00Z'));
-const withoutAna = summarise(parseWithdrawals('bo 2027-01-02T00:00:00Z'));
+const none = { holders: 0, latestMs: 0, checksum: 10 };
+const one = { holders: 1, latestMs: 1_000, checksum: 11 };
+const two = { holders: 2, latestMs: 2_000, checksum: 12 };
+const withoutAna = { holders: 1, latestMs: 2_000, checksum: 13 };
 const OLD = undefined;
 
 type List = typeof none | undefined;

@@ -2,7 +2,6 @@
 import { X509Certificate } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { isWithdrawn } from '../../../edge/identity/withdrawals.js';
 import { newBackupKey } from '../../../ops/backup/continuous/encryption.js';
 import { filesIn } from '../../../ops/deploy/folder-files.js';
 import { withdraw, withdrawalsIn } from '../../../ops/deploy/pki/withdraw.js';
@@ -49,12 +48,8 @@ describe('railkv deploy', () => {
       ...['m1', 's2', 'w1', 'w2'].map((machine) => `machines/${machine}/etc`),
     ])
       expect(site.read(`site/${folder}/certs/withdrawn.txt`)).toMatch(/^operator \S+\n$/);
-    const isRefused = (text: string): boolean =>
-      isWithdrawn(
-        withdrawalsIn(site.path('site/authority')),
-        'operator',
-        Date.parse(new X509Certificate(text).validFrom),
-      );
+    const fromMs = withdrawalsIn(site.path('site/authority')).get('operator') ?? 0;
+    const isRefused = (text: string): boolean => Date.parse(new X509Certificate(text).validFrom) < fromMs;
     expect([before, site.read('site/operator/certs/operator.crt')].map(isRefused)).toEqual([true, false]);
   });
 

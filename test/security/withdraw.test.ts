@@ -3,11 +3,11 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { SecureIdentity, tokenKeysOf } from '../../../edge/grpc/secure-identity.js';
-import { isWithdrawn } from '../../../edge/identity/withdrawals.js';
-import { EXIT } from '../../../proto/exit-codes.js';
-import { readWithdrawals } from '../../../server/main/withdrawal-file.js';
-import { FakeTerminal, runWith } from '../../testing/fakes.js';
+import { FakeTerminal, runWith } from '../../src/cli/testing/fakes.js';
+import { SecureIdentity, tokenKeysOf } from '../../src/edge/grpc/secure-identity.js';
+import { isWithdrawn } from '../../src/edge/identity/withdrawals.js';
+import { EXIT } from '../../src/proto/exit-codes.js';
+import { readWithdrawals } from '../../src/server/main/withdrawal-file.js';
 
 let dir = '';
 let nowMs = 0;
