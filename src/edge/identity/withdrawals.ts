@@ -4,11 +4,9 @@
  *
  *     admin-2 2027-01-02T09:00:01Z
  */
-import { createHash } from 'node:crypto';
 import { compareText } from '../../env/sorted.js';
 import { RailkvError } from '../../proto/errors.js';
 import { CALLER_SHAPE } from '../../proto/principal.js';
-import type { WithdrawalSummary } from '../../proto/withdrawal-summary.js';
 
 /** The file lies beside the client CA, so that no cluster file has to change. */
 export const WITHDRAWALS_FILE = 'withdrawn.txt';
@@ -48,13 +46,6 @@ export const formatWithdrawals = (list: Withdrawals): string =>
     .sort(([a], [b]) => compareText(a, b))
     .map(([name, fromMs]) => `${name} ${new Date(fromMs).toISOString().replace('.000', '')}\n`)
     .join('');
-
-export function summarise(list: Withdrawals): WithdrawalSummary {
-  let latestMs = 0;
-  for (const fromMs of list.values()) latestMs = Math.max(latestMs, fromMs);
-  const checksum = createHash('sha256').update(formatWithdrawals(list)).digest().readUInt32BE();
-  return { holders: list.size, latestMs, checksum };
-}
 
 /** @param issuedMs a certificate's start of validity, or a token's time of issue */
 export const isWithdrawn = (list: Withdrawals, name: string, issuedMs: number): boolean =>

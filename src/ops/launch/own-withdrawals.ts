@@ -1,7 +1,6 @@
 /** Reads the list of withdrawn holders beside the caller's own CA file, which `railkv status` compares with those of the processes. */
-import { summarise } from '../../edge/identity/withdrawals.js';
 import type { WithdrawalSummary } from '../../proto/withdrawal-summary.js';
-import { readWithdrawals, withdrawalsBeside } from '../../server/main/withdrawal-file.js';
+import { readWithdrawals, summarise, withdrawalsBeside } from '../../server/main/withdrawal-file.js';
 import { findCa, type SecuritySource } from './security.js';
 
 /** An invalid list counts as none, because a caller refuses nobody with it. */

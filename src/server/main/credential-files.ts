@@ -6,7 +6,7 @@ import { isWildcardHost, parseAddress } from '../../edge/address.js';
 import { tokenKeysOf } from '../../edge/grpc/secure-identity.js';
 import { CredentialWatch, type ProcessCredentials } from '../../edge/identity/credential-watch.js';
 import type { TlsSource } from '../../edge/identity/tls-source.js';
-import { summarise, type Withdrawals } from '../../edge/identity/withdrawals.js';
+import type { Withdrawals } from '../../edge/identity/withdrawals.js';
 import type { CertificateNeeds } from '../../env/certificate-faults.js';
 import { describe } from '../../env/describe.js';
 import type { Env } from '../../env/env.js';
@@ -24,7 +24,7 @@ import { readKeyFile } from '../../text/text-file.js';
 import type { ConfiguredTls, StoreConfig } from '../config/store-config.js';
 import { warnOfReadableSecrets } from './readable-secrets.js';
 import { NodeStartError } from './start-error.js';
-import { readWithdrawals, withdrawalsBeside } from './withdrawal-file.js';
+import { readWithdrawals, summarise, withdrawalsBeside } from './withdrawal-file.js';
 
 /** The paths of a server's credential files. */
 export interface CredentialPaths {

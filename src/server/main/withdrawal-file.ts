@@ -1,13 +1,16 @@
 /** Reads the list of withdrawn holders. The file need not exist, and a process finds it when it appears. */
+import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import {
+  formatWithdrawals,
   NO_WITHDRAWALS,
   parseWithdrawals,
   WITHDRAWALS_FILE,
   type Withdrawals,
 } from '../../edge/identity/withdrawals.js';
 import { describe } from '../../env/describe.js';
+import type { WithdrawalSummary } from '../../proto/withdrawal-summary.js';
 import { readKeyFile } from '../../text/text-file.js';
 
 export const withdrawalsBeside = (clientCa: string): string => join(dirname(clientCa), WITHDRAWALS_FILE);
@@ -22,4 +25,11 @@ export function readWithdrawals(path: string, current: Withdrawals = NO_WITHDRAW
   } catch (error) {
     throw new Error(`${path}: ${describe(error)}`, { cause: error });
   }
+}
+
+export function summarise(list: Withdrawals): WithdrawalSummary {
+  let latestMs = 0;
+  for (const fromMs of list.values()) latestMs = Math.max(latestMs, fromMs);
+  const checksum = createHash('sha256').update(formatWithdrawals(list)).digest().readUInt32BE();
+  return { holders: list.size, latestMs, checksum };
 }

@@ -51,6 +51,11 @@ describe('railkv deploy', () => {
     const fromMs = withdrawalsIn(site.path('site/authority')).get('operator') ?? 0;
     const isRefused = (text: string): boolean => Date.parse(new X509Certificate(text).validFrom) < fromMs;
     expect([before, site.read('site/operator/certs/operator.crt')].map(isRefused)).toEqual([true, false]);
+    rmSync(site.path('site/authority/withdrawn.txt'));
+    await expect(site.deploy()).rejects.toThrow(/lacks withdrawn\.txt/);
+    writeFileSync(site.path('site/authority/withdrawn.txt'), '');
+    await site.deploy();
+    expect(site.read('site/machines/m1/etc/certs/withdrawn.txt')).toBe('');
   });
 
   it('gives each machine only the secrets of its roles, and a certificate for its own address', async () => {

@@ -1,5 +1,6 @@
 /** Reads and extends the list of withdrawn holders in the folder of a cluster's CAs. */
 import { X509Certificate } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   formatWithdrawals,
@@ -11,6 +12,7 @@ import { describe } from '../../../env/describe.js';
 import { type CallerRole, principalOfNames } from '../../../proto/principal.js';
 import { readIfThere, writeDurably } from '../../../server/main/durable-file.js';
 import { readWithdrawals } from '../../../server/main/withdrawal-file.js';
+import { CommandFailed } from '../../../text/command-failed.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { readPem } from './secret-files.js';
 
@@ -70,3 +72,17 @@ const DEPLOYED_NAME = /^(operator$|(services|shop|console)\d*-|timetable-|jobs-)
 /** Whether one of the cluster's own processes uses the caller's certificate. */
 export const isOwnIdentity = (caller: string, role: CallerRole | undefined, isDeployed: boolean): boolean =>
   role === 'service' || role === 'shop' || (role !== undefined && isDeployed && DEPLOYED_NAME.test(caller));
+
+/**
+ * Checks the list before it is distributed.
+ * @param distributed A folder that has the list of the last deployment, if that had one.
+ * @throws UsageError if the list is invalid, or CommandFailed NOT_FOUND if it has vanished, because its holders would get access again
+ */
+export function checkWithdrawals(directory: string, distributed: string): void {
+  if (withdrawalsIn(directory).size > 0 || existsSync(join(directory, WITHDRAWALS_FILE))) return;
+  const copy = join(distributed, WITHDRAWALS_FILE);
+  if (existsSync(copy))
+    throw new CommandFailed('NOT_FOUND', `${directory} lacks ${WITHDRAWALS_FILE}, and nothing was written`, {
+      next: `copy it back from ${copy}; to lift all withdrawals, create an empty file instead`,
+    });
+}

@@ -125,9 +125,8 @@ export class AuthorityFolder {
     );
   }
 
-  /** Returns the name of the list of withdrawn holders, if there is one. @throws UsageError if it is invalid */
+  /** Returns the name of the list of withdrawn holders, if there is one. */
   withdrawals(): string[] {
-    withdrawalsIn(this.options.directory);
     return this.#has(WITHDRAWALS_FILE) ? [WITHDRAWALS_FILE] : [];
   }
 

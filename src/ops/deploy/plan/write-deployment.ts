@@ -17,6 +17,7 @@ import { holdsAnything } from '../../local-cluster/node-directories.js';
 import type { FolderFile } from '../folder-files.js';
 import { initialDataOf, MANIFEST_FILE } from '../machine-manifest.js';
 import type { Validity } from '../pki/authority.js';
+import { checkWithdrawals } from '../pki/withdraw.js';
 import { AuthorityFolder, type CredentialChange } from './authority-folder.js';
 import { deployedProcesses } from './deployed-processes.js';
 import { type Deployment, type Listener, listenersOf, machineOf, machinesOf } from './deployment.js';
@@ -95,6 +96,7 @@ export async function writeDeployment(options: DeployOptions): Promise<DeployRep
   checkRestoredKeys(deployment, options, earlier, authorityPath);
   const ownSecrets = checkOwnSecrets(deployment, earlier, authorityPath);
   checkSecrets(deployment, authorityPath, earlier?.fingerprints, options.acceptedSecrets);
+  checkWithdrawals(authorityPath, join(output, 'operator/certs'));
   checkProviders(deployment, options);
   await options.checkContents(deployment);
   if (options.restore !== undefined && earlier !== undefined && !isDryRun)
