@@ -4,7 +4,10 @@
  */
 import { X509Certificate } from 'node:crypto';
 
-const BLOCK_START = /(?=-----BEGIN )/;
+/** OpenSSL skips a block that does not begin its line, such as one that is indented or commented out. */
+const BLOCK_START = /(?<=^|-----)(?=-----BEGIN )/m;
+/** The result of concatenating a file that lacks its last line break. OpenSSL stops reading there. */
+const JOINED_BLOCKS = '----------BEGIN ';
 const CERTIFICATE = /^-----BEGIN (TRUSTED |X509 )?CERTIFICATE-----/;
 
 /** Parses concatenated PEM certificates. `isComplete` is false if a block is truncated or malformed. */
@@ -13,8 +16,8 @@ export function parseCertificates(pem: string): {
   readonly isComplete: boolean;
 } {
   const certificates: X509Certificate[] = [];
-  let isComplete = true;
-  for (const block of pem.split(BLOCK_START)) {
+  let isComplete = !pem.includes(JOINED_BLOCKS);
+  for (const block of pem.replaceAll('\ufeff', '').split(BLOCK_START)) {
     if (block.startsWith('-----BEGIN ') && !block.includes('-----END ')) isComplete = false;
     else if (CERTIFICATE.test(block))
       try {
@@ -45,10 +48,17 @@ export interface Chain {
   readonly isTrusted: boolean;
 }
 
+const isIssuedBy = (link: X509Certificate, issuer: X509Certificate): boolean =>
+  link.checkIssued(issuer) && link.verify(issuer.publicKey);
+
+const latestFirst = (all: readonly X509Certificate[]): X509Certificate[] =>
+  all.toSorted((a, b) => notAfterMs(b) - notAfterMs(a));
+
 /**
- * @param sent The certificates that follow `certificate` in its file or in the handshake, in any order.
+ * Returns the chain that a handshake would use. If a CA has several certificates, because it was renewed or cross-signed, OpenSSL takes
+ * the first valid one and never tries another. It looks in the CA file first, and only there once the chain has reached that file.
+ * @param sent The certificates that follow `certificate` in its file.
  * @param authorities The certificates of the CA file.
- * @param nowMs If a CA exists in several versions, one that is valid at this time is preferred.
  */
 export function chainOf(
   certificate: X509Certificate,
@@ -56,18 +66,43 @@ export function chainOf(
   authorities: readonly X509Certificate[],
   nowMs: number,
 ): Chain {
-  const rank = (each: X509Certificate): number => (notBeforeMs(each) <= nowMs ? notAfterMs(each) : 0);
-  const best = (all: readonly X509Certificate[]): X509Certificate[] =>
-    all.toSorted((a, b) => rank(b) - rank(a));
+  return follow(certificate, authorities, (link) => {
+    const among = (all: readonly X509Certificate[]): X509Certificate | undefined => {
+      const issuers = all.filter((each) => isIssuedBy(link, each));
+      return (
+        issuers.find((each) => notBeforeMs(each) <= nowMs && nowMs < notAfterMs(each)) ??
+        latestFirst(issuers)[0]
+      );
+    };
+    const issuer = among(authorities) ?? (authorities.includes(link) ? undefined : among(sent));
+    return issuer === undefined ? [] : [issuer];
+  });
+}
+
+/** Returns any trusted chain if there is one, and prefers long-lived CAs. It is for connections whose handshake has succeeded. */
+export function anyChainOf(
+  certificate: X509Certificate,
+  sent: readonly X509Certificate[],
+  authorities: readonly X509Certificate[],
+): Chain {
+  const all = [...latestFirst(authorities), ...latestFirst(sent)];
+  return follow(certificate, authorities, (link) => all.filter((each) => isIssuedBy(link, each)));
+}
+
+function follow(
+  certificate: X509Certificate,
+  authorities: readonly X509Certificate[],
+  issuersOf: (link: X509Certificate) => readonly X509Certificate[],
+): Chain {
   // Each issuer is tried once, which bounds the search even if certificates sign each other.
-  const untried = new Set([...best(authorities), ...best(sent)]);
+  const tried = new Set<X509Certificate>();
   const from = (link: X509Certificate): Chain => {
     if (isRoot(link))
       return { links: [link], isTrusted: authorities.some(({ raw }) => raw.equals(link.raw)) };
     let partial: Chain | undefined;
-    for (const issuer of untried) {
-      if (!link.checkIssued(issuer) || !link.verify(issuer.publicKey)) continue;
-      untried.delete(issuer);
+    for (const issuer of issuersOf(link)) {
+      if (tried.has(issuer)) continue;
+      tried.add(issuer);
       const { links, isTrusted } = from(issuer);
       if (isTrusted) return { links: [link, ...links], isTrusted };
       partial ??= { links: [link, ...links], isTrusted };

@@ -86,8 +86,14 @@ export function chainFaults(
 }
 
 function trustFault(chain: Chain, ca: string): string | undefined {
-  if (!chain.isTrusted)
-    return `was not signed by a CA in ${ca}: add its root CA to that file, and put any intermediate CAs after the certificate`;
+  if (!chain.isTrusted) {
+    const last = chain.links.at(-1)!;
+    const end =
+      chain.links.length === 1
+        ? ''
+        : `. Its chain ends at ${subjectOf(last)}: if that CA is cross-signed, keep only the version that leads to your root`;
+    return `was not signed by a CA in ${ca}: add its root CA to that file, and put any intermediate CAs after the certificate${end}`;
+  }
   const issuer = overreachingIssuer(chain);
   return (
     issuer &&

@@ -184,7 +184,8 @@ function parseCaFile(text: string, path: string, nowMs: number): CaFile {
       ]
     : [];
   const file = { text, certificates, ignored };
-  if (!isComplete) return { ...file, fault: malformed(path) };
+  if (!isComplete)
+    return { ...file, fault: `${malformed(path)}: copy it again, and start each certificate on a new line` };
   if (certificates.length === 0) return { ...file, fault: `${path} contains no CA certificate` };
   if (!certificates.some(isRoot))
     return {

@@ -1,5 +1,6 @@
 /** A company's PKI, made with the command `openssl`: root CAs, intermediate CAs, and certificates that are followed by their chain. */
 import { execFileSync } from 'node:child_process';
+import { X509Certificate } from 'node:crypto';
 import {
   copyFileSync,
   mkdirSync,
@@ -82,6 +83,13 @@ export class CompanyCa {
     replaceFile(`${path}.crt`, cert + this.chain);
   }
 
+  /** Returns another certificate for the name and key of `other`, signed by this CA. */
+  crossSign(other: CompanyCa, terms: Terms = {}): string {
+    const subject = new X509Certificate(other.pem).subject;
+    this.#openssl('req -new -out request -subj', `/${subject}`, '-key', join(other.#folder, 'ca.key'));
+    return this.#signRequest('basicConstraints=critical,CA:TRUE', { days: 3_650, ...terms }, false);
+  }
+
   /** Returns an empty certificate revocation list in PEM. */
   revocationList(): string {
     this.#configure('');
@@ -89,17 +97,21 @@ export class CompanyCa {
   }
 
   #sign(name: string, extensions: string, terms: Terms, isRoot = false): { cert: string; key: string } {
-    const { days = 365, fromDays = days < 0 ? days - 1 : -1 / 1_440, rsa = false } = terms;
+    const algorithm = terms.rsa ? 'rsa:2048' : 'ec -pkeyopt ec_paramgen_curve:P-256';
+    this.#openssl(`req -new -nodes -newkey ${algorithm} -keyout new.key -out request -subj`, `/CN=${name}`);
+    const cert = this.#signRequest(extensions, terms, isRoot);
+    return { cert, key: readFileSync(join(this.#folder, 'new.key'), 'utf8') };
+  }
+
+  #signRequest(extensions: string, terms: Terms, isRoot: boolean): string {
+    const { days = 365, fromDays = days < 0 ? days - 1 : -1 / 1_440 } = terms;
     const stamp = (inDays: number): string =>
       new Date(Date.now() + inDays * DAY_MS).toISOString().replaceAll(/[-:T]|\.\d+/g, '');
     this.#configure(extensions);
-    const algorithm = rsa ? 'rsa:2048' : 'ec -pkeyopt ec_paramgen_curve:P-256';
-    this.#openssl(`req -new -nodes -newkey ${algorithm} -keyout new.key -out request -subj`, `/CN=${name}`);
     const signer = isRoot ? '-selfsign -keyfile new.key' : '-cert ca.crt -keyfile ca.key';
-    const cert = this.#openssl(
+    return this.#openssl(
       `ca -batch -notext -config config -in request -startdate ${stamp(fromDays)} -enddate ${stamp(days)} ${signer}`,
     );
-    return { cert, key: readFileSync(join(this.#folder, 'new.key'), 'utf8') };
   }
 
   #configure(extensions: string): void {

@@ -6,7 +6,13 @@
 import { constants, type X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
-import { type Chain, certificatesOf, chainOf, notAfterMs, notBeforeMs } from '../../env/certificate-chain.js';
+import {
+  anyChainOf,
+  type Chain,
+  certificatesOf,
+  notAfterMs,
+  notBeforeMs,
+} from '../../env/certificate-chain.js';
 import { RailkvError } from '../../proto/errors.js';
 import { type Principal, principalOfNames } from '../../proto/principal.js';
 import type { TlsSource } from '../identity/tls-source.js';
@@ -134,8 +140,7 @@ export class TlsTerminator {
   }
 
   #chainOf([certificate, ...issuers]: readonly X509Certificate[]): Chain | undefined {
-    // OpenSSL has checked the dates, so the time only has to select the longest-lived version of each CA.
-    return certificate && chainOf(certificate, issuers, this.#authorities, Number.POSITIVE_INFINITY);
+    return certificate && anyChainOf(certificate, issuers, this.#authorities);
   }
 
   /** Checks all open connections against the current CAs, because TLS verifies a certificate only during the handshake. */
