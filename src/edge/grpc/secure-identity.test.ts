@@ -43,3 +43,31 @@ it('accepts a token whose exp is in milliseconds, and warns of such tokens once 
   present('third', nowMs);
   expect(warned).toEqual(['first', 'third']);
 });
+
+it('logs the use of a withdrawn certificate or token, once a minute for each holder', () => {
+  let nowMs = 1_000_000;
+  const warned: unknown[] = [];
+  const identity = new SecureIdentity({
+    cluster: 'main',
+    tokenKeys: () => [publicKey],
+    withdrawals: () => new Map(['kiosk-7', 'ana'].map((name) => [name, 500_000])),
+    nowMs: () => nowMs,
+    log: { warn: ({ caller, credential }) => void warned.push(`${credential} of ${caller}`) },
+  });
+  const call = { metadata: new Metadata(), getPeer: () => '', getPath: () => '', getDeadline: () => 0 };
+  const principal = { kind: 'caller', cluster: 'main', role: 'operator', caller: 'ana' } as const;
+  const show = (startsMs: number) =>
+    identity.of(() => ({ principal, startsMs, expiresMs: Infinity })).identify(call);
+  show(500_000);
+  for (const waitMs of [0, 59_000, 1_000]) {
+    nowMs += waitMs;
+    expect(() => identity.claimsOf(token)).toThrow(/withdrawn/);
+    expect(() => show(0)).toThrow(/withdrawn/);
+  }
+  expect(warned).toEqual([
+    'token of kiosk-7',
+    'certificate of ana',
+    'token of kiosk-7',
+    'certificate of ana',
+  ]);
+});

@@ -63,6 +63,8 @@ export class SecureIdentity {
   readonly #verified = new Map<string, VerifiedToken>();
   #verifiedBy: readonly KeyObject[] = [];
   #warnedMs = Number.NEGATIVE_INFINITY;
+  /** When each withdrawn holder was last logged. Only listed names enter it. */
+  readonly #refusedMs = new Map<string, number>();
 
   constructor(private readonly parts: SecureIdentityParts) {}
 
@@ -87,7 +89,7 @@ export class SecureIdentity {
   /** @throws RailkvError UNAUTHENTICATED, TOKEN_EXPIRED, or UNREACHABLE if the result depends on which clock is right */
   claimsOf(token: string): VerifiedToken {
     const claims = this.#verify(token);
-    refuseWithdrawn(this.parts.withdrawals(), claims.caller, claims.issuedMs, 'token');
+    this.#refuseWithdrawn(claims.caller, claims.issuedMs, 'token');
     return claims;
   }
 
@@ -95,6 +97,20 @@ export class SecureIdentity {
   isRevoked({ caller, issuedMs = 0, keyId }: TokenTrace): boolean {
     const hasKey = keyId === undefined || this.parts.tokenKeys().some((key) => idOf(key) === keyId);
     return !hasKey || isWithdrawn(this.parts.withdrawals(), caller, issuedMs);
+  }
+
+  /** The attempt is logged, because it shows that a leaked credential is in use, or that a program has not got its new one. */
+  #refuseWithdrawn(caller: string, issuedMs: number, credential: 'certificate' | 'token'): void {
+    try {
+      refuseWithdrawn(this.parts.withdrawals(), caller, issuedMs, credential);
+    } catch (error) {
+      const nowMs = this.parts.nowMs();
+      if (Math.abs(nowMs - (this.#refusedMs.get(caller) ?? Infinity)) >= WARNING_INTERVAL_MS) {
+        this.#refusedMs.set(caller, nowMs);
+        this.parts.log?.warn({ caller, credential }, 'a withdrawn credential was refused');
+      }
+      throw error;
+    }
   }
 
   #verify(token: string): VerifiedToken {
@@ -166,7 +182,7 @@ export class SecureIdentity {
         'UNAUTHENTICATED',
         `the certificate of ${principal.caller} has expired since this connection was opened: reconnect with a new certificate`,
       );
-    refuseWithdrawn(this.parts.withdrawals(), principal.caller, shown.startsMs, 'certificate');
+    this.#refuseWithdrawn(principal.caller, shown.startsMs, 'certificate');
     return { id: principal.caller, role: principal.role };
   }
 }
