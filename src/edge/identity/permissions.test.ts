@@ -98,6 +98,7 @@ describe('a refusal', () => {
     expect(() => authoriseCommand({ role: 'buyer' }, { publish: {} })).toThrow(
       'a buyer may not publish trains, only railway, operator may',
     );
+    expect(() => authoriseCommand({ role: 'agency' }, { publish: {} })).toThrow('an agency may not');
   });
 
   it('keeps the names and addresses of buyers from all but the services and operators', () => {

@@ -140,7 +140,7 @@ function denied(role: CallerRole, roles: readonly CallerRole[], what: string): R
   const who = roles.length === 0 ? 'nobody' : `only ${roles.join(', ')}`;
   return new RailkvError(
     'PERMISSION_DENIED',
-    `a ${role} may not ${what}, ${who} may: use a certificate or token with such a role`,
+    `${role === 'agency' || role === 'operator' ? 'an' : 'a'} ${role} may not ${what}, ${who} may: use a certificate or token with such a role`,
     { metadata: { role, roles: roles.join(',') } },
   );
 }

@@ -135,7 +135,7 @@ export function addCertClient(parent: Command, cli: Cli): void {
           checkCaller(caller);
           if (host.length > 0 && role !== 'service')
             throw new UsageError(
-              `--host is only for the role service: a ${role} accepts no connections`,
+              `--host is only for the role service: the role ${role} accepts no connections`,
               'leave --host out; to create the certificates of a node, use railkv cert node',
             );
           for (const each of host) checkHost(each);

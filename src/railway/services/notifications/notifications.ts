@@ -117,7 +117,7 @@ export class Notifications implements NotificationsService, Worker, HasMetrics, 
     if (!SERVICES.includes(caller.role))
       throw new RailkvError(
         'PERMISSION_DENIED',
-        `a ${caller.role} may not see the messages of all orders: give the reference of one of your orders`,
+        `the role ${caller.role} may not see the messages of all orders: give the reference of one of your orders`,
         { metadata: { role: caller.role } },
       );
     const asked = { kinds: ['messages'], limit: most, timeoutMs: this.#leftMs(deadlineMs) } as const;
