@@ -54,7 +54,8 @@ describe('railkv deploy', () => {
     rmSync(site.path('site/authority/withdrawn.txt'));
     await expect(site.deploy()).rejects.toThrow(/lacks withdrawn\.txt/);
     writeFileSync(site.path('site/authority/withdrawn.txt'), '');
-    await site.deploy();
+    expect((await site.deploy()).notes.join()).toContain('the withdrawn credentials of operator work again');
+    expect((await site.deploy()).notes.join()).not.toContain('work again');
     expect(site.read('site/machines/m1/etc/certs/withdrawn.txt')).toBe('');
   });
 

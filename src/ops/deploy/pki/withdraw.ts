@@ -76,13 +76,21 @@ export const isOwnIdentity = (caller: string, role: CallerRole | undefined, isDe
 /**
  * Checks the list before it is distributed.
  * @param distributed A folder that has the list of the last deployment, if that had one.
+ * @returns a note if the list lifts withdrawals, because a folder that was restored from an older backup does that too
  * @throws UsageError if the list is invalid, or CommandFailed NOT_FOUND if it has vanished, because its holders would get access again
  */
-export function checkWithdrawals(directory: string, distributed: string): void {
-  if (withdrawalsIn(directory).size > 0 || existsSync(join(directory, WITHDRAWALS_FILE))) return;
+export function checkWithdrawals(directory: string, distributed: string): string[] {
+  const list = withdrawalsIn(directory);
   const copy = join(distributed, WITHDRAWALS_FILE);
-  if (existsSync(copy))
+  if (existsSync(copy) && !existsSync(join(directory, WITHDRAWALS_FILE)))
     throw new CommandFailed('NOT_FOUND', `${directory} lacks ${WITHDRAWALS_FILE}, and nothing was written`, {
       next: `copy it back from ${copy}; to lift all withdrawals, create an empty file instead`,
     });
+  const lifted = [...withdrawalsIn(distributed)]
+    .filter(([name, fromMs]) => (list.get(name) ?? 0) < fromMs)
+    .map(([name]) => name);
+  if (lifted.length === 0) return [];
+  return [
+    `the withdrawn credentials of ${lifted.join(', ')} work again once these folders are installed: if you did not mean that, run railkv cert withdraw for each name, and deploy again`,
+  ];
 }

@@ -96,7 +96,7 @@ export async function writeDeployment(options: DeployOptions): Promise<DeployRep
   checkRestoredKeys(deployment, options, earlier, authorityPath);
   const ownSecrets = checkOwnSecrets(deployment, earlier, authorityPath);
   checkSecrets(deployment, authorityPath, earlier?.fingerprints, options.acceptedSecrets);
-  checkWithdrawals(authorityPath, join(output, 'operator/certs'));
+  const lifted = checkWithdrawals(authorityPath, join(output, 'operator/certs'));
   checkProviders(deployment, options);
   await options.checkContents(deployment);
   if (options.restore !== undefined && earlier !== undefined && !isDryRun)
@@ -140,7 +140,7 @@ export async function writeDeployment(options: DeployOptions): Promise<DeployRep
     removedMachines: removeOtherMachines(sources),
     operator,
     listeners: listenersOf(deployment),
-    notes: notesOf(contents, sources, options.restore !== undefined && earlier === undefined),
+    notes: [...lifted, ...notesOf(contents, sources, options.restore !== undefined && earlier === undefined)],
   };
 }
 
