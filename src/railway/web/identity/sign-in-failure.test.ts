@@ -2,10 +2,14 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { getRequestListener } from '@hono/node-server';
 import { expect, it, onTestFinished } from 'vitest';
 import { IdentityProvider, newFlowSecrets, type OidcSettings } from './identity-provider.js';
 import { failureOf } from './sign-in-failure.js';
 import { testGateway } from './testing/test-shop.js';
+
+// This replaces the global `Response`, as it does in a gateway.
+getRequestListener(() => new Response());
 
 const part = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url');
 

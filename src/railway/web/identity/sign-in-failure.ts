@@ -71,8 +71,9 @@ function causesOf(error: unknown): string[] {
     // The message of a SyntaxError quotes the body.
     parts.push(cause instanceof SyntaxError ? 'invalid JSON' : `${cause.message}${suffix}`);
   }
-  const { attribute, body, claim, claims, now } = Object(cause);
-  if (cause instanceof Response) parts.push(`status ${cause.status} from ${cause.url}`);
+  const { attribute, body, claim, claims, now, status, url } = Object(cause);
+  // The HTTP server replaces the global `Response`, so a response of `fetch` is no instance of that class.
+  if (typeof status === 'number' && typeof url === 'string') parts.push(`status ${status} from ${url}`);
   else if (attribute === 'issuer') parts.push(`the provider calls itself ${JSON.stringify(body?.issuer)}`);
   else if (typeof now === 'number' && typeof claims?.[claim] === 'number')
     parts.push(`${claim} differs from this machine's clock by ${claims[claim] - now} s`);
