@@ -105,7 +105,7 @@ it('uses the certificate and the token keys that the node has reloaded', async (
   });
   const old = main.token('olga', 'operator');
   expect(await call(token(old))).toBe('it was served');
-  for (const name of ['n1.client.crt', 'n1.client.key', 'token.pub'])
+  for (const name of ['client-ca.crt', 'n1.client.crt', 'n1.client.key', 'token.pub'])
     copyFileSync(next.path(name), main.path(name));
   credentials.reload();
   await thread.report(); // the reply proves that the thread has handled all earlier messages
