@@ -1,7 +1,7 @@
 /**
  * Keeps `railkv deploy` from distributing a corrupt secret, or a different one in place of a secret that cannot be made again. The
  * record has the fingerprints of the keys that the last run distributed. A record of release 0.7 has none, so the copies in the
- * machines' folders stand in for them.
+ * machines' folders are used instead.
  */
 import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
