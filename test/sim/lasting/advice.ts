@@ -293,6 +293,8 @@ class AdviceScene extends Scene {
     if (groups.length < this.#attempts.groups.length)
       this.happened('outcome: a group has lost all its replicas');
     if (groups.length === 0) return;
+    // Faults that stopped no sale still last, and could keep a new client from connecting.
+    this.#site.endFaults();
     const client = await connect(cluster, 'operator');
     for (const group of groups) {
       const { lost, soldTwice } = await this.#attempts.readBack(group, client);

@@ -71,6 +71,14 @@ const remove = (node: string): GroupChange => ({ kind: 'removeReplica', node, ac
 const SOUND: Copy = {};
 const LAGGING: Copy = { match: LAST - 129 };
 
+it('replaces one of two dead voters, although the group reaches its ack quorum only after the second replacement', () => {
+  const dead: Copy = { heard: false, match: 0 };
+  const move: GroupChange = { kind: 'moveReplica', from: 'n4', to: 'n6', ackQuorum: 0 };
+  expect(planChange(picture(5, SOUND, SOUND, SOUND, dead, dead, { learner: true }), move).kind).toBe(
+    'propose',
+  );
+});
+
 describe('faults of nodes', () => {
   const move: GroupChange = { kind: 'moveReplica', from: 'n3', to: 'n4', ackQuorum: 0 };
   const EXHAUSTED: Copy = { fault: 'disk-exhausted' };

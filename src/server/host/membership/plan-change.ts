@@ -250,12 +250,16 @@ function decide(picture: LeaderView, decision: Decision): Step {
     );
   const nodeOf = (replica: ReplicaId): string =>
     [...members, ...decision.added].find((member) => member.replica === replica)?.node ?? '';
-  // A leader whose ack quorum is below a majority can outlive more voters than one change replaces. A repair therefore needs only the
-  // ack quorum, because otherwise the group could never take the first step back to a majority.
-  const needed =
-    ackQuorum >= configuration.ackQuorum && isRepair(picture, decision, nodeOf)
-      ? ackQuorum
-      : Math.max(ackQuorum, Math.floor(voters.size / 2) + 1);
+  // A leader can outlive more voters than one change replaces. A repair therefore needs only the ack quorum, and a replacement only
+  // a commit quorum, because otherwise the group could never take the first step back.
+  const majority = Math.floor(voters.size / 2) + 1;
+  const repairs = ackQuorum >= configuration.ackQuorum && isRepair(picture, decision, nodeOf);
+  const replaces = ackQuorum === configuration.ackQuorum && voters.size === configuration.voters.length;
+  const needed = repairs
+    ? replaces
+      ? Math.min(ackQuorum, majority)
+      : ackQuorum
+    : Math.max(ackQuorum, majority);
   const away = [...voters].map(nodeOf).filter((node) => !picture.heard.has(node));
   if (voters.size - away.length < needed)
     return refuse(
