@@ -67,8 +67,10 @@ export class Remedies {
     const within = (nodes: readonly string[]): string[] => nodes.filter((id) => scope.includes(id));
     const full = voters.filter((id) => !absent.includes(id) && !storesSales(this.#can(id)));
     const last = isRecovered ? this.#recovery(group, absent) : this.#replacement(group, within(absent), full);
+    // A replica can move only to a node that the leader and the placement driver reach.
+    const linked = last.action === 'wait' && last.until === 'moved' ? [...this.#nodes.keys()] : scope;
     return (
-      this.#connection(scope.filter((id) => !absent.includes(id))) ??
+      this.#connection(linked.filter((id) => !absent.includes(id))) ??
       this.#clocks(voters) ??
       this.#start(within(this.#stopped), this.#repairDisks(within(this.#hung), this.#freeSpace(full, last)))
     );
@@ -235,11 +237,15 @@ export class Remedies {
         ? { action: 'end-maintenance', nodes }
         : { action: 'wait', until: 'moved', nodes, group };
     }
-    const lagging = laggingOf(view);
-    if (lagging.length > 0) return { action: 'wait', until: 'caught-up', nodes: lagging, group };
+    // A slow voter may never catch up, so its cause comes before any wait.
     const slow = voters.filter((id) => this.#can(id).leads === 'slowly');
-    return slow.length > 0
-      ? { action: 'check-machine', nodes: slow }
+    const slowDisks = slow.filter((id) => hasFault(conditionOf(this.view, id), 'disk-slow'));
+    if (slowDisks.length > 0)
+      return { action: 'repair-disk', nodes: slowDisks, ...this.#directoryOf(slowDisks) };
+    if (slow.length > 0) return { action: 'check-machine', nodes: slow };
+    const lagging = laggingOf(view);
+    return lagging.length > 0
+      ? { action: 'wait', until: 'caught-up', nodes: lagging, group }
       : { action: 'wait', until: 'elected', nodes: [], group };
   }
 
