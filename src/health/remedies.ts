@@ -226,6 +226,11 @@ export class Remedies {
     const voters = votersOf(view);
     const nodes = voters.filter((id) => absent.includes(id) || full.includes(id) || isCorruptOn(view, id));
     const missing = (newestOf(view)?.configuration.ackQuorum ?? 1) - (voters.length - nodes.length);
+    // One change replaces one voter, and it needs an ack quorum of those that are not declared lost.
+    const corrupt = nodes.filter((id) => !absent.includes(id) && isCorruptOn(view, id));
+    const gone = [...this.#lost, ...this.#stopped, ...this.#hung, ...corrupt];
+    if (missing > 1 && corrupt.length > 1 && !this.view.groups.some((each) => this.#lacksQuorum(each, gone)))
+      return { action: 'declare-lost', nodes: corrupt };
     const spares = this.view.nodes.filter(
       (each) => !voters.includes(each.node.nodeId) && this.#isSpare(each, group),
     );

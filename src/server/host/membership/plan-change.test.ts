@@ -74,9 +74,10 @@ const LAGGING: Copy = { match: LAST - 129 };
 it('replaces one of two dead voters, although the group reaches its ack quorum only after the second replacement', () => {
   const dead: Copy = { heard: false, match: 0 };
   const move: GroupChange = { kind: 'moveReplica', from: 'n4', to: 'n6', ackQuorum: 0 };
-  expect(planChange(picture(5, SOUND, SOUND, SOUND, dead, dead, { learner: true }), move).kind).toBe(
-    'propose',
-  );
+  const group = picture(5, SOUND, SOUND, SOUND, dead, dead, { learner: true });
+  expect(planChange({ ...group, leaving: new Set(['n4', 'n5']) }, move).kind).toBe('propose');
+  // While n5 may return, the group could not leave the joint configuration.
+  expect(planChange({ ...group, leaving: new Set(['n4']) }, move).kind).toBe('refused');
 });
 
 describe('faults of nodes', () => {

@@ -83,7 +83,8 @@ function whyNotStored(picture: LeaderView, { changes, added, ackQuorum }: Decisi
       const node = [...members, ...added].find(({ replica }) => replica === voter)?.node ?? '';
       return {
         node,
-        condition: picture.conditionOf(node),
+        // The last statement of a node that does not respond is out of date, and `decide` counts such nodes.
+        condition: picture.heard.has(node) ? picture.conditionOf(node) : undefined,
         ignoresSpace: voter === leader || isPlacement(picture.group),
       };
     });
@@ -250,15 +251,17 @@ function decide(picture: LeaderView, decision: Decision): Step {
     );
   const nodeOf = (replica: ReplicaId): string =>
     [...members, ...decision.added].find((member) => member.replica === replica)?.node ?? '';
-  // A leader can outlive more voters than one change replaces. A repair therefore needs only the ack quorum, and a replacement only
-  // a commit quorum, because otherwise the group could never take the first step back.
+  // A leader can outlive more voters than one change replaces. A repair therefore needs only the ack quorum, because otherwise the
+  // group could never take the first step back. A replacement does not count the voters that are leaving too, because the group
+  // leaves its joint configuration without them once they are declared lost (leave-joint.ts).
   const majority = Math.floor(voters.size / 2) + 1;
   const repairs = ackQuorum >= configuration.ackQuorum && isRepair(picture, decision, nodeOf);
   const replaces = ackQuorum === configuration.ackQuorum && voters.size === configuration.voters.length;
+  const staying = [...voters]
+    .map(nodeOf)
+    .filter((node) => picture.heard.has(node) || !picture.leaving.has(node));
   const needed = repairs
-    ? replaces
-      ? Math.min(ackQuorum, majority)
-      : ackQuorum
+    ? Math.min(ackQuorum, replaces ? Math.max(majority, staying.length) : ackQuorum)
     : Math.max(ackQuorum, majority);
   const away = [...voters].map(nodeOf).filter((node) => !picture.heard.has(node));
   if (voters.size - away.length < needed)
