@@ -231,6 +231,11 @@ export class Remedies {
     const gone = [...this.#lost, ...this.#stopped, ...this.#hung, ...corrupt];
     if (missing > 1 && corrupt.length > 1 && !this.view.groups.some((each) => this.#lacksQuorum(each, gone)))
       return { action: 'declare-lost', nodes: corrupt };
+    // A recovery declares nodes lost without decommissioning them.
+    const listed = absent.filter(
+      (id) => this.placement?.nodes.has(id) && stateOf(this.placement.nodes.get(id)?.node) === 'active',
+    );
+    if (missing > 1 && listed.length > 0) return { action: 'declare-lost', nodes: listed };
     const spares = this.view.nodes.filter(
       (each) => !voters.includes(each.node.nodeId) && this.#isSpare(each, group),
     );
