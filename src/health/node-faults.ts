@@ -15,12 +15,20 @@ const CLOCK_OFFSET_MS = 1_000;
 /** A command expires at most 15 minutes after its client has sent it, so sales fail not far beyond this difference. */
 const CALLER_OFFSET_MS = 10 * 60_000;
 
+/** A sale can wait for four syncs in a row, and a client gives up an attempt after 3 s. */
+const SYNC_MS_MAX = 750;
+
 export const nodeFaultProblems = (view: ClusterView, remedies: Remedies): Problem[] => [
   ...view.nodes.flatMap((node) => {
     const condition = conditionOf(view, node.node.nodeId);
     const stated =
       condition?.faults.flatMap((fault) => statedProblem(node, condition, fault, remedies)) ?? [];
-    return stated.some(({ kind }) => kind === 'clock') ? stated : [...stated, ...skewedClock(node)];
+    const has = (...kinds: Problem['kind'][]): boolean => stated.some(({ kind }) => kinds.includes(kind));
+    return [
+      ...stated,
+      ...(has('disk-slow', 'disk-hung') ? [] : slowWithoutFasterPeer(node, condition?.syncMs ?? 0)),
+      ...(has('clock') ? [] : skewedClock(node)),
+    ];
   }),
   ...view.nodes.flatMap(({ node }) => behind(view, node.nodeId)),
 ];
@@ -70,6 +78,23 @@ function statedProblem(
     default:
       return [];
   }
+}
+
+/** A node states a slow disk only if a peer could lead instead, but a lone node, or a cluster of slow disks, fails its sales too. */
+function slowWithoutFasterPeer({ node: { nodeId }, status }: NodeView, syncMs: number): Problem[] {
+  if (syncMs < SYNC_MS_MAX) return [];
+  return [
+    {
+      kind: 'disk-slow',
+      subject: nodeId,
+      message: `the disk of ${nodeId} takes ${syncMs} ms for a sync, so sales that need it can time out`,
+      ...advice({
+        action: 'repair-disk',
+        nodes: [nodeId],
+        ...(status && { directory: status.dataDirectory }),
+      }),
+    },
+  ];
 }
 
 /** Finds a skew that is still too small to stop a leader, and any skew of an older node. */
