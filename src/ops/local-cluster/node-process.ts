@@ -7,6 +7,8 @@
 import { spawn } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, renameSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { serverFlags } from '../../server/main/process-memory.js';
+import type { ClusterFile } from './cluster-file.js';
 import { PARENT_PIPE_ENV } from './parent-pipe.js';
 
 export interface NodeExit {
@@ -34,11 +36,18 @@ export type Spawner = (command: NodeCommand) => NodeProcess;
 const THREADPOOL_SIZE = '16';
 const LOG_BYTES_MAX = 64 * 1024 * 1024;
 
-/** Returns a spawner that runs this CLI as `railkv serve`. @param main The path of the CLI's entry script. */
-export function spawnServe(main: string): Spawner {
+export interface LocalProgram {
+  /** The path of the CLI's entry script. */
+  readonly main: string;
+  /** The cluster file, whose nodes all share this machine's memory. */
+  readonly file: ClusterFile;
+}
+
+/** Returns a spawner that runs this CLI as `railkv serve`. */
+export function spawnServe(program: LocalProgram): Spawner {
   return ({ id, config, log, join }) => {
     const joins = join === undefined ? [] : ['--join', join];
-    return spawnRailkv(main, ['serve', '--config', config, '--node', id, ...joins], log);
+    return spawnRailkv(program, ['serve', '--config', config, '--node', id, ...joins], log);
   };
 }
 
@@ -47,13 +56,13 @@ export function spawnServe(main: string): Spawner {
  * @param onStderr Receives the child's standard error. If absent, that goes to the log too.
  */
 export function spawnRailkv(
-  main: string,
+  { main, file }: LocalProgram,
   args: readonly string[],
   logPath: string,
   onStderr?: (text: string) => void,
 ): NodeProcess {
   const log = openLog(logPath);
-  const child = spawn(process.execPath, [main, ...args], {
+  const child = spawn(process.execPath, [...serverFlags(file.config.nodes.length), main, ...args], {
     stdio: ['pipe', log, onStderr === undefined ? log : 'pipe'],
     detached: true,
     env: { ...process.env, UV_THREADPOOL_SIZE: THREADPOOL_SIZE, [PARENT_PIPE_ENV]: '1', NO_COLOR: '1' },

@@ -20,7 +20,7 @@ function aroundOf(config: object): Sidecars {
   return new Sidecars({
     file: {
       path: join(directory, 'cluster.yaml'),
-      config,
+      config: { nodes: [], ...config },
       places: { data: directory, logOf: (id: string) => join(directory, `${id}.log`) },
     } as unknown as ClusterFile,
     main: join(directory, 'no-program.js'),

@@ -169,16 +169,15 @@ export class Sidecars implements SidecarRunner {
   }
 
   #bank(address: string, log: string): NodeProcess {
-    const { main } = this.options;
     return spawnRailkv(
-      main,
+      this.options,
       ['payments', 'sandbox', '--directory', this.#bankDirectory, '--listen', address],
       log,
     );
   }
 
   #services(clusterId: string, bank: string | undefined, log: string): NodeProcess {
-    const { file, main, fareArguments, rules, say } = this.options;
+    const { file, fareArguments, rules, say } = this.options;
     const { path, config } = file;
     const set = config.services;
     const args = [
@@ -193,7 +192,7 @@ export class Sidecars implements SidecarRunner {
       ...(bank === undefined ? [] : ['--bank', `http://${bank}`, '--bank-secret', this.#secret]),
     ];
     this.#stderr = '';
-    return spawnRailkv(main, args, log, (text) => {
+    return spawnRailkv(this.options, args, log, (text) => {
       const lines = text.split(/(?<=\n)/);
       for (const line of lines) {
         if (line.startsWith(MESSAGE)) say(line);

@@ -80,7 +80,7 @@ export class WebSidecar {
 
   /** Starts the gateway, and waits until it listens or has exited. */
   async start(): Promise<WebReport> {
-    const { file, main, wait, say } = this.options;
+    const { file, wait, say } = this.options;
     const args = [
       'web',
       '--config',
@@ -101,7 +101,7 @@ export class WebSidecar {
         nodes: [{ id: 'web', config: file.path, log }],
         spawn: () => {
           this.#stderr = '';
-          return spawnRailkv(main, args, log, onStderr);
+          return spawnRailkv(this.options, args, log, onStderr);
         },
         restart: true,
         wait,

@@ -25,14 +25,23 @@ function sizeOf(memory: Partial<Memory>, cache = AUTO, nodes = APART) {
 describe('the automatic cache size', () => {
   it('follows the memory of the machine', () => {
     expect(sizeOf({})).toEqual({
-      bytes: 480 * MIB,
+      bytes: 456 * MIB,
       bound: 'machine',
       reason: "sized from the machine's memory of 4GiB",
     });
   });
 
   it('follows the limit of a container', () => {
-    expect(sizeOf({ containerBytes: GIB })).toMatchObject({ bytes: 96 * MIB, bound: 'container' });
+    expect(sizeOf({ containerBytes: GIB })).toMatchObject({ bytes: 90 * MIB, bound: 'container' });
+  });
+
+  it('leaves room for a young generation that a flag enlarges', () => {
+    expect(sizeOf({ semiSpaceBytes: 256 * MIB }).bytes).toBe(384 * MIB);
+  });
+
+  it.each([4 * GIB, 256 * GIB])('is the same with and without the automatic flag: %i', (machineBytes) => {
+    const flagged = { machineBytes, semiSpaceBytes: 32 * MIB, heapBytes: 4_192 * MIB };
+    expect(sizeOf(flagged).bytes).toBe(sizeOf({ machineBytes }).bytes);
   });
 
   it('follows the heap limit on a large machine', () => {
@@ -45,7 +54,7 @@ describe('the automatic cache size', () => {
     ['one host label', ['a', 'a', 'a', 'b'].map((host, at) => nodeAt(`10.0.0.${at}`, at, host))],
   ])('is shared between nodes with %s', (_, nodes) => {
     expect(sizeOf({}, AUTO, nodes)).toMatchObject({
-      bytes: 138 * MIB,
+      bytes: 132 * MIB,
       reason: "sized from the machine's memory of 4GiB, shared by 3 nodes",
     });
   });
@@ -85,6 +94,6 @@ describe('a cache size that is set', () => {
   it('is used with a warning if the container may be too small for it', () => {
     const { bytes, warning } = sizeOf({ containerBytes: GIB }, 512 * MIB);
     expect(bytes).toBe(512 * MIB);
-    expect(warning).toMatch(/may take 1792MiB, but it has only the container's memory of 1GiB/);
+    expect(warning).toMatch(/may take 1840MiB, but it has only the container's memory of 1GiB/);
   });
 });

@@ -10,11 +10,14 @@ import { isLoopback, parseAddress } from '../../edge/address.js';
 import { formatSize } from '../../text/quantities.js';
 import { AUTO } from './limits.js';
 import type { ConfiguredNode, StoreConfig } from './store-config.js';
+import { semiSpaceBytesOf, YOUNG_SPACES } from './young-generation.js';
 
 /** The memory of a process, in bytes. */
 export interface Memory {
   /** V8's limit for the heap of the thread that runs the groups. */
   readonly heapBytes: number;
+  /** The limit of a semi-space of V8's young generation, if a flag sets it. */
+  readonly semiSpaceBytes?: number | undefined;
   readonly machineBytes: number;
   /** The limit of the container or systemd unit, or undefined if there is none. */
   readonly containerBytes: number | undefined;
@@ -33,7 +36,9 @@ export interface CacheSize {
 const MIB = 2 ** 20;
 /** The heap reserved for uses other than the cache: V8's young generation, recent log entries, queued commands and encoded responses. */
 const HEAP_RESERVE_BYTES = 128 * MIB;
-/** The memory that a node uses with an empty cache: code, the heap of the listener thread and LevelDB's buffers. */
+/** The semi-space that the heap's reserve includes. */
+const RESERVED_SEMI_SPACE_BYTES = 16 * MIB;
+/** The memory that a node uses with an empty cache, apart from its young generation: code, the heap of the listener thread and LevelDB's buffers. */
 const PROCESS_RESERVE_BYTES = 256 * MIB;
 /** A busy node has been measured at 520 to 750 MB even with a small cache, because of buffers, garbage and the allocator. */
 const NODE_BYTES_MIN = 1_024 * MIB;
@@ -56,15 +61,23 @@ export function cacheSizeOf(
 }
 
 function sizeWithin(share: MemoryShare, memory: Memory, setting: number): CacheSize {
+  // V8's heap limit includes the young generation, so a flag that enlarges it makes no room for rows.
+  const flaggedBytes =
+    YOUNG_SPACES * ((memory.semiSpaceBytes ?? RESERVED_SEMI_SPACE_BYTES) - RESERVED_SEMI_SPACE_BYTES);
+  // Count at least the largest automatic size, so that `railkv config cache` predicts the choice of a node however it is started.
+  const youngBytes = YOUNG_SPACES * Math.max(memory.semiSpaceBytes ?? 0, semiSpaceBytesOf(share.bytes));
   // The largest cache that fits is half of the heap that is not reserved. Its rows take up to 1.5 times the cache size, so they
   // fill three quarters of that heap. With a larger cache, V8 spends most of its time on garbage collection, and then aborts.
-  const heapFitsBytes = Math.max(AUTO_BYTES_MIN, wholeMib((memory.heapBytes - HEAP_RESERVE_BYTES) / 2));
+  const heapFitsBytes = Math.max(
+    AUTO_BYTES_MIN,
+    wholeMib((memory.heapBytes - flaggedBytes - HEAP_RESERVE_BYTES) / 2),
+  );
   const heap = `V8's heap limit of ${shown(memory.heapBytes)}`;
   if (setting === AUTO) {
     const byHeap = wholeMib(heapFitsBytes / 2);
     // A cache takes up to 3 times its size in process memory, so dividing by 8 keeps the process below about half of this node's
     // memory. The rest is left for the operating system's page cache, from which orders and evicted rows are read.
-    const byShare = wholeMib((share.bytes - PROCESS_RESERVE_BYTES) / 8);
+    const byShare = wholeMib((share.bytes - PROCESS_RESERVE_BYTES - youngBytes) / 8);
     const reason = `sized from ${byHeap < byShare ? heap : share.text}`;
     const bytes = Math.min(byHeap, byShare);
     if (bytes < AUTO_BYTES_MIN)
@@ -80,7 +93,7 @@ function sizeWithin(share: MemoryShare, memory: Memory, setting: number): CacheS
       warning: `${asked}, but ${heap} holds a cache of at most ${formatSize(heapFitsBytes)}, which is used instead: lower the setting, or start the node with NODE_OPTIONS=--max-old-space-size=${Math.ceil((2 * setting + HEAP_RESERVE_BYTES) / MIB)}`,
     };
   const asSet = { bytes: setting, bound: 'setting', reason: 'set by limits.cache' } as const;
-  const peakBytes = PROCESS_RESERVE_BYTES + 3 * setting;
+  const peakBytes = PROCESS_RESERVE_BYTES + youngBytes + 3 * setting;
   if (peakBytes <= share.bytes || setting <= AUTO_BYTES_MIN) return asSet;
   return {
     ...asSet,
@@ -115,7 +128,7 @@ export function memoryShareOf(
  * Counts the nodes on this node's machine, including itself: those with the same `host` label or the same host in their peer address.
  * All loopback addresses count as one host.
  */
-function nodesOnMachine(nodes: readonly ConfiguredNode[], nodeId: string): number {
+export function nodesOnMachine(nodes: readonly ConfiguredNode[], nodeId: string): number {
   const own = nodes.find(({ id }) => id === nodeId);
   if (own === undefined) return 1;
   const { host: label } = own.labels;

@@ -16,6 +16,9 @@ export function tuneGarbageCollector(): void {
   // created later. Under a flood of requests, that thread allocates as many bytes of buffers in 200 ms as the rest of its heap
   // holds. Without this flag, V8 would run a full collection every 200 ms, which delays the rejection of excess requests.
   setFlagsFromString('--initial-old-space-size=72');
+  // The flag that sizes the main thread's young generation (config/young-generation.ts) would override the listener thread's own
+  // size. Clearing it does not affect the main thread, whose heap exists already.
+  setFlagsFromString('--max-semi-space-size=0');
   // Do not shrink an idle heap, because that also discards compiled code. This too affects only the listener thread.
   setFlagsFromString('--no-memory-reducer');
   // Keep the code of a sale while no sale runs. V8 drops the bytecode and the type feedback of a function that has not run during

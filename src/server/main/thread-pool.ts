@@ -23,12 +23,16 @@ export function threadPoolProblem(environment: Environment): string | undefined 
 /**
  * Runs the current command again in a child process with a larger thread pool, and forwards stop signals to it. The child's
  * standard input is a pipe that closes when this process exits.
+ * @param flags Additional flags of `node` for the child.
  * @param more Additional environment variables for the child.
  * @returns The child's exit code, or 128 plus the number of the signal that killed it.
  */
-export async function runAgainWithThreadPool(more: Readonly<Record<string, string>> = {}): Promise<number> {
+export async function runAgainWithThreadPool(
+  flags: readonly string[],
+  more: Readonly<Record<string, string>>,
+): Promise<number> {
   const signals = listenForStop();
-  const child = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
+  const child = spawn(process.execPath, [...process.execArgv, ...flags, ...process.argv.slice(1)], {
     stdio: ['pipe', 'inherit', 'inherit'],
     env: { ...process.env, ...more, [THREAD_POOL_VARIABLE]: String(THREAD_POOL_SIZE) },
   });

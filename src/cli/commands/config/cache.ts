@@ -37,7 +37,11 @@ export function addCache(parent: Command, cli: Cli): void {
           ].join(''),
           json: {
             file: file.config.file,
-            memory: { ...memory, containerBytes: memory.containerBytes ?? null },
+            memory: {
+              ...memory,
+              containerBytes: memory.containerBytes ?? null,
+              semiSpaceBytes: memory.semiSpaceBytes ?? null,
+            },
             nodes: sizes.map((size) => ({ ...size, warning: size.warning ?? null })),
           },
           exitCode: warnings.length === 0 ? EXIT.ok : EXIT.attention,

@@ -58,6 +58,10 @@ describe('railkv install', () => {
     expect(site.read('root/etc/systemd/system/railkv@.service')).toContain(
       `ExecStart=${root}/usr/local/bin/railkv serve --config ${root}/etc/railkv/cluster.yaml --node %i`,
     );
+    expect(site.read('root/etc/systemd/system/railkv@.service')).toMatch(
+      /^Environment=NODE_OPTIONS=--max-semi-space-size=\d+$/m,
+    );
+    expect(site.read('root/etc/systemd/system/railkv-archive.service')).not.toContain('NODE_OPTIONS');
     expect(site.read('root/etc/railkv/cluster.yaml')).toContain(`dataDirectory: ${root}/var/lib/railkv\n`);
     expect(statSync(site.path('root/etc/railkv/certs/n2.peer.key')).mode & 0o777).toBe(0o600);
     expect(statSync(site.path('root/var/lib/railkv/n2')).mode & 0o777).toBe(0o700);

@@ -118,7 +118,7 @@ export function addStart(parent: Command, cli: Cli): void {
               today,
               command: commandName(host),
               prelude: [...clusterExport(values.config, given.config.nodes), ...preludeOf(file)],
-              spawn: spawnServe(host.main),
+              spawn: spawnServe({ main: host.main, file }),
               checkPorts: checkPortsFree,
               createNodes: (file, beforeLast) => createNodes(file, host.version, beforeLast),
               connect: (seeds) => host.connect({ seeds, caller, readTimeoutMs: 2_000, ...security }),

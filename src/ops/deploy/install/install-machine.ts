@@ -20,6 +20,7 @@ import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { isLoopback } from '../../../edge/address.js';
 import { readIfThere, writeDurably } from '../../../server/main/durable-file.js';
+import { serverFlags } from '../../../server/main/process-memory.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { addressesOf, checkPortsFree } from '../../local-cluster/ports.js';
 import { hasContent, modeOf, replaceFile } from '../folder-files.js';
@@ -263,7 +264,7 @@ function installFiles(
     const place = placeOf(file.path);
     const bytes = readFileSync(join(folder, file.path));
     const hasPaths = file.path.startsWith('units/') || file.path === 'etc/cluster.yaml';
-    const content = hasPaths ? target.relocate(bytes.toString()) : bytes;
+    const content = hasPaths ? withServerFlags(target.relocate(bytes.toString()), manifest) : bytes;
     const isSame = hasContent(place, content);
     if (isSame && !file.secret) chmodSync(place, modeOf(file));
     else if (!isSame || !isPrivate(place, target))
@@ -271,6 +272,20 @@ function installFiles(
     if (!isSame) changed.push(place);
   }
   return { files, changed, present };
+}
+
+/**
+ * Adds the flags of `node` for this machine's memory to the unit of a node, of the services or of a gateway. The operator's own
+ * NODE_OPTIONS replaces them, because systemd prefers a drop-in or an EnvironmentFile.
+ */
+function withServerFlags(text: string, { nodes }: MachineManifest): string {
+  // The units do not inherit the flags of this process.
+  const [flag] = serverFlags(nodes.length, { versions: process.versions, env: {}, execArgv: [] });
+  if (flag === undefined) return text;
+  return text.replace(
+    /^ExecStart=.*\/railkv"? (serve|services|web) /m,
+    `Environment=NODE_OPTIONS=${flag}\n$&`,
+  );
 }
 
 function isPrivate(path: string, { owner }: Target): boolean {

@@ -2,8 +2,10 @@
 
 import { listenForStop } from '../../../env/stop-signals.js';
 import { EXIT, type ExitCode } from '../../../proto/exit-codes.js';
+import { nodesOnMachine } from '../../../server/config/cache-size.js';
 import { tuneGarbageCollector } from '../../../server/main/garbage-collector.js';
 import { readKnownCluster } from '../../../server/main/known-cluster.js';
+import { serverFlags } from '../../../server/main/process-memory.js';
 import { type RunOptions, runNode } from '../../../server/main/run-node.js';
 import { exitOnSignalDuring, serveUntilStopped } from '../../../server/main/serve-node.js';
 import { runAgainWithThreadPool, threadPoolProblem } from '../../../server/main/thread-pool.js';
@@ -34,7 +36,8 @@ export interface ServeValues extends JoinValues {
 export async function serveNode(values: ServeValues, host: Launcher): Promise<ExitCode> {
   requireNodePlatform();
   const check = values.data === undefined ? checkFile(values) : checkJoin(values);
-  if (threadPoolProblem(host.terminal.env)) return await runAgain();
+  if (threadPoolProblem(host.terminal.env))
+    return await runAgain(nodesOnMachine(check.file?.config.nodes ?? [], values.node ?? ''));
   return check.kind === 'file'
     ? await serveOfFile(check.file, check.node, host.version)
     : await serveJoined(check.request, host, check.file);
@@ -75,11 +78,12 @@ function checkJoin(values: ServeValues): { kind: 'join'; request: JoinRequest; f
 }
 
 /**
- * Runs the node as a child process and exits with it, because the size of the thread pool can only be set before a process
- * starts.
+ * Runs the node as a child process and exits with it, because the sizes of the thread pool and of the young generation can
+ * only be set before a process starts.
+ * @param nodes The number of nodes on this machine.
  */
-async function runAgain(): Promise<ExitCode> {
-  const code = await runAgainWithThreadPool({ [PARENT_PIPE_ENV]: '1' });
+async function runAgain(nodes: number): Promise<ExitCode> {
+  const code = await runAgainWithThreadPool(serverFlags(nodes), { [PARENT_PIPE_ENV]: '1' });
   if (code !== 0) process.exit(code); // The child has printed any error. Pass its code on unchanged, because it may be 128 + a signal.
   return EXIT.ok;
 }
