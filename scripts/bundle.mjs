@@ -1,6 +1,6 @@
 // Makes the parts of dist/ that `require` can load, from the compiled ES modules. dist/src/railkv-client is both the package
 // railkv-client and the code behind `railkv/client`. Its code is one CommonJS file, which its ES module only re-exports, so that a
-// process that uses both `import` and `require` has one set of classes.
+// process that uses both `import` and `require` has one set of classes. It also bundles the CLI, so that it starts sooner.
 import {
   copyFileSync,
   existsSync,
@@ -16,6 +16,7 @@ import { fileURLToPath } from 'node:url';
 const root = fileURLToPath(new URL('..', import.meta.url));
 const compiled = join(root, 'dist/src');
 const out = join(compiled, 'railkv-client');
+const cliBundle = join(compiled, 'cli/bundle');
 const project = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 
 /** The dependencies of railkv-client. The parts of other libraries that the SDK uses are bundled. */
@@ -114,12 +115,39 @@ async function translateTesting({ build }) {
   copyFileSync(`${entry}.d.ts`, `${entry}.d.cts`);
 }
 
-rmSync(out, { recursive: true, force: true });
+/**
+ * Joins the modules of the CLI into a few files for each command, because Node.js spends about a millisecond on each module. The
+ * code is not minified, so a stack trace keeps its function names, and a comment above each part names its module.
+ */
+async function bundleCli({ build }) {
+  // Modules find their workers and assets relative to themselves, so each keeps the URL of its compiled file.
+  const keepUrl = ({ path }) => {
+    const original = JSON.stringify(relative(cliBundle, path).replaceAll('\\', '/'));
+    const url = `new URL(${original}, import.meta.url).href`;
+    return { contents: readFileSync(path, 'utf8').replaceAll('import.meta.url', url) };
+  };
+  await build({
+    absWorkingDir: root,
+    entryPoints: [join(compiled, 'cli/this-process.js')],
+    outdir: cliBundle,
+    bundle: true,
+    splitting: true,
+    platform: 'node',
+    format: 'esm',
+    packages: 'external',
+    plugins: [{ name: 'keep-url', setup: ({ onLoad }) => onLoad({ filter: /\.js$/ }, keepUrl) }],
+  });
+}
+
+for (const folder of [out, cliBundle]) rmSync(folder, { recursive: true, force: true });
 if (existsSync(join(root, 'node_modules/esbuild')) || process.env.npm_command === 'pack') {
   const esbuild = await import('esbuild');
   await bundleClient(esbuild);
   await translateTesting(esbuild);
+  await bundleCli(esbuild);
 } else {
   console.error('esbuild is not installed, so the SDK works only by import and cannot be packed: run npm ci');
   write('index.mjs', "export * from '../client/index.js';\n");
+  mkdirSync(cliBundle);
+  writeFileSync(join(cliBundle, 'this-process.js'), "export * from '../this-process.js';\n");
 }

@@ -9,5 +9,9 @@ if (process.pid === 1) {
   process.on('SIGINT', () => process.exit(130));
   process.on('SIGTERM', () => process.exit(143));
 }
-const { runThisProcess } = await import('./this-process.js');
+// Servers load the compiled modules, so that their stack traces and profiles name the source files. Other commands load the same
+// code from a bundle (scripts/bundle.mjs), because starting is most of their work.
+const isServer = ['start', 'serve', 'services', 'web'].includes(process.argv[2] ?? '');
+const entry = isServer ? './this-process.js' : './bundle/this-process.js';
+const { runThisProcess } = (await import(entry)) as typeof import('./this-process.js');
 await runThisProcess(fileURLToPath(import.meta.url));

@@ -4,7 +4,10 @@
  * for that.
  */
 import { isUtf8 } from 'node:buffer';
-import iconv from 'iconv-lite';
+import type Iconv from 'iconv-lite';
+import { onDemand } from './on-demand.js';
+
+export const iconv = onDemand<typeof Iconv>('iconv-lite');
 
 /** The single-byte code pages in which Windows, macOS and their spreadsheets save files by default. */
 const NARROW = [
@@ -75,14 +78,14 @@ export function checkCodePage(samples: Samples, page: string): void {
 }
 
 function read(bytes: string, page: string): string {
-  return iconv.decode(Buffer.from(bytes, 'latin1'), page).normalize('NFC');
+  return iconv().decode(Buffer.from(bytes, 'latin1'), page).normalize('NFC');
 }
 
 /**
  * Whether a code page is double-byte. A list of names would be unreliable, because one page has several (gbk, gb2312, cp936). The
  * test therefore encodes 中, which every double-byte page contains.
  */
-const isWide = (page: string): boolean => iconv.encode('中', page).length > 1;
+const isWide = (page: string): boolean => iconv().encode('中', page).length > 1;
 
 /** True if the bytes are plausible text in UTF-8. Some double-byte words are valid UTF-8 by chance, such as 泰山 in GBK. */
 function isUnicode(piece: string): boolean {

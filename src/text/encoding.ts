@@ -3,8 +3,7 @@
  * UTF-8. If all fail, it uses the code page that the user specified, or else the only plausible one.
  */
 import { isAscii } from 'node:buffer';
-import iconv from 'iconv-lite';
-import { checkCodePage, codePageOf } from './code-pages.js';
+import { checkCodePage, codePageOf, iconv } from './code-pages.js';
 
 export { EncodingError } from './code-pages.js';
 
@@ -99,18 +98,19 @@ export interface Decoder {
 
 /** Returns a streaming decoder that strips the byte order mark. @param encoding The result of `EncodingDetector.end`. */
 export function decoderOf(encoding: string): Decoder {
-  return iconv.getDecoder(encoding);
+  return iconv().getDecoder(encoding);
 }
 
 /** Detects the encoding of a file that fits in memory and decodes it. @throws EncodingError if it is unknown or ambiguous */
 export function decodeText(bytes: Buffer, named?: string): string {
   const search = new EncodingDetector(named);
   search.write(bytes);
-  return iconv.decode(bytes, search.end());
+  const encoding = search.end();
+  return encoding === 'utf-8' ? new TextDecoder().decode(bytes) : iconv().decode(bytes, encoding);
 }
 
 /** Normalises the name of a code page. @returns undefined if it is unknown, a Unicode encoding, or not a text encoding */
 export function encodingNamed(text: string): string | undefined {
   const name = text.trim().toLowerCase();
-  return /^(utf|ucs|base64|hex|binary)/.test(name) || !iconv.encodingExists(name) ? undefined : name;
+  return /^(utf|ucs|base64|hex|binary)/.test(name) || !iconv().encodingExists(name) ? undefined : name;
 }

@@ -22,7 +22,8 @@ const typesOf = (entry: string): string => join(tree, manifest.exports[entry].im
 function filesIn(path: string, ending: string): string[] {
   return readdirSync(join(tree, path), { recursive: true, encoding: 'utf8' })
     .filter(
-      (name) => name.endsWith(ending) && !/\.test\.|\b(testing|memory|generated|railkv-client)\//.test(name),
+      (name) =>
+        name.endsWith(ending) && !/\.test\.|\b(testing|memory|generated|railkv-client|bundle)\//.test(name),
     )
     .sort()
     .map((name) => readFileSync(join(tree, path, name), 'utf8'));

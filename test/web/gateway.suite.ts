@@ -186,7 +186,7 @@ it("loads none of the gateway's libraries for the help, which loads every comman
   await railkv(['--help'], { cwd: cluster.directory, env: { NODE_OPTIONS: '--require ./list-scripts.cjs' } })
     .ended;
   const loaded = readFileSync(join(cluster.directory, 'scripts.txt'), 'utf8');
-  expect(loaded).toContain('cli/commands/web.js');
+  expect(loaded).toContain('cli/bundle/web-');
   const libraries = ['commander/', 'hono/dist/hono.js', '@hono/', 'openid-client/'];
   expect(libraries.filter((path) => loaded.includes(`node_modules/${path}`))).toEqual(['commander/']);
 });

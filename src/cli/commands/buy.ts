@@ -30,14 +30,8 @@ import { adviseOnPrice, type NoPriceValues, noPriceOf, noPriceOption } from '../
 import { passOption, throughRooms } from '../orders/waiting-room.js';
 import { NEXT_STEPS } from '../output/next-steps.js';
 import { parsePassengers, withChoices } from '../passengers.js';
-import {
-  findOffer,
-  type JourneyValues,
-  journeyOptions,
-  orderResult,
-  settled,
-  trainChoiceOf,
-} from '../purchase.js';
+import { findOffer, type JourneyValues, journeyOptions, orderResult, trainChoiceOf } from '../purchase.js';
+import { settled } from '../settled.js';
 import { cardOption, checkCard, payNewOrder } from './payments/pay.js';
 
 const DEFAULT_HOLD = '10m';

@@ -29,11 +29,11 @@ import {
   type JourneyValues,
   journeyOptions,
   orderResult,
-  settled,
   trainChoiceOf,
   viewOf,
 } from '../purchase.js';
 import { checkReference } from '../references.js';
+import { settled } from '../settled.js';
 import { cardOption, checkCard, type PayValues, payNewOrder } from './payments/pay.js';
 
 interface ChangeValues extends Partial<JourneyValues>, PayValues {

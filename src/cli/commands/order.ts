@@ -33,8 +33,9 @@ import { withBarcodes } from '../orders/barcodes.js';
 import { adviseOnPrice, type NoPriceValues, noPriceOf, noPriceOption } from '../orders/no-price.js';
 import { orderJson } from '../output/order.js';
 import { renderHistory } from '../output/order-history.js';
-import { explainMissingPassenger, orderResult, settled, viewOf } from '../purchase.js';
+import { explainMissingPassenger, orderResult, viewOf } from '../purchase.js';
 import { checkReference } from '../references.js';
+import { settled } from '../settled.js';
 import { payOrder } from './payments/pay.js';
 import { bookingCodeIn, type LookupValues, orderOfAnyBuyer, orderOfCode } from './staff/find-order.js';
 

@@ -24,8 +24,9 @@ import {
   requestIdOption,
   timezoneOption,
 } from '../options.js';
-import { explainMissingPassenger, orderResult, settled } from '../purchase.js';
+import { explainMissingPassenger, orderResult } from '../purchase.js';
 import { checkReference } from '../references.js';
+import { settled } from '../settled.js';
 
 interface RefundValues {
   readonly requestId?: string;

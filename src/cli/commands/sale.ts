@@ -4,7 +4,7 @@ import { type Cli, examples } from '../cli.js';
 import { checkDate } from '../dates.js';
 import { findRun } from '../find-run.js';
 import { clusterOptions, requestIdOf, requestIdOption, timezoneOption } from '../options.js';
-import { settled } from '../purchase.js';
+import { settled } from '../settled.js';
 import { type RunValues, runOptions } from './run/run-options.js';
 import { addSaleTimes } from './run/sale-times.js';
 

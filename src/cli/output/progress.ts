@@ -2,9 +2,12 @@
  * Shows the progress of a long operation: a bar on a terminal, otherwise a line every few seconds. It writes to standard error,
  * so that standard output contains only the result.
  */
-import cliProgress from 'cli-progress';
+import type CliProgress from 'cli-progress';
 import { escapeControls } from '../../text/escape.js';
+import { onDemand } from '../../text/on-demand.js';
 import type { Terminal } from '../terminal.js';
+
+const cliProgress = onDemand<typeof CliProgress>('cli-progress');
 
 export interface ProgressMeter {
   /** Sets the number of finished items. `note` describes the current step. */
@@ -28,7 +31,7 @@ function bar(label: string, total: number, columns: number): ProgressMeter {
   // The note is truncated to fit the terminal, because a line that wraps could not be erased completely.
   const room = Math.max(0, columns - barsize - beside(label, total));
   const cut = (note: string): string => (note.length > room ? `${note.slice(0, room - 3)}...` : note);
-  const drawn = new cliProgress.SingleBar({
+  const drawn = new (cliProgress().SingleBar)({
     format: `${label} [{bar}] {value}/{total}  {duration_formatted}  {note}`,
     barCompleteChar: '=',
     barIncompleteChar: ' ',

@@ -2,9 +2,12 @@
  * Formats tables without borders and with two spaces between columns, so that they are easy to read, paste and parse. Columns
  * stay aligned with double-width characters such as Chinese.
  */
-import CliTable from 'cli-table3';
+import type Table from 'cli-table3';
 import stringWidth from 'string-width';
+import { onDemand } from '../../text/on-demand.js';
 import type { Colours } from './colour.js';
+
+const cliTable = onDemand<typeof Table>('cli-table3');
 
 export interface Column {
   readonly title: string;
@@ -124,7 +127,7 @@ export function renderFacts(
 }
 
 function render(columns: readonly Column[], rows: readonly (readonly string[])[], colours: Colours): string {
-  const table = new CliTable({
+  const table = new (cliTable())({
     head: columns.map((column) => colours.bold(column.title)),
     chars: NO_FRAME,
     colAligns: columns.map((column) => column.align ?? 'left'),

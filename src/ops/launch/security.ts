@@ -5,12 +5,15 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { parse } from 'yaml';
+import type * as Yaml from 'yaml';
 import type { SecurityOptions } from '../../client/index.js';
+import { onDemand } from '../../text/on-demand.js';
 import { readTextFile } from '../../text/text-file.js';
 import { UsageError } from '../../text/usage-error.js';
 import { whyUnreadable } from '../../text/why-unreadable.js';
 import { DEFAULT_CONFIG } from '../local-cluster/data-directory.js';
+
+const yaml = onDemand<typeof Yaml>('yaml');
 
 export interface SecuritySource {
   readonly ca: string | undefined;
@@ -61,7 +64,7 @@ function caOfFile({ cluster, config, env }: SecuritySource): string | undefined 
     return undefined;
   const path = config ?? DEFAULT_CONFIG;
   if (!existsSync(path)) return undefined;
-  const document: unknown = parse(readTextFile(path));
+  const document: unknown = yaml().parse(readTextFile(path));
   const ca = field(field(field(document, 'security'), 'client'), 'ca');
   return typeof ca === 'string' ? resolve(dirname(path), ca) : undefined;
 }

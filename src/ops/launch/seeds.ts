@@ -3,11 +3,14 @@
  * followed by the members that joined later. Only `serve` and `start` validate the whole file.
  */
 import { existsSync } from 'node:fs';
-import { parse, YAMLParseError } from 'yaml';
+import type * as Yaml from 'yaml';
+import { onDemand } from '../../text/on-demand.js';
 import { readTextFile, TextFileError } from '../../text/text-file.js';
 import { UsageError } from '../../text/usage-error.js';
 import { clusterPathsOf, DEFAULT_CONFIG } from '../local-cluster/data-directory.js';
 import { unlistedNodes } from '../local-cluster/unlisted-nodes.js';
+
+const yaml = onDemand<typeof Yaml>('yaml');
 
 export interface SeedSource {
   readonly cluster: string | undefined;
@@ -58,6 +61,7 @@ export function splitSeeds(text: string, where: string): string[] {
 
 function seedsOfFile(path: string): string[] {
   const next = `check the cluster file ${path}, or name the nodes with --cluster host:port,...`;
+  const { parse, YAMLParseError } = yaml();
   let document: unknown;
   try {
     document = parse(readTextFile(path));

@@ -4,32 +4,16 @@
  * At its next start, the node uses the file to find its peers, because the nodes in cluster.yaml may all have been replaced.
  * The placement group (group 0) remains the source of truth, and this file only helps to reach it.
  */
-import { z } from 'zod';
 import { unusable } from '../../store/level/unusable.js';
 import type { NodeAddress } from '../host/node-config.js';
 import { readIfThere, writeDurably } from './durable-file.js';
 import { NodeStartError } from './start-error.js';
 
-const shape = z.object({
-  clusterId: z.string(),
-  /** The revision of group 0 at which the node list was read. */
-  revision: z.int(),
-  /** The reason why this node must not start again. It is empty unless the node was removed. */
-  removed: z.string(),
-  nodes: z.array(
-    z.object({
-      nodeId: z.string(),
-      peerAddress: z.string(),
-      clientAddress: z.string(),
-      labels: z.record(z.string(), z.string()),
-      placement: z.boolean(),
-    }),
-  ),
-});
-
 export interface KnownCluster {
   readonly clusterId: string;
+  /** The revision of group 0 at which the node list was read. */
   readonly revision: number;
+  /** The reason why this node must not start again. It is empty unless the node was removed. */
   readonly removed: string;
   readonly nodes: readonly NodeAddress[];
 }
@@ -45,18 +29,18 @@ export function readKnownCluster(directory: string, clusterId: string): KnownClu
   const path = knownClusterPath(directory);
   const text = readOrRefuse(path);
   if (text === undefined) return undefined;
-  const read = shape.safeParse(parse(text));
-  if (!read.success)
+  const read = parse(text);
+  if (read === undefined)
     throw new NodeStartError(
       'KNOWN_CLUSTER',
       `${path} cannot be read: remove it, and the node contacts the nodes in its cluster file instead`,
     );
-  return read.data.clusterId === clusterId ? read.data : undefined;
+  return read.clusterId === clusterId ? read : undefined;
 }
 
 /** Like `readKnownCluster`, but for any cluster id, and undefined if the file is malformed. */
 export const clusterKnownAt = (directory: string): KnownCluster | undefined =>
-  shape.safeParse(parse(readIfThere(knownClusterPath(directory)) ?? '')).data;
+  parse(readIfThere(knownClusterPath(directory)) ?? '');
 
 /** Returns the ids of the nodes that a node last knew, including its own. */
 export const nodesKnownAt = (directory: string): readonly string[] =>
@@ -79,10 +63,23 @@ function readOrRefuse(path: string): string | undefined {
   }
 }
 
-function parse(text: string): unknown {
+const isText = (value: unknown): boolean => typeof value === 'string';
+
+const isNode = ({ nodeId, peerAddress, clientAddress, labels, placement }: NodeAddress): boolean =>
+  [nodeId, peerAddress, clientAddress].every(isText) &&
+  !Array.isArray(labels) &&
+  typeof labels === 'object' &&
+  Object.values(labels).every(isText) &&
+  typeof placement === 'boolean';
+
+/** Returns undefined if the text is malformed. It uses no zod, because every command reads this file and zod is slow to load. */
+function parse(text: string): KnownCluster | undefined {
   try {
-    return JSON.parse(text);
+    const { clusterId, revision, removed, nodes } = JSON.parse(text) as KnownCluster;
+    const isValid =
+      isText(clusterId) && Number.isSafeInteger(revision) && isText(removed) && nodes.every(isNode);
+    return isValid ? { clusterId, revision, removed, nodes } : undefined;
   } catch {
-    return undefined;
+    return undefined; // The text is not JSON, or an object or list is missing.
   }
 }

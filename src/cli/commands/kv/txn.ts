@@ -10,7 +10,7 @@ import { type Cli, examples } from '../../cli.js';
 import type { Invocation } from '../../invocation.js';
 import { clusterOptions, requestIdOf, requestIdOption } from '../../options.js';
 import { renderTable } from '../../output/table.js';
-import { settled } from '../../purchase.js';
+import { settled } from '../../settled.js';
 import { cellOf, txnJson } from './values.js';
 
 /** JSON needs up to six bytes for one byte of a value. */

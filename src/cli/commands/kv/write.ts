@@ -9,7 +9,7 @@ import { type Cli, examples } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, parseCount, requestIdOf, requestIdOption } from '../../options.js';
 import { jsonBytes } from '../../output/json.js';
-import { settled } from '../../purchase.js';
+import { settled } from '../../settled.js';
 import { type TtlValues, textOf, ttlOf, txnJson } from './values.js';
 
 interface WriteValues {

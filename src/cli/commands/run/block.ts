@@ -12,7 +12,7 @@ import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, requestIdOf, requestIdOption, timezoneOption } from '../../options.js';
 import { renderTable, right } from '../../output/table.js';
 import { parseSeats } from '../../passengers.js';
-import { settled } from '../../purchase.js';
+import { settled } from '../../settled.js';
 import { findStop, zoneAt } from './named-stops.js';
 import { type RunValues, repeated, runOptions } from './run-options.js';
 

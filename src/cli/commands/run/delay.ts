@@ -13,7 +13,7 @@ import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, timezoneOption } from '../../options.js';
 import { minutesLate } from '../../output/delay.js';
 import { renderTable, right } from '../../output/table.js';
-import { settled } from '../../purchase.js';
+import { settled } from '../../settled.js';
 import { clockAt, splitStop } from './named-stops.js';
 import { type RunValues, repeated, runOptions } from './run-options.js';
 

@@ -5,7 +5,7 @@ import { checkDate } from '../../dates.js';
 import { findRun } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, timezoneOption } from '../../options.js';
-import { settled } from '../../purchase.js';
+import { settled } from '../../settled.js';
 import { alreadyCancelled } from './change-run.js';
 import { type RunValues, runOptions } from './run-options.js';
 

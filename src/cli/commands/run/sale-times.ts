@@ -10,7 +10,7 @@ import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, requestIdOf, requestIdOption, timezoneOption } from '../../options.js';
 import { dateAndTime } from '../../output/order.js';
 import { renderTable } from '../../output/table.js';
-import { settled } from '../../purchase.js';
+import { settled } from '../../settled.js';
 import { splitStop, zoneAt } from './named-stops.js';
 import { type RunValues, repeated, runOptions } from './run-options.js';
 
