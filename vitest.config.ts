@@ -69,7 +69,7 @@ const SLOW = [
   'test/sim/reverts/reverts.test.ts',
   'test/sim/lasting/*.test.ts',
   'test/sim/interruptions/interruptions.test.ts',
-  'bench/failover.test.ts',
+  'bench/{builds,failover}.test.ts',
   'examples/**/*.test.ts',
 ];
 

@@ -1,21 +1,20 @@
 /**
- * Measures the CPU time per sale of three nodes and their buyers in one process, which other load hardly affects. Another build
- * can alternate with this one in the same run. `npm run bench -- --cpu --help` lists the options.
+ * Measures the CPU time per sale of three nodes and their buyers in one process, which other load hardly affects.
+ * `npm run bench -- --cpu --help` lists the options.
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
 import { count, developmentCommand } from '../test/command-line.js';
-import { builtTree, ownDist, profileFlags } from './cluster/builds.js';
+import { ownDist, profileFlags } from './cluster/builds.js';
 import type { Sell, Sold } from './cluster/one-process.js';
 import { type Spread, spreadOf } from './statistics.js';
 
-const { against, atOnce, turns } = developmentCommand('bench --cpu')
+const { atOnce, turns } = developmentCommand('bench --cpu')
   .description('Microseconds of CPU a sale, of three nodes and their buyers in one process.')
-  .option('--against <tree>', 'another built tree, in turns with this one, and the ratios', builtTree)
   .option('--at-once <n>', 'purchases under way', count, 256)
-  .option('--turns <n>', 'of each build', count, 8)
+  .option('--turns <n>', 'of each case', count, 8)
   .parse()
-  .opts<{ readonly against?: string; readonly atOnce: number; readonly turns: number }>();
+  .opts<{ readonly atOnce: number; readonly turns: number }>();
 
 /** The cases to measure. Each starts with `warmup` sales that are not counted, because the JIT compiler is still working then. */
 const CASES = [
@@ -37,8 +36,8 @@ function next(child: ChildProcess): Promise<unknown> {
   });
 }
 
-async function start(dist: string): Promise<ChildProcess> {
-  const child = fork(join(import.meta.dirname, 'cluster/one-process.js'), [dist, '40'], {
+async function start(): Promise<ChildProcess> {
+  const child = fork(join(import.meta.dirname, 'cluster/one-process.js'), [ownDist, '40'], {
     execArgv: profileFlags(),
     env: { ...process.env, UV_THREADPOOL_SIZE: '16' },
   });
@@ -57,19 +56,11 @@ async function measure(child: ChildProcess, sell: Sell): Promise<number> {
 const shown = ({ lowest, median }: Spread): string => `${lowest.toFixed(0)} (median ${median.toFixed(0)})`;
 
 say(`us of CPU a sale, ${atOnce} under way: the lowest of ${turns} turns, and their median`);
-const builds = await Promise.all([ownDist, ...(against === undefined ? [] : [against])].map(start));
+const child = await start();
 for (const { name, lines, sales, warmup, by } of CASES) {
-  const found: number[][] = builds.map(() => []);
-  for (const build of builds) await measure(build, { lines, sales: warmup, atOnce, by });
-  for (let turn = 0; turn < turns; turn += 1)
-    for (const [at, build] of builds.entries())
-      found[at]?.push(await measure(build, { lines, sales, atOnce, by }));
-  const [own, other] = found.map(spreadOf);
-  if (own === undefined) continue;
-  const compared =
-    other === undefined
-      ? ''
-      : `   other build ${shown(other)}   x${(own.lowest / other.lowest).toFixed(2)} (medians x${(own.median / other.median).toFixed(2)})`;
-  say(`${name.padEnd(27)} ${shown(own)}${compared}`);
+  const found: number[] = [];
+  await measure(child, { lines, sales: warmup, atOnce, by });
+  for (let turn = 0; turn < turns; turn += 1) found.push(await measure(child, { lines, sales, atOnce, by }));
+  say(`${name.padEnd(27)} ${shown(spreadOf(found))}`);
 }
-for (const build of builds) build.disconnect();
+child.disconnect();

@@ -4,10 +4,11 @@
  */
 import { join } from 'node:path';
 import { Option } from 'commander';
-import { developmentCommand, positive } from '../test/command-line.js';
+import { count, developmentCommand, positive } from '../test/command-line.js';
 import { builtTree, ownDist } from './cluster/builds.js';
 import { scratchDirectory } from './cluster/scratch.js';
 import { audit, collectEvidence } from './day/audit.js';
+import { curveTable } from './day/curve.js';
 import { type ByKind, byKind, startDayCluster } from './day/day-cluster.js';
 import { Phases } from './day/phases.js';
 import { playDay, SCENES, type SceneFlags, SEARCHES_PER_ORDER } from './day/scenes.js';
@@ -33,14 +34,19 @@ const flags = withTimetableOptions(developmentCommand('bench -- --day'))
   .option('--seconds <s>', 'duration of the undisturbed day', positive, 180)
   .option('--phase-seconds <s>', 'duration of each other phase', positive, 20)
   .option(
+    '--warm-seconds <s>',
+    'duration of the first rush of orders, which warms the code for their peak',
+    positive,
+    60,
+  )
+  .option('--buyers <n>', 'paid orders in flight at their peak', count, 256)
+  .option(
     '--times <n>',
     'searches or orders offered in a flood, as a multiple of their peak rate',
     positive,
     5,
   )
-  .addOption(
-    new Option('--scenes <scene...>', 'the disturbances to play').choices(SCENES).default(SCENES, 'all'),
-  )
+  .addOption(new Option('--scenes <scene...>', 'the scenes to play').choices(SCENES).default(SCENES, 'all'))
   .option('--build <tree>', 'measure the servers of another built tree of railkv', builtTree)
   .addOption(new Option('-o, --output <format>', 'output format').choices(['human', 'json']).default('human'))
   .parse()
@@ -57,13 +63,13 @@ const progress = (text: string): void => void process.stderr.write(`${whole(proc
 const timetable = await readTimetable(flags);
 progress(`starting a cluster with ${timetable.title}`);
 const directory = scratchDirectory();
-const cluster = await startDayCluster(directory, flags.build ?? ownDist, timetable, flags.linesPerGroup);
+const cluster = await startDayCluster(directory, flags.build ?? ownDist, timetable, flags);
 const phases = new Phases(cluster, directory, ({ name, perSecond, failures }) =>
   progress(`${name}: ${whole(perSecond)} a second ${listed(failures)}`),
 );
 
 try {
-  const overloadTimes = await playDay(phases, cluster, timetable, flags);
+  const { overloadTimes, curve } = await playDay(phases, cluster, timetable, flags);
   const { rows, receipts, failedOrders, readySeconds } = phases;
   const memoryMb = byKind(memoryMbOf(cluster.pids));
   progress(`auditing ${whole(receipts.length)} orders`);
@@ -77,6 +83,7 @@ try {
     linesPerGroup,
     rows,
     overloadTimes,
+    curve,
     readySeconds,
     memoryMb,
     orders: receipts.length,
@@ -94,6 +101,7 @@ try {
   ]);
   const lines = [
     `${timetable.title}; lines per group: ${linesPerGroup}\n\n${table}\n`,
+    ...(curve === undefined ? [] : [`${curveTable(curve)}\n`]),
     ...Object.entries(readySeconds).map(([scene, seconds]) => `${scene}: ready after ${whole(seconds)} s`),
     ...(overloadTimes > 0
       ? [

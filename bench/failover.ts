@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Option } from 'commander';
 import { type RailkvClient, RailkvError, type RunKey } from '../src/client/index.js';
 import { count, counts, developmentCommand, positive } from '../test/command-line.js';
-import { BenchCluster } from './cluster/bench-cluster.js';
+import { BenchCluster, SINGLE_PROCESS } from './cluster/bench-cluster.js';
 import { ownDist } from './cluster/builds.js';
 import { removeScratch, scratchDirectory } from './cluster/scratch.js';
 import { leaderOf, publishTrain, purchase, soldOn } from './cluster/trains.js';
@@ -122,7 +122,9 @@ function row(ofLines: readonly Kill[]): string[] {
 const HEADINGS = ['lines', 'longest pause of a line, ms, each kill', 'answered', 'failed', 'seats sold'];
 
 const directory = scratchDirectory();
-const cluster = await BenchCluster.start(directory, ownDist, Math.max(...lines), 2);
+const cluster = await BenchCluster.start(directory, ownDist, Math.max(...lines), 2, {
+  environment: SINGLE_PROCESS,
+});
 const found: Kill[][] = [];
 try {
   for (const many of lines) {

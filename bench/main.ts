@@ -3,6 +3,7 @@ import { developmentCommand } from '../test/command-line.js';
 
 const BENCHMARKS: Readonly<Record<string, string>> = {
   cpu: 'CPU a sale of three nodes and their buyers in one process; the one that runs when none is named',
+  builds: 'two builds at the same time, with the CPU of each kind of process; --against TREE also selects it',
   day: 'a national sale day: random searches and paid orders through the gateway, an overload and an audit',
   peers: 'railkv beside etcd, Redis, PostgreSQL and MariaDB',
   sustained: 'the rate over time while the data grows to many times the cache',
@@ -20,7 +21,8 @@ const BENCHMARKS: Readonly<Record<string, string>> = {
 
 const given = process.argv.slice(2);
 const named = Object.keys(BENCHMARKS).find((name) => given.includes(`--${name}`));
-if (named === undefined && given.some((flag) => flag === '--help' || flag === '-h')) {
+const isComparison = (named ?? 'cpu') === 'cpu' && given.some((flag) => flag.startsWith('--against'));
+if (named === undefined && !isComparison && given.some((flag) => flag === '--help' || flag === '-h')) {
   const door = developmentCommand('bench')
     .description('Benchmarks of railkv. Each has options of its own: npm run bench -- --cpu --help')
     .usage('[--BENCHMARK] [its options]');
@@ -28,4 +30,4 @@ if (named === undefined && given.some((flag) => flag === '--help' || flag === '-
   door.help();
 }
 process.argv.splice(2, given.length, ...given.filter((flag) => flag !== `--${named}`));
-await import(`./${named ?? 'cpu'}.js`);
+await import(`./${isComparison ? 'builds' : (named ?? 'cpu')}.js`);

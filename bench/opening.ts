@@ -10,7 +10,7 @@ import { InvalidArgumentError, Option } from 'commander';
 import type { RailkvClient, RunKey } from '../src/client/index.js';
 import { inParallel } from '../src/env/in-parallel.js';
 import { count, developmentCommand, positive, whole } from '../test/command-line.js';
-import { BenchCluster } from './cluster/bench-cluster.js';
+import { BenchCluster, SINGLE_PROCESS } from './cluster/bench-cluster.js';
 import { ownDist } from './cluster/builds.js';
 import { removeScratch, scratchDirectory } from './cluster/scratch.js';
 import { PATIENT, publishTrain, purchase, SETUP_CONCURRENCY, soldOn } from './cluster/trains.js';
@@ -79,7 +79,7 @@ const stages: Stage[] = [];
 let purchases = 0;
 
 async function start(name: string, warmsUp = true): Promise<Stage> {
-  const options = { executable, environment: { RAILKV_WARM_UP: warmsUp ? 'on' : 'off' } };
+  const options = { executable, environment: { ...SINGLE_PROCESS, RAILKV_WARM_UP: warmsUp ? 'on' : 'off' } };
   const cluster = await BenchCluster.start(join(directory, name), ownDist, flags.lines, 2, options);
   const stage = { cluster, client: await cluster.connect() };
   stages.push(stage);

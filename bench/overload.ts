@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { Option } from 'commander';
 import type { RailkvClient } from '../src/client/index.js';
 import { count, counts, developmentCommand, positive } from '../test/command-line.js';
-import { BenchCluster } from './cluster/bench-cluster.js';
+import { BenchCluster, SINGLE_PROCESS } from './cluster/bench-cluster.js';
 import { builtTree, ownDist } from './cluster/builds.js';
 import { removeScratch, scratchDirectory } from './cluster/scratch.js';
 import { publishTrain, soldOn } from './cluster/trains.js';
@@ -217,7 +217,7 @@ const say = (text: string): void => void process.stderr.write(`${text}\n`);
 
 async function measure(dist: string): Promise<{ readonly peak: number; readonly steps: readonly Step[] }> {
   const directory = scratchDirectory();
-  const cluster = await BenchCluster.start(directory, dist, 1, 2);
+  const cluster = await BenchCluster.start(directory, dist, 1, 2, { environment: SINGLE_PROCESS });
   try {
     const client = await cluster.connect();
     // Prevent load-based splits, because the generator does not update its route after a split.

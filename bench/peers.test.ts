@@ -26,8 +26,8 @@ describe.skipIf(lacksPeers)('railkv beside PostgreSQL', () => {
   let figures: Figures;
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), 'railkv-peers-test-'));
-    const works = 'trains,search,stale,sdk-queries,paid-256,paid-sold-out';
-    const flags = `--works ${works} --systems PostgreSQL --turns 1 --warm 0`.split(' ');
+    const works = 'trains,search,stale,sdk-queries,store-paid,paid-256,paid-sold-out';
+    const flags = `--works ${works} --systems PostgreSQL --turns 1 --warm 0 --cold 0.1`.split(' ');
     figures = await compare(...flags, '--page', join(directory, 'page.html'));
   });
   afterAll(() => rmSync(directory, { recursive: true }));
@@ -43,6 +43,7 @@ describe.skipIf(lacksPeers)('railkv beside PostgreSQL', () => {
   it('starts only the selected systems, skips nothing, and draws a page', () => {
     expect(figures.systems.map(({ name }) => name)).toEqual([
       'railkv',
+      'railkv, store commands',
       'railkv with services',
       'railkv with gateway',
       'PostgreSQL',
@@ -53,6 +54,15 @@ describe.skipIf(lacksPeers)('railkv beside PostgreSQL', () => {
 
   it('sells over many trains without a failure', () => {
     expect(reasonsOf('trains')).toEqual([[], []]);
+  });
+
+  it("completes the store's part of paid orders without a failure", () => {
+    expect(reasonsOf('store-paid')).toEqual([[], []]);
+  });
+
+  it('reports the first load of a railkv cluster separately, on its workload with the most lines', () => {
+    const cold = figures.works.filter(({ ways }) => ways.some((way) => way.cold !== undefined));
+    expect(cold.map(({ work }) => work.name)).toEqual(['trains', 'store-paid', 'paid-256']);
   });
 
   it('answers searches over HTTP', () => {

@@ -4,19 +4,17 @@
  */
 import { writeFileSync } from 'node:fs';
 import { cpus, loadavg } from 'node:os';
-import { InvalidArgumentError, Option } from 'commander';
+import { Option } from 'commander';
 import { count, developmentCommand, positive, whole } from '../test/command-line.js';
+import { compareBuilds } from './builds/compare.js';
 import { builtTree, ownDist } from './cluster/builds.js';
-import { readTimetable, type Timetable, type TimetableFlags, withTimetableOptions } from './day/timetable.js';
+import { type TimetableFlags, timetableOnce, withTimetableOptions } from './day/timetable.js';
 import { page } from './peers/page.js';
-import { railkv } from './peers/railkv.js';
-import { railkvWithGateway } from './peers/railkv-gateway.js';
-import { railkvWithServices } from './peers/railkv-services.js';
+import { clustersOf } from './peers/railkv-clusters.js';
 import { run } from './peers/run.js';
-import type { System } from './peers/system.js';
 import { PEERS } from './peers/systems.js';
 import { table } from './peers/table.js';
-import { nationalSale, needsServices, WORKS, type Work } from './peers/works.js';
+import { among, sized, WORKS } from './peers/works.js';
 
 interface Flags extends TimetableFlags {
   readonly against?: string;
@@ -25,6 +23,8 @@ interface Flags extends TimetableFlags {
   readonly seconds: number;
   readonly turns: number;
   readonly warm: number;
+  readonly cold?: number;
+  readonly atOnce?: number;
   readonly minutes: number;
   readonly output: 'table' | 'json';
   readonly page?: string;
@@ -36,23 +36,22 @@ const WORK_NAMES = WORKS.map(({ name }) => name);
 /** The length of the warm-up before each measurement, as a fraction of the measured time. */
 const WARMUP_SHARE = 0.25;
 
-/** Returns a parser for an option whose value is a comma-separated subset of `names`. */
-const among =
-  (names: readonly string[]) =>
-  (text: string): readonly string[] => {
-    const asked = text.split(',').map((name) => name.trim().toLowerCase());
-    const unknown = asked.find((name) => !names.some((each) => each.toLowerCase() === name));
-    if (unknown !== undefined)
-      throw new InvalidArgumentError(`There is no ${unknown}, but ${names.join(', ')}.`);
-    return names.filter((name) => asked.includes(name.toLowerCase()));
-  };
-
 const flags = withTimetableOptions(developmentCommand('bench --peers'))
   .description('railkv beside other systems, three nodes each, turn by turn.')
   .option('--systems <list>', `only railkv and these: ${NAMES.join(', ')}`, among(NAMES))
   .option('--works <list>', `only these workloads: ${WORK_NAMES.join(', ')}`, among(WORK_NAMES))
-  .option('--against <tree>', 'another built tree of railkv too', builtTree)
-  .option('--seconds <s>', 'of each measurement; four times as long for paid orders', positive, 3)
+  .addOption(
+    new Option('--against <tree>', 'compare with another built tree instead, as bench --builds does')
+      .argParser(builtTree)
+      .conflicts(['page', 'cold']),
+  )
+  .option('--at-once <n>', 'requests in flight, for the workloads that have 256', count)
+  .option(
+    '--cold <s>',
+    'also measure this many seconds of load directly after the start of each railkv cluster',
+    positive,
+  )
+  .option('--seconds <s>', 'of each measurement; two or four times as long for paid orders', positive, 3)
   .option('--turns <n>', 'of all systems', count, 3)
   .option(
     '--warm <n>',
@@ -72,45 +71,24 @@ const flags = withTimetableOptions(developmentCommand('bench --peers'))
   .opts<Flags>();
 
 const works = WORKS.filter(({ name }) => flags.works?.includes(name) ?? true).map((work) =>
-  work.name === 'trains' ? nationalSale(flags.lines, flags.trains) : work,
+  sized(work, flags),
 );
-const linesIn = (work: Work): number =>
-  (work.kind === 'sale' ? work.lines : undefined) ?? ('trains' in work ? work.trains : 1);
-const linesOf = (some: readonly Work[]): number => Math.max(...some.map(linesIn));
-
-/** The clusters of one build that the selected workloads need. */
-function clustersOf(dist: string, suffix: string, linesPerGroup?: number): System[] {
-  const paid = works.filter(needsServices);
-  const unpaid = works.filter((work) => !needsServices(work) && work.kind !== 'search');
-  return [
-    ...(unpaid.length > 0 ? [railkv(`railkv${suffix}`, dist, linesOf(unpaid), linesPerGroup)] : []),
-    ...(paid.length > 0
-      ? [railkvWithServices(`railkv with services${suffix}`, dist, linesOf(paid), linesPerGroup)]
-      : []),
-    ...(works.some(({ kind }) => kind === 'search')
-      ? [railkvWithGateway(`railkv with gateway${suffix}`, dist, linesPerGroup)]
-      : []),
-  ];
-}
-
-let timetable: Promise<Timetable> | undefined;
 const { linesPerGroup } = flags;
+const own = { dist: ownDist, linesPerGroup };
+const timetable = timetableOnce(flags);
+if (flags.against !== undefined)
+  process.exit(await compareBuilds({ ...flags, own, other: { dist: flags.against }, works, timetable }));
+
+const suffix = linesPerGroup === undefined ? '' : `, ${linesPerGroup} lines a group`;
 const measureMs = flags.seconds * 1_000;
 const figures = await run({
   systems: [
-    ...clustersOf(
-      ownDist,
-      linesPerGroup === undefined ? '' : `, ${linesPerGroup} lines a group`,
-      linesPerGroup,
-    ),
-    ...(flags.against === undefined ? [] : clustersOf(flags.against, ', other build')),
+    ...clustersOf(works).map(({ systemOf }) => systemOf(own, suffix)),
     ...PEERS.filter(({ name }) => flags.systems?.includes(name) ?? true),
   ],
   works,
-  timetable: () => {
-    timetable ??= readTimetable(flags);
-    return timetable;
-  },
+  timetable,
+  coldMs: flags.cold && flags.cold * 1_000,
   turns: flags.turns,
   warmTurns: flags.warm,
   withinMs: flags.minutes * 60_000,

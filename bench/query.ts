@@ -2,11 +2,11 @@
  * Measures queries per second on a real 3-node cluster at each read level. Each query is a unary call for the plan and seats of
  * one train. `npm run bench:query -- --help` lists the options.
  */
-import type { ReadLevel } from '../src/client/index.js';
 import { count, counts, developmentCommand, positive } from '../test/command-line.js';
-import { BenchCluster, type Measured } from './cluster/bench-cluster.js';
+import { compareBuilds } from './builds/compare.js';
+import { BenchCluster, UNLIMITED_QUERIES } from './cluster/bench-cluster.js';
 import { builtTree, ownDist } from './cluster/builds.js';
-import { HEADING, line, ratio } from './cluster/report.js';
+import { HEADING, line } from './cluster/report.js';
 import { removeScratch, scratchDirectory } from './cluster/scratch.js';
 
 interface Flags {
@@ -24,48 +24,53 @@ const values = developmentCommand('bench:query')
   .option('--at-once <n>', 'queries under way', count, 200)
   .option('--lines <list>', 'how many lines are asked for, separated by commas', counts, [1, 40])
   .option('--processes <n>', 'of those who ask', count, 2)
-  .option('--against <tree>', 'another built tree, in turns with this one, and the ratios', builtTree)
-  .option('--turns <n>', 'of each build', count, 1)
+  .option('--against <tree>', 'compare with another built tree, as bench --builds does', builtTree)
+  .option('--turns <n>', 'of each measurement', count, 1)
   .parse()
   .opts<Flags>();
 
 const say = (text: string): void => void process.stdout.write(`${text}\n`);
-const LEVELS: readonly ReadLevel[] = ['stale', 'linearizable'];
+const LEVELS = ['stale', 'linearizable'] as const;
 const WARMUP_MS = 2_000;
-/** Raises the per-caller query rate limit, so that the benchmark does not just measure that limit. */
-const LIMITS = 'limits:\n  queriesPerSecond: 1000000\n  queriesBurst: 1000000\n';
 
-const builds = [{ name: 'this', dist: ownDist }];
-if (values.against !== undefined) builds.unshift({ name: 'other', dist: values.against });
-const lineCounts = values.lines;
-const measured = new Map<string, Measured[]>();
-const cases = lineCounts.flatMap((lines) =>
-  LEVELS.map((read) => ({ lines, read, title: `${read}, ${lines} line${lines === 1 ? '' : 's'}` })),
+const works = values.lines.flatMap((trains) =>
+  LEVELS.map((read) => {
+    const title = `${read}, ${trains} line${trains === 1 ? '' : 's'}`;
+    return {
+      kind: 'sdk-query',
+      name: title,
+      title,
+      read,
+      trains,
+      atOnce: values.atOnce,
+      by: 'perSecond',
+    } as const;
+  }),
 );
+if (values.against !== undefined)
+  process.exit(
+    await compareBuilds({
+      ...values,
+      own: { dist: ownDist },
+      other: { dist: values.against },
+      works,
+      warm: 3,
+    }),
+  );
 
 say(HEADING);
 for (let turn = 0; turn < values.turns; turn += 1) {
-  for (const { name, dist } of builds) {
-    const directory = scratchDirectory();
-    const cluster = await BenchCluster.start(directory, dist, Math.max(...lineCounts), 2, { yaml: LIMITS });
-    try {
-      for (const { lines, read, title } of cases) {
-        const load = { work: 'query', read, rate: 0, warmupMs: WARMUP_MS } as const;
-        const found = await cluster.measure(
-          { ...load, atOnce: values.atOnce, measureMs: values.seconds * 1_000 },
-          lines,
-          values.processes,
-        );
-        const key = `${name}: ${title}`;
-        say(line(key, found));
-        measured.set(key, [...(measured.get(key) ?? []), found]);
-      }
-    } finally {
-      await cluster.stop();
-      removeScratch(directory);
+  const directory = scratchDirectory();
+  const cluster = await BenchCluster.start(directory, ownDist, Math.max(...values.lines), 2, {
+    yaml: UNLIMITED_QUERIES,
+  });
+  try {
+    for (const { trains, read, title, atOnce } of works) {
+      const loop = { atOnce, rate: 0, warmupMs: WARMUP_MS, measureMs: values.seconds * 1_000 };
+      say(line(title, await cluster.measure({ work: 'query', read, ...loop }, trains, values.processes)));
     }
+  } finally {
+    await cluster.stop();
+    removeScratch(directory);
   }
 }
-if (builds.length > 1)
-  for (const { title } of cases)
-    say(ratio(title, measured.get(`other: ${title}`) ?? [], measured.get(`this: ${title}`) ?? []));

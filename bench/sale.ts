@@ -3,6 +3,7 @@
  * --help` lists the options.
  */
 import { count, counts, developmentCommand, positive, whole } from '../test/command-line.js';
+import { compareBuilds } from './builds/compare.js';
 import { BenchCluster, type Measured } from './cluster/bench-cluster.js';
 import { builtTree, ownDist } from './cluster/builds.js';
 import { HEADING, line, ratio } from './cluster/report.js';
@@ -30,7 +31,7 @@ const values = developmentCommand('bench:sale')
   .option('--rate <n>', 'also an open loop of so many a second', whole, 0)
   .option('--lines <list>', 'how many lines are sold, separated by commas', counts, [1, 40])
   .option('--processes <n>', 'of buyers', count, 2)
-  .option('--against <tree>', 'another built tree, in turns with this one, and the ratios', builtTree)
+  .option('--against <tree>', 'compare with another built tree, as bench --builds does', builtTree)
   .option('--tls', 'also with TLS, turn by turn, and the ratios to plain text')
   .option(
     '--backup',
@@ -45,15 +46,13 @@ const WARMUP_MS = 3_000;
 
 interface Variant {
   readonly name: string;
-  readonly dist: string;
   readonly secure: boolean;
   readonly backup?: true;
 }
 
-const own: Variant = { name: 'this', dist: ownDist, secure: false };
+const own: Variant = { name: 'this', secure: false };
 /** The variants to compare. Each round runs them one after the other. */
 const variants: Variant[] = [own];
-if (values.against !== undefined) variants.unshift({ name: 'other', dist: values.against, secure: false });
 if (values.tls) variants.push({ ...own, name: 'TLS', secure: true });
 if (values.backup) variants.push({ ...own, name: 'backup', backup: true });
 const measured = new Map<string, Measured[]>();
@@ -75,23 +74,42 @@ async function measure(cluster: BenchCluster, name: string, lines: number, rate:
   measured.set(name, [...(measured.get(name) ?? []), found]);
 }
 
+const loops = values.lines.flatMap((lines) =>
+  [...new Set([0, values.rate])].map((rate) => {
+    const loop = rate === 0 ? `closed ${values.atOnce}` : `open ${rate}/s`;
+    return { trains: lines, rate, title: `${lines} line${lines === 1 ? '' : 's'}, ${loop}` };
+  }),
+);
+
+if (values.against !== undefined) {
+  const builds = { own: { dist: ownDist }, other: { dist: values.against } };
+  for (const ackQuorum of values.ack) {
+    const works = loops.map((loop) => {
+      const title = `ack ${ackQuorum}, ${loop.title}`;
+      return { ...loop, title, name: title, kind: 'sale', atOnce: values.atOnce, by: 'perSecond' } as const;
+    });
+    if ((await compareBuilds({ ...values, ...builds, works, ackQuorum, warm: 3 })) !== 0)
+      process.exitCode = 1;
+  }
+  if (variants.length === 1) process.exit();
+}
+
 say(HEADING);
 const cases: string[] = [];
 for (const ack of values.ack) {
   for (let turn = 0; turn < values.turns; turn += 1) {
-    for (const { name, dist, secure, backup } of variants) {
+    for (const { name, secure, backup } of variants) {
       const directory = scratchDirectory();
-      const cluster = await BenchCluster.start(directory, dist, Math.max(...values.lines), ack, { secure });
+      const cluster = await BenchCluster.start(directory, ownDist, Math.max(...values.lines), ack, {
+        secure,
+      });
       try {
-        for (const lines of values.lines) {
-          for (const rate of new Set([0, values.rate])) {
-            const loop = rate === 0 ? `closed ${values.atOnce}` : `open ${rate}/s`;
-            const title = `ack ${ack}, ${lines} line${lines === 1 ? '' : 's'}, ${loop}`;
-            if (!cases.includes(title)) cases.push(title);
-            const endTail = backup && (await tailLogs(cluster));
-            await measure(cluster, `${name}: ${title}`, lines, rate);
-            if (endTail) say(await endTail());
-          }
+        for (const loop of loops) {
+          const title = `ack ${ack}, ${loop.title}`;
+          if (!cases.includes(title)) cases.push(title);
+          const endTail = backup && (await tailLogs(cluster));
+          await measure(cluster, `${name}: ${title}`, loop.trains, loop.rate);
+          if (endTail) say(await endTail());
         }
       } finally {
         await cluster.stop();
@@ -102,7 +120,6 @@ for (const ack of values.ack) {
 }
 const of = (name: string, title: string): Measured[] => measured.get(`${name}: ${title}`) ?? [];
 for (const title of cases) {
-  if (values.against !== undefined) say(ratio(title, of('other', title), of('this', title)));
   if (values.backup) say(ratio(`backup, ${title}`, of('this', title), of('backup', title)));
   if (values.tls) say(ratio(`TLS, ${title}`, of('this', title), of('TLS', title)));
 }

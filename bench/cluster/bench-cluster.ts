@@ -14,13 +14,16 @@ import { certificatesFor } from '../../test/cluster/operations/certificates.js';
 import { type Driven, dismissLoadOf, drive, type Loop } from '../load/drive.js';
 import { memoryMbOf } from '../load/process-usage.js';
 import { type SdkOptions, sdkRequests } from '../load/sdk-requests.js';
-import { profileFlags } from './builds.js';
+import { profileFlags, type Setup } from './builds.js';
 import { leaderOf, publishTrain, registerLines } from './trains.js';
 
 const NODES = 3;
 
 /** For cluster.yaml: lifts the query rate limit of a caller, which benchmarks would otherwise measure. More limits may be appended. */
 export const UNLIMITED_QUERIES = 'limits:\n  queriesPerSecond: 1000000\n  queriesBurst: 1000000\n';
+
+/** The environment in which `railkv serve` starts no child process, for benchmarks that kill a node or read its memory by its id. */
+export const SINGLE_PROCESS = { UV_THREADPOOL_SIZE: '16' } as const;
 
 export interface Measured extends Driven {
   readonly commandsPerEntry: number;
@@ -42,7 +45,7 @@ export class BenchCluster {
   ) {}
 
   /**
-   * Starts the cluster.
+   * Starts the cluster as a user does, so `railkv serve` chooses the thread pool and the flags of V8.
    * @param dist The dist/ directory of the build under test.
    * @param lines The number of railway lines, each with one train.
    * @param secure Whether to use TLS between nodes and for clients.
@@ -56,10 +59,7 @@ export class BenchCluster {
       secure = false,
       linesPerGroup,
       ...options
-    }: Pick<ClusterOptions, 'yaml' | 'executable' | 'environment'> & {
-      readonly secure?: boolean;
-      readonly linesPerGroup?: number | undefined;
-    } = {},
+    }: Pick<ClusterOptions, 'yaml' | 'environment'> & Setup & { readonly secure?: boolean } = {},
   ): Promise<BenchCluster> {
     const certificates = secure ? certificatesFor(directory, NODES, () => '127.0.0.1') : undefined;
     const tls = certificates?.client.tls;
@@ -70,6 +70,7 @@ export class BenchCluster {
       replicas: 3,
       ackQuorum,
       ...options,
+      environment: { UV_THREADPOOL_SIZE: process.env['UV_THREADPOOL_SIZE'], ...options.environment },
       flags: profileFlags(),
       ...(certificates && { security: certificates.section }),
     });

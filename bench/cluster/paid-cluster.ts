@@ -11,7 +11,7 @@ import {
 } from '../../test/cluster/railway-processes.js';
 import type { ServerProcess } from '../../test/cluster/server-process.js';
 import { BenchCluster, UNLIMITED_QUERIES } from './bench-cluster.js';
-import { profileFlags } from './builds.js';
+import { launchFlags, profileFlags, type Setup } from './builds.js';
 import { CLASS, LEGS } from './trains.js';
 
 export interface PaidCluster {
@@ -24,18 +24,22 @@ export interface PaidCluster {
 }
 
 const railwayOf = (directory: string, dist: string, { processes }: BenchCluster): RailwayProcesses =>
-  new RailwayProcesses(directory, processes, [...profileFlags(), mainOf(dist)]);
+  new RailwayProcesses(directory, processes, [
+    ...launchFlags({ dist, executable: processes.options.executable }, processes.nodes.length),
+    ...profileFlags(),
+    mainOf(dist),
+  ]);
 
 /** @param dist The build of the nodes, the services and the bank. */
 export async function startPaidCluster(
   directory: string,
   dist: string,
   lines: number,
-  linesPerGroup?: number,
+  setup: Setup = {},
 ): Promise<PaidCluster> {
   const nodes = await BenchCluster.start(directory, dist, lines, 2, {
     yaml: UNLIMITED_QUERIES,
-    linesPerGroup,
+    ...setup,
   });
   return await startServices(directory, dist, nodes);
 }

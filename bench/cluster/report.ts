@@ -1,4 +1,4 @@
-/** Formats a benchmark's results as table rows, and compares two builds. */
+/** Formats a benchmark's results as table rows, and compares two variants. */
 import { median } from '../statistics.js';
 import type { Measured } from './bench-cluster.js';
 
@@ -26,7 +26,7 @@ export function line(name: string, measured: Measured): string {
   ].join(' ');
 }
 
-/** Compares two builds by the ratio of their medians, because a single round is too noisy. */
+/** Compares two variants by the ratio of their medians, because a single round is too noisy. */
 export function ratio(name: string, before: readonly Measured[], after: readonly Measured[]): string {
   const of = (pick: (one: Measured) => number): string =>
     (median(after.map(pick)) / median(before.map(pick))).toFixed(2);

@@ -6,8 +6,10 @@ import type { RailkvClient } from '../../src/client/index.js';
 import type { NodeProcesses } from '../../test/cluster/node-processes.js';
 import type { ServerProcess } from '../../test/cluster/server-process.js';
 import { BenchCluster } from '../cluster/bench-cluster.js';
+import type { Setup } from '../cluster/builds.js';
 import { startGateway, startServices } from '../cluster/paid-cluster.js';
 import { dismissLoadOf } from '../load/drive.js';
+import { killDescendants } from '../load/process-usage.js';
 import { isComplete, type OfferList } from '../web/searches.js';
 import { searchPathOf, type Timetable } from './timetable.js';
 
@@ -40,9 +42,9 @@ export async function startDayCluster(
   directory: string,
   dist: string,
   timetable: Timetable,
-  linesPerGroup: number | undefined,
+  { linesPerGroup, executable }: Setup,
 ): Promise<DayCluster> {
-  const nodes = await BenchCluster.start(directory, dist, 0, 2);
+  const nodes = await BenchCluster.start(directory, dist, 0, 2, { executable });
   const { processes } = nodes;
   const sharing = linesPerGroup === undefined ? [] : ['--lines-per-group', String(linesPerGroup)];
   const flags = [
@@ -71,6 +73,8 @@ export async function startDayCluster(
   const pids = (): number[] => all().map(({ pid }) => pid);
   const restart = async (kinds: readonly string[]): Promise<void> => {
     const chosen = all().filter((_, at) => kinds.includes(PROCESS_KINDS[at]!));
+    // A server that runs as the child of its command would stop gracefully if only that command were killed.
+    killDescendants(chosen.map(({ pid }) => pid));
     await Promise.all(chosen.map((each) => each.end('SIGKILL')));
     for (const each of chosen) each.start();
     for (const each of chosen) await each.untilReady();

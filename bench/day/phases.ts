@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Trip } from '../../src/client/index.js';
-import { cpuWithin, type Driven, drive, type Loop } from '../load/drive.js';
+import { cpuWithin, type Driven, drive, type Loop, startTogether } from '../load/drive.js';
 import { type ByKind, byKind, type DayCluster, type Restarted } from './day-cluster.js';
 import { type PassengerOptions, passengers, type Receipt } from './passengers.js';
 
@@ -10,6 +10,8 @@ export type Pace = Pick<Loop, 'rate' | 'atOnce'>;
 
 export interface Work extends Pace, Pick<Loop, 'module' | 'options'> {
   readonly name: string;
+  /** The load runs for this long before it is measured, so that its ramp-up does not count. */
+  readonly warmupMs?: number;
 }
 
 export interface Row extends Pick<Driven, 'answered' | 'perSecond' | 'p50Ms' | 'p99Ms' | 'failures'> {
@@ -18,6 +20,8 @@ export interface Row extends Pick<Driven, 'answered' | 'perSecond' | 'p50Ms' | '
   readonly offered?: number;
   /** CPU for each request. It is absent in phases that have several loads. */
   readonly cpuUs?: ByKind;
+  /** The CPU time of each kind of process in a second. It is absent in phases that have several loads. */
+  readonly cores?: ByKind;
 }
 
 /** These orders hold no seat, so they are listed but do not fail the benchmark. */
@@ -25,7 +29,7 @@ const TURNED_AWAY = new Set(['SERVER_BUSY', 'NOT_SENT']);
 
 /** `drive` gets no process ids, because it would replace its warm generators whenever a restart changes the ids. */
 const send = (work: Work, seconds: number, prepared?: () => Promise<void>): Promise<Driven> =>
-  drive({ ...work, warmupMs: 0, measureMs: 1_000 * seconds }, 1, [], prepared);
+  drive({ warmupMs: 0, ...work, measureMs: 1_000 * seconds }, 1, [], prepared);
 
 export class Phases {
   readonly rows: Row[] = [];
@@ -56,18 +60,15 @@ export class Phases {
 
   /** Starts the loads together once all are prepared. They must have different modules. @returns The row of the first load. */
   async play(phase: string, seconds: number, ...works: readonly Work[]): Promise<Row> {
-    const waiting: (() => void)[] = [];
+    const { warmupMs = 0 } = works[0]!;
     let serverUs: Promise<number[]> | undefined;
-    const prepared = (): Promise<void> =>
-      new Promise((resolve) => {
-        if (waiting.push(resolve) < works.length) return;
-        if (works.length === 1)
-          serverUs = cpuWithin(this.cluster.pids, { warmupMs: 0, measureMs: 1_000 * seconds });
-        for (const start of waiting) start();
-      });
+    const prepared = startTogether(works.length, () => {
+      if (works.length === 1)
+        serverUs = cpuWithin(this.cluster.pids, { warmupMs, measureMs: 1_000 * seconds });
+    });
     const results = await Promise.all(works.map((work) => send(work, seconds, prepared)));
-    const eachUs = (await serverUs)?.map((us) => us / (results[0]!.perSecond * seconds));
-    return works.map((work, at) => this.#record(phase, work, results[at]!, eachUs))[0]!;
+    const cores = (await serverUs)?.map((us) => us / 1e6 / seconds);
+    return works.map((work, at) => this.#record(phase, work, results[at]!, cores))[0]!;
   }
 
   /** Restarts processes, and repeats an unmeasured load of `sliceSeconds` until they are ready. */
@@ -82,7 +83,7 @@ export class Phases {
     await Promise.all([restarting, arrive()]);
   }
 
-  #record(phase: string, work: Work, driven: Driven, serverUs: readonly number[] | undefined): Row {
+  #record(phase: string, work: Work, driven: Driven, cores: readonly number[] | undefined): Row {
     const { answered, perSecond, p50Ms, p99Ms, shed, clientUs } = driven;
     const row: Row = {
       name: `${phase}, ${work.name}`,
@@ -92,7 +93,10 @@ export class Phases {
       p50Ms,
       p99Ms,
       failures: { ...driven.failures, ...(shed > 0 && { NOT_SENT: shed }) },
-      ...(serverUs && { cpuUs: { ...byKind(serverUs), generator: clientUs[0]! } }),
+      ...(cores && {
+        cpuUs: { ...byKind(cores.map((each) => (each * 1e6) / perSecond)), generator: clientUs[0]! },
+        cores: byKind(cores),
+      }),
     };
     if (work.module === passengers) {
       for (const receipt of JSON.parse(readFileSync(this.#receiptsFile, 'utf8')) as Receipt[])

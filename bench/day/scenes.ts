@@ -1,5 +1,6 @@
 /** The phases of the sale day in their order. bench/README.md has the same list as a table. */
 import { type SearchOptions, searches } from '../web/searches.js';
+import { type Curve, fitCurve } from './curve.js';
 import type { DayCluster, Restarted } from './day-cluster.js';
 import type { Pace, Phases, Row, Work } from './phases.js';
 import { type LateBuyerOptions, lateBuyers, sellOut } from './sell-out.js';
@@ -9,6 +10,7 @@ export const SCENES = [
   'cold-start',
   'new-gateway',
   'new-services',
+  'curve',
   'ramp',
   'search-flood',
   'order-flood',
@@ -21,6 +23,8 @@ export interface SceneFlags {
   readonly rate: number;
   readonly seconds: number;
   readonly phaseSeconds: number;
+  readonly warmSeconds: number;
+  readonly buyers: number;
   readonly times: number;
 }
 
@@ -30,23 +34,35 @@ const SEARCHES_PER_PAGE = 10;
 /** One in this many runs of the first date does not sell out. */
 const SPARED_EVERY = 10;
 /** Estimates the peak of orders from that of searches, so that enough buyers are registered beforehand. */
-const SEARCHES_PER_ORDER_AT_PEAK = 15;
+const SEARCHES_PER_ORDER_AT_PEAK = 10;
+/** Estimates the warm peak of orders from their rate during the warm-up, for the same purpose. */
+const WARM_GAIN = 1.5;
+/** The part of a phase for which orders run before their CPU is measured. */
+const LEAD_IN = 0.15;
+/** The rates at which the CPU of a paid order is measured, as fractions of the peak. */
+const CURVE = [0.6, 0.3, 0.1];
 /** The loads between the usual one and a flood, as multiples of the peak. */
 const RAMP = [0.5, 1, 2];
-const IN_FLIGHT = 64;
+const SEARCHES_IN_FLIGHT = 64;
 const SOLD_OUT_TRIPS_MAX = 500;
 
 const closedLoop = (atOnce: number): Pace => ({ rate: 0, atOnce });
 /** The limit is that of a proxy, which caps its connections to the gateways. */
 const openLoop = (rate: number): Pace => ({ rate: Math.max(1, rate), atOnce: 2_000 });
 
-/** @returns The searches that reached the gateway in their flood, as a multiple of their peak rate, or 0 without a flood. */
+export interface Day {
+  /** The searches that reached the gateway in their flood, as a multiple of their peak rate, or 0 without a flood. */
+  readonly overloadTimes: number;
+  /** It is absent without the scene `curve`. */
+  readonly curve: Curve | undefined;
+}
+
 export async function playDay(
   phases: Phases,
   { origin, client }: DayCluster,
   timetable: Timetable,
-  { scenes, rate, seconds, phaseSeconds, times }: SceneFlags,
-): Promise<number> {
+  { scenes, rate, seconds, phaseSeconds, warmSeconds, buyers, times }: SceneFlags,
+): Promise<Day> {
   const [date] = timetable.runs.map(({ run }) => run.date).sort();
   const firstDate = timetable.runs.filter(({ run }) => run.date === date);
   const soldOut = new Set(firstDate.filter((_, at) => at % SPARED_EVERY > 0));
@@ -80,13 +96,25 @@ export async function playDay(
   // The long phase follows the restarts, so that it also shows their late effects, such as data that expires.
   await usual('the day', seconds);
 
-  const searchPeak = await phases.play('peak', phaseSeconds, searching(closedLoop(IN_FLIGHT)));
-  const buyers = Math.ceil((phaseSeconds * searchPeak.perSecond) / SEARCHES_PER_ORDER_AT_PEAK) + 1;
-  const orderPeak = await phases.play(
-    'peak',
-    phaseSeconds,
-    ordering(closedLoop(Math.min(IN_FLIGHT, buyers)), buyers),
+  const searchPeak = await phases.play('peak', phaseSeconds, searching(closedLoop(SEARCHES_IN_FLIGHT)));
+  const crowd = (expected: number): Work =>
+    ordering(closedLoop(Math.min(buyers, Math.ceil(expected) + 1)), expected);
+  const steady = (phase: string, workOf: (duration: number) => Work): Promise<Row> =>
+    phases.play(phase, phaseSeconds, {
+      ...workOf((1 + LEAD_IN) * phaseSeconds),
+      warmupMs: 1_000 * LEAD_IN * phaseSeconds,
+    });
+  const rush = await phases.play(
+    'first rush',
+    warmSeconds,
+    crowd((warmSeconds * searchPeak.perSecond) / SEARCHES_PER_ORDER_AT_PEAK),
   );
+  const orderPeak = await steady('peak', (duration) => crowd(WARM_GAIN * rush.perSecond * duration));
+  const points: Row[] = [];
+  for (const share of scenes.includes('curve') ? CURVE : []) {
+    const pace = openLoop(share * orderPeak.perSecond);
+    points.push(await steady(`curve x${share}`, (duration) => ordering(pace, pace.rate * duration)));
+  }
   for (const step of scenes.includes('ramp') ? RAMP : [])
     await phases.play(
       `ramp x${step}`,
@@ -116,6 +144,11 @@ export async function playDay(
       ordering(),
     );
   }
-  if (searched === undefined) return 0;
-  return times - (searched.failures['NOT_SENT'] ?? 0) / phaseSeconds / searchPeak.perSecond;
+  return {
+    overloadTimes:
+      searched === undefined
+        ? 0
+        : times - (searched.failures['NOT_SENT'] ?? 0) / phaseSeconds / searchPeak.perSecond,
+    curve: points.length > 0 ? fitCurve(points, orderPeak) : undefined,
+  };
 }

@@ -18,7 +18,7 @@ export interface TimetableFlags {
   readonly linesPerGroup?: number;
 }
 
-export const withTimetableOptions = (command: Command): Command =>
+export const withTimetableOptions = (command: Command, days = 14): Command =>
   command
     .addOption(
       new Option('--feed <path>', 'a GTFS feed instead of the generated timetable').conflicts([
@@ -27,7 +27,7 @@ export const withTimetableOptions = (command: Command): Command =>
       ]),
     )
     .option('--from <date>', 'first service date in the feed (default: in four days)')
-    .option('--days <n>', 'dates of the timetable', count, 14)
+    .option('--days <n>', 'dates of the timetable', count, days)
     .option('--lines <n>', 'lines of the generated timetable', count, 400)
     .option('--trains <n>', 'trains a day on each of those lines', count, 9)
     .option('--lines-per-group <n>', 'lines that share a Raft group (default: a group for each line)', count);
@@ -84,6 +84,15 @@ export async function readTimetable(flags: TimetableFlags): Promise<Timetable> {
     dateFlags: ['--from', from, '--days', String(days), '--as', as],
     runs,
     journeys: (length, among = runs) => Array.from({ length }, () => journey(among)),
+  };
+}
+
+/** Returns a function that reads the timetable at its first call, because most workloads need none. */
+export function timetableOnce(flags: TimetableFlags): () => Promise<Timetable> {
+  let timetable: Promise<Timetable> | undefined;
+  return () => {
+    timetable ??= readTimetable(flags);
+    return timetable;
   };
 }
 

@@ -14,6 +14,8 @@ export interface Driven {
   readonly shed: number;
   /** In a closed loop, the fewest and the most requests that one sender completed in the measured interval. */
   readonly doneBySender?: { readonly fewest: number; readonly most: number };
+  /** The requests answered in each window, if the load has windows. */
+  readonly doneByWindow?: readonly number[];
   /** CPU time per request in the measured interval: `serverUs` for each server, and `clientUs` for each load generator process. */
   readonly serverUs: readonly number[];
   readonly clientUs: readonly number[];
@@ -22,7 +24,7 @@ export interface Driven {
 export type Loop = Omit<Load, 'caller'>;
 
 /** Counts the loads, to give each one new caller names. A name must not be reused, because request ids are scoped by caller. */
-let loads = 0;
+let loadCount = 0;
 
 /**
  * Load generator processes are reused from one load to the next, like the servers, because a new process takes several times the
@@ -53,13 +55,13 @@ export async function drive(
   servers: readonly number[],
   prepared?: () => Promise<void> | void,
 ): Promise<Driven> {
-  loads += 1;
+  loadCount += 1;
   const children = Array.from({ length: processes }, (_, i) => childFor(`${servers}: ${load.module} ${i}`));
   await Promise.all(
     children.map((child, i) =>
       child.prepare({
         ...load,
-        caller: `buyers-${loads}-${i + 1}`,
+        caller: `buyers-${loadCount}-${i + 1}`,
         rate: load.rate / processes,
         atOnce: Math.ceil(load.atOnce / processes),
       }),
@@ -76,6 +78,11 @@ export async function drive(
   const senders = results.flatMap(({ doneBySender }) => doneBySender);
   return {
     ...(senders.length > 0 && { doneBySender: { fewest: Math.min(...senders), most: Math.max(...senders) } }),
+    ...(load.windows !== undefined && {
+      doneByWindow: Array.from({ length: load.windows }, (_, at) =>
+        results.reduce((sum, { doneByWindow }) => sum + doneByWindow[at]!, 0),
+      ),
+    }),
     perSecond: done / (load.measureMs / 1_000),
     ...percentiles(results.flatMap(({ latenciesMs }) => latenciesMs)),
     answered: results.reduce((sum, { answered }) => sum + answered, 0),
@@ -84,6 +91,17 @@ export async function drive(
     serverUs: (await serversUs).map((us) => us / done),
     clientUs: results.map(({ cpuUs }) => cpuUs / done),
   };
+}
+
+/** Returns a `prepared` callback for several calls of `drive`, which starts their loads together and calls `started` at that moment. */
+export function startTogether(loads: number, started: () => void): () => Promise<void> {
+  const waiting: (() => void)[] = [];
+  return () =>
+    new Promise((resolve) => {
+      if (waiting.push(resolve) < loads) return;
+      started();
+      for (const start of waiting) start();
+    });
 }
 
 /** Returns the CPU time that each process uses in the measured interval, which begins after the warm-up. */

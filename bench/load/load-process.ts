@@ -25,11 +25,15 @@ export interface Load {
   readonly rate: number;
   readonly warmupMs: number;
   readonly measureMs: number;
+  /** The number of equal parts of the measured interval whose responses are counted separately. */
+  readonly windows?: number;
 }
 
 export interface LoadResult {
   /** The number of requests answered in the measured interval. */
   readonly done: number;
+  /** The share of `done` of each window. */
+  readonly doneByWindow: readonly number[];
   /** In a closed loop, the share of `done` of each sender. A sender has one request in flight. */
   readonly doneBySender: readonly number[];
   readonly latenciesMs: readonly number[];
@@ -49,6 +53,7 @@ class LoadRun {
   shed = 0;
   private inFlight = 0;
   private next = 0;
+  private readonly doneByWindow: number[];
   private readonly fromMs: number;
   private readonly toMs: number;
 
@@ -56,6 +61,7 @@ class LoadRun {
     private readonly requests: Requests,
     private readonly load: Load,
   ) {
+    this.doneByWindow = Array.from({ length: load.windows ?? 1 }, () => 0);
     this.fromMs = performance.now() + load.warmupMs;
     this.toMs = this.fromMs + load.measureMs;
   }
@@ -65,8 +71,8 @@ class LoadRun {
     let doneBySender: number[] = [];
     if (this.load.rate > 0) await this.open();
     else doneBySender = await Promise.all(Array.from({ length: this.load.atOnce }, () => this.closed()));
-    const { done, latenciesMs, answered, failures, shed } = this;
-    return { done, doneBySender, latenciesMs, answered, failures, shed, cpuUs: await cpuUs };
+    const { done, doneByWindow, latenciesMs, answered, failures, shed } = this;
+    return { done, doneByWindow, doneBySender, latenciesMs, answered, failures, shed, cpuUs: await cpuUs };
   }
 
   private async cpuWithin(): Promise<number> {
@@ -114,6 +120,9 @@ class LoadRun {
       if (startMs >= this.fromMs && startMs < this.toMs) this.latenciesMs.push(endMs - startMs);
       if (endMs < this.fromMs || endMs >= this.toMs) return false;
       this.done += 1;
+      this.doneByWindow[
+        Math.floor(((endMs - this.fromMs) / this.load.measureMs) * this.doneByWindow.length)
+      ]! += 1;
       return true;
     } catch (error) {
       const reason = String((error as { reason?: unknown }).reason ?? error);

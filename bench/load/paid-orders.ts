@@ -14,6 +14,7 @@ import { newWebhookSecret } from '../../test/cluster/railway-processes.js';
 import { purchase } from '../cluster/trains.js';
 import { HttpClient } from '../web/http-client.js';
 import type { Open } from './load-process.js';
+import { Notifications } from './notifications.js';
 import { expectSoldOut, sdkOf } from './sdk-requests.js';
 
 export interface PaidOrderOptions {
@@ -31,22 +32,19 @@ export interface PaidOrderOptions {
 
 export const paidOrders = join(import.meta.dirname, 'paid-orders.js');
 
-/** An order fails if its notification arrives later than this after the payment. */
-const NOTIFICATION_MS_MAX = 10_000;
 const CONTACTS_CONCURRENCY = 64;
-/** Buyers are registered for this many times the orders of the busiest measurement so far. */
+/** Buyers are registered for this many times the expected orders, or else those of the busiest measurement so far. */
 const BUYERS_MARGIN = 1.5;
 
 /** Buyers with a webhook. A buyer registers its contact once, long before it orders, so that is done between measurements. Only when the
  *  registered buyers run out, as in the first turn of warming up, does an order include the registration. */
-class Buyers {
+class Buyers extends Notifications {
   readonly #secret = newWebhookSecret();
   readonly #registered: string[] = [];
-  readonly #awaited = new Map<string, () => void>();
   readonly #receiver = createServer({ keepAliveTimeout: 60_000 }, (message, response) => {
     json(message).then(
       (event) => {
-        this.#awaited.get((event as { data: { buyer: string } }).data.buyer)?.();
+        this.arrived((event as { data: { buyer: string } }).data.buyer);
         response.end();
       },
       () => response.destroy(),
@@ -57,11 +55,11 @@ class Buyers {
   #takenMax = 0;
 
   /** Called before each measurement. */
-  async prepare(client: RailkvClient, expected = 0): Promise<void> {
+  async prepare(client: RailkvClient, expected?: number): Promise<void> {
     if (!this.#receiver.listening) await once(this.#receiver.listen(0, '127.0.0.1'), 'listening');
-    this.#takenMax = Math.max(this.#takenMax, this.#taken, expected);
+    this.#takenMax = Math.max(this.#takenMax, this.#taken);
     this.#taken = 0;
-    const length = Math.ceil(BUYERS_MARGIN * this.#takenMax) - this.#registered.length;
+    const length = Math.ceil(BUYERS_MARGIN * (expected ?? this.#takenMax)) - this.#registered.length;
     await inParallel(Array.from({ length }), CONTACTS_CONCURRENCY, async () => {
       this.#registered.push(await this.#register(client));
     });
@@ -70,22 +68,6 @@ class Buyers {
   async take(client: RailkvClient): Promise<string> {
     this.#taken += 1;
     return this.#registered.pop() ?? (await this.#register(client));
-  }
-
-  /** Runs `pay`, and resolves once the buyer's notification has arrived, which may be before `pay` resolves. */
-  async notifiedOf(buyer: string, pay: () => Promise<void>): Promise<void> {
-    const arrived = new Promise<void>((resolve) => this.#awaited.set(buyer, resolve));
-    let timer: NodeJS.Timeout | undefined;
-    try {
-      await pay();
-      await new Promise((resolve, reject) => {
-        timer = setTimeout(() => reject(new Error('NOTIFICATION_LATE')), NOTIFICATION_MS_MAX);
-        void arrived.then(resolve);
-      });
-    } finally {
-      clearTimeout(timer);
-      this.#awaited.delete(buyer);
-    }
   }
 
   async #register({ orders }: RailkvClient): Promise<string> {

@@ -46,6 +46,11 @@ function families(roots: readonly number[]): Map<number, Stat>[] {
 export const cpuUsOf = (pids: readonly number[]): number[] =>
   families(pids).map((family) => [...family.values()].reduce((sum, { cpuUs }) => sum + cpuUs, 0));
 
+export function killDescendants(roots: readonly number[]): void {
+  for (const pid of families(roots).flatMap((family) => [...family.keys()]))
+    if (!roots.includes(pid)) process.kill(pid, 'SIGKILL');
+}
+
 const QUIET = { lookMs: 200, cores: 0.25, waitMsMax: 3_000 } as const;
 
 /** Waits until the processes have finished the background work left by a load, such as compactions. Gives up after a time limit. */

@@ -131,11 +131,9 @@ class RunningPostgres implements RunningSystem {
     const pooled = { rows: LEGS, connections: CONNECTIONS };
     if (work.kind === 'sold-out' || work.kind === 'paid-sold-out')
       return [way('', { ...pooled, trains: 1, work: 'sold-out' })];
-    if (work.kind === 'paid')
+    if (work.kind === 'paid' || work.kind === 'store-paid')
       return [way(', three transactions', { ...pooled, trains: work.trains, work: 'paid' })];
-    // Skip the workloads with more than 256 buyers. The extra buyers would only wait for a connection, which measures nothing
-    // new.
-    if (work.kind !== 'sale' || work.atOnce > 256) return [];
+    if (work.kind !== 'sale') return [];
     const connections = Math.min(CONNECTIONS, work.atOnce);
     const byLeg = { trains: work.trains, rows: LEGS, connections, work: 'sale' } as const;
     const isCrowd = work.trains === 1 && work.atOnce > 1;

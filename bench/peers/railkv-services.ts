@@ -1,7 +1,8 @@
 /** railkv with its order, payment and notification services. It has a cluster of its own, because a cluster that sells for money
  *  refuses unpaid purchases. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { RunKey } from '../../src/client/index.js';
+import type { RailkvClient, RunKey } from '../../src/client/index.js';
+import type { Build } from '../cluster/builds.js';
 import { type PaidCluster, startPaidCluster } from '../cluster/paid-cluster.js';
 import { LEGS, publishTrain, purchase, soldOn } from '../cluster/trains.js';
 import { dismissLoadOf } from '../load/drive.js';
@@ -14,16 +15,11 @@ const SETTLE_MS_MAX = 30_000;
 const POLL_MS = 100;
 
 /** @param lines The most lines that a workload sells from. */
-export const railkvWithServices = (
-  name: string,
-  dist: string,
-  lines: number,
-  linesPerGroup?: number,
-): System => ({
+export const railkvWithServices = (name: string, { dist, ...setup }: Build, lines: number): System => ({
   name,
   needs: [],
   start: async (directory) =>
-    new RunningServices(name, dist, await startPaidCluster(directory, dist, lines, linesPerGroup)),
+    new RunningServices(name, dist, await startPaidCluster(directory, dist, lines, setup)),
 });
 
 /** @returns Whether the condition came to hold in time. */
@@ -31,6 +27,14 @@ async function eventually(holds: () => Promise<boolean>): Promise<boolean> {
   for (const endMs = Date.now() + SETTLE_MS_MAX; Date.now() < endMs; await sleep(POLL_MS))
     if (await holds().catch(() => false)) return true;
   return false;
+}
+
+/** Counts the orders on these trains that are sold and whose notification is recorded. */
+export async function soldAndNotified(client: RailkvClient, runs: readonly RunKey[]): Promise<number> {
+  const pending = async (): Promise<number> =>
+    (await client.ledger.listOutbox({ kinds: ['messages'], limit: 1 })).waiting;
+  await eventually(async () => (await pending()) === 0);
+  return (await soldOn(client, runs)) - (await pending());
 }
 
 class RunningServices implements RunningSystem {
@@ -59,13 +63,7 @@ class RunningServices implements RunningSystem {
   private async paid(trains: number): Promise<Prepared> {
     const { client } = this.cluster;
     const runs = await this.publish(trains, 'all');
-    const pending = async (): Promise<number> =>
-      (await client.ledger.listOutbox({ kinds: ['messages'], limit: 1 })).waiting;
-    const sold = async (): Promise<number> => {
-      await eventually(async () => (await pending()) === 0);
-      return (await soldOn(client, runs)) - (await pending());
-    };
-    return { ...this.load('paid', runs), sold };
+    return { ...this.load('paid', runs), sold: () => soldAndNotified(client, runs) };
   }
 
   private async soldOut(): Promise<Prepared> {

@@ -5,6 +5,7 @@ import type { RailkvClient, RunKey } from '../../src/client/index.js';
 import { pb } from '../../src/proto/index.js';
 import { CALLER_METADATA, TICKETS } from '../../src/proto/services.js';
 import { BenchCluster, UNLIMITED_QUERIES } from '../cluster/bench-cluster.js';
+import type { Build } from '../cluster/builds.js';
 import { LEGS, publishTrain, purchase, soldOn } from '../cluster/trains.js';
 import { answerTo, type RepeatedCall } from '../load/h2load.js';
 import { type SdkOptions, sdkRequests } from '../load/sdk-requests.js';
@@ -13,17 +14,16 @@ import { type RailkvKeysOptions, railkvKeys } from './railkv-keys.js';
 import type { Prepared, RunningSystem, System, Way } from './system.js';
 import { type QueryWork, TRAINS_AN_ANSWER, type Work } from './works.js';
 
-const ACK_QUORUM = 2;
 const HEADERS = { [CALLER_METADATA]: 'bench' };
 
 /** @param lines The largest number of railway lines that any workload sells from. */
-export const railkv = (name: string, dist: string, lines: number, linesPerGroup?: number): System => ({
+export const railkv = (name: string, { dist, ...setup }: Build, lines: number, ackQuorum = 2): System => ({
   name,
   needs: [],
   start: async (directory) => {
-    const cluster = await BenchCluster.start(directory, dist, lines + 1, ACK_QUORUM, {
+    const cluster = await BenchCluster.start(directory, dist, lines + 1, ackQuorum, {
       yaml: UNLIMITED_QUERIES,
-      linesPerGroup,
+      ...setup,
     });
     const client = await cluster.connect();
     const names = cluster.runs.map(({ line }) => line);
@@ -66,7 +66,7 @@ class RunningRailkv implements RunningSystem {
       case 'query':
         return way(async () => ({ load: await this.query(work.read) }));
       case 'sdk-query':
-        return way(async () => this.sdk('query', this.cluster.runs.slice(0, -1)));
+        return way(async () => this.sdk('query', this.cluster.runs.slice(0, work.trains), work.read));
       case 'sold-out':
         return way(() => this.soldOut());
       case 'txn':
@@ -83,14 +83,20 @@ class RunningRailkv implements RunningSystem {
       }
       case 'search':
       case 'paid':
+      case 'store-paid':
+      case 'paid-national':
       case 'paid-sold-out':
         return [];
     }
   }
 
-  private sdk(work: SdkOptions['work'], runs: readonly RunKey[]): Prepared {
+  private sdk(
+    work: SdkOptions['work'],
+    runs: readonly RunKey[],
+    read: SdkOptions['read'] = 'stale',
+  ): Prepared {
     const { seeds } = this.cluster.processes;
-    const options: SdkOptions = { dist: this.dist, seeds, work, read: 'stale', runs };
+    const options: SdkOptions = { dist: this.dist, seeds, work, read, runs };
     return { load: { module: sdkRequests, options } };
   }
 

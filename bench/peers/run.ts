@@ -12,7 +12,7 @@ import { memoryMbOf, quiet } from '../load/process-usage.js';
 import { killServers } from './peer-servers.js';
 import { missing, pathOf } from './programs.js';
 import type { Given, Prepared, RunningSystem, System, Way } from './system.js';
-import { WORKS, type Work } from './works.js';
+import { linesIn, WORKS, type Work } from './works.js';
 
 export interface Plan extends Pick<Given, 'timetable'> {
   /** The first is compared with the others. */
@@ -21,6 +21,8 @@ export interface Plan extends Pick<Given, 'timetable'> {
   readonly turns: number;
   /** The number of warm-up rounds before the measured ones. Only systems with `warmsUp` run them. */
   readonly warmTurns: number;
+  /** If set, each system with `warmsUp` first runs its workload with the most lines for this long, without any warm-up. */
+  readonly coldMs?: number | undefined;
   /** The time limit of the whole run. A round is not started if it would end after the limit. */
   readonly withinMs: number;
   readonly warmupMs: number;
@@ -38,6 +40,8 @@ export interface Turn extends Driven {
 export interface WayFigures {
   readonly name: string;
   readonly turns: Turn[];
+  /** The first load after the start of the system. */
+  readonly cold?: Turn & { readonly seconds: number };
 }
 
 export interface WorkFigures {
@@ -145,6 +149,7 @@ async function measureAll(
     systems.flatMap((system) => system.ways(work).map((way) => ({ work, system, way, turns: [] }))),
   );
   const canDo = ({ load }: Prepared): boolean => !('path' in load) || canRepeat === undefined;
+  const cold = await measureCold(plan, systems, steps, canDo);
   await warmUp(plan, steps, canDo);
   const pids = systems.flatMap(processesOf);
   const startMs = performance.now();
@@ -174,8 +179,32 @@ async function measureAll(
     work,
     ways: steps
       .filter((step) => step.work === work && step.turns.length > 0)
-      .map(({ way: { name }, turns }) => ({ name, turns })),
+      .map((step) => ({ name: step.way.name, turns: step.turns, ...cold.get(step) })),
   }));
+}
+
+async function measureCold(
+  { coldMs, say }: Plan,
+  systems: readonly RunningSystem[],
+  steps: readonly Step[],
+  canDo: (prepared: Prepared) => boolean,
+): Promise<Map<Step, Pick<WayFigures, 'cold'>>> {
+  const found = new Map<Step, Pick<WayFigures, 'cold'>>();
+  if (coldMs === undefined) return found;
+  for (const system of systems.filter(({ warmsUp }) => warmsUp)) {
+    const [step] = steps
+      .filter((each) => each.system === system && each.work.kind !== 'search')
+      .sort((a, b) => linesIn(b.work) - linesIn(a.work));
+    const prepared = await step?.way.prepare();
+    if (step === undefined || prepared === undefined || !canDo(prepared)) continue;
+    const { work, way } = step;
+    await quiet(systems.flatMap(processesOf));
+    const turn = await measure(prepared, system, { atOnce: work.atOnce, warmupMs: 0, measureMs: coldMs });
+    if (turn.wrong !== undefined) throw new Error(`${work.title}: ${way.name}: ${turn.wrong}`);
+    say(`after the start: ${work.title}: ${way.name}: ${Math.round(turn.perSecond)} a second`);
+    found.set(step, { cold: { ...turn, seconds: coldMs / 1_000 } });
+  }
+  return found;
 }
 
 async function warmUp(
@@ -195,7 +224,7 @@ async function warmUp(
     }
 }
 
-type Loop = Pick<Load, 'atOnce' | 'warmupMs' | 'measureMs'>;
+type Loop = Pick<Load, 'atOnce' | 'warmupMs' | 'measureMs'> & Partial<Pick<Load, 'rate' | 'windows'>>;
 
 const loopOf = (
   { warmupMs, measureMs }: Plan,
@@ -207,15 +236,24 @@ const loopOf = (
   measureMs: measureMs * durationFactor,
 });
 
-const processesOf = ({ pids, servicePids = [] }: RunningSystem): number[] => [...pids, ...servicePids];
+export const processesOf = ({ pids, servicePids = [] }: RunningSystem): number[] => [...pids, ...servicePids];
 
-async function measure(prepared: Prepared, system: RunningSystem, loop: Loop): Promise<Turn> {
-  const { load, sold, servicePids = system.servicePids } = prepared;
+/**
+ * Runs one load, and compares its responses with the orders that the system has stored.
+ * @param ready The load starts when this has resolved.
+ */
+export async function measure(
+  prepared: Prepared,
+  system: RunningSystem,
+  loop: Loop,
+  ready?: () => Promise<void>,
+): Promise<Turn> {
+  const { load, sold, servicePids = system.servicePids, processes = LOAD_PROCESSES } = prepared;
   const pids = [...system.pids, ...(servicePids ?? [])];
   const all =
     'path' in load
       ? await h2load(load, loop, pids)
-      : await drive({ ...load, ...loop, rate: 0 }, Math.min(LOAD_PROCESSES, loop.atOnce), pids);
+      : await drive({ rate: 0, ...load, ...loop }, Math.min(processes, loop.atOnce), pids, ready);
   const nodes = system.pids.length;
   const driven = {
     ...all,
@@ -234,7 +272,7 @@ async function measure(prepared: Prepared, system: RunningSystem, loop: Loop): P
   };
 }
 
-export const failuresOf = ({ failures }: Driven): string =>
+export const failuresOf = ({ failures }: Pick<Driven, 'failures'>): string =>
   Object.entries(failures)
     .map(([reason, times]) => `${reason} ${times} times`)
     .join(', ') || 'no failures';

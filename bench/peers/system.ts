@@ -46,8 +46,11 @@ export interface Way {
   readonly name: string;
   /** True if this way has a JIT-compiled server although the system has none. */
   readonly warmsUp?: boolean;
-  /** Creates fresh trains. It is called before each measurement. */
-  prepare(): Promise<Prepared>;
+  /**
+   * Creates fresh trains. It is called before each measurement.
+   * @param requests The number of requests that are expected, if the workload has a fixed rate.
+   */
+  prepare(requests?: number): Promise<Prepared>;
   /** Returns the reason why the results are invalid, if any. It is called after all measurements, because it may fill caches. */
   check?(): Promise<string | undefined>;
 }
@@ -56,6 +59,8 @@ export interface Prepared {
   readonly load: OwnLoad | RepeatedCall;
   /** Replaces `RunningSystem.servicePids`, for a process that only this workload needs. */
   readonly servicePids?: readonly number[];
+  /** The number of generator processes, if the load needs a certain one. */
+  readonly processes?: number;
   /** For sale workloads, returns the current number of orders. No two of them may have the same seat. */
   readonly sold?: () => Promise<number>;
 }

@@ -80,6 +80,12 @@ export function table({ systems, skipped, works }: Figures): string {
       const ranges = way.turns.map(({ doneBySender }) => `${doneBySender?.fewest} to ${doneBySender?.most}`);
       return `turns of each worker: ${work.work.title}: ${way.name}: ${ranges.join('; ')}`;
     });
+  const firstLoads = ways.flatMap(({ work, way: { name, turns, cold } }) => {
+    if (cold === undefined) return [];
+    const share = cold.perSecond / spreadOf(turns.map(({ perSecond }) => perSecond)).median;
+    const rate = `${whole(cold.perSecond)} a second, or x${share.toFixed(2)} of the warm rate, with ${failuresOf(cold)}`;
+    return `the first ${cold.seconds} s after a start: ${work.work.title}: ${name}: ${rate}`;
+  });
   const memory = systems.map(({ name, version, memoryMb }) => [
     name,
     version,
@@ -90,6 +96,7 @@ export function table({ systems, skipped, works }: Figures): string {
     ...(ways.some(({ way }) => isLimitedByLoad(way))
       ? ['* its load generator took most of the CPU, or could not do more: the system may']
       : []),
+    ...firstLoads,
     ...fairness,
     markdown([['system', 'version', 'memory of each node in the end, MB'], ...memory]),
     ...skipped.map((each) => `left out: ${each}`),

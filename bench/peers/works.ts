@@ -1,4 +1,5 @@
 /** What every system is asked to do: the workloads, in the order in which they are measured. */
+import { InvalidArgumentError } from 'commander';
 import { whole } from '../markdown.js';
 
 interface WorkOf<Kind extends string> {
@@ -8,6 +9,8 @@ interface WorkOf<Kind extends string> {
   readonly kind: Kind;
   /** The number of requests in flight. */
   readonly atOnce: number;
+  /** The requests that arrive in a second, in an open loop. `atOnce` is then a limit. */
+  readonly rate?: number;
   /** The metric by which the systems are compared. */
   readonly by: 'perSecond' | 'p50Ms';
   /** Its measurements last this many times `--seconds`, because a single request may take seconds. */
@@ -37,16 +40,23 @@ export interface QueryWork extends WorkOf<'query'> {
 }
 
 /** One train's plan and seats, over the SDK. */
-export type SdkQueryWork = WorkOf<'sdk-query'>;
+export interface SdkQueryWork extends WorkOf<'sdk-query'> {
+  readonly read: QueryWork['read'];
+  readonly trains: number;
+}
 
 /** A purchase on a train that is sold out. */
 export type SoldOutWork = WorkOf<'sold-out'>;
 
-/** An order that is placed, paid and notified: at least three durable writes, one after the other. */
-export interface PaidWork extends WorkOf<'paid'> {
+/** An order that is placed, paid and notified: at least three durable writes, one after the other. `store-paid` is
+ * only the database's part of it. */
+export interface PaidWork extends WorkOf<'paid' | 'store-paid'> {
   /** The number of trains, each on its own railway line. */
   readonly trains: number;
 }
+
+/** A paid order through the gateway, for a random journey of a national timetable. */
+export type NationalOrderWork = WorkOf<'paid-national'>;
 
 /** An order that the order service refuses because no seat is left. */
 export type PaidSoldOutWork = WorkOf<'paid-sold-out'>;
@@ -68,16 +78,20 @@ export type Work =
   | SdkQueryWork
   | SoldOutWork
   | PaidWork
+  | NationalOrderWork
   | PaidSoldOutWork;
 
-export const needsServices = ({ kind }: Work): boolean => kind === 'paid' || kind === 'paid-sold-out';
+/** The number of railway lines that a workload sells from. */
+export const linesIn = (work: Work): number =>
+  (work.kind === 'sale' ? work.lines : undefined) ?? ('trains' in work ? work.trains : 1);
 
+const STORE_PAID = { kind: 'store-paid', by: 'perSecond', atOnce: 1_000, durationFactor: 2 } as const;
 const PAID = { kind: 'paid', by: 'perSecond', durationFactor: 4 } as const;
 
 /** The number of trains in the response to a query. */
 export const TRAINS_AN_ANSWER = 16;
 
-export const nationalSale = (lines: number, trainsPerLine: number): SaleWork => ({
+const nationalSale = (lines: number, trainsPerLine: number): SaleWork => ({
   name: 'trains',
   title: `${whole(lines * trainsPerLine)} trains on ${whole(lines)} lines, 256 buyers at once`,
   kind: 'sale',
@@ -155,6 +169,8 @@ export const WORKS: readonly Work[] = [
     name: 'sdk-queries',
     title: 'queries over the SDK, 256 at once',
     kind: 'sdk-query',
+    read: 'stale',
+    trains: 1,
     atOnce: 256,
     by: 'perSecond',
   },
@@ -175,6 +191,18 @@ export const WORKS: readonly Work[] = [
     by: 'p50Ms',
   },
   { name: 'lock', title: 'handovers of one lock, 8 workers', kind: 'lock', atOnce: 8, by: 'perSecond' },
+  {
+    ...STORE_PAID,
+    name: 'store-paid',
+    title: "the store's part of a paid order, hot train, 1,000 at once",
+    trains: 1,
+  },
+  {
+    ...STORE_PAID,
+    name: 'store-paid-400',
+    title: "the store's part of a paid order, 400 lines, 1,000 at once",
+    trains: 400,
+  },
   { ...PAID, name: 'paid-256', title: 'paid and notified, hot train, 256 at once', trains: 1, atOnce: 256 },
   {
     ...PAID,
@@ -199,3 +227,28 @@ export const WORKS: readonly Work[] = [
     by: 'perSecond',
   },
 ];
+
+/** Fits a workload to the options. `atOnce` applies to the workloads that have 256 requests in flight. */
+export function sized(
+  work: Work,
+  {
+    lines,
+    trains,
+    atOnce = 256,
+  }: { readonly lines: number; readonly trains: number; readonly atOnce?: number },
+): Work {
+  const chosen = work.name === 'trains' ? nationalSale(lines, trains) : work;
+  if (chosen.atOnce !== 256) return chosen;
+  return { ...chosen, atOnce, title: chosen.title.replace(/256(?=( buyers)? at once)/, whole(atOnce)) };
+}
+
+/** Returns a parser for an option whose value is a comma-separated subset of `names`. It keeps the order of the value. */
+export const among =
+  (names: readonly string[]) =>
+  (text: string): readonly string[] =>
+    text.split(',').map((asked) => {
+      const name = names.find((each) => each.toLowerCase() === asked.trim().toLowerCase());
+      if (name === undefined)
+        throw new InvalidArgumentError(`There is no ${asked}, but ${names.join(', ')}.`);
+      return name;
+    });

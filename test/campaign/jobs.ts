@@ -96,13 +96,20 @@ export function jobsOf(commit: string, { older, feed, from }: JobOptions): Job[]
       mustReport: /keys are not linearizable/,
     }),
     job('python-failover', 'node dist/test/history/python-failover.js'),
+    job('bench/builds', `${BENCH} --against ${olderPath} ${timetable}`, needsOlder),
     job('bench/day', `${BENCH} --day ${timetable}`),
     job(
       'bench/searches',
       `${BENCH} --peers --systems PostgreSQL --works search --days 1 --seconds 5 ${timetable}`,
     ),
-    job('bench/sales', `${BENCH} --peers --systems PostgreSQL,etcd --works hot-256,alone,paid-256 --warm 2`),
-    job('bench/trains', `${BENCH} --peers --systems PostgreSQL,etcd --works trains --warm 4`),
+    job(
+      'bench/sales',
+      `${BENCH} --peers --systems PostgreSQL,etcd --works hot-1000,lines-400,alone --at-once 1000 --cold 60 --warm 1`,
+    ),
+    job(
+      'bench/paid',
+      `${BENCH} --peers --systems PostgreSQL --works store-paid,store-paid-400 --cold 60 --warm 1`,
+    ),
     job('bench/failover', `${BENCH} --failover --kills 4`),
     job('bench/backup-size', `${BENCH} --backup-size`),
   ];

@@ -18,10 +18,10 @@ export interface ClusterOptions {
   readonly cache?: string | undefined;
   /** The dist/ directory of the build to run. Absent: the project's own. */
   readonly dist?: string | undefined;
-  /** Additional environment variables for `railkv init` and for each node. */
-  readonly environment?: Readonly<Record<string, string>>;
-  /** The Node.js executable of the node processes. Absent: that of this process. */
-  readonly executable?: string;
+  /** Additional environment variables for `railkv init` and for each node. Undefined removes a variable. */
+  readonly environment?: Readonly<Record<string, string | undefined>>;
+  /** The Node.js executable of the nodes and of their railway processes. Absent: that of this process. */
+  readonly executable?: string | undefined;
   /** Node.js flags for the node processes, such as `--cpu-prof`. */
   readonly flags?: readonly string[];
   /** Returns the labels of the node with index `at`. Absent: each node has its own zone. */

@@ -93,6 +93,8 @@ export class RailwayProcesses {
   }
 
   #process(name: string, args: readonly string[], isReady: () => Promise<boolean>): ServerProcess {
-    return new ServerProcess(name, [...this.program, ...args], this.nodes.logPath(name), isReady);
+    return new ServerProcess(name, [...this.program, ...args], this.nodes.logPath(name), isReady, {
+      command: this.nodes.options.executable,
+    });
   }
 }

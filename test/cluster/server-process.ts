@@ -12,7 +12,7 @@ export interface SpawnOptions {
   readonly command?: string | undefined;
   readonly cwd?: string;
   /** Additional environment variables. */
-  readonly environment?: Readonly<Record<string, string>>;
+  readonly environment?: Readonly<Record<string, string | undefined>>;
 }
 
 export const tailOf = (log: string, lines = 12): string =>
