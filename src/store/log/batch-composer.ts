@@ -12,6 +12,8 @@ import { smallBytes } from '../small-bytes.js';
 import type { GroupLog } from './group-log.js';
 import type { GroupWrite } from './group-write.js';
 import {
+  type ChangingRecord,
+  copyRecord,
   encodeEntry,
   encodeGroupRecord,
   entryDiskBytes,
@@ -39,7 +41,7 @@ export const newRecord = (replica: ReplicaId): GroupRecord => ({
 
 /** One group's part of one batch. */
 export class GroupPart {
-  record: GroupRecord;
+  readonly record: ChangingRecord;
   readonly steps: Step[] = [];
   /** Set if this batch finishes a snapshot install. It is called after the in-memory log has been updated. */
   completes: (() => void) | undefined;
@@ -51,7 +53,7 @@ export class GroupPart {
     readonly log: GroupLog | undefined,
     replica: ReplicaId,
   ) {
-    this.record = log?.record ?? newRecord(replica);
+    this.record = copyRecord(log?.record ?? newRecord(replica));
   }
 
   /**
@@ -108,8 +110,8 @@ export class GroupPart {
     if (write.entries.length > 0) this.#composeEntries(write.entries, ops);
     if (write.compactTo !== undefined) this.#composeCompaction(write.compactTo);
     assertForward(this.group, this.record.hardState, write.hardState);
-    const replica = write.becomes ?? write.replica;
-    this.record = { ...this.record, replica, hardState: write.hardState };
+    this.record.replica = write.becomes ?? write.replica;
+    this.record.hardState = write.hardState;
   }
 
   #composeReset(reset: { index: LogIndex; term: number }, chain: number | undefined, ops: Op[]): void {
@@ -117,7 +119,9 @@ export class GroupPart {
     // before its new start are harmless and are deleted later.
     this.#deleteBeyond(reset.index, ops);
     const start = { ...reset, chain: chain ?? firstChain(this.group, reset.index, reset.term) };
-    this.record = { ...this.record, start, last: start.index, chain: start.chain };
+    this.record.start = start;
+    this.record.last = start.index;
+    this.record.chain = start.chain;
     this.steps.push({ kind: 'reset', start });
   }
 
@@ -136,20 +140,22 @@ export class GroupPart {
     if (first <= this.record.hardState.commit)
       fail(`group ${this.group}: entry ${first} overwrites a committed one`);
     let chain = this.#chainAt(first - 1);
-    const chains: number[] = [];
+    const chains: number[] = new Array(entries.length);
     this.#deleteBeyond(entries.at(-1)!.index, ops);
     const slab = smallBytes(entries.reduce((sum, entry) => sum + entryDiskBytes(entry), 0));
     let at = 0;
+    let index = first;
     for (const entry of entries) {
-      if (entry.index !== first + chains.length)
-        fail(`group ${this.group}: entry ${entry.index} is out of order`);
+      if (entry.index !== index) fail(`group ${this.group}: entry ${entry.index} is out of order`);
       const encoded = encodeEntry(slab, at, this.group, entry, chain);
       at += encoded.key.length + encoded.value.length;
       chain = encoded.chain;
-      chains.push(chain);
+      chains[index - first] = chain;
+      index += 1;
       ops.push({ type: 'put', key: encoded.key, value: encoded.value });
     }
-    this.record = { ...this.record, last: entries.at(-1)!.index, chain };
+    this.record.last = index - 1;
+    this.record.chain = chain;
     this.steps.push({ kind: 'append', entries, chains });
   }
 
@@ -158,7 +164,7 @@ export class GroupPart {
     if (index > this.record.last)
       fail(`group ${this.group}: cannot compact to ${index} of ${this.record.last}`);
     const start = { index, term: this.#termAt(index), chain: this.#chainAt(index) };
-    this.record = { ...this.record, start };
+    this.record.start = start;
     this.steps.push({ kind: 'compact', start });
   }
 

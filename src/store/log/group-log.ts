@@ -11,7 +11,7 @@ import type { Engine } from '../engine.js';
 import { NO_CONFIGURATION } from '../state/group-meta.js';
 import { StoreError } from '../store-error.js';
 import { EntryWindow } from './entry-window.js';
-import { decodeEntry, entryKey, type GroupRecord, type LogStart, storedChain } from './log-layout.js';
+import { type ChangingRecord, copyRecord, decodeEntry, entryKey, type GroupRecord, type LogStart, storedChain } from './log-layout.js';
 import { SizeMarks } from './size-marks.js';
 import { TermRanges } from './term-ranges.js';
 
@@ -19,14 +19,12 @@ import { TermRanges } from './term-ranges.js';
 const WINDOWS_MAX = 4;
 
 export class GroupLog implements RaftStorage {
-  #start: LogStart;
   #terms: TermRanges;
   #tail: EntryWindow;
   #windows: EntryWindow[] = [];
   #sizes = new SizeMarks();
   #checkpoint: SnapshotMetadata | undefined;
-  /** The replica's hard state and log bounds as of the last durable batch. */
-  record: GroupRecord;
+  readonly #record: ChangingRecord;
   /** Incremented when entries are overwritten, so that a fetch in progress can tell that its result is stale. */
   #generation = 0;
   /** The lowest range for which `entries` returned 'unavailable'. The host should fetch it. */
@@ -41,10 +39,18 @@ export class GroupLog implements RaftStorage {
     private readonly settled: () => Promise<void>,
   ) {
     // Start with an empty log. Recovery appends the entries as it reads them.
-    this.record = { ...record, last: record.start.index, chain: record.start.chain };
-    this.#start = record.start;
+    this.#record = copyRecord({ ...record, last: record.start.index, chain: record.start.chain });
     this.#terms = new TermRanges(record.start.index, record.start.term);
     this.#tail = new EntryWindow(record.start.index + 1);
+  }
+
+  /** The replica's hard state and log bounds as of the last durable batch. The next batch changes this object. */
+  get record(): GroupRecord {
+    return this.#record;
+  }
+
+  get #start(): LogStart {
+    return this.#record.start;
   }
 
   // --- used by the Raft core ---
@@ -227,13 +233,14 @@ export class GroupLog implements RaftStorage {
   }
 
   resetTo(start: LogStart): void {
-    this.#start = start;
     this.#terms = new TermRanges(start.index, start.term);
     this.#tail = new EntryWindow(start.index + 1);
     this.#windows = [];
     this.#generation += 1;
     this.#sizes = new SizeMarks();
-    this.record = { ...this.record, start, last: start.index, chain: start.chain };
+    this.#record.start = start;
+    this.#record.last = start.index;
+    this.#record.chain = start.chain;
   }
 
   /** Appends the entries, first dropping any existing ones from `entries[0].index` on. */
@@ -251,22 +258,23 @@ export class GroupLog implements RaftStorage {
       this.#terms.append(entry.index, entry.term);
       this.#sizes.append(entry.index, this.#tail.append(entry, chains[i]!));
     });
-    this.record = { ...this.record, last: entries.at(-1)!.index, chain: chains.at(-1)! };
+    this.#record.last = entries.at(-1)!.index;
+    this.#record.chain = chains.at(-1)!;
   }
 
   compactTo(start: LogStart): void {
-    this.#start = start;
+    this.#record.start = start;
     this.#terms.compact(start.index);
     this.#tail.dropTo(start.index);
     this.#windows = this.#windows.filter((window) => window.lastIndex > start.index);
     this.#sizes.compact(start.index);
-    this.record = { ...this.record, start };
   }
 
   setRecord(record: GroupRecord): void {
     if (record.last !== this.record.last || record.chain !== this.record.chain)
       fail(`group ${this.group}: the record says ${record.last}, memory ${this.record.last}`);
-    this.record = record;
+    this.#record.replica = record.replica;
+    this.#record.hardState = record.hardState;
   }
 
   /** Records the latest checkpoint, which is the state that a snapshot sends and that a restart begins from. */

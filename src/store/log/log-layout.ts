@@ -90,6 +90,17 @@ export interface GroupRecord {
   readonly chain: number;
 }
 
+/** A record that is changed in place, because an object spread for each change took a third of the time of a batch. */
+export type ChangingRecord = { -readonly [Field in keyof GroupRecord]: GroupRecord[Field] };
+
+export const copyRecord = ({ replica, hardState, start, last, chain }: GroupRecord): ChangingRecord => ({
+  replica,
+  hardState,
+  start,
+  last,
+  chain,
+});
+
 const GROUP_RECORD_BYTES = 7 * 8 + 2 * 4;
 
 export function encodeGroupRecord({ replica, hardState, start, last, chain }: GroupRecord): Uint8Array {

@@ -50,6 +50,8 @@ const CLEAN_PIECES_MAX = 1000;
 /** The estimated size of a write without entries. */
 const WRITE_BYTES = 128;
 
+const NO_RECORDS: readonly StoredRecord[] = [];
+
 const bytesOf = (item: Item): number =>
   isChore(item) ? WRITE_BYTES : item.entries.reduce((sum, entry) => sum + entryDiskBytes(entry), WRITE_BYTES);
 
@@ -286,8 +288,11 @@ export class LogStore {
         this.#composeChore(item, touched, ops);
         continue;
       }
-      const part = touched.get(item.group) ?? this.#newPart(item);
-      touched.set(item.group, part);
+      let part = touched.get(item.group);
+      if (part === undefined) {
+        part = this.#newPart(item);
+        touched.set(item.group, part);
+      }
       const reading = part.prepare(item);
       if (reading !== undefined) await reading;
       this.#composeWrite(item, part, ops);
@@ -313,12 +318,12 @@ export class LogStore {
 
   #composeWrite(write: GroupWrite, part: GroupPart, ops: Op[]): void {
     const { group } = write;
-    for (const record of write.records ?? []) {
+    for (const record of write.records ?? NO_RECORDS) {
       const op = this.parts.records.put(record.kind, group, record.value);
       if (op !== undefined) ops.push(op);
     }
-    const installed = this.#installed.get(group);
-    if (write.reset === undefined || installed?.index !== write.reset.index) {
+    const installed = write.reset && this.#installed.get(group);
+    if (installed === undefined || installed.index !== write.reset?.index) {
       part.compose(write, undefined, ops);
       return;
     }
@@ -344,7 +349,8 @@ export class LogStore {
 
   /** Applies a durable batch to the in-memory logs, then evicts entries that exceed the memory limit. */
   #applyToMemory(touched: ReadonlyMap<GroupId, GroupPart>): void {
-    for (const [group, part] of touched) {
+    for (const part of touched.values()) {
+      const { group } = part;
       const log = this.#logs.get(group) ?? this.adopt(group, newRecord(part.record.replica));
       const before = log.memoryBytes;
       const start = log.firstIndex();

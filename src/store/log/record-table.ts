@@ -8,9 +8,11 @@ import type { Op } from '../engine.js';
 import { addDigest, type Digest, rowHash, subtractDigest, ZERO_DIGEST } from '../state/digest.js';
 import { type RecordKind, recordKey } from './log-layout.js';
 
-interface Row {
+interface Row extends Digest {
   readonly key: Uint8Array;
-  readonly hash: Digest;
+  /** The halves of the row's hash. They are changed in place, because every append rewrites the record of its group. */
+  high: number;
+  low: number;
 }
 
 export class RecordTable {
@@ -27,15 +29,16 @@ export class RecordTable {
   put(kind: RecordKind, group: GroupId, value: Uint8Array | undefined): Op | undefined {
     const table = this.#rows[kind];
     const old = table.get(group);
-    if (old !== undefined) this.digest = subtractDigest(this.digest, old.hash);
+    if (old !== undefined) this.digest = subtractDigest(this.digest, old);
     if (value === undefined) {
       table.delete(group);
       return old === undefined ? undefined : { type: 'del', key: old.key };
     }
-    const key = old?.key ?? recordKey(kind, group);
-    const hash = rowHash(key, value);
-    this.digest = addDigest(this.digest, hash);
-    table.set(group, { key, hash });
+    const row = old ?? { key: recordKey(kind, group), high: 0, low: 0 };
+    if (old === undefined) table.set(group, row);
+    const { key } = row;
+    ({ high: row.high, low: row.low } = rowHash(key, value));
+    this.digest = addDigest(this.digest, row);
     return { type: 'put', key, value: withChecksum(key, value) };
   }
 
