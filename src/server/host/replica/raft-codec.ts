@@ -15,6 +15,7 @@ import {
   type MessageType,
   type SnapshotMetadata,
 } from '../../../raft/message.js';
+import { copyEntryData } from '../../../store/small-bytes.js';
 import { encodeConfiguration } from '../../../store/state/group-meta.js';
 
 /** The message types, indexed by their number on the wire. */
@@ -87,7 +88,7 @@ export function decodeEntry(wire: pb.Entry.$Properties): Entry {
     term: count(wire.term),
     index: count(wire.index),
     type: wire.type === pb.EntryType.ENTRY_TYPE_CONF_CHANGE ? 'confChange' : 'normal',
-    data: wire.data && wire.data.length > 0 ? new Uint8Array(wire.data) : NOTHING,
+    data: wire.data && wire.data.length > 0 ? copyEntryData(wire.data) : NOTHING,
   };
 }
 
