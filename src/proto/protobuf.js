@@ -86,6 +86,14 @@ class Reader extends protobuf.Reader {
     return texts.read(this.buf, start, this.pos);
   }
 
+  /** protobufjs first sets the length of the array, which calls into the runtime and costs more than a few numbers. */
+  fixed32s(array = []) {
+    const end = this.size() + this.pos;
+    if (end > this.len || (end - this.pos) % 4 !== 0) throw new RangeError('index out of range');
+    while (this.pos < end) array.push(this.fixed32());
+    return array;
+  }
+
   uint64() {
     const { buf, len, pos } = this;
     let value = 0;

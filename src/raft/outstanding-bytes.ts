@@ -29,41 +29,42 @@ export function payloadBytes(payloads: readonly Uint8Array[]): number {
 
 /** A queue with one (last index, bytes) pair for each outstanding batch of entries. */
 export class OutstandingBytes {
-  #indexes: LogIndex[] = [];
-  #sizes: number[] = [];
+  /** The pairs from `#head` up to `#end` are outstanding. The arrays are reused, because most queues empty after every entry. */
+  readonly #indexes: LogIndex[] = [];
+  readonly #sizes: number[] = [];
   #head = 0;
+  #end = 0;
   /** The sum of the bytes of all outstanding batches. */
   total = 0;
 
   add(last: LogIndex, bytes: number): void {
-    const previous = this.#indexes[this.#indexes.length - 1];
-    if (previous !== undefined && this.#head !== this.#indexes.length && previous >= last)
+    const previous = this.#head < this.#end ? this.#indexes[this.#end - 1] : undefined;
+    if (previous !== undefined && previous >= last)
       fail(`batch index ${last} must be greater than the previous one, ${previous}`);
-    this.#indexes.push(last);
-    this.#sizes.push(bytes);
+    this.#indexes[this.#end] = last;
+    this.#sizes[this.#end] = bytes;
+    this.#end++;
     this.total += bytes;
   }
 
   /** Releases every batch that ends at or before `index`. */
   releaseTo(index: LogIndex): void {
-    while (this.#head < this.#indexes.length && (this.#indexes[this.#head] as LogIndex) <= index) {
+    while (this.#head < this.#end && (this.#indexes[this.#head] as LogIndex) <= index) {
       this.total -= this.#sizes[this.#head] as number;
       this.#head++;
     }
-    if (this.#head === this.#indexes.length) this.clear();
-    else if (this.#head > 64 && this.#head * 2 > this.#indexes.length) {
+    if (this.#head === this.#end) this.clear();
+    else if (this.#head > 64 && this.#head * 2 > this.#end) {
       this.#indexes.splice(0, this.#head);
       this.#sizes.splice(0, this.#head);
+      this.#end -= this.#head;
       this.#head = 0;
     }
   }
 
   clear(): void {
-    if (this.#indexes.length > 0) {
-      this.#indexes = [];
-      this.#sizes = [];
-    }
     this.#head = 0;
+    this.#end = 0;
     this.total = 0;
   }
 }

@@ -149,7 +149,7 @@ describe('a follower that gets a read', () => {
   it('applies all deferred entries first, even if its turn is due and has not run yet', async () => {
     const { cluster, group, node, follower } = await inSale();
     const { commit } = follower.raft;
-    for (let tick = 0; tick < TURN_TICKS; tick += 1) follower.tick({ election: 0, heartbeat: 0 });
+    for (let tick = 0; tick < TURN_TICKS; tick += 1) follower.tick({ election: 0, heartbeat: 0 }, 0);
     const { asOf } = await cluster.readRun(node, { routed: { group }, run: RUN });
     expect(asOf?.position?.index).toBe(commit);
   });

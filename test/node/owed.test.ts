@@ -2,7 +2,7 @@
  * Tests that outbox tasks reach a consumer, whatever happens to nodes, groups and services between an order change and the `Told`
  * command that marks its notification as delivered.
  */
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { Following, FollowOptions, OwedOrder, RailkvClient } from '../../src/client/index.js';
 import { pb } from '../../src/proto/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
@@ -270,4 +270,21 @@ describe('paid sales', () => {
     );
     await expect(asked).rejects.toMatchObject({ reason: 'VERSION_TOO_OLD' });
   });
+});
+
+it('runs the outbox for an entry at the leader, and not for heartbeats or at followers', async () => {
+  await toldSales();
+  const teller = await Teller.start('mail');
+  const spies = cluster.live().map((node) => vi.spyOn(node.running.core.outbox, 'moved'));
+  await cluster.run(1_000);
+  const calls = () =>
+    spies.map((spy) => spy.mock.calls.filter(([replica]) => replica.group === group).length);
+  for (const spy of spies) spy.mockClear();
+  await buy(1);
+  await cluster.run(500);
+  expect(teller.told).toHaveLength(1);
+  const afterSale = calls();
+  expect(afterSale.filter((count) => count > 0)).toHaveLength(1);
+  await cluster.run(2_000);
+  expect(calls()).toEqual(afterSale);
 });

@@ -60,6 +60,8 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
   appliedIndex: LogIndex = 0;
   digestNamed = false;
   splitOrdered: pb.SplitOrder.$Properties | undefined;
+  /** The highest entry format for which this object has added the markers. */
+  #markedFormat = 0;
   #decoded: { readonly data: Uint8Array; readonly entry: DecodedEntry } | undefined;
 
   constructor(private readonly parts: TicketStateParts) {
@@ -136,10 +138,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     if (entry.format >= LEDGER_ENTRY_FORMAT && !entry.migrateKeys && entry.split === undefined)
       state.setRecordsHistory(entry.notes);
     if (entry.format >= TERMS_ENTRY_FORMAT) state.useTerms();
-    if (entry.format >= LIFE_CYCLE_ENTRY_FORMAT) state.markers.add(ROW_LIFE_CYCLE);
-    if (entry.format >= CORRECTIONS_ENTRY_FORMAT) state.markers.add(ROW_CORRECTIONS);
-    if (entry.format >= FACTS_ENTRY_FORMAT) state.markers.add(ROW_FACTS);
-    if (entry.format >= DISRUPTIONS_ENTRY_FORMAT) state.markers.add(ROW_DISRUPTIONS);
+    if (entry.format > this.#markedFormat) this.#mark(entry.format);
     if (entry.format >= REVISIONS_ENTRY_FORMAT && (state.keys.isMigrated || !state.ownsHashBuckets))
       state.revisions.begin();
     if (entry.format >= SHARED_GROUPS_ENTRY_FORMAT && state.isShared && !state.wasShared) {
@@ -169,6 +168,15 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     if (context.defersWork !== true) state.flushWhatIsDue();
     if (entry.split !== undefined && cuts(entry.split, state)) this.splitOrdered = entry.split;
     return answers;
+  }
+
+  #mark(format: number): void {
+    const { markers } = this.state;
+    if (format >= LIFE_CYCLE_ENTRY_FORMAT) markers.add(ROW_LIFE_CYCLE);
+    if (format >= CORRECTIONS_ENTRY_FORMAT) markers.add(ROW_CORRECTIONS);
+    if (format >= FACTS_ENTRY_FORMAT) markers.add(ROW_FACTS);
+    if (format >= DISRUPTIONS_ENTRY_FORMAT) markers.add(ROW_DISRUPTIONS);
+    this.#markedFormat = format;
   }
 
   #migrates({ format, migrateKeys }: DecodedEntry): boolean {

@@ -167,7 +167,7 @@ function takeMessage(
   } else if (!core.disk.mayAppend(group, message.entries)) {
     // The append is dropped like a lost message. The leader sends it again, and its heartbeats keep this replica a follower.
   } else if (sender === fromNode) {
-    replica.backlogs.reported.set(message.from, wire.unapplied ?? 0);
+    if (replica.isLeader) replica.backlogs.reported.set(message.from, wire.unapplied ?? 0);
     replica.receive(message, sentMs);
   } else if (sender === undefined) {
     // The sender joined in an entry that this replica has not applied yet. Its messages are needed for this replica to catch up.

@@ -38,7 +38,7 @@ export class OutboxDispatcher {
     return new ConsumerStream(this, this.node.env.clock, send);
   }
 
-  /** Called when a replica has applied entries, or has gained or lost the leadership. */
+  /** Called when a replica's role has changed, and when a leader has applied entries or an ack quorum has stored more of them. */
   moved({ group }: HostedReplica): void {
     if (this.consumers.all.size === 0) return;
     for (const handOut of this.#dispatchersOf(group)) this.#schedule(handOut);
@@ -114,7 +114,11 @@ export class OutboxDispatcher {
   sweep(): void {
     for (const [group, handOuts] of this.#groups) {
       if (this.#dispatchersOf(group) !== handOuts) continue;
-      for (const handOut of handOuts) handOut.sweep();
+      for (const handOut of handOuts) {
+        handOut.sweep();
+        // Work can also appear without a new entry, for example when a queue was evicted or a dispute about digests has ended.
+        if (!handOut.replica.asleep) this.#schedule(handOut);
+      }
     }
   }
 }

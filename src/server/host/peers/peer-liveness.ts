@@ -482,5 +482,8 @@ export class PeerLiveness {
 
 /** Returns the peer's wall clock minus ours. */
 function offsetOf({ samples }: Pick<Peer, 'samples'>, nowMs: number, wallMs: number): number {
-  return samples.length === 0 ? 0 : Math.max(...samples) - (wallMs - nowMs);
+  if (samples.length === 0) return 0;
+  let highest = Number.NEGATIVE_INFINITY;
+  for (const sample of samples) highest = Math.max(highest, sample); // a spread would box every number
+  return highest - (wallMs - nowMs);
 }

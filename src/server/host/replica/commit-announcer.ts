@@ -23,10 +23,11 @@ export class CommitAnnouncer {
 
   /** Called after each pump of a replica. */
   track(replica: HostedReplica): void {
+    if (!replica.isLeader) return;
     if (replica.raft.hasUnannouncedCommit) {
       this.#leaders.add(replica);
       this.#timer ??= this.clock.after(DELAY_MS, () => this.#announce());
-    } else if (replica.isLeader && this.#leaders.delete(replica) && this.#leaders.size === 0) this.stop();
+    } else if (this.#leaders.delete(replica) && this.#leaders.size === 0) this.stop();
   }
 
   stop(): void {

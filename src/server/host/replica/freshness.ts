@@ -8,6 +8,7 @@
  */
 import type { LogIndex, Term } from '../../../raft/ids.js';
 import type { Message } from '../../../raft/message.js';
+import { kthLargest } from '../../../raft/quorum-sizes.js';
 import type { Position } from '../../../store/state/group-state.js';
 import type { HostedReplica } from './hosted-replica.js';
 import type { ReplicaNode } from './replica-host.js';
@@ -72,14 +73,18 @@ const covers = (applied: Position, notice: Position): boolean =>
 
 type Liveness = ReplicaNode['liveness'];
 
+/** All groups share this buffer, because each call fills it before reading it. */
+const heardMs: number[] = [];
+
 /**
  * For a leader: the last time at which a majority was known to be in contact with its node. No other leader was elected before
  * then.
  */
 export function ledUntilMs({ members }: HostedReplica, liveness: Liveness): number {
-  const heardMs: number[] = [];
-  for (const { node, learner } of members.values()) if (!learner) heardMs.push(liveness.sentAfterMs(node));
-  return heardMs.sort((a, b) => b - a)[Math.floor(heardMs.length / 2)] ?? Number.NEGATIVE_INFINITY;
+  let voters = 0;
+  for (const { node, learner } of members.values())
+    if (!learner) heardMs[voters++] = liveness.sentAfterMs(node);
+  return voters === 0 ? Number.NEGATIVE_INFINITY : kthLargest(heardMs, voters, Math.floor(voters / 2) + 1);
 }
 
 /** Returns the last monotonic time at which the replica is known to have been up to date, even if its group is quiesced. */

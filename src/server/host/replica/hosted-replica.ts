@@ -43,6 +43,9 @@ export interface HostedReplica {
   /** The ticks since the last activity other than heartbeats. */
   readonly idleTicks: number;
   readonly closed: boolean;
+  /** Whether the host ticks the replica, and whether it pumps it in its next turn. Only the host sets these. */
+  isAwake: boolean;
+  isScheduled: boolean;
   /**
    * Set while the replicas' digests (checksums of their rows) differ and no majority shows which are correct. The text describes
    * the mismatch. While it is set, the replica serves no sales, linearizable reads or snapshots.
@@ -68,7 +71,7 @@ export interface HostedReplica {
    * entries to send.
    */
   strangerSpoke(id: ReplicaId, node: string): void;
-  tick(pace: Pace): void;
+  tick(pace: Pace, nowMs: number): void;
   /** Passes all input to the Raft core, then executes the core's output until there is none left. */
   pump(): void;
   /** Does the state machine's work that was postponed so that it would not delay responses: see `StateMachine.doDeferredWork`. */

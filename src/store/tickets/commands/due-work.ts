@@ -23,6 +23,7 @@ import { serveWaitlist } from './links/waiting.js';
 export function doDueWork(at: Applying): void {
   const { state } = at;
   state.keys.expireDue(at.nowMs);
+  if ((state.dueRuns.first()?.atMs ?? Infinity) > at.nowMs) return;
   const visited = new Set<string>();
   let adjustsLeft = ENTRY_ADJUSTS_MAX;
   let deletesLeft = ENTRY_ROW_DELETES_MAX;

@@ -272,6 +272,7 @@ export class RequestTable implements RequestLog {
    * garbage-collected while they are still in the young generation.
    */
   flushFilled(): void {
+    if (this.#filled.length === 0) return;
     for (const row of this.#filled) {
       this.#write(row);
       if (row.indexed.summary !== NO_SUMMARY) continue;
