@@ -48,7 +48,7 @@ const flags = withTimetableOptions(developmentCommand('bench --builds'), 1)
     WARM_WINDOWS,
   )
   .option('--at-once <n>', 'requests in flight, for the workloads that have 256', count)
-  .option('--rate <n>', `orders a second that ${NATIONAL_ORDERS} offers to each build`, positive, 30)
+  .option('--rate <n>', `orders a second that ${NATIONAL_ORDERS} offers to each build`, positive, 20)
   .addOption(new Option('-o, --output <form>', 'output format').choices(['table', 'json']).default('table'))
   .parse()
   .opts<Flags>();

@@ -29,8 +29,11 @@ export function fitCurve(points: readonly Point[], peak: Point): Curve {
   const offsets = rates.map((rate) => rate - mean(rates));
   const fits = Object.entries(peak.cores ?? {}).map(([kind, peakCores]): [string, Fit] => {
     const cores = points.map((point) => point.cores?.[kind] ?? 0);
-    const slope =
-      mean(offsets.map((offset, at) => offset * cores[at]!)) / mean(offsets.map((offset) => offset ** 2));
+    // Batching can make the nodes slightly less busy at a higher rate, but no order has a negative cost.
+    const slope = Math.max(
+      0,
+      mean(offsets.map((offset, at) => offset * cores[at]!)) / mean(offsets.map((offset) => offset ** 2)),
+    );
     return [
       kind,
       { fixedCores: mean(cores) - slope * mean(rates), msPerOrder: 1_000 * slope, cores, peakCores },

@@ -108,7 +108,7 @@ export function jobsOf(commit: string, { older, feed, from }: JobOptions): Job[]
     ),
     job(
       'bench/paid',
-      `${BENCH} --peers --systems PostgreSQL --works store-paid,store-paid-400 --cold 60 --warm 1`,
+      `${BENCH} --peers --systems PostgreSQL --works store-paid,store-paid-400 --cold 60 --warm 1 --seconds 4`,
     ),
     job('bench/failover', `${BENCH} --failover --kills 4`),
     job('bench/backup-size', `${BENCH} --backup-size`),
