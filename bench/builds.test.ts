@@ -6,7 +6,9 @@ import { expect, it } from 'vitest';
 import { projectRoot } from '../test/cluster/project-root.js';
 import type { Figures } from './builds/report.js';
 
-it('--against reports each window of both builds, and the CPU of each kind of process', async () => {
+it('--against reports each window of both builds, and the CPU of each kind of process', {
+  tags: ['campaign'],
+}, async () => {
   const short =
     '--works hot-256,paid-national --lines 3 --trains 2 --seconds 1 --turns 2 --warm 1 --rate 10 -o json';
   const args = [join(projectRoot, 'dist/bench/main.js'), '--against', projectRoot, ...short.split(' ')];

@@ -11,7 +11,15 @@ import type { Engine } from '../engine.js';
 import { NO_CONFIGURATION } from '../state/group-meta.js';
 import { StoreError } from '../store-error.js';
 import { EntryWindow } from './entry-window.js';
-import { type ChangingRecord, copyRecord, decodeEntry, entryKey, type GroupRecord, type LogStart, storedChain } from './log-layout.js';
+import {
+  type ChangingRecord,
+  copyRecord,
+  decodeEntry,
+  entryKey,
+  type GroupRecord,
+  type LogStart,
+  storedChain,
+} from './log-layout.js';
 import { SizeMarks } from './size-marks.js';
 import { TermRanges } from './term-ranges.js';
 
