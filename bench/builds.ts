@@ -47,7 +47,7 @@ const flags = withTimetableOptions(developmentCommand('bench --builds'), 1)
     whole,
     WARM_WINDOWS,
   )
-  .option('--at-once <n>', 'requests in flight, for the workloads that have 256', count)
+  .option('--at-once <n>', 'requests in flight, for the workloads that have 256, and for store-paid', count)
   .option('--rate <n>', `orders a second that ${NATIONAL_ORDERS} offers to each build`, positive, 20)
   .addOption(new Option('-o, --output <form>', 'output format').choices(['table', 'json']).default('table'))
   .parse()

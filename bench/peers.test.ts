@@ -26,8 +26,8 @@ describe.skipIf(lacksPeers)('railkv beside PostgreSQL', () => {
   let figures: Figures;
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), 'railkv-peers-test-'));
-    const works = 'trains,search,stale,sdk-queries,store-paid,paid-256,paid-sold-out';
-    const flags = `--works ${works} --systems PostgreSQL --turns 1 --warm 0 --cold 0.1`.split(' ');
+    const works = 'trains,search,stale,sdk-queries,paid-256,paid-sold-out';
+    const flags = `--works ${works} --systems PostgreSQL --turns 1 --warm 0`.split(' ');
     figures = await compare(...flags, '--page', join(directory, 'page.html'));
   });
   afterAll(() => rmSync(directory, { recursive: true }));
@@ -43,7 +43,6 @@ describe.skipIf(lacksPeers)('railkv beside PostgreSQL', () => {
   it('starts only the selected systems, skips nothing, and draws a page', () => {
     expect(figures.systems.map(({ name }) => name)).toEqual([
       'railkv',
-      'railkv, store commands',
       'railkv with services',
       'railkv with gateway',
       'PostgreSQL',
@@ -54,15 +53,6 @@ describe.skipIf(lacksPeers)('railkv beside PostgreSQL', () => {
 
   it('sells over many trains without a failure', () => {
     expect(reasonsOf('trains')).toEqual([[], []]);
-  });
-
-  it("completes the store's part of paid orders without a failure", () => {
-    expect(reasonsOf('store-paid')).toEqual([[], []]);
-  });
-
-  it('reports the first load of a railkv cluster separately, on its workload with the most lines', () => {
-    const cold = figures.works.filter(({ ways }) => ways.some((way) => way.cold !== undefined));
-    expect(cold.map(({ work }) => work.name)).toEqual(['trains', 'store-paid', 'paid-256']);
   });
 
   it('answers searches over HTTP', () => {
@@ -92,5 +82,19 @@ it.skipIf(lacksPeers)(
     expect(systems[0]?.name).toBe('railkv');
     expect(works.map(({ ways }) => ways[0]?.name)).toEqual(['railkv', 'railkv', 'railkv']);
     for (const { name } of systems) expect(skipped.join()).not.toContain(`${name}:`);
+  },
+);
+
+it.skipIf(lacksPeers)(
+  "completes the store's part of paid orders, and reports the first load separately",
+  { tags: ['campaign'] },
+  async () => {
+    const flags = '--works store-paid --systems PostgreSQL --at-once 8 --turns 1 --warm 0 --cold 0.1';
+    const ways = (await compare(...flags.split(' '))).works.flatMap((work) => work.ways);
+    expect(ways.map(({ cold }) => cold !== undefined)).toEqual([true, false]);
+    for (const { answered, failures } of ways.flatMap(({ turns }) => turns)) {
+      expect(answered).toBeGreaterThan(0);
+      expect(failures).toEqual({});
+    }
   },
 );

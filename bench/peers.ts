@@ -45,7 +45,7 @@ const flags = withTimetableOptions(developmentCommand('bench --peers'))
       .argParser(builtTree)
       .conflicts(['page', 'cold']),
   )
-  .option('--at-once <n>', 'requests in flight, for the workloads that have 256', count)
+  .option('--at-once <n>', 'requests in flight, for the workloads that have 256, and for store-paid', count)
   .option(
     '--cold <s>',
     'also measure this many seconds of load directly after the start of each railkv cluster',

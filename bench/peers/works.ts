@@ -228,18 +228,18 @@ export const WORKS: readonly Work[] = [
   },
 ];
 
-/** Fits a workload to the options. `atOnce` applies to the workloads that have 256 requests in flight. */
+/** Fits a workload to the options. `atOnce` applies to the workloads that have 256 requests in flight, and to the store's part of a paid order. */
 export function sized(
   work: Work,
-  {
-    lines,
-    trains,
-    atOnce = 256,
-  }: { readonly lines: number; readonly trains: number; readonly atOnce?: number },
+  { lines, trains, atOnce }: { readonly lines: number; readonly trains: number; readonly atOnce?: number },
 ): Work {
   const chosen = work.name === 'trains' ? nationalSale(lines, trains) : work;
-  if (chosen.atOnce !== 256) return chosen;
-  return { ...chosen, atOnce, title: chosen.title.replace(/256(?=( buyers)? at once)/, whole(atOnce)) };
+  if (atOnce === undefined || (chosen.atOnce !== 256 && chosen.kind !== 'store-paid')) return chosen;
+  return {
+    ...chosen,
+    atOnce,
+    title: chosen.title.replace(/(256|1,000)(?=( buyers)? at once)/, whole(atOnce)),
+  };
 }
 
 /** Returns a parser for an option whose value is a comma-separated subset of `names`. It keeps the order of the value. */
