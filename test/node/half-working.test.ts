@@ -99,14 +99,14 @@ it('leaders leave a slow disk, stay away while it comes and goes, and return onc
   await cluster.until(() => cluster.leaderOf(group) === slow, 'it leads again', 120_000);
 });
 
-it('equally slow disks move no leader and take no node out of service', async () => {
+it('equally slow disks are reported, but move no leader and take no node out of service', async () => {
   await begin();
   const before = terms();
   for (const node of cluster.nodes) setSyncMs(node, 2_000);
   await cluster.run(40_000);
   expect(terms()).toEqual(before);
   expect(cluster.nodes.map(({ running }) => running.isCutOff())).toEqual([false, false, false]);
-  expect((await status()).found).toEqual([]);
+  expect((await status()).found).toEqual(cluster.nodes.map(({ id }) => `disk-slow ${id}`));
 });
 
 it('a stall of all disks at once moves no leader and blames no disk', async () => {
