@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { WORKS } from '../peers/works.js';
-import { compared, type Side } from './report.js';
+import { compared, report, type Side } from './report.js';
 
 const side = (...windows: (readonly [done: number, nodes: number, gateway: number])[]): Side => ({
   windows: windows.map(([done, nodes, gateway]) => ({
@@ -25,4 +25,16 @@ it('weights the total by requests, gives the ratio of each window, and leaves th
   expect(Object.keys(cpuUs)).toEqual(['nodes', 'gateway', 'bank', 'servers']);
   expect(cpuUs['nodes']).toMatchObject({ own: 25, other: 25, ratio: 1, lowest: 0.5, highest: 1 });
   expect(cpuUs['servers']).toMatchObject({ own: 30, other: 30 });
+});
+
+it('warns if a build has not kept up with a fixed rate', () => {
+  const build = { dist: 'dist', node: 'v20' };
+  const reportAt = (rate: number): string =>
+    report({
+      own: build,
+      other: build,
+      works: [compared({ ...WORKS[0]!, rate }, 1, side([20, 1, 1]), side([10, 1, 1]))],
+    });
+  expect(reportAt(10)).not.toContain('OVERLOADED');
+  expect(reportAt(20)).toContain('OVERLOADED');
 });

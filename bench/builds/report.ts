@@ -47,6 +47,8 @@ export interface Figures
   readonly works: readonly Compared[];
 }
 
+/** A build has kept up with a fixed rate if it has completed this share of it. */
+const KEPT_UP = 0.98;
 const SERVERS = ['nodes', 'services', 'gateway'];
 
 const sum = (windows: readonly Window[], of: (window: Window) => number): number =>
@@ -117,6 +119,9 @@ export function report(figures: Figures): string {
       ...(wrong === undefined ? [] : [`  WRONG: ${work.title}: ${wrong}`]),
     ]),
   ]);
+  const overloaded = figures.works
+    .filter(({ work: { rate = 0 }, perSecond }) => Math.min(perSecond.own, perSecond.other) < KEPT_UP * rate)
+    .map(({ work }) => `OVERLOADED: ${work.title}: its ratios mean little, so repeat it with a lower --rate`);
   const headings = ['work', 'quantity', 'this', 'other', 'ratio', 'spread', 'windows'];
-  return `${markdown([headings, ...figures.works.flatMap(rowsOf)])}\n\n${notes.join('\n')}`;
+  return `${markdown([headings, ...figures.works.flatMap(rowsOf)])}\n\n${[...notes, ...overloaded].join('\n')}`;
 }
