@@ -319,6 +319,13 @@ describe('the watch of railkv start', () => {
     ]);
   });
 
+  it('blames the network only for a node that is running', async () => {
+    const lost = ['n1', 'n2'].map((node) => [
+      { kind: 'node-unreachable', node, cause: node, next: 'check it' },
+    ]);
+    expect(await watched([lost[1]!, lost[1]!, lost[0]!, lost[0]!])).toEqual(['n1']);
+  });
+
   it('reports each wrong edit of a file', async () => {
     const [first, second] = [[wrongFares(2)], [wrongFares(7)]];
     expect(await watched([first, first, second, second, second])).toEqual(['fares.csv:2', 'fares.csv:7']);

@@ -6,7 +6,7 @@ import { type RailkvClient, RailkvError } from '../client/index.js';
 import { viewCluster } from './cluster-view.js';
 import { askGivenUp, outboxProblems } from './outbox.js';
 import type { Problem } from './problem.js';
-import { askServices, serviceProblems } from './services.js';
+import { askServices, serviceProblems, withoutStoppedNodes } from './services.js';
 
 const POLL_MS = 2_000;
 
@@ -52,10 +52,11 @@ export async function watchServices(options: WatchOptions): Promise<void> {
 async function problemsNow(client: RailkvClient): Promise<Problem[] | undefined> {
   const view = await viewCluster(client, {}, { groups: false });
   if (view.cluster.services.length === 0) return undefined;
-  const [services, givenUp] = await Promise.all([
+  const [asked, givenUp] = await Promise.all([
     askServices(client, view.cluster.services, {}),
     askGivenUp(client, view, {}),
   ]);
+  const services = asked.map((service) => withoutStoppedNodes(service, view));
   return [...serviceProblems(services), ...outboxProblems({ ...view, services, givenUp })];
 }
 
