@@ -7,8 +7,8 @@ import { type Cli, examples } from '../cli.js';
 import { collect, securityOptions } from '../options.js';
 
 const GROUP = 'A node that joins, or has joined:';
-const NOTES = `The node logs to standard output, one JSON object per line. On SIGTERM or Ctrl-C it transfers its leaderships, writes its state to
-disk and exits. A second signal makes it exit immediately. Even kill -9 loses no acknowledged write.`;
+const NOTES = `The node logs to standard output: text in a terminal, and otherwise one JSON object per line. On SIGTERM or Ctrl-C it transfers its
+leaderships, writes its state to disk and exits. A second signal makes it exit immediately. Even kill -9 loses no acknowledged write.`;
 
 export function addServe(parent: Command, cli: Cli): void {
   const command = parent

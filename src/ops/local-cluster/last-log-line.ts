@@ -1,5 +1,6 @@
 /** Finds the last line of a node's log, which `start` shows when the node exits unexpectedly. */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { logMessage, parseLogLine } from '../../text/log-line.js';
 
 const TAIL_BYTES = 64 * 1024;
 
@@ -9,7 +10,7 @@ export function lastLogLine(path: string): string | undefined {
   if (tail === undefined) return undefined;
   const lines = tail.split('\n').filter((line) => line.trim() !== '');
   // Prefer the last fatal line, because it gives the cause. A crashing runtime only adds a stack trace after it.
-  const fatal = lines.findLast((line) => parseLine(line)?.['level'] === 'fatal');
+  const fatal = lines.findLast((line) => parseLogLine(line)?.['level'] === 'fatal');
   const last = fatal ?? lines.at(-1);
   return last === undefined ? undefined : readable(last);
 }
@@ -31,21 +32,9 @@ function readTail(path: string): string | undefined {
   }
 }
 
-function parseLine(line: string): Readonly<Record<string, unknown>> | undefined {
-  if (!line.startsWith('{')) return undefined;
-  try {
-    return JSON.parse(line) as Record<string, unknown>;
-  } catch {
-    return undefined; // The line is truncated or is not JSON.
-  }
-}
-
 /** Formats a pino JSON line as its time, message and error. Other lines are returned as they are. */
 function readable(line: string): string {
-  const fields = parseLine(line);
-  if (fields === undefined) return line.trim();
-  const { time, msg, err } = fields;
-  const at = typeof time === 'string' ? `${time} ` : '';
-  const cause = typeof err === 'object' && err !== null && 'message' in err ? `: ${String(err.message)}` : '';
-  return `${at}${typeof msg === 'string' ? msg : line.trim()}${cause}`;
+  const fields = parseLogLine(line);
+  if (typeof fields?.['msg'] !== 'string') return line.trim();
+  return `${typeof fields['time'] === 'string' ? `${fields['time']} ` : ''}${logMessage(fields)}`;
 }

@@ -1,8 +1,10 @@
 /** The production Env: the real clock, randomness, logger and process exit. The simulator replaces these with seeded ones. */
 import { randomFillSync } from 'node:crypto';
 import { fstatSync, writeSync } from 'node:fs';
+import { isatty } from 'node:tty';
 import { pino } from 'pino';
 import type { Clock, Env, Fatal, Logger, Random } from '../../env/env.js';
+import { terminalLogLine } from '../../text/log-line.js';
 import type { StoreConfig } from '../config/store-config.js';
 
 /** EX_SOFTWARE from sysexits.h. The node exits with it when continuing could break a guarantee. */
@@ -50,6 +52,10 @@ function prioritised(output: number): (line: string) => string {
   return (line) => `<${SYSLOG_PRIORITIES[/^\{"level":"(\w+)/.exec(line)?.[1] ?? ''] ?? 7}>${line}`;
 }
 
+/** Returns the function that adapts a JSON line to its reader. A terminal gets text, unless RAILKV_LOG_FORMAT is `json`. */
+const formatFor = (output: number): ((line: string) => string) =>
+  isatty(output) && process.env['RAILKV_LOG_FORMAT'] !== 'json' ? terminalLogLine : prioritised(output);
+
 /** The maximum size of the log lines that are buffered while the output is blocked. Further lines are dropped. */
 const WAITING_BYTES_MAX = 2 ** 20;
 
@@ -74,7 +80,7 @@ export function jsonLogger(
     {
       level,
       base: fields,
-      hooks: { streamWrite: prioritised(output) },
+      hooks: { streamWrite: formatFor(output) },
       timestamp: pino.stdTimeFunctions.isoTime,
       formatters: { level: (label) => ({ level: label }) },
       serializers: { err: pino.stdSerializers.errWithCause, cause: causeText },
@@ -97,7 +103,7 @@ const thisProcess: ProcessEnd = {
   exit: (code) => process.exit(code),
   write(text) {
     try {
-      writeSync(1, prioritised(1)(text));
+      writeSync(1, formatFor(1)(text));
     } catch {
       // Standard output is closed. The exit code still reports the failure.
     }

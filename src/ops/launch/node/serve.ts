@@ -113,7 +113,7 @@ async function serveJoined(
 }
 
 async function serve(options: Omit<RunOptions, 'environment'>): Promise<ExitCode> {
-  const { directory, clusterId, nodeId } = options;
+  const { directory, clusterId } = options;
   const gone = readKnownCluster(directory, clusterId)?.removed ?? '';
   if (gone !== '')
     throw new CommandFailed('NODE_REMOVED', gone, {
@@ -138,10 +138,7 @@ async function serve(options: Omit<RunOptions, 'environment'>): Promise<ExitCode
   });
   await serving.stopped;
   if (!removed) return EXIT.ok;
-  node.env.log.error(
-    { nodeId, directory },
-    'this node was removed from its cluster and must not start again',
-  );
+  node.env.log.info({ directory }, 'this node has left its cluster and will not start again');
   return EXIT.removed;
 }
 
