@@ -51,6 +51,7 @@ export const CANCELLATION_PROTOCOL = 5;
  * - 20: keys and waiters store their TTL, which restarts when the group's time is set back. A purchase can correct a hold.
  *   Stops store the train's display name, and the index of a line stores the opening times of its runs.
  *   It got no directory format, so release 0.6 opens such a directory, and exits when it reads the cluster level.
+ * - 21: a party gets the seats that are closest together, and the fit decides only among those.
  */
 export const ENTRY_FORMAT = 1;
 export const SPLIT_ENTRY_FORMAT = 2;
@@ -71,8 +72,9 @@ export const SHARED_GROUPS_ENTRY_FORMAT = 17;
 export const FACTS_ENTRY_FORMAT = 18;
 export const DISRUPTIONS_ENTRY_FORMAT = 19;
 export const TTL_ENTRY_FORMAT = 20;
+export const PARTIES_ENTRY_FORMAT = 21;
 /** The newest entry format that this program can apply. */
-export const ENTRY_FORMAT_MAX = 20;
+export const ENTRY_FORMAT_MAX = 21;
 
 /**
  * The newest entry format of group 0 (PlacementEntry.format).
@@ -135,6 +137,7 @@ export const LOCKS_DIRECTORY_FORMAT = 11;
 export const SHARED_GROUPS_DIRECTORY_FORMAT = 12;
 export const FACTS_DIRECTORY_FORMAT = 13;
 export const DISRUPTIONS_DIRECTORY_FORMAT = 14;
+export const PARTIES_DIRECTORY_FORMAT = 15;
 export const DIRECTORY_FORMAT = 15;
 /** The lowest format of a directory whose node knows of this cluster level. Every new level needs a new directory format. */
 export const directoryFormatOf = (level: number): number =>
@@ -218,7 +221,7 @@ const LEVELS: readonly { readonly entry: number; readonly placement: number }[] 
   { entry: 18, placement: 13 },
   { entry: 19, placement: 13 },
   { entry: 20, placement: 14 },
-  { entry: 20, placement: 15 },
+  { entry: 21, placement: 15 },
 ];
 
 /** The cluster level that introduced each feature. A feature may be used once the cluster has reached that level. */
@@ -261,6 +264,7 @@ export const LEVEL_OF = {
   holdCorrections: 29,
   markedDirectories: 30,
   lastAckQuorumWins: 30,
+  parties: 30,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

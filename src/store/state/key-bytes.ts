@@ -8,6 +8,7 @@ import {
   LIFE_CYCLE_DIRECTORY_FORMAT,
   LINKS_DIRECTORY_FORMAT,
   LOCKS_DIRECTORY_FORMAT,
+  PARTIES_DIRECTORY_FORMAT,
   REVISIONS_DIRECTORY_FORMAT,
   SHARED_GROUPS_DIRECTORY_FORMAT,
   TERMS_DIRECTORY_FORMAT,
@@ -56,6 +57,8 @@ export const ROW_SHARED: RowKey = 's';
 export const ROW_FACTS: RowKey = 'f';
 /** Disruptions reach the group's ticket changes and waiters. */
 export const ROW_DISRUPTIONS: RowKey = 'u';
+/** The group seats parties together. */
+export const ROW_PARTIES: RowKey = 'p';
 
 interface FormatRow {
   /** The oldest format of a data directory that may contain the row. */
@@ -76,4 +79,5 @@ export const FORMAT_ROWS: ReadonlyMap<RowKey, FormatRow> = new Map([
   [ROW_SHARED, { format: SHARED_GROUPS_DIRECTORY_FORMAT, isMarker: true }],
   [ROW_FACTS, { format: FACTS_DIRECTORY_FORMAT, isMarker: true }],
   [ROW_DISRUPTIONS, { format: DISRUPTIONS_DIRECTORY_FORMAT, isMarker: true }],
+  [ROW_PARTIES, { format: PARTIES_DIRECTORY_FORMAT, isMarker: true }],
 ]);

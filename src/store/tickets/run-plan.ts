@@ -90,7 +90,7 @@ export function tripsBetween(
 /** The estimated memory use of a stop, of a coach and of a seat in a layout. */
 const STOP_BYTES = 300;
 const COACH_BYTES = 200;
-const SEAT_BYTES = 8;
+const SEAT_BYTES = 16;
 
 /** Layouts are cached, because thousands of runs share a few dozen of them, and a copy for each run would take megabytes. */
 const LAYOUTS_KEPT_MAX = 256;

@@ -20,6 +20,7 @@ import {
   LEDGER_ENTRY_FORMAT,
   LIFE_CYCLE_ENTRY_FORMAT,
   OUTCOME_ENTRY_FORMAT,
+  PARTIES_ENTRY_FORMAT,
   REVISIONS_ENTRY_FORMAT,
   SHARED_GROUPS_ENTRY_FORMAT,
   SHARED_ROWS_ENTRY_FORMAT,
@@ -34,6 +35,7 @@ import {
   ROW_DISRUPTIONS,
   ROW_FACTS,
   ROW_LIFE_CYCLE,
+  ROW_PARTIES,
   ROW_SHARED,
 } from '../state/key-bytes.js';
 import type { ApplyContext, GroupRange, StateMachine } from '../state/state-machine.js';
@@ -176,6 +178,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     if (format >= CORRECTIONS_ENTRY_FORMAT) markers.add(ROW_CORRECTIONS);
     if (format >= FACTS_ENTRY_FORMAT) markers.add(ROW_FACTS);
     if (format >= DISRUPTIONS_ENTRY_FORMAT) markers.add(ROW_DISRUPTIONS);
+    if (format >= PARTIES_ENTRY_FORMAT) markers.add(ROW_PARTIES);
     this.#markedFormat = format;
   }
 

@@ -23,6 +23,7 @@ import {
   ROW_KEYS,
   ROW_LEDGER,
   ROW_LIFE_CYCLE,
+  ROW_PARTIES,
   ROW_REVISIONS,
   ROW_SHARED,
   ROW_TERMS,
@@ -409,6 +410,11 @@ export class TicketState {
   /** Whether the group has applied an entry of `DISRUPTIONS_ENTRY_FORMAT`. */
   get followsDisruptions(): boolean {
     return this.markers.has(ROW_DISRUPTIONS);
+  }
+
+  /** Whether the group has applied an entry of `PARTIES_ENTRY_FORMAT`. */
+  get seatsTogether(): boolean {
+    return this.markers.has(ROW_PARTIES);
   }
 
   /** Whether an order records its changes. One with a price always does, because its refund fee depends on them. */

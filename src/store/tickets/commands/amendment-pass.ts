@@ -53,7 +53,7 @@ export function catchUp(at: Applying, run: Run, record: OrderRecord): void {
 
 function adjust(at: Applying, run: Run, record: OrderRecord): void {
   const { order } = record.outcome;
-  const adjustment = adjustmentOf(order, run.presentPlan, run.classOf(order), at.state.followsDisruptions);
+  const adjustment = adjustmentOf(order, run.presentPlan, run.classOf(order), at.state);
   if (adjustment === undefined) return;
   run.changeEffects().add(order, adjustment);
   if (adjustment.kind === 'withdraw') withdraw(at, run, record, adjustment);

@@ -107,7 +107,7 @@ describe('a correction', () => {
     const train = withHold({ to: 1 });
     train.sell('x', { from: 2, passengers: [seated('x', '1B')] });
     train.send(correct({ passengers: ['a', 'b'] }));
-    expect(train.summary('new')).toBe('held, 2-2B, 2-1A');
+    expect(train.summary('new')).toBe('held, 2-2B, 2-2A');
   });
 
   it('has a later payment for the old order refunded', () => {

@@ -13,6 +13,7 @@ import { type Result, refuse, refuseWith } from '../refusals.js';
 import { isOrder, type OrderRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
 import { Blocks } from '../seats/blocks.js';
+import { type Company, companyOf } from '../seats/closest-seats.js';
 import type { Inventory } from '../seats/inventory.js';
 import { AISLE, WINDOW } from '../seats/seat-layout.js';
 import { catchUp } from './amendment-pass.js';
@@ -47,14 +48,19 @@ export function endCorrected(at: ApplyingCommand, run: Run, record: OrderRecord)
  * Like `seatsFor`, as if the old hold had ended. Passengers who name no seats keep the old ones, unless a seat is taken on an added
  * segment, or only another seat meets the passenger's preference.
  */
-export function correctionSeatsFor(run: Run, old: Order, wanted: pb.Purchase.$Properties): number[] | Result {
+export function correctionSeatsFor(
+  { state }: ApplyingCommand,
+  run: Run,
+  old: Order,
+  wanted: pb.Purchase.$Properties,
+): number[] | Result {
   const [className, fromStop, toStop] = [wanted.class ?? '', wanted.fromStop ?? 0, wanted.toStop ?? 0];
   const passengers = wanted.passengers ?? [];
   const { inventory, blocks } = classWithout(run, className, old);
   const quota = (): readonly number[] => blocks.quotaSeats(className, fromStop, toStop);
-  const choose = (party: pb.Passenger.$Properties[]): number[] | Result =>
-    seatsFor(inventory, quota(), { class: className, fromStop, toStop, passengers: party });
-  if (old.className !== className || passengers[0]?.seat) return choose(passengers);
+  const choose = (party: pb.Passenger.$Properties[], company: Company | undefined): number[] | Result =>
+    seatsFor(inventory, quota(), { class: className, fromStop, toStop, passengers: party }, company);
+  if (old.className !== className || passengers[0]?.seat) return choose(passengers, companyOf(state));
 
   const suits = (seat: number, { preference }: pb.Passenger.$Properties): boolean =>
     !preference || (inventory.layout.kind[seat]! & (preference === 'window' ? WINDOW : AISLE)) !== 0;
@@ -71,16 +77,17 @@ export function correctionSeatsFor(run: Run, old: Order, wanted: pb.Purchase.$Pr
       : undefined,
   );
   const unseated = passengers.filter((_, ticket) => kept[ticket] === undefined);
-  const further = unseated.length === 0 ? [] : choose(unseated);
+  const further = unseated.length === 0 ? [] : choose(unseated, companyOf(state, kept));
   if (!Array.isArray(further)) return further;
   for (const seat of further) take(seat);
-  return passengers.map((passenger, ticket) => {
-    const seat = kept[ticket];
-    if (seat === undefined) return further.shift()!;
-    if (suits(seat, passenger)) return seat;
-    const other = choose([passenger]);
-    return Array.isArray(other) && suits(other[0]!, passenger) ? take(other[0]!) : seat;
-  });
+  const seats = kept.map((seat) => seat ?? further.shift()!);
+  for (const [ticket, passenger] of passengers.entries()) {
+    if (kept[ticket] === undefined || suits(seats[ticket]!, passenger)) continue;
+    const company = companyOf(state, seats.toSpliced(ticket, 1));
+    const other = choose([passenger], company && { ...company, isPreferenceFirst: true });
+    if (Array.isArray(other) && suits(other[0]!, passenger)) seats[ticket] = take(other[0]!);
+  }
+  return seats;
 }
 
 /** The old seat of each passenger. New passengers, such as one with a corrected id, get the seats of those who have left, in order. */

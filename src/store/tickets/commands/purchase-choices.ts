@@ -2,8 +2,10 @@
 import type { pb } from '../../../proto/index.js';
 import { PASSENGER_KIND, PASSENGER_KIND_SHAPE, parseSeatName } from '../../../proto/passenger-choices.js';
 import { type Result, refuse, refuseWith } from '../refusals.js';
+import { type Candidates, type Company, closestSeats, NO_COMPANY } from '../seats/closest-seats.js';
 import type { Inventory } from '../seats/inventory.js';
 import { assignSeats, type Preference } from '../seats/seat-choice.js';
+import type { SeatLayout } from '../seats/seat-layout.js';
 import type { Problem } from './field-rules.js';
 
 export function choicesProblem(passengers: readonly pb.Passenger.$Properties[]): Problem | undefined {
@@ -30,27 +32,45 @@ const preferenceOf = ({ preference }: pb.Passenger.$Properties): Preference =>
  * Returns a seat for each passenger without taking it, or a refusal.
  * @param quota the seats that are reserved for passengers who board at this journey's first stop. They are assigned before the
  *   seats on general sale.
+ * @param company see `companyOf`
  */
 export function seatsFor(
   inventory: Inventory,
   quota: readonly number[],
   wanted: pb.Purchase.$Properties,
+  company: Company | undefined,
 ): number[] | Result {
   const from = wanted.fromStop ?? 0;
   const to = wanted.toStop ?? 0;
   const passengers = wanted.passengers ?? [];
   if (!passengers[0]?.seat) {
     const party = passengers.map(preferenceOf);
-    if (quota.length === 0) return inventory.choose(from, to, party) ?? refuse('SOLD_OUT');
-    const free = party.length > quota.length ? inventory.choose(from, to, party.slice(quota.length)) : [];
-    if (free === undefined) return refuse('SOLD_OUT');
-    return [...assignSeats(inventory.layout, quota, party.slice(0, quota.length)), ...free];
+    if (quota.length === 0) return inventory.choose(from, to, party, company) ?? refuse('SOLD_OUT');
+    const reserved = fromQuota(inventory.layout, quota, party.slice(0, quota.length), company);
+    if (reserved.length === party.length) return reserved;
+    const others = company && { ...company, seats: [...company.seats, ...reserved] };
+    const free = inventory.choose(from, to, party.slice(quota.length), others);
+    return free === undefined ? refuse('SOLD_OUT') : [...reserved, ...free];
   }
   // Check SOLD_OUT before the chosen seats, to match the leader's fast path, which returns SOLD_OUT from memory without checking
   // them.
   if (inventory.remaining(from, to) + quota.length < passengers.length) return refuse('SOLD_OUT');
   const isFree = (seat: number): boolean => quota.includes(seat) || inventory.isFree(seat, from, to);
   return namedSeats(inventory, wanted.class ?? '', passengers.map(seatOf), isFree);
+}
+
+function fromQuota(
+  layout: SeatLayout,
+  quota: readonly number[],
+  party: readonly Preference[],
+  company: Company | undefined,
+): number[] {
+  if (company === undefined || party.length + company.seats.length < 2)
+    return assignSeats(layout, quota, party);
+  const reserved = new Set(quota);
+  const candidates: Candidates = { has: (seat) => reserved.has(seat), slackOf: () => 0, leastSlack: 0 };
+  const closest = closestSeats(layout, candidates, party, company);
+  return closest ?? fromQuota(layout, quota, party, company.seats.length > 0 ? NO_COMPANY : undefined);
 }
 
 /** Returns the positions of seats, or the refusal for the first one that is missing or not free. */

@@ -25,6 +25,7 @@ import type { OrderRecord } from '../requests/request-record.js';
 import { mayAlight, mayBoard, type RunPlan } from '../run-plan.js';
 import type { Run } from '../runs/run.js';
 import { refuseSaleTime } from '../runs/sale-times.js';
+import { companyOf } from '../seats/closest-seats.js';
 import { catchUp } from './amendment-pass.js';
 import type { Applying, ApplyingCommand } from './applying.js';
 import { correctionSeatsFor, endCorrected, holdToCorrect } from './correction.js';
@@ -48,10 +49,11 @@ export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Pro
   const passengers = (wanted.passengers ?? []).map(({ passengerId }) => passengerId ?? '');
   serveWaitlist(at, run); // `refusePassengers` may have ended an order, whose seats go to waiters first
   const replaced = exchangedOrder(at, run, at.caller, wanted);
-  const exchange = replaced && exchangeSeatsFor(run, replaced.outcome.order, wanted);
+  const exchange = replaced && exchangeSeatsFor(at, run, replaced.outcome.order, wanted);
   let seats = corrected
-    ? correctionSeatsFor(run, corrected.outcome.order, wanted)
-    : (exchange?.seats ?? seatsFor(inventory, run.blocks.quotaSeats(className, fromStop, toStop), wanted));
+    ? correctionSeatsFor(at, run, corrected.outcome.order, wanted)
+    : (exchange?.seats ??
+      seatsFor(inventory, run.blocks.quotaSeats(className, fromStop, toStop), wanted, companyOf(at.state)));
   if (wanted.waitUntilMs && !Array.isArray(seats)) seats = refuseWaiter(at.nowMs, run, wanted) ?? [];
   if (!Array.isArray(seats)) return seats;
   if (corrected !== undefined) endCorrected(at, run, corrected);

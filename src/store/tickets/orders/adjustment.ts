@@ -5,6 +5,7 @@
  */
 
 import { mayAlight, mayBoard, mayTravel, type RunPlan } from '../run-plan.js';
+import { companyOf } from '../seats/closest-seats.js';
 import type { Inventory } from '../seats/inventory.js';
 import { hadEnded } from '../train-progress.js';
 import { takenSpans } from './borrowed-seats.js';
@@ -34,6 +35,13 @@ export interface Revision {
 }
 
 export type Adjustment = Withdrawal | Revision;
+
+/** The rules that depend on the group's entry format. */
+export interface AdjustmentRules {
+  /** Whether a waitlist request outlives its dearest choice. */
+  readonly followsDisruptions: boolean;
+  readonly seatsTogether: boolean;
+}
 
 /** The stages of a pass over the orders. The numbers are part of the row format. */
 export const FREEING = 0;
@@ -110,24 +118,27 @@ export function stageOf(order: Order, plan: RunPlan): number {
  * Decides how an order must change under an amended plan. A party is never split into passengers who travel and passengers who
  * are refunded: if one of them gets no seat, the whole order ends.
  * @param inventory the inventory of the order's class
- * @param keepsRequests whether a waitlist request outlives its dearest choice
  * @returns undefined if the order needs no change
  */
 export function adjustmentOf(
   order: Order,
   plan: RunPlan,
   inventory: Inventory,
-  keepsRequests: boolean,
+  rules: AdjustmentRules,
 ): Adjustment | undefined {
   const live = liveTickets(order);
   if (live.length === 0 || order.leftQueue) return undefined;
   const { isServed, isRetimed, displaced: tickets } = needsOf(order, live, plan);
-  if (!isServed && keepsRequests && paysForChoices(order))
+  if (!isServed && rules.followsDisruptions && paysForChoices(order))
     return { kind: 'withdraw', tickets: live, refund: 0, continues: true };
   if (!isServed) return withdrawal(order, live);
   const preferences = tickets.map((ticket) => inventory.layout.kindOf(order.seats[ticket]!));
   const { fromStop, toStop } = plan.stretchOf(order);
-  const seats = tickets.length === 0 ? [] : inventory.choose(fromStop, toStop, preferences);
+  const company = companyOf(
+    rules,
+    live.map((ticket) => (tickets.includes(ticket) ? undefined : order.seats[ticket])),
+  );
+  const seats = tickets.length === 0 ? [] : inventory.choose(fromStop, toStop, preferences, company);
   if (seats === undefined) return withdrawal(order, live);
   return isRetimed || tickets.length > 0 ? { kind: 'revise', isRetimed, tickets, seats } : undefined;
 }

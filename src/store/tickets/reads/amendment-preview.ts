@@ -11,7 +11,7 @@ import { runBucket } from '../buckets.js';
 import { refuseProblem } from '../commands/command.js';
 import { amendProblem } from '../commands/life-cycle-rules.js';
 import { isPlan, nextPlan } from '../commands/next-plan.js';
-import { adjustmentOf, exchangeSeats, stageOf } from '../orders/adjustment.js';
+import { type AdjustmentRules, adjustmentOf, exchangeSeats, stageOf } from '../orders/adjustment.js';
 import { Effects } from '../orders/amendment-effects.js';
 import { isWaiting } from '../orders/order.js';
 import { type Result, refuse } from '../refusals.js';
@@ -53,8 +53,11 @@ export function previewAmend(
     state.recordsFacts || level >= LEVEL_OF.facts,
   );
   if (!isPlan(next)) throw errorOf(next);
-  const keepsRequests = state.followsDisruptions || level >= LEVEL_OF.disruptions;
-  const effects = effectsOf(run, next, next !== plan, amend.releaseBlocks ?? [], keepsRequests);
+  const rules: AdjustmentRules = {
+    followsDisruptions: state.followsDisruptions || level >= LEVEL_OF.disruptions,
+    seatsTogether: state.seatsTogether || level >= LEVEL_OF.parties,
+  };
+  const effects = effectsOf(run, next, next !== plan, amend.releaseBlocks ?? [], rules);
   return { planVersion: plan.version, changesPlan: next !== plan, ...effects };
 }
 
@@ -63,7 +66,7 @@ function effectsOf(
   plan: RunPlan,
   changesPlan: boolean,
   released: readonly string[],
-  keepsRequests: boolean,
+  rules: AdjustmentRules,
 ): Pick<pb.PreviewAmendResponse.$Properties, 'effects' | 'waiting'> {
   const inventories = run.inventoriesFor(plan, released);
   const [effects, waiting] = [new Effects(), new Effects()];
@@ -72,7 +75,7 @@ function effectsOf(
     .map(({ outcome: { order } }) => ({ order, stage: stageOf(order, plan) }));
   for (const { order } of staged.sort((a, b) => a.stage - b.stage)) {
     const inventory = inventories.get(order.className)!;
-    const adjustment = adjustmentOf(order, plan, inventory, keepsRequests);
+    const adjustment = adjustmentOf(order, plan, inventory, rules);
     // The pass does not count the orders that were bought under its own plan, which exist if an amendment is backdated.
     const isCounted = !changesPlan || order.amended?.boughtVersion !== plan.version;
     for (const counts of isWaiting(order) ? [effects, waiting] : [effects]) {

@@ -7,6 +7,7 @@
  */
 
 import { fail } from '../../../env/invariant.js';
+import { type Candidates, type Company, closestSeats, NO_COMPANY } from './closest-seats.js';
 import { GapSeats } from './gap-seats.js';
 import { chooseSeats, type Preference } from './seat-choice.js';
 import type { SeatLayout } from './seat-layout.js';
@@ -159,9 +160,26 @@ export class Inventory {
     return this.#derive().free[from * (this.segments + 1) + to]!;
   }
 
-  /** Chooses one seat for each passenger's preference, in order, without taking them. Returns undefined if too few are free. */
-  choose(from: number, to: number, party: readonly Preference[]): number[] | undefined {
-    return chooseSeats(this, from, to, party);
+  /**
+   * Chooses one seat for each passenger's preference, in order, without taking them. Returns undefined if too few are free.
+   * @param company if it is given, sitting together comes before the fit
+   */
+  choose(from: number, to: number, party: readonly Preference[], company?: Company): number[] | undefined {
+    if (company === undefined || party.length + company.seats.length < 2)
+      return chooseSeats(this, from, to, party);
+    if (this.remaining(from, to) < party.length) return undefined;
+    const { taken, segments } = this;
+    const free: Candidates = {
+      has: (seat) => taken.isClear(seat, from, to),
+      slackOf: (seat) => taken.clearUntil(seat, to, segments) - to + from - taken.clearFrom(seat, from),
+      leastSlack: this.gaps.fit(from, to, 1).slack,
+    };
+    return (
+      closestSeats(this.layout, free, party, company) ??
+      (company.seats.length > 0
+        ? this.choose(from, to, party, NO_COMPANY)
+        : chooseSeats(this, from, to, party))
+    );
   }
 
   isFree(seat: number, from: number, to: number): boolean {

@@ -1,12 +1,13 @@
 /**
- * Chooses seats for a party of passengers. It is deterministic: ties go to the lowest coach, row and letter.
+ * Chooses seats by their fit. It is deterministic: ties go to the lowest coach, row and letter.
  *
  * - A single passenger gets the seat whose free gap fits the journey most tightly (best fit), which keeps long gaps for long
  *   journeys. Seats of the preferred kind are tried first.
  * - A larger party gets the seats with the tightest fit. Among equal fits it gets those closest together (by coach, row and
  *   place), and then those that satisfy the most preferences. The seats are then assigned within the party by preference.
  *
- * A preference never outweighs sitting together, and never causes a refusal.
+ * From entry format 21, a party is seated by this rule only if no coach has room for it (see `closest-seats.ts`).
+ * A preference never causes a refusal.
  */
 import { fail } from '../../../env/invariant.js';
 import type { GapSeats } from './gap-seats.js';
@@ -90,7 +91,7 @@ function nearest(layout: SeatLayout, candidates: Iterable<number>, party: readon
     if (together.length > size) together.shift();
     const span = layout.distance(together[0]!, seat);
     if (span > bestSpan) continue;
-    const honoured = preferences === 0 ? 0 : honours(layout, together, party);
+    const honoured = preferences === 0 ? 0 : countSatisfied(layout, together, party);
     if (span === bestSpan && honoured <= bestHonoured) continue;
     best = [...together];
     bestSpan = span;
@@ -126,7 +127,12 @@ function around(
   return [...forced, ...near].sort((a, b) => a - b);
 }
 
-function honours(layout: SeatLayout, seats: readonly number[], party: readonly Preference[]): number {
+/** How many passengers would get the kind of seat that they prefer. */
+export function countSatisfied(
+  layout: SeatLayout,
+  seats: readonly number[],
+  party: readonly Preference[],
+): number {
   const given = assignSeats(layout, seats, party);
   let count = 0;
   for (const [at, seat] of given.entries()) {

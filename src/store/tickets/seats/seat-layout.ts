@@ -58,6 +58,10 @@ export class SeatLayout {
   readonly coach: Uint16Array;
   readonly row: Uint16Array;
   readonly kind: Uint8Array;
+  /** The seats that the train has, by coach, row and letter. Positions differ from that order after an amendment has added seats. */
+  readonly inTrainOrder: Uint32Array;
+  /** The index of each seat in `inTrainOrder`. */
+  readonly rank: Uint32Array;
   readonly #letter: string;
   readonly #removed: Uint8Array;
   /** A bit set of seats for each kind, built on first use. */
@@ -77,6 +81,10 @@ export class SeatLayout {
     this.kind = Uint8Array.from(seats, ({ kind }) => kind);
     this.#letter = seats.map(({ letter }) => letter).join('');
     this.#removed = Uint8Array.from(seats, ({ isRemoved }) => Number(isRemoved));
+    const positions = new Map(seats.map((seat, position) => [seat, position]));
+    this.inTrainOrder = Uint32Array.from(present, (seat) => positions.get(seat)!);
+    this.rank = new Uint32Array(seats.length);
+    for (const [rank, position] of this.inTrainOrder.entries()) this.rank[position] = rank;
   }
 
   #mergedWith(present: readonly Seat[]): Seat[] {

@@ -15,6 +15,7 @@ import { stepFor } from '../../orders/order-states.js';
 import type { Result } from '../../refusals.js';
 import { isOrder, type OrderRecord } from '../../requests/request-record.js';
 import type { Run } from '../../runs/run.js';
+import { companyOf } from '../../seats/closest-seats.js';
 import type { Applying } from '../applying.js';
 import { applyStep } from '../order-steps.js';
 import { seatsFor } from '../purchase-choices.js';
@@ -43,6 +44,7 @@ const soldTickets = (old: Order, passengers: readonly string[]): number[] =>
 
 /** Like `seatsFor`. A passenger who names no other seat keeps the old one, if it is free on the added segments. */
 export function exchangeSeatsFor(
+  at: Applying,
   run: Run,
   old: Order,
   wanted: pb.Purchase.$Properties,
@@ -74,7 +76,7 @@ export function exchangeSeatsFor(
   const others =
     moving.passengers.length === 0
       ? []
-      : seatsFor(inventory, run.blocks.quotaSeats(className, from, to), moving);
+      : seatsFor(inventory, run.blocks.quotaSeats(className, from, to), moving, companyOf(at.state, kept));
   if (!Array.isArray(others)) return { seats: others };
   return { seats: kept.map((seat) => seat ?? others.shift()!), borrowed: { tickets, boughtFrom, boughtTo } };
 }

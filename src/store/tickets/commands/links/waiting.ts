@@ -14,6 +14,7 @@ import { isOrder, type OrderRecord } from '../../requests/request-record.js';
 import type { Run } from '../../runs/run.js';
 import { closesAt } from '../../runs/sale-times.js';
 import type { Demand, Waiter } from '../../runs/waitlist.js';
+import { companyOf } from '../../seats/closest-seats.js';
 import { catchUp } from '../amendment-pass.js';
 import type { Applying } from '../applying.js';
 import { applyStep, changed } from '../order-steps.js';
@@ -65,7 +66,12 @@ function serve(at: Applying, run: Run, { key, className, fromStop, toStop, prefe
   retimeWait(at, run, record); // The train may have got its times before entry format 19.
   if (!isQueued(order)) return;
   const wanted = { fromStop, toStop, passengers: preferences.map((preference) => ({ preference })) };
-  const seats = seatsFor(run.classOf(order), run.blocks.quotaSeats(className, fromStop, toStop), wanted);
+  const seats = seatsFor(
+    run.classOf(order),
+    run.blocks.quotaSeats(className, fromStop, toStop),
+    wanted,
+    companyOf(at.state),
+  );
   run.seat(record, Array.isArray(seats) ? seats : fail('a waiter that fits got no seats'));
   if (order.money?.state === PAID)
     applyStep(at, run, record, stepFor(order, HELD, 'seats are assigned'), {

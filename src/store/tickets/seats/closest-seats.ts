@@ -1,0 +1,98 @@
+/**
+ * Chooses the free seats that keep a party closest together, within one coach. Each rule decides only the ties of the rules before it:
+ *
+ * 1. The fewest rows lie between the first and the last seat, so one row comes before neighbouring rows, and those before the rest of a coach.
+ * 2. Within one row, the fewest places lie between them.
+ * 3. The seats satisfy the most preferences.
+ * 4. Their free gaps fit the journey most tightly.
+ * 5. They come first in the train.
+ *
+ * The candidates are the sequences of free seats that skip no free seat, because skipping one never brings a party closer.
+ */
+import { assignSeats, countSatisfied, type Preference } from './seat-choice.js';
+import type { SeatLayout } from './seat-layout.js';
+
+/** What a choice of seats must consider besides the passengers who need them. */
+export interface Company {
+  /** The seats that other passengers of the party already have. */
+  readonly seats: readonly number[];
+  /** Moves rule 3 to the top, for a passenger who leaves a seat only because of a preference. */
+  readonly isPreferenceFirst?: boolean;
+}
+
+export const NO_COMPANY: Company = { seats: [] };
+
+/**
+ * Returns undefined for a group that still chooses seats by their fit alone.
+ * @param seats the seat of each passenger of the party who has one
+ */
+export const companyOf = (
+  { seatsTogether }: { readonly seatsTogether: boolean },
+  seats?: readonly (number | undefined)[],
+): Company | undefined =>
+  !seatsTogether ? undefined : seats ? { seats: seats.filter((seat) => seat !== undefined) } : NO_COMPANY;
+
+/** The seats among which a party is placed. */
+export interface Candidates {
+  has(seat: number): boolean;
+  /** By how many segments the seat's free gap exceeds the journey. */
+  slackOf(seat: number): number;
+  /** No seat has less slack than this, so the search can end early. */
+  readonly leastSlack: number;
+}
+
+/** Returns a seat for each passenger, or undefined if no coach has enough. With company, only the coach of its first seat counts. */
+export function closestSeats(
+  layout: SeatLayout,
+  candidates: Candidates,
+  party: readonly Preference[],
+  company: Company,
+): number[] | undefined {
+  const { coach, row, inTrainOrder, rank, count } = layout;
+  const present = company.seats.filter((seat) => !layout.isRemoved(seat));
+  const ownCoach = present.length > 0 ? coach[present[0]!] : undefined;
+  const near = present.filter((seat) => coach[seat] === ownCoach).map((seat) => rank[seat]!);
+  const [nearFirst, nearLast] = [Math.min(count, ...near), Math.max(0, ...near)];
+  const size = party.length;
+  const preferences = party.filter((preference) => preference !== undefined).length;
+
+  /** The last free seats that the search has passed. */
+  const seats = party.map(() => -1);
+  let best: Choice | undefined;
+  for (let at = 0; at < inTrainOrder.length; at += 1) {
+    const seat = inTrainOrder[at]!;
+    if ((ownCoach !== undefined && coach[seat] !== ownCoach) || !candidates.has(seat)) continue;
+    for (let place = 1; place < size; place += 1) seats[place - 1] = seats[place]!;
+    seats[size - 1] = seat;
+    if (seats[0]! < 0 || coach[seats[0]!] !== coach[seat]) continue;
+    const first = Math.min(nearFirst, rank[seats[0]!]!);
+    const last = Math.max(nearLast, at);
+    const rows = row[inTrainOrder[last]!]! - row[inTrainOrder[first]!]!;
+    const distance = rows > 0 ? rows * count : last - first;
+    if (best !== undefined && distance > best.distance && !company.isPreferenceFirst) continue;
+    const unmet = preferences === 0 ? 0 : preferences - countSatisfied(layout, seats, party);
+    let slack = 0;
+    for (const each of seats) slack += candidates.slackOf(each);
+    if (best !== undefined) {
+      const byPreference = unmet - best.unmet;
+      const order =
+        (company.isPreferenceFirst && byPreference) ||
+        distance - best.distance ||
+        byPreference ||
+        slack - best.slack;
+      if (order >= 0) continue;
+    }
+    best = { seats: [...seats], distance, unmet, slack };
+    if (distance === size - 1 && unmet === 0 && slack === size * candidates.leastSlack) break;
+  }
+  return best && assignSeats(layout, best.seats, party);
+}
+
+interface Choice {
+  readonly seats: readonly number[];
+  /** Rules 1 and 2 as one number. */
+  readonly distance: number;
+  /** The number of preferences that the seats do not satisfy. */
+  readonly unmet: number;
+  readonly slack: number;
+}
