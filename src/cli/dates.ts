@@ -8,6 +8,12 @@ import { UsageError } from '../text/usage-error.js';
 /** The time zone of the sample timetable. It defines "today" unless --timezone or RAILKV_TIMEZONE is set. */
 export const DEFAULT_TIMEZONE = 'Asia/Shanghai';
 
+/** The two meanings of --date, as the help of every command defines them. */
+export const SERVICE_DATE_HELP =
+  'service date: the day under which the timetable lists the train; a night train may leave a day later or earlier';
+export const TRAVEL_DATE_HELP =
+  'date of travel: the local day of boarding, as on a ticket, such as 2026-12-01, today, tomorrow or +28d';
+
 const two = (value: number): string => String(value).padStart(2, '0');
 
 /** Validates a date, so that a typing error is reported before the command connects to the cluster. */

@@ -12,6 +12,7 @@ import {
   type SearchRequest,
   type SearchResult,
 } from '../client/index.js';
+import { matchingTrains } from '../proto/train-names.js';
 import { type OrderView, type ReadOrder, viewOrder } from '../railway/sales/order-view.js';
 import { cancelledTrains } from '../railway/sales/search/cancelled-trains.js';
 import { departureTime } from '../railway/sales/search/selection.js';
@@ -19,7 +20,7 @@ import { CommandFailed } from '../text/command-failed.js';
 import { shellWord } from '../text/shell-word.js';
 import { UsageError } from '../text/usage-error.js';
 import { isArchivedDate, trainArchived } from './archived-date.js';
-import { checkDate, parseTime } from './dates.js';
+import { checkDate, parseTime, TRAVEL_DATE_HELP } from './dates.js';
 import type { Invocation, Result } from './invocation.js';
 import { onLocalDate, zoneOfOffers } from './local-date.js';
 import { dateAndTime, nextOfOrder, orderJson, renderOrder } from './output/order.js';
@@ -44,8 +45,11 @@ export interface JourneyValues extends Pick<TrainChoice, 'train' | 'date' | 'fro
 /** Adds the options that select a train between two stations. */
 export function journeyOptions(command: Command): Command {
   return command
-    .requiredOption('--train <number>', 'train number; for a train with two, such as C2909/C2912, either one')
-    .requiredOption('--date <date>', 'local date of departure: 2026-12-01, today, tomorrow, +28d')
+    .requiredOption(
+      '--train <number>',
+      'train number, id or display name; of two numbers, such as C2909/C2912, either one',
+    )
+    .requiredOption('--date <date>', TRAVEL_DATE_HELP)
     .requiredOption('--from <station>', 'station name or code')
     .requiredOption('--to <station>', 'station name or code')
     .option('--departs <time>', 'departure time, such as 08:15, if several trains have this number')
@@ -71,11 +75,12 @@ export async function findOffer(
     (day) => searchTrain(client, { train, date: day, from, to, ...invocation.call }),
     zoneOfOffers,
   );
-  const offers = found.offers.filter(
+  const possible = found.offers.filter(
     (offer) =>
       (line === undefined || offer.run.line === line) &&
       (departs === undefined || departureTime(offer) === departs),
   );
+  const offers = preferCode(preferCode(matchingTrains(possible, train), 'from', from), 'to', to);
   const [first, ...others] = offers;
   if (first === undefined) {
     const [silent] = found.unanswered;
@@ -133,7 +138,7 @@ export async function findOffer(
         `--from ${shellWord(each.from.station)} --to ${shellWord(each.to.station)} (${each.from.name} to ${each.to.name})`,
     ),
   );
-  if (found.matched !== undefined && pairs.size > 1)
+  if (pairs.size > 1)
     throw new UsageError(
       `train ${train} calls at several stations of ${from} or ${to}`,
       `choose one: ${[...pairs].join(', or ')}`,
@@ -146,6 +151,12 @@ export async function findOffer(
     invocation.note(`the sale opens on ${opens}, local time at ${offer.from.name}\n`);
   }
   return offer;
+}
+
+/** Keeps the offers at the station whose code was typed, if there are any, because a code may also be another station's name. */
+function preferCode(offers: readonly Offer[], end: 'from' | 'to', typed: string): readonly Offer[] {
+  const exact = offers.filter((offer) => offer[end].station === typed);
+  return exact.length > 0 ? exact : offers;
 }
 
 /** Searches between the named stations, and between the cities of those names if the train does not call at the stations. */

@@ -4,6 +4,7 @@ import { inParallel } from '../env/in-parallel.js';
 import { compareText } from '../env/sorted.js';
 import { plural } from '../text/format.js';
 import { shellWord } from '../text/shell-word.js';
+import { dateIn } from '../text/time-zones.js';
 import type { Problem } from './problem.js';
 
 /**
@@ -46,8 +47,9 @@ export function suspensionProblems(runs: readonly RunSummary[], nowMs: number): 
 }
 
 function problemOf(kind: Problem['kind'], runs: readonly RunSummary[], why: string): Problem[] {
-  const first = runs[0]?.run;
-  if (first === undefined) return [];
+  if (runs[0] === undefined) return [];
+  const { run: first, fromTimezone = 'UTC', departureMs } = runs[0];
+  const otherDay = dateIn(fromTimezone, departureMs) === first.date ? '' : ' --other-day';
   const names = runs.slice(0, NAMED_MAX).map(({ run }) => `${run.train} on ${run.date}`);
   const more = runs.length > NAMED_MAX ? ` and ${runs.length - NAMED_MAX} more` : '';
   const flags = `--train ${shellWord(first.train)} --date ${first.date} --line ${shellWord(first.line)}`;
@@ -56,7 +58,7 @@ function problemOf(kind: Problem['kind'], runs: readonly RunSummary[], why: stri
       kind,
       subject: 'timetable',
       message: `${plural(runs.length, 'train')} ${runs.length === 1 ? 'is' : 'are'} suspended ${why}: ${names.join(', ')}${more}`,
-      next: `to confirm a cancellation: railkv run cancel ${flags} --reason REASON; if the train runs: railkv run resume ${flags}`,
+      next: `to confirm a cancellation: railkv run cancel ${flags}${otherDay} --reason REASON; if the train runs: railkv run resume ${flags}`,
     },
   ];
 }

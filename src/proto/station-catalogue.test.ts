@@ -137,6 +137,32 @@ describe('the catalogue', () => {
     expect(catalogue.suggest(text, 5).map((station) => station.name)).toEqual([name]);
   });
 
+  it('finds one of the stations that share a name by that name with its code', () => {
+    const catalogue = new Catalogue();
+    catalogue.enter('east', '', [
+      { code: 'BOS', name: 'Boston', also: ['波士顿'] },
+      { code: 'BBY', name: 'Boston' },
+      { code: 'FF', name: 'Frankfurt (Main)' },
+      { code: 'Main', name: 'Mainz' },
+    ]);
+    const codes = (text: string, wider: boolean): string =>
+      catalogue
+        .find(text, wider)
+        .map(({ station }) => station.code)
+        .join();
+    const typed = [
+      'Boston (BOS)',
+      'boston(bby)',
+      '波士顿（BOS）',
+      'Frankfurt (Main)',
+      'Frankfurt (Main) (FF)',
+      'Mainz (BOS)',
+    ];
+    for (const wider of [false, true])
+      expect(typed.map((text) => codes(text, wider))).toEqual(['BOS', 'BBY', 'BOS', 'FF', 'FF', '']);
+    expect(catalogue.suggest('Boston (BBY)', 5).map(({ code }) => code)).toEqual(['BBY']);
+  });
+
   it('follows a station that is renamed, and says which rows changed', () => {
     const catalogue = chinese();
     expect(catalogue.enter('jinghu', '京沪高速', [{ code: 'NKH', name: '南京南' }])).toEqual({

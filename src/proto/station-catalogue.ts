@@ -54,6 +54,7 @@ const NEAR_MAX = 5;
 /** Spellings up to this length are mostly initials, which resemble too many texts to be suggested. */
 const INITIALS_MAX = 4;
 const OTHER_PLACES_MAX = 15;
+const NAME_WITH_CODE = /^(.+)[(（]([^(（]+)[)）]\s*$/u;
 
 /** Removes the spaces from a folded name, because pinyin is typed with and without them. */
 const unspaced = (folded: string): string => folded.replaceAll(' ', '');
@@ -89,8 +90,8 @@ export class Catalogue {
   }
 
   /**
-   * Finds stations by code or name. It tries the code first, then the exact name, then the folded name. The result is sorted by
-   * code, and is empty if nothing matches.
+   * Finds stations by code or name. It tries the code first, then the exact name, then the folded name, and then a name with
+   * its code, such as `Boston (BOS)`. The result is sorted by code, and is empty if nothing matches.
    * @param wider whether to return the stations of the likeliest place that the text names. It is ignored for a code.
    */
   find(codeOrName: string, wider = false): FoundStation[] {
@@ -100,13 +101,24 @@ export class Catalogue {
   #exact(text: string): ReadonlySet<string> {
     const written = this.#codesByName.get(form(text)) ?? NONE;
     if (this.#stations.has(text)) return new Set([text, ...this.#otherCodes(text), ...written]);
-    return written.size > 0 ? written : (this.#codesByFolded.get(foldName(text)) ?? NONE);
+    if (written.size > 0) return written;
+    const folded = this.#codesByFolded.get(foldName(text)) ?? NONE;
+    return folded.size > 0 ? folded : this.#qualified(text);
+  }
+
+  /** Finds the station of a name that is followed by its code in brackets, as tickets show a name that several stations share. */
+  #qualified(text: string): ReadonlySet<string> {
+    const [, name, typed] = NAME_WITH_CODE.exec(text) ?? [];
+    if (name === undefined || typed === undefined) return NONE;
+    const named = [...(this.#codesByFolded.get(foldName(name)) ?? NONE)];
+    const code = named.includes(typed) ? [typed] : named.filter((each) => foldName(each) === foldName(typed));
+    return new Set(code.flatMap((each) => [each, ...this.#otherCodes(each)]));
   }
 
   /** Returns the stations of each place that the text may mean, the likeliest place first. */
   #places(text: string): FoundStation[][] {
     const folded = foldName(text);
-    if (this.#stations.has(text) || folded === '') return [this.find(text)];
+    if (this.#stations.has(text) || folded === '' || this.#qualified(text).size > 0) return [this.find(text)];
     const city = text.startsWith(CITY_PREFIX) && this.#codesByCity.get(text.slice(CITY_PREFIX.length));
     if (city) return [this.#found(city, true)];
     for (const name of new Set([text, text.replace(/(火车站|高铁站|站|市)$/u, '')])) {
@@ -177,7 +189,7 @@ export class Catalogue {
     const codesOf = (name: string): string[] => [...(this.#codesByFolded.get(name) ?? NONE)];
     const lineCount = (code: string): number => this.#linesAt.get(code)?.size ?? 0;
     const typed = unspaced(folded);
-    const begun = new Set(this.#withPrefix(folded).flatMap(codesOf));
+    const begun = new Set([...this.#qualified(text), ...this.#withPrefix(folded).flatMap(codesOf)]);
     for (const [spelling, codes] of this.#codesBySpelling)
       if (spelling.startsWith(typed)) for (const code of codes) begun.add(code);
     const completed = [...begun]

@@ -27,16 +27,19 @@ const SPECIAL_LETTERS: ReadonlyMap<string, string> = new Map([
 const SPECIAL_LETTER_PATTERN = new RegExp(`[${[...SPECIAL_LETTERS.keys()].join('')}]`, 'g');
 const BETWEEN_WORDS = /[^\p{L}\p{M}\p{N}]+/gu;
 
-/** Normalises a name. `Köln Hbf`, `KOLN HBF` and `Ｋｏｌｎ－Ｈｂｆ` all become `koln hbf`. */
-export function foldName(name: string): string {
+/** Removes the differences of case, accents and width, and keeps spaces and punctuation. */
+export function foldLetters(name: string): string {
   return name
     .normalize('NFKD')
     .replace(ACCENTS, '')
     .toLowerCase()
     .replace(SPECIAL_LETTER_PATTERN, (letter) => SPECIAL_LETTERS.get(letter) ?? letter)
-    .normalize('NFC')
-    .replace(BETWEEN_WORDS, ' ')
-    .trim();
+    .normalize('NFC');
+}
+
+/** Normalises a name. `Köln Hbf`, `KOLN HBF` and `Ｋｏｌｎ－Ｈｂｆ` all become `koln hbf`. */
+export function foldName(name: string): string {
+  return foldLetters(name).replace(BETWEEN_WORDS, ' ').trim();
 }
 
 const TWO_LETTERS: ReadonlyMap<string, string> = new Map([

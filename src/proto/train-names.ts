@@ -1,7 +1,14 @@
 /**
- * Matches a train name or number that a user typed. Use it only for reads and never for replicated state, because its results
- * depend on the runtime's Unicode version.
+ * Matches the train that a person has typed, for every command and page. Use it only for reads and never for replicated state,
+ * because its results depend on the runtime's Unicode version.
  */
+import { foldLetters } from './station-names.js';
+
+/** A run, an offer or an order. `run.train` is the train's id, and `trainName` its display name if that differs. */
+export interface NamedTrain {
+  readonly run: { readonly train: string };
+  readonly trainName?: string | undefined;
+}
 
 /** Splits a train name into its numbers. For example, C2909/C2912 can be found by either number. */
 export function numbersOf(train: string): readonly string[] {
@@ -13,30 +20,53 @@ export function numbersOf(train: string): readonly string[] {
 export const matchesTrain = (train: string, asked: string): boolean =>
   train === asked || numbersOf(train).includes(asked);
 
-/** Like `matchesTrain`, but ignores case, spaces and hyphens, so that `ice1003` matches ICE 1003. */
-export function matchesTrainLoosely(train: string, asked: string): boolean {
-  const wanted = normalise(asked);
-  return wanted !== '' && [train, ...numbersOf(train)].some((name) => normalise(name) === wanted);
+/** Other punctuation is kept, because the train 1/2 is not the train 12. */
+const fold = (name: string): string => foldLetters(name).replace(/[\s\p{Pd}]/gu, '');
+
+const namesOf = ({ run: { train }, trainName }: NamedTrain): string[] => [
+  train,
+  ...numbersOf(train),
+  ...(trainName ? [trainName, trainLabelOf({ run: { train }, trainName })] : []),
+];
+
+/**
+ * Returns true if the text is the train's id, one of its numbers, its display name or its label. Case, accents, spaces and hyphens
+ * are ignored, so that `ice1003` matches ICE 1003.
+ */
+export function isCalled(train: NamedTrain, typed: string): boolean {
+  const wanted = fold(typed);
+  return wanted !== '' && namesOf(train).some((name) => fold(name) === wanted);
 }
 
-const normalise = (name: string): string =>
-  name
-    .normalize('NFKC')
-    .toUpperCase()
-    .replace(/[\s\p{Pd}]/gu, '');
+/**
+ * Like `isCalled`, but also accepts a name with any time, because messages call a train with a shared name `Coast 08:00`. That is
+ * the time of boarding, which a run's summary lacks, so use this only for searches that show or read every match.
+ */
+export const mayBeCalled = (train: NamedTrain, typed: string): boolean =>
+  isCalled(train, typed) || isCalled(train, typed.replace(/\s\d\d?:\d\d$/, ''));
 
-/** Returns the trains that match exactly or, if there are none, those that match approximately. */
-export function matchingTrains<T>(
-  all: readonly T[],
-  asked: string,
-  nameOf: (each: T) => string,
-): readonly T[] {
-  const exact = all.filter((each) => matchesTrain(nameOf(each), asked));
-  return exact.length > 0 ? exact : all.filter((each) => matchesTrainLoosely(nameOf(each), asked));
+/** Like `mayBeCalled`, but the beginning of a name is enough. An empty text matches every train. */
+export function beginsTrainName(train: NamedTrain, typed: string): boolean {
+  const wanted = fold(typed);
+  return (
+    wanted === '' || namesOf(train).some((name) => fold(name).startsWith(wanted)) || mayBeCalled(train, typed)
+  );
 }
 
-/** Returns the name that passengers see for the train of an offer or order. Several trains of a date may share it. */
-export const trainNameOf = (journey: {
-  readonly run: { readonly train: string };
-  readonly trainName?: string;
-}): string => journey.trainName ?? journey.run.train;
+/** Returns the best matches: the trains with exactly this id, or else with exactly this number or name, or else all that `isCalled` accepts. */
+export function matchingTrains<Train extends NamedTrain>(
+  all: readonly Train[],
+  typed: string,
+): readonly Train[] {
+  const byId = all.filter(({ run }) => run.train === typed);
+  if (byId.length > 0) return byId;
+  const byName = all.filter((train) => namesOf(train).includes(typed));
+  return byName.length > 0 ? byName : all.filter((train) => isCalled(train, typed));
+}
+
+/** Returns the name that passengers see. Several trains of a date may share it. */
+export const trainNameOf = ({ run, trainName }: NamedTrain): string => trainName ?? run.train;
+
+/** Returns the name that staff see: the display name with the id, such as `Coast (wk_0800)`, or the id alone. */
+export const trainLabelOf = ({ run, trainName }: NamedTrain): string =>
+  trainName ? `${trainName} (${run.train})` : run.train;

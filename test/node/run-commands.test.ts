@@ -162,7 +162,7 @@ describe('a change that was entered late', () => {
     await cluster.run(100);
     return reference;
   }
-  const G3 = '--train G3 --date 2026-12-02 -y';
+  const G3 = '--train G3 --date 2026-12-02 --other-day -y';
 
   it.each([
     [['run cancel --reason Storm'], 'run cancel --reason Storm'],

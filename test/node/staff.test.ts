@@ -107,7 +107,7 @@ describe('railkv passengers', () => {
     const found = await railkv('passengers', '--passenger', '张三', '--date', RUN.date);
     expect(found.stdout.match(/^G\d/gm)).toEqual(['G3', 'G1']);
     expect((await railkv('passengers', ...G1, '--at', 'Nowhere')).stderr).toContain(
-      'does not stop at Nowhere',
+      "does not call at 'Nowhere'",
     );
     expect((await railkv('passengers', '--date', RUN.date)).code).toBe(2);
   });

@@ -19,6 +19,7 @@ import { confirmHold } from '../../railway/sales/purchase.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { shellWord } from '../../text/shell-word.js';
 import { type Cli, examples } from '../cli.js';
+import { TRAVEL_DATE_HELP } from '../dates.js';
 import type { Invocation, Result } from '../invocation.js';
 import {
   buyerOf,
@@ -52,8 +53,13 @@ export function addOrder(parent: Command, cli: Cli): void {
     .command('order')
     .description('Show an order and its tickets, or resolve a purchase whose outcome is unknown (--settle).')
     .argument('<reference>', `${REFERENCE}; or, for staff, the booking code`)
-    .addOption(new Option('--train <number>', 'the train of a booking code').conflicts(['settle', 'archive']))
-    .option('--date <date>', 'the date of travel of a booking code (default: today)')
+    .addOption(
+      new Option('--train <number>', 'for a booking code, the train as on the ticket').conflicts([
+        'settle',
+        'archive',
+      ]),
+    )
+    .option('--date <date>', `for a booking code, the ${TRAVEL_DATE_HELP} (default: today)`)
     .option(
       '--settle',
       'resolve a request whose outcome is unknown: report its result, or ensure that it is never applied',

@@ -19,7 +19,7 @@ import { formatElapsed, formatJourney, plural } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';
 import { dateIn, isoIn, timeIn } from '../../text/time-zones.js';
 import { type Cli, examples } from '../cli.js';
-import { checkDate, parseTime } from '../dates.js';
+import { checkDate, parseTime, TRAVEL_DATE_HELP } from '../dates.js';
 import type { Invocation, Result } from '../invocation.js';
 import { onLocalDate, zoneOfOffers } from '../local-date.js';
 import { clusterOptions, parseCount, readOption, timezoneOption } from '../options.js';
@@ -51,7 +51,7 @@ export function addQuery(parent: Command, cli: Cli): void {
     .description('List the trains between two stations on a day, with the seats left in each class.')
     .requiredOption('--from <station>', 'city, station name or code')
     .requiredOption('--to <station>', 'city, station name or code')
-    .requiredOption('--date <date>', 'local date of departure: 2026-12-01, today, tomorrow, +28d')
+    .requiredOption('--date <date>', TRAVEL_DATE_HELP)
     .option('--train <number>', 'only this train')
     .option('--class <class>', 'only this class')
     .option('--time <time>', 'only trains that leave at this local time or later: 14:30')

@@ -35,12 +35,12 @@ function addSetSale(sale: Command, cli: Cli, name: string, description: string, 
       cli.run(command, 'changes', async (invocation) => {
         checkDate(values.date);
         const client = await invocation.client();
-        const run = await findRun(client, values, invocation);
+        const { run, title, json } = await findRun(client, values, invocation);
         await settled(client.tickets.setSale(run, open, { ...invocation.call, ...requestIdOf(values) }));
         const state = open ? 'open' : 'closed';
         return {
-          human: `sale of ${run.train} on ${run.date} (${run.line}) is ${state}\n`,
-          json: { ...run, open },
+          human: `sale of ${title} is ${state}\n`,
+          json: { ...json, open },
         };
       }),
     );

@@ -109,7 +109,7 @@ export class OrderCommands {
       timeoutMs,
       ...(signal && { signal }),
     });
-    const matches = matchingTrains(offers, train, ({ run }) => run.train);
+    const matches = matchingTrains(offers, train);
     const [offer] = matches;
     const names = new Set(matches.map(({ run }) => `${run.train} of line ${run.line}`));
     if (names.size > 1)

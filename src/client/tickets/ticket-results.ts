@@ -258,6 +258,7 @@ function inventoryFrom(inventory: pb.ClassInventory): ClassInventory {
 export function runSummaryFrom(run: pb.RunSummary): RunSummary {
   return {
     run: runKeyFrom(run.run),
+    ...(run.trainName && { trainName: run.trainName }),
     fromName: run.fromName,
     toName: run.toName,
     departureMs: run.departureMs,

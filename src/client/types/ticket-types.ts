@@ -418,6 +418,8 @@ export interface RunDetail extends RunPlan {
 export interface RunSummary {
   /** The run: one train on one date of origin. */
   readonly run: RunKey;
+  /** The name that passengers see, if it is not `run.train`. A node older than 0.8 does not report it. */
+  readonly trainName?: string;
   /** The name of the first stop. */
   readonly fromName: string;
   /** The name of the last stop. */

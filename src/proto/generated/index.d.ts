@@ -26270,6 +26270,9 @@ export namespace railkv {
             /** RunSummary suspensionLifted. */
             suspensionLifted: boolean;
 
+            /** RunSummary trainName. */
+            trainName: string;
+
             /**
              * Creates a new RunSummary instance using the specified properties.
              * @param [properties] Properties to set
@@ -26346,6 +26349,9 @@ export namespace railkv {
 
                 /** RunSummary suspensionLifted */
                 suspensionLifted?: (boolean|null);
+
+                /** RunSummary trainName */
+                trainName?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -4,6 +4,7 @@
  */
 import {
   type ListedOrder,
+  type ManyRunsOptions,
   parseOrderReference,
   type RailkvClient,
   type ReadCallOptions,
@@ -11,14 +12,12 @@ import {
 } from '../../client/index.js';
 import { inParallel } from '../../env/in-parallel.js';
 import { compareText } from '../../env/sorted.js';
-import { addDays } from '../../proto/dates.js';
-import { matchesTrainLoosely } from '../../proto/train-names.js';
+import { mayBeCalled } from '../../proto/train-names.js';
 import { dateIn } from '../../text/time-zones.js';
 import { bookingCode } from './booking-code.js';
+import { runsOn, serviceDatesAround } from './run-days.js';
 
 const CONCURRENCY = 8;
-/** A search includes the trains that began their journey up to this many days before the date of travel. */
-const DAYS_BEFORE_MAX = 2;
 
 /** @throws RailkvError with the reasons of `staff.orders`. */
 export async function ordersOfReference(
@@ -40,34 +39,35 @@ export type OrderSearch = { readonly date: string } & (
 );
 
 /**
- * The date may be the train's date of origin or the passenger's date of boarding, because a ticket shows the latter. A search for a
- * passenger finds only held and sold tickets.
+ * The date may be the date of travel, which a ticket shows, or the run's service date. Every train that the text may mean is read,
+ * because a ticket's display name can be another train's id. A search for a passenger finds only held and sold tickets.
  * @throws RailkvError if any run cannot be read, because an incomplete result would look like a missing ticket.
  */
 export async function searchOrders(
   { tickets, staff }: RailkvClient,
   search: OrderSearch,
-  call: ReadCallOptions = {},
+  { line: onlyLine, onProgress, ...call }: ManyRunsOptions = {},
 ): Promise<ListedOrder[]> {
   const { date, train } = search;
   const runs: RunKey[] = [];
-  await inParallel(await tickets.lines(call), CONCURRENCY, async ({ line }) => {
-    for (let days = 0; days <= DAYS_BEFORE_MAX; days++)
-      for await (const { run, arrivalMs, toTimezone = 'UTC' } of tickets.runs(line, {
-        ...call,
-        date: addDays(date, -days),
-      })) {
-        const runsOnDate = days === 0 || dateIn(toTimezone, arrivalMs) >= date;
-        if (runsOnDate && (train === undefined || matchesTrainLoosely(run.train, train))) runs.push(run);
-      }
+  const lines = onlyLine === undefined ? await tickets.lines(call) : [{ line: onlyLine }];
+  await inParallel(lines, CONCURRENCY, async ({ line }) => {
+    for (const serviceDate of serviceDatesAround(date))
+      for await (const summary of tickets.runs(line, { ...call, date: serviceDate }))
+        if (runsOn(summary, date) && (train === undefined || mayBeCalled(summary, train)))
+          runs.push(summary.run);
   });
   const matches = ({ run, orderId, from, departureMs }: ListedOrder): boolean =>
     ('passenger' in search || bookingCode(orderId) === search.code) &&
     (run.date === date || dateIn(from.timezone ?? 'UTC', departureMs) === date);
   const options = 'passenger' in search ? { ...call, passenger: search.passenger } : call;
   const found: ListedOrder[] = [];
+  let done = 0;
+  onProgress?.(done, runs.length);
   await inParallel(runs, CONCURRENCY, async (run) => {
     for await (const order of staff.orders(run, options)) if (matches(order)) found.push(order);
+    done += 1;
+    onProgress?.(done, runs.length);
   });
   return found.sort(
     (a, b) =>

@@ -71,7 +71,7 @@ export class Operator {
     const { line = '', train = '', date = '' } = journey.run ?? {};
     const since =
       sinceMs === undefined ? [] : ['--since', `${Math.ceil((this.site.nowMs - sinceMs) / MINUTE_MS)}m`];
-    const run = ['--line', line, '--train', train, '--date', date];
+    const run = ['--line', line, '--train', train, '--date', date, '--other-day'];
     const args = ['run', command, ...run, ...flags, ...since, '--reason', 'Fault', '--yes'];
     const { code, json } = await this.site.cli(args, [0, 1]);
     if (code === 0) return;

@@ -43,7 +43,7 @@ export function addSplit(parent: Command, cli: Cli): void {
     )
     .option('--line <line>', 'split before this line')
     .option('--train <train>', 'split before this train, by its published name')
-    .option('--date <date>', 'split before this origin date of --train')
+    .option('--date <date>', 'split before this service date of --train')
     .option('--plain-key <key>', 'split before this plain key (railkv kv), which need not exist');
   clusterOptions(
     changeOptions(

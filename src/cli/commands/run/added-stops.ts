@@ -22,12 +22,16 @@ export async function addedStop(
       `--add-stop '${text}' is not a station with a time`,
       'write STATION=10:42, or STATION=10:42-10:45 with the departure',
     );
-  const found = (await tickets.stations([typed], call)).filter(({ lines }) => lines.includes(plan.run.line));
-  const station = found[0]?.station;
-  if (station === undefined || found.length > 1)
+  const found = (await tickets.stations([typed], call)).flatMap(({ station, lines }) =>
+    station !== undefined && lines.includes(plan.run.line) ? [station] : [],
+  );
+  const station = found.find(({ code }) => code === typed) ?? (found.length === 1 ? found[0] : undefined);
+  if (station === undefined)
     throw new UsageError(
       `line ${plan.run.line} has ${found.length} stations called '${typed}'`,
-      'give the code of one of its stations, or add a new station with railkv timetable import --amend',
+      found.length > 0
+        ? `give the code of one: ${found.map(({ name, code }) => `${name} (${code})`).join(', ')}`
+        : 'give the code of one of its stations, or add a new station with railkv timetable import --amend',
     );
   const [clockS, leavesS] = [secondsOf(parseTime(arrival)), secondsOf(parseTime(departure))];
   const middleS = (plan.stops[0]!.departureS + plan.stops.at(-1)!.arrivalS) / 2;

@@ -7,6 +7,7 @@ import type { Invocation, Result } from '../../invocation.js';
 import { addedStop, withAddedStops } from './added-stops.js';
 import { alreadyCancelled, backdating, type ChangeValues, changeRun, newPlanOptions } from './change-run.js';
 import { type CoachValues, coachChanges, describeCoaches } from './coach-changes.js';
+import { withStationNames } from './named-stops.js';
 import { repeated, runOptions } from './run-options.js';
 import { amendedStops, describeStops, namedDrops, type StopValues } from './stop-changes.js';
 
@@ -73,8 +74,9 @@ function amendRun(values: AmendValues, invocation: Invocation): Promise<Result> 
       'the command names no change to the train',
       'add a flag such as --shift, --drop, --end-at or --remove-coach: see railkv run amend --help',
     );
-  return changeRun(values, invocation, async (client, detail, common) => {
-    if (detail.cancelled) throw alreadyCancelled(detail);
+  return changeRun(values, invocation, async (client, present, common) => {
+    if (present.cancelled) throw alreadyCancelled(present);
+    const detail = await withStationNames(client, present, invocation.call);
     const { tickets } = client;
     const stops = changesStops ? amendedStops(detail, values) : undefined;
     const coaches = coachChanges(detail, values);

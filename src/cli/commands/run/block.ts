@@ -1,19 +1,19 @@
 /** `railkv run block`, `unblock` and `blocks`: keep seats off sale, or keep them as a quota for one station. */
 import type { Command } from 'commander';
-import type { RailkvClient, RunDetail, RunKey, SeatBlock } from '../../../client/index.js';
+import type { RailkvClient, RunDetail, SeatBlock } from '../../../client/index.js';
 import { parseSeatName } from '../../../proto/passenger-choices.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { dateIn, isoIn, timeIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
 import { checkDate, parseDurationFlag } from '../../dates.js';
-import { findRun } from '../../find-run.js';
+import { type FoundRun, findRun } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, requestIdOf, requestIdOption, timezoneOption } from '../../options.js';
 import { renderTable, right } from '../../output/table.js';
 import { parseSeats } from '../../passengers.js';
 import { settled } from '../../settled.js';
-import { findStop, zoneAt } from './named-stops.js';
+import { findStop, withStationNames, zoneAt } from './named-stops.js';
 import { type RunValues, repeated, runOptions } from './run-options.js';
 
 interface NamedValues extends RunValues {
@@ -64,11 +64,11 @@ export function addBlocks(parent: Command, cli: Cli): void {
     .addHelpText('after', examples(['railkv run unblock --train G1 --date +14d --name crew']))
     .action((values: NamedValues) =>
       cli.run(unblock, 'changes', async (invocation) => {
-        const { client, run } = await open(values, invocation);
+        const { client, found } = await open(values, invocation);
         await settled(
-          client.tickets.unblock(run, values.name, { ...invocation.call, ...requestIdOf(values) }),
+          client.tickets.unblock(found.run, values.name, { ...invocation.call, ...requestIdOf(values) }),
         );
-        return await listBlocks(client, run, invocation);
+        return await listBlocks(client, found, invocation);
       }),
     );
 
@@ -77,8 +77,8 @@ export function addBlocks(parent: Command, cli: Cli): void {
     .addHelpText('after', examples(['railkv run blocks --train G1 --date +14d']))
     .action((values: RunValues) =>
       cli.run(list, 'reads', async (invocation) => {
-        const { client, run } = await open(values, invocation);
-        return await listBlocks(client, run, invocation);
+        const { client, found } = await open(values, invocation);
+        return await listBlocks(client, found, invocation);
       }),
     );
 }
@@ -86,17 +86,22 @@ export function addBlocks(parent: Command, cli: Cli): void {
 async function open(
   values: RunValues,
   invocation: Invocation,
-): Promise<{ client: RailkvClient; run: RunKey }> {
+): Promise<{ client: RailkvClient; found: FoundRun }> {
   checkDate(values.date);
   const client = await invocation.client();
-  return { client, run: await findRun(client, values, invocation) };
+  return { client, found: await findRun(client, values, invocation) };
 }
 
 async function blockSeats(values: BlockValues, invocation: Invocation): Promise<Result> {
   const seats = seatsOf(values);
   const beforeMs = values.releaseBefore === undefined ? undefined : parseDurationFlag(values.releaseBefore);
-  const { client, run } = await open(values, invocation);
-  const plan = await client.tickets.run(run, invocation.call);
+  const { client, found } = await open(values, invocation);
+  const { run } = found;
+  const plan = await withStationNames(
+    client,
+    await client.tickets.run(run, invocation.call),
+    invocation.call,
+  );
   const fromStop = values.from === undefined ? 0 : findStop(plan, values.from);
   const toStop = values.to === undefined ? plan.stops.length - 1 : findStop(plan, values.to);
   const departureMs = plan.dayStartMs + 1_000 * (plan.stops[fromStop]?.departureS ?? 0);
@@ -111,7 +116,7 @@ async function blockSeats(values: BlockValues, invocation: Invocation): Promise<
     ...(beforeMs !== undefined && { untilMs: departureMs - beforeMs }),
   };
   await settled(client.tickets.block(request, { ...invocation.call, ...requestIdOf(values) }));
-  return await listBlocks(client, run, invocation);
+  return await listBlocks(client, found, invocation);
 }
 
 function seatsOf({ seat, count }: BlockValues): readonly string[] | number {
@@ -138,7 +143,11 @@ function classOf({ coaches }: RunDetail, seats: readonly string[] | number): str
   });
 }
 
-async function listBlocks(client: RailkvClient, run: RunKey, { call, colours }: Invocation): Promise<Result> {
+async function listBlocks(
+  client: RailkvClient,
+  { run, title, json }: FoundRun,
+  { call, colours }: Invocation,
+): Promise<Result> {
   const plan = await client.tickets.run(run, call);
   const blocks = plan.blocks ?? [];
   const stationAt = (stop: number): string => plan.stops[stop]?.name || (plan.stops[stop]?.station ?? '');
@@ -159,10 +168,9 @@ async function listBlocks(client: RailkvClient, run: RunKey, { call, colours }: 
   ]);
   const header = ['NAME', 'KIND', 'CLASS', 'FROM', 'TO', right('BLOCKED'), right('SOLD'), 'UNTIL', 'SEATS'];
   return {
-    human:
-      rows.length === 0 ? `${run.train} on ${run.date} has no blocks\n` : renderTable(header, rows, colours),
+    human: rows.length === 0 ? `${title} has no blocks\n` : `${title}\n${renderTable(header, rows, colours)}`,
     json: {
-      ...run,
+      ...json,
       blocks: blocks.map(({ untilMs, ...block }) => ({
         ...block,
         seats: [...block.seats],

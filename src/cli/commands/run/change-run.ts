@@ -2,7 +2,6 @@
 import type { Command } from 'commander';
 import {
   type Amended,
-  type AmendmentEffects,
   type AmendmentPreview,
   type Cancellation,
   type RailkvClient,
@@ -10,11 +9,12 @@ import {
   type RunDetail,
 } from '../../../client/index.js';
 import { progressAt } from '../../../proto/expected-times.js';
+import { firstDepartureOf } from '../../../railway/sales/run-days.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { confirm } from '../../confirm.js';
 import { checkDate, parseDurationFlag } from '../../dates.js';
-import { findRun } from '../../find-run.js';
+import { describeRun, type FoundRun, selectRun, warnOfOtherDay } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, parseCount, timezoneOption } from '../../options.js';
 import { noProgress, startProgress } from '../../output/progress.js';
@@ -27,6 +27,7 @@ export interface ChangeValues extends RunValues {
   readonly since?: string;
   readonly dryRun?: true;
   readonly yes?: true;
+  readonly otherDay?: true;
 }
 
 export interface Change {
@@ -57,6 +58,7 @@ export const newPlanOptions = (command: Command): Command =>
 export function changeOptions(command: Command): Command {
   command
     .option('--dry-run', 'show what would happen, and change nothing')
+    .option('--other-day', 'change the train even if it leaves on another day than --date')
     .option('-y, --yes', 'do not ask for confirmation');
   return clusterOptions(timezoneOption(command));
 }
@@ -103,7 +105,10 @@ export async function changeRun(
   const sinceMs =
     values.since === undefined ? undefined : Math.max(1, Math.floor(nowMs - parseDurationFlag(values.since)));
   const client = await invocation.client();
-  const run = await findRun(client, values, invocation);
+  const found = await selectRun(client, { ...values, otherDay: values.otherDay === true }, invocation);
+  if (!values.dryRun && !values.otherDay) refuseOtherDay(found);
+  warnOfOtherDay(found, invocation);
+  const { run, title: name } = found;
   const detail = await client.tickets.run(run, { ...invocation.call, read: 'linearizable' });
   const change = await prepare(client, detail, {
     run: detail.run,
@@ -112,14 +117,13 @@ export async function changeRun(
     ...(sinceMs && { sinceMs }),
   });
   const preview = await change.preview();
-  const name = `${run.train} on ${run.date} (${run.line})`;
   const warnings = warningsOf(
     detail,
     preview,
     sinceMs ?? (change.verb === 'cancel' ? detail.suspension?.sinceMs : undefined) ?? nowMs,
   );
   const json = {
-    ...run,
+    ...found.json,
     dryRun: values.dryRun === true,
     applied: false,
     planVersion: preview.planVersion,
@@ -142,10 +146,14 @@ export async function changeRun(
   else await confirm(invocation, `${plan}${warned}`.trimEnd());
 
   const { planVersion } = await applyOnce(change, preview.planVersion);
-  const effects = await followPass(client, detail, planVersion, preview.checked.orders, invocation);
-  const done = `${DONE[change.verb]} ${name}: plan ${planVersion}\n`;
+  const changed = await followPass(client, detail, planVersion, preview.checked.orders, invocation);
+  const effects = changed?.effects;
+  // An amendment may have moved the first departure.
+  const result = changed === undefined ? found : describeRun(firstDepartureOf(changed));
+  const done = `${DONE[change.verb]} ${result.title}: plan ${planVersion}\n`;
   const applied = {
     ...json,
+    ...result.json,
     applied: true,
     planVersion,
     effects: effects === undefined ? null : effectsJson(effects),
@@ -159,6 +167,14 @@ export async function changeRun(
     next: `railkv timetable show ${shellWord(run.train)} --date ${run.date} --line ${shellWord(run.line)}`,
     json: applied,
   };
+}
+
+/** --yes does not cover this case, because a script that passes it never sees the preview. */
+function refuseOtherDay({ otherDay }: FoundRun): void {
+  if (otherDay === undefined) return;
+  throw new CommandFailed('OTHER_DAY', `${otherDay.fact}, so nothing was changed`, {
+    next: `add --other-day if you mean this train; ${otherDay.advice}`,
+  });
 }
 
 function warningsOf(detail: RunDetail, preview: AmendmentPreview, sinceMs: number): readonly string[] {
@@ -198,7 +214,7 @@ async function applyOnce(change: Change, baseVersion: number): Promise<Amended> 
 
 /**
  * Shows progress until every order is adjusted. A failed read is retried and never thrown, because the change itself has succeeded.
- * @returns The effects of the change, or undefined if the cluster stopped responding or a later change has replaced them.
+ * @returns The run with the effects of the change, or undefined if the cluster stopped responding or a later change has replaced them.
  */
 async function followPass(
   { tickets }: RailkvClient,
@@ -206,7 +222,7 @@ async function followPass(
   planVersion: number,
   orders: number,
   { terminal, json, call }: Invocation,
-): Promise<AmendmentEffects | undefined> {
+): Promise<RunDetail | undefined> {
   const meter = json || orders === 0 ? noProgress : startProgress(terminal, 'adjusting orders', orders);
   try {
     for (let checked = 0, movedMs = terminal.now(); terminal.now() - movedMs < STALL_MS_MAX; ) {
@@ -218,7 +234,7 @@ async function followPass(
       const reached = detail?.effects?.checked.orders ?? checked;
       if (reached > checked) [checked, movedMs] = [reached, terminal.now()];
       meter.update(Math.min(checked, orders));
-      if (detail !== undefined && !detail.adjusting) return detail.effects;
+      if (detail !== undefined && !detail.adjusting) return detail;
       await terminal.pause(POLL_MS);
     }
     return undefined;

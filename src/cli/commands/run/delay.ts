@@ -14,7 +14,7 @@ import { clusterOptions, timezoneOption } from '../../options.js';
 import { minutesLate } from '../../output/delay.js';
 import { renderTable, right } from '../../output/table.js';
 import { settled } from '../../settled.js';
-import { clockAt, splitStop } from './named-stops.js';
+import { clockAt, type NamedPlan, splitStop, withStationNames } from './named-stops.js';
 import { type RunValues, repeated, runOptions } from './run-options.js';
 
 interface DelayValues extends RunValues {
@@ -52,8 +52,9 @@ export function addDelay(parent: Command, cli: Cli): void {
 async function delay(values: DelayValues, invocation: Invocation): Promise<Result> {
   checkDate(values.date);
   const client = await invocation.client();
-  const key = await findRun(client, values, invocation);
-  const run = await client.tickets.run(key, { ...invocation.call, read: 'linearizable' });
+  const { run: key, title, json: named } = await findRun(client, values, invocation);
+  const detail = await client.tickets.run(key, { ...invocation.call, read: 'linearizable' });
+  const run = await withStationNames(client, detail, invocation.call);
   const { stops, warnings } = delaysAfter(run, values.by, invocation.terminal.now());
   const reason = values.reason ?? run.delays?.reason ?? '';
   await settled(client.tickets.setDelays(key, { stops, reason }, invocation.call));
@@ -72,15 +73,15 @@ async function delay(values: DelayValues, invocation: Invocation): Promise<Resul
     invocation.colours,
   );
   return {
-    human: `${key.train} on ${key.date} (${key.line})\n${table}`,
+    human: `${title}\n${table}`,
     aside: warnings.map((text) => `warning: ${text}\n`).join(''),
-    json: { ...key, reason, stops: rows.map(({ json }) => json), warnings },
+    json: { ...named, reason, stops: rows.map(({ json }) => json), warnings },
   };
 }
 
 /** Applies the values of --by to the run's present delays. */
 function delaysAfter(
-  run: RunDetail,
+  run: RunDetail & NamedPlan,
   texts: readonly string[],
   nowMs: number,
 ): { stops: StopDelay[]; warnings: string[] } {

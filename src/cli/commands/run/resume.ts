@@ -29,12 +29,11 @@ export function addResume(parent: Command, cli: Cli): void {
 async function resume(values: RunValues, invocation: Invocation): Promise<Result> {
   checkDate(values.date);
   const client = await invocation.client();
-  const run = await findRun(client, values, invocation);
+  const { run, title: name, json } = await findRun(client, values, invocation);
   const detail = await client.tickets.run(run, { ...invocation.call, read: 'linearizable' });
   if (detail.cancelled) throw alreadyCancelled(detail);
-  const name = `${run.train} on ${run.date} (${run.line})`;
   if (detail.suspension === undefined)
-    return { human: `${name} is not suspended: nothing was changed\n`, json: { ...run, resumed: false } };
+    return { human: `${name} is not suspended: nothing was changed\n`, json: { ...json, resumed: false } };
   await settled(client.tickets.resumeRun(run, { ...invocation.call, lift: true }));
-  return { human: `resumed ${name}\n`, json: { ...run, resumed: true } };
+  return { human: `resumed ${name}\n`, json: { ...json, resumed: true } };
 }

@@ -1,5 +1,6 @@
 /** The options with which a command names one run. `findRun` resolves their values. */
 import type { Command } from 'commander';
+import { SERVICE_DATE_HELP } from '../../dates.js';
 
 export interface RunValues {
   readonly train: string;
@@ -10,8 +11,8 @@ export interface RunValues {
 /** Adds `--train`, `--date` and `--line`. */
 export function runOptions(command: Command): Command {
   return command
-    .requiredOption('--train <number>', 'train number')
-    .requiredOption('--date <date>', 'date on which the train begins its journey')
+    .requiredOption('--train <number>', 'train number, id or display name')
+    .requiredOption('--date <date>', SERVICE_DATE_HELP)
     .option('--line <line>', 'the line (default: search all lines)');
 }
 

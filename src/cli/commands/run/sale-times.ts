@@ -5,13 +5,13 @@ import { formatDuration } from '../../../text/quantities.js';
 import { isoIn } from '../../../text/time-zones.js';
 import { type Cli, examples } from '../../cli.js';
 import { checkDate, parseDurationFlag, parseInstant } from '../../dates.js';
-import { findRun } from '../../find-run.js';
+import { type FoundRun, findRun } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, requestIdOf, requestIdOption, timezoneOption } from '../../options.js';
 import { dateAndTime } from '../../output/order.js';
 import { renderTable } from '../../output/table.js';
 import { settled } from '../../settled.js';
-import { splitStop, zoneAt } from './named-stops.js';
+import { type NamedPlan, splitStop, withStationNames, zoneAt } from './named-stops.js';
 import { type RunValues, repeated, runOptions } from './run-options.js';
 
 interface TimesValues extends RunValues {
@@ -49,14 +49,16 @@ export function addSaleTimes(sale: Command, cli: Cli): void {
       return cli.run(command, changes ? 'changes' : 'reads', async (invocation) => {
         checkDate(values.date);
         const client = await invocation.client();
-        const run = await findRun(client, values, invocation);
-        const detail = await client.tickets.run(run, { ...invocation.call, read: 'linearizable' });
+        const found = await findRun(client, values, invocation);
+        const { run } = found;
+        const read = await client.tickets.run(run, { ...invocation.call, read: 'linearizable' });
+        const detail = await withStationNames(client, read, invocation.call);
         const times = values.clear ? {} : saleTimesOf(detail, values, invocation.terminal.now());
         if (changes)
           await settled(
             client.tickets.setSaleTimes(run, times, { ...invocation.call, ...requestIdOf(values) }),
           );
-        return present(detail, times, invocation);
+        return present(found, detail, times, invocation);
       });
     });
 }
@@ -69,7 +71,11 @@ const openingTimes = ({ stops }: RunDetail, { opensMs = 0 }: SaleTimes): number[
  * Applies the flags to the run's current sale times. An opening time for one station overrides an opening time for all stations,
  * whichever flag comes first.
  */
-function saleTimesOf(detail: RunDetail, { opens = [], closesBefore }: TimesValues, nowMs: number): SaleTimes {
+function saleTimesOf(
+  detail: RunDetail & NamedPlan,
+  { opens = [], closesBefore }: TimesValues,
+  nowMs: number,
+): SaleTimes {
   const times = openingTimes(detail, detail.sale ?? {});
   const given = opens.map((text) => splitStop(detail, text));
   for (const { stop, value } of given)
@@ -85,8 +91,13 @@ function saleTimesOf(detail: RunDetail, { opens = [], closesBefore }: TimesValue
   return first === 0 ? { closesBeforeS } : { opensMs: first, closesBeforeS };
 }
 
-function present(detail: RunDetail, times: SaleTimes, { colours }: Invocation): Result {
-  const { run, dayStartMs, open } = detail;
+function present(
+  { title, json }: FoundRun,
+  detail: RunDetail,
+  times: SaleTimes,
+  { colours }: Invocation,
+): Result {
+  const { dayStartMs, open } = detail;
   const { closesBeforeS = 0 } = times;
   const opens = openingTimes(detail, times);
   const stops = detail.stops.slice(0, -1).flatMap(({ station, name, departureS, boarding }, at) => {
@@ -110,10 +121,10 @@ function present(detail: RunDetail, times: SaleTimes, { colours }: Invocation): 
     dateAndTime(zone, closesMs),
   ]);
   return {
-    human: `sale of ${run.train} on ${run.date} (${run.line}) closes ${closes}\n${renderTable(['BOARDING AT', 'OPENS', 'CLOSES'], rows, colours)}`,
+    human: `sale of ${title} closes ${closes}\n${renderTable(['BOARDING AT', 'OPENS', 'CLOSES'], rows, colours)}`,
     aside: warnings.map((text) => `warning: ${text}\n`).join(''),
     json: {
-      ...run,
+      ...json,
       open,
       closesBeforeS,
       stops: stops.map(({ station, name, zone, opensMs, closesMs }) => ({

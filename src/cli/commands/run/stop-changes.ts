@@ -3,7 +3,7 @@ import type { RunPlan, StopTime } from '../../../client/index.js';
 import { timeIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { parseDurationFlag, parseTime } from '../../dates.js';
-import { clockAt, findStop, splitStop, zoneAt } from './named-stops.js';
+import { clockAt, findStop, type NamedPlan, splitStop, zoneAt } from './named-stops.js';
 
 export interface StopValues {
   readonly shift?: readonly string[];
@@ -25,7 +25,7 @@ export const isDropped = ({ boarding, alighting }: StopTime): boolean =>
  * @returns Every stop of the run, including the dropped ones, which forbid boarding and alighting.
  * @throws UsageError
  */
-export function amendedStops(plan: RunPlan, values: StopValues): readonly StopTime[] {
+export function amendedStops(plan: NamedPlan, values: StopValues): readonly StopTime[] {
   const stops: Stop[] = plan.stops.map((stop) => ({ ...stop }));
   for (const text of values.shift ?? []) shift(plan, stops, text);
   for (const text of values.arrive ?? []) setTime(plan, stops, 'arrivalS', text);
@@ -38,7 +38,7 @@ export function amendedStops(plan: RunPlan, values: StopValues): readonly StopTi
 }
 
 /** The indexes of the stops that --drop, --start-at and --end-at drop. */
-export function namedDrops(plan: RunPlan, values: StopValues): number[] {
+export function namedDrops(plan: NamedPlan, values: StopValues): number[] {
   const first = values.startAt === undefined ? 0 : findStop(plan, values.startAt);
   const last = values.endAt === undefined ? plan.stops.length - 1 : findStop(plan, values.endAt);
   const drops = (values.drop ?? []).map((text) => findStop(plan, text));
@@ -46,7 +46,7 @@ export function namedDrops(plan: RunPlan, values: StopValues): number[] {
 }
 
 /** Applies --shift: moves the arrival at the named stop (by default the first stop), and every later time of the run. */
-function shift(plan: RunPlan, stops: readonly Stop[], text: string): void {
+function shift(plan: NamedPlan, stops: readonly Stop[], text: string): void {
   const { stop: from = 0, value } = splitStop(plan, text);
   // Other flags read a bare number as seconds, but staff who shift a train by "30" mean minutes.
   if (/^[+-]?\d+$/.test(value))
@@ -64,7 +64,7 @@ function shift(plan: RunPlan, stops: readonly Stop[], text: string): void {
  * 23:50 to 00:10 moves the time to the next day.
  */
 function setTime(
-  plan: RunPlan,
+  plan: NamedPlan,
   stops: readonly Stop[],
   field: 'arrivalS' | 'departureS',
   text: string,

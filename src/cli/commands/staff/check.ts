@@ -9,7 +9,6 @@ import {
   BarcodeVerifier,
   type CheckResult,
   type ListedOrder,
-  type RailkvClient,
   RailkvError,
   type SignedTicket,
 } from '../../../client/index.js';
@@ -17,14 +16,14 @@ import { DEFAULT_DIRECTORY } from '../../../ops/deploy/pki/authority.js';
 import { readPem } from '../../../ops/deploy/pki/secret-files.js';
 import { BARCODE_PUBLIC_FILE } from '../../../ops/local-cluster/barcode-key.js';
 import { EXIT } from '../../../proto/exit-codes.js';
-import { matchesTrainLoosely } from '../../../proto/train-names.js';
+import { isCalled } from '../../../proto/train-names.js';
+import { CommandFailed } from '../../../text/command-failed.js';
 import { parseDate } from '../../../text/dates.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
-import { dateIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
-import { checkDate } from '../../dates.js';
+import { checkDate, SERVICE_DATE_HELP } from '../../dates.js';
 import { findRun } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, requestIdOf, requestIdOption, timezoneOption } from '../../options.js';
@@ -62,7 +61,7 @@ export function addCheck(parent: Command, cli: Cli): void {
     .description("Check a ticket's barcode, online or offline.")
     .argument('[barcode]', 'the text of the barcode, which railkv order shows')
     .option('--train <number>', 'the train whose tickets are accepted')
-    .option('--date <date>', 'date on which the train begins its journey', 'today')
+    .option('--date <date>', SERVICE_DATE_HELP, 'today')
     .option('--line <line>', 'the line, if several have a train of this number')
     .option(
       '--keys <file>',
@@ -166,30 +165,20 @@ async function online(code: string, values: CheckValues, invocation: Invocation)
   const { ticket: signed, fault } = new BarcodeVerifier(trustedKeys(values, invocation)).verify(code);
   if (signed === undefined) return { verdict: 'forged', why: FORGED[fault] };
   const client = await invocation.client();
-  const zone = invocation.isZoneNamed ? invocation.timezone : await zoneOf(client, signed, invocation);
-  const date = parseDate(values.date, dateIn(zone, invocation.terminal.now()));
   const { line = signed.run.line } = values;
-  if (!matchesTrainLoosely(signed.run.train, train) || signed.run.date !== date || signed.run.line !== line)
+  // The ticket needs a verdict even if its line has no such run, which usually means that it is for another train.
+  const found = await findRun(client, { train, date: values.date, line }, invocation).catch(
+    (error: unknown) => {
+      const isReported = error instanceof RailkvError || error instanceof CommandFailed;
+      if (isReported && RUN_IS_ABSENT.has(error.reason)) return undefined;
+      throw error;
+    },
+  );
+  const date = found?.run.date ?? parseDate(values.date, invocation.today);
+  const isItsTrain = found === undefined ? isCalled(signed, train) : found.run.train === signed.run.train;
+  if (!isItsTrain || signed.run.date !== date || signed.run.line !== line)
     return wrongTrain(signed, train, date);
   return verdictOf(await client.staff.check(signed, { ...invocation.call, ...requestIdOf(values) }), signed);
-}
-
-/**
- * Returns the time zone of the run's first stop. If the run is not in the store, returns the command's time zone and does not
- * fail, because the ticket still needs a verdict (usually `wrong-train`).
- */
-async function zoneOf(
-  { tickets }: RailkvClient,
-  { run }: SignedTicket,
-  invocation: Invocation,
-): Promise<string> {
-  try {
-    const { stops, timezone } = await tickets.run(run, invocation.call);
-    return stops[0]?.timezone ?? timezone;
-  } catch (error) {
-    if (error instanceof RailkvError && RUN_IS_ABSENT.has(error.reason)) return invocation.timezone;
-    throw error;
-  }
 }
 
 function verdictOf({ verdict, order }: CheckResult, signed: SignedTicket): Verdict {
@@ -213,7 +202,7 @@ async function saveForOffline(path: string, values: CheckValues, invocation: Inv
   const train = trainOf(values);
   const keys = trustedKeys(values, invocation);
   const client = await invocation.client();
-  const run = await findRun(client, { ...values, train }, invocation);
+  const { run } = await findRun(client, { ...values, train }, invocation);
   const { timezone, adjusting } = await client.tickets.run(run, { ...invocation.call, read: 'linearizable' });
   const savedMs = invocation.terminal.now();
   const orders: ListedOrder[] = [];

@@ -4,24 +4,25 @@ import {
   type ListedOrder,
   normalizeDocument,
   type RailkvClient,
-  type RunDetail,
   type Ticket,
 } from '../../../client/index.js';
 import { compareText } from '../../../env/sorted.js';
+import { searchOrders } from '../../../railway/sales/order-lookup.js';
 import { plural } from '../../../text/format.js';
 import { isoIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { isArchivedDate } from '../../archived-date.js';
 import { type Cli, examples } from '../../cli.js';
-import { checkDate } from '../../dates.js';
+import { checkDate, SERVICE_DATE_HELP } from '../../dates.js';
 import { documentOption, passengerIdsOf } from '../../documents.js';
-import { findRun } from '../../find-run.js';
+import { selectRun } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, timezoneOption } from '../../options.js';
 import { csvOption, renderCsv } from '../../output/csv.js';
 import { minutesLate } from '../../output/delay.js';
 import { renderTable, right } from '../../output/table.js';
 import { translated } from '../../station-names.js';
+import { findStops, withStationNames } from '../run/named-stops.js';
 import { dayOf, readRuns } from './reading-runs.js';
 
 interface PassengersValues {
@@ -48,14 +49,14 @@ interface Listing {
   readonly remarks: readonly string[];
 }
 
-const NOTES = `The list has the sold and held tickets. It needs the role staff, clerk, operator or service, and is audited. Without --train, --passenger and --document search every train that begins its journey on the date, which --line makes faster.`;
+const NOTES = `The list has the sold and held tickets. It needs the role staff, clerk, operator or service, and is audited. Without --train, --passenger and --document search every train, which --line makes faster. The date may then also be the date of travel.`;
 
 export function addPassengers(parent: Command, cli: Cli): void {
   const command = parent
     .command('passengers')
     .description("List a train's passengers by coach and seat, or find a passenger's tickets.")
-    .option('--train <number>', 'train number')
-    .requiredOption('--date <date>', 'date on which the train begins its journey')
+    .option('--train <number>', 'train number, id or display name')
+    .requiredOption('--date <date>', SERVICE_DATE_HELP)
     .option('--line <line>', 'the line (default: search all lines)')
     .option('--at <station>', 'only passengers who board, alight or stay on board at this station')
     .option('--passenger <id>', 'only the tickets of this passenger')
@@ -104,14 +105,16 @@ async function ofRun(
   invocation: Invocation,
 ): Promise<Listing> {
   const { passenger, at } = values;
-  const key = await findRun(client, { ...values, train }, invocation);
+  const { run: key, otherDay } = await selectRun(client, { ...values, train }, invocation);
   const run = await client.tickets.run(key, { ...invocation.call, read: 'linearizable' });
-  const stops = at === undefined ? undefined : await stopsAt(client, run, at, invocation);
+  const stops =
+    at === undefined ? undefined : findStops(await withStationNames(client, run, invocation.call), at);
   const all: Seated[] = [];
   const options = { ...invocation.call, ...(passenger !== undefined && { passenger }) };
   for await (const order of client.staff.orders(key, options)) all.push(...seatedOf(order, passenger));
   const seated = stops === undefined ? all : all.flatMap((each) => seatedAt(each, stops));
   const remarks = [
+    ...(otherDay ? [`${otherDay.fact}; ${otherDay.advice}`] : []),
     ...(run.cancelled ? ['the train is cancelled'] : []),
     ...(run.adjusting
       ? ['an amendment is still being applied to the tickets: list them again in a moment']
@@ -128,14 +131,11 @@ async function ofPassenger(
 ): Promise<Listing> {
   const { date } = await dayOf(client, values.date, values.line, invocation);
   const orders = await readRuns(values.line, invocation, (options) =>
-    client.staff.findTickets({ ...options, passenger, date }),
+    searchOrders(client, { passenger, train: undefined, date }, { ...options, read: 'linearizable' }),
   );
-  const remarks = [
-    ...(orders.length > 0 ? [] : ['an overnight train counts for the date on which it begins its journey']),
-    ...((await isArchivedDate(client, date, values.line, invocation))
-      ? ['runs of this date have been archived, and were not searched']
-      : []),
-  ];
+  const remarks = (await isArchivedDate(client, date, values.line, invocation))
+    ? ['runs of this date have been archived, and were not searched']
+    : [];
   return { date, seated: orders.flatMap((order) => seatedOf(order, passenger)), remarks };
 }
 
@@ -144,25 +144,6 @@ const seatedOf = (order: ListedOrder, passenger: string | undefined): Seated[] =
     .filter(({ state }) => state === 'sold' || (state === 'held' && !order.waiting))
     .filter(({ passengerId }) => passenger === undefined || passengerId === passenger)
     .map((ticket) => ({ order, ticket }));
-
-/**
- * Returns the indexes of the run's stops at a station. There are several if the train serves the station more than once.
- * @throws UsageError if the train does not stop there
- */
-async function stopsAt(
-  client: RailkvClient,
-  { run, stops }: RunDetail,
-  name: string,
-  { call }: Invocation,
-): Promise<number[]> {
-  const codes = (await client.tickets.stations([name], call)).map(({ station }) => station?.code);
-  const found = stops.flatMap(({ station }, at) => (codes.includes(station) ? [at] : []));
-  if (found.length > 0) return found;
-  throw new UsageError(
-    `train ${run.train} does not stop at ${name}`,
-    `give --at one of ${stops.map((stop) => stop.name).join(', ')}`,
-  );
-}
 
 function seatedAt(seated: Seated, stops: readonly number[]): Seated[] {
   const { from, to } = seated.order;

@@ -1,10 +1,11 @@
 /** `railkv timetable list`: lists all lines, or the trains of one line. */
 import type { Command } from 'commander';
 import type { RailkvClient, ReadLevel, RunSummary } from '../../../client/index.js';
+import { trainLabelOf } from '../../../proto/train-names.js';
 import { formatJourney, plural } from '../../../text/format.js';
 import { isoIn } from '../../../text/time-zones.js';
 import { type Cli, examples } from '../../cli.js';
-import { checkDate } from '../../dates.js';
+import { checkDate, SERVICE_DATE_HELP } from '../../dates.js';
 import { NO_LINES } from '../../empty-store.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { onLocalDate } from '../../local-date.js';
@@ -25,7 +26,7 @@ export function addList(timetable: Command, cli: Cli): void {
     .command('list')
     .description('List all lines, or the trains of one line.')
     .argument('[line]', 'key of a line, such as jinghu')
-    .option('--date <date>', 'only trains that begin their journey on this date')
+    .option('--date <date>', `only trains of this ${SERVICE_DATE_HELP}`)
     .option('--limit <n>', 'maximum number of trains', '200');
   clusterOptions(timezoneOption(readOption(command, 'stale')))
     .addHelpText(
@@ -112,7 +113,7 @@ async function listRuns(client: RailkvClient, asked: RunsAsked, invocation: Invo
   const table = renderTable(
     ['TRAIN', 'DATE', 'FROM', 'DEPARTS', 'TO', 'ARRIVES', right('TAKES'), right('STOPS')],
     runs.map((run) => [
-      invocation.colours.bold(run.run.train),
+      invocation.colours.bold(trainLabelOf(run)),
       run.run.date,
       translate(stopOf(run.fromName)).name,
       timeOfDay(fromZone(run), run.run.date, run.departureMs),
@@ -137,6 +138,7 @@ async function listRuns(client: RailkvClient, asked: RunsAsked, invocation: Invo
       more,
       runs: runs.map((run) => ({
         ...run.run,
+        ...(run.trainName && { trainName: run.trainName }),
         fromName: run.fromName,
         toName: run.toName,
         departure: isoIn(fromZone(run), run.departureMs),

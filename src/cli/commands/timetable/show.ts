@@ -1,10 +1,11 @@
 /** `railkv timetable show`: shows one train's stops, and the seat counts of each class on each segment. */
 import type { Command } from 'commander';
 import type { ReadLevel, RunDetail, StopTime } from '../../../client/index.js';
+import { trainLabelOf } from '../../../proto/train-names.js';
 import { isoIn } from '../../../text/time-zones.js';
 import { type Cli, examples } from '../../cli.js';
-import { checkDate } from '../../dates.js';
-import { findRun } from '../../find-run.js';
+import { checkDate, SERVICE_DATE_HELP } from '../../dates.js';
+import { type FoundRun, findRun } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, readOption, timezoneOption } from '../../options.js';
 import { timeOfDay } from '../../output/order.js';
@@ -23,8 +24,8 @@ export function addShow(timetable: Command, cli: Cli): void {
     .description(
       'Show the stops of a train, and how many seats are free, held and sold from each stop to the next.',
     )
-    .argument('<train>', 'train number')
-    .requiredOption('--date <date>', 'date on which the train begins its journey')
+    .argument('<train>', 'train number, id or display name')
+    .requiredOption('--date <date>', SERVICE_DATE_HELP)
     .option('--line <line>', "the train's line (default: search all lines)");
   clusterOptions(timezoneOption(readOption(command, 'session')))
     .addHelpText('after', examples(['railkv timetable show G1 --date +14d']))
@@ -32,15 +33,20 @@ export function addShow(timetable: Command, cli: Cli): void {
       cli.run(command, 'reads', async (invocation) => {
         checkDate(values.date);
         const client = await invocation.client();
-        const run = await findRun(client, { train, date: values.date, line: values.line }, invocation);
+        const found = await findRun(client, { train, date: values.date, line: values.line }, invocation);
         const read = values.read === undefined ? {} : { read: values.read };
-        const detail = await client.tickets.run(run, { ...invocation.call, ...read });
-        return present(detail, await translator(detail.stops, invocation), invocation);
+        const detail = await client.tickets.run(found.run, { ...invocation.call, ...read });
+        return present(found, detail, await translator(detail.stops, invocation), invocation);
       }),
     );
 }
 
-function present(detail: RunDetail, translate: Translate, { colours, asideColours }: Invocation): Result {
+function present(
+  { json }: FoundRun,
+  detail: RunDetail,
+  translate: Translate,
+  { colours, asideColours }: Invocation,
+): Result {
   const { run, stops, inventory, timezone, dayStartMs } = detail;
   const hasRules = stops.some((stop) => stop.boarding !== undefined || stop.alighting !== undefined);
   const table = renderTable(
@@ -66,14 +72,14 @@ function present(detail: RunDetail, translate: Translate, { colours, asideColour
     ]),
     colours,
   );
-  const title = `${colours.bold(run.train)}  ${run.date}  line ${run.line}  plan ${detail.planVersion}  ${detail.open ? colours.green('on sale') : colours.yellow(detail.suspension ? 'suspended' : 'closed')}\n`;
+  const title = `${colours.bold(trainLabelOf({ run, trainName: json.trainName }))}  ${run.date}  line ${run.line}  plan ${detail.planVersion}  ${detail.open ? colours.green('on sale') : colours.yellow(detail.suspension ? 'suspended' : 'closed')}\n`;
   return {
     human: `${title}${table}`,
     aside: asideColours.dim(
       `seats to the next stop: free/held/sold${inventory.some(({ blocked }) => blocked) ? '/blocked' : ''}\n`,
     ),
     json: {
-      ...run,
+      ...json,
       planVersion: detail.planVersion,
       open: detail.open,
       timezone,

@@ -8,7 +8,7 @@ import { closestMatches, type KnownStation, matchStations } from '../../../clien
 import { inParallel } from '../../../env/in-parallel.js';
 import { compareText } from '../../../env/sorted.js';
 import { DAY_MS } from '../../../proto/dates.js';
-import { matchesTrainLoosely } from '../../../proto/train-names.js';
+import { isCalled } from '../../../proto/train-names.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { stopPairs } from './ride-stops.js';
 
@@ -57,12 +57,13 @@ export async function cancelledTrains(
     // The local date lies within these times in every time zone.
     const [earliestMs, latestMs] = [Date.parse(date) - DAY_MS, Date.parse(date) + 2 * DAY_MS];
     await inParallel(lines, CONCURRENCY, async (name) => {
-      for await (const { run, departureMs, arrivalMs } of tickets.runs(name, {
+      for await (const summary of tickets.runs(name, {
         ...options,
         cancelled: true,
       })) {
+        const { run, departureMs, arrivalMs } = summary;
         if (arrivalMs < earliestMs || departureMs > latestMs) continue;
-        if (train !== undefined && !matchesTrainLoosely(run.train, train)) continue;
+        if (train !== undefined && !isCalled(summary, train)) continue;
         const detail = await tickets.run(run, options);
         const reason = detail.amendments?.at(-1)?.reason ?? '';
         found.push(...cancelledTrip({ ...detail, reason }, origins, destinations, date));

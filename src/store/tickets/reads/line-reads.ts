@@ -144,7 +144,7 @@ function findLegs(index: LineIndex, request: pb.QueryLineRequest.$Properties): L
       const run = train.dates.get(daysBefore(days));
       if (run?.pattern !== number) continue;
       if (around.length > 1 && daysToDeparture(run, pattern.timezone, origin) !== days) continue;
-      if (only === '' || index.isCalled(train, only, run.date))
+      if (only === '' || index.isCalled(train, only, run.date, origin.trainName))
         legs.push({ train, number, pattern, from, to, run });
     }
   }
@@ -240,6 +240,7 @@ function summaryOf(line: string, train: Train, date: string): pb.RunSummary.$Pro
   const [first, last] = [stops[0]!, stops[stops.length - 1]!];
   return {
     run: { line, train: train.name, date },
+    trainName: first.trainName ?? '',
     fromName: first.name,
     toName: last.name,
     departureMs: run.dayStartMs + 1000 * first.departureS,

@@ -7,7 +7,7 @@
 import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
 import { decodeKey } from '../../../proto/keys.js';
-import { matchesTrainLoosely } from '../../../proto/train-names.js';
+import { isCalled } from '../../../proto/train-names.js';
 import type { BucketId, PutRow, RowKey, Rows } from '../../state/bucket.js';
 import { dueRow, runBucket } from '../buckets.js';
 import { hasTasks, NO_TASKS, type Tally } from '../orders/outbox.js';
@@ -266,13 +266,17 @@ export class LineIndex {
   }
 
   /**
-   * Whether a query for this name or number matches the train. An exact name takes precedence, then the trains with that number,
-   * and finally approximate matches.
+   * Whether a query for this name or number matches the train. An exact name takes precedence, then the trains with that number or
+   * display name, and finally approximate matches.
    */
-  isCalled(train: Train, nameOrNumber: string, date: string): boolean {
+  isCalled(train: Train, nameOrNumber: string, date: string, trainName: string | undefined): boolean {
     if (train.name === nameOrNumber) return true;
     if (this.trains.get(nameOrNumber)?.dates.has(date)) return false;
-    return this.#byNumber.get(nameOrNumber)?.includes(train) ?? matchesTrainLoosely(train.name, nameOrNumber);
+    if (trainName === nameOrNumber) return true;
+    return (
+      this.#byNumber.get(nameOrNumber)?.includes(train) ??
+      isCalled({ run: { train: train.name }, trainName }, nameOrNumber)
+    );
   }
 
   // --- rows ---

@@ -1,0 +1,123 @@
+/** Tests how commands select a train, a date and a station, on a simulated cluster. */
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { runOn } from '../../test/node/simulated-cli.js';
+import type { Cluster } from '../../test/sim/cluster.js';
+import { connect } from '../../test/sim/split-world.js';
+import { trainOnSale } from '../../test/sim/train-on-sale.js';
+import type { RailkvClient } from '../client/index.js';
+import { EXIT } from '../proto/exit-codes.js';
+
+const STATIONS = [
+  { code: 'BOS', name: 'Boston' },
+  { code: 'BBY', name: 'Boston' },
+  { code: 'MTL', name: 'Montréal', also: ['蒙特利尔'] },
+];
+const DATES = ['2026-12-03', '2026-12-04'];
+const CANCEL = 'run cancel --reason Works --yes';
+
+let cluster: Cluster;
+let tickets: RailkvClient['tickets'];
+
+beforeEach(async () => {
+  ({ cluster } = await trainOnSale({ nodes: 1, replicas: 1, ackQuorum: 1 }, 1, []));
+  ({ tickets } = await connect(cluster, 'railway'));
+  await cluster.finish(tickets.registerLines([{ line: 'coast', name: 'Coast', stations: STATIONS }]));
+  for (const date of DATES)
+    for (const [train, hour, labels] of [
+      ['11', 24.5, {}],
+      ['early', 8, { trainName: 'Coast' }],
+      ['late', 10, { trainName: 'Coast' }],
+    ] as const) {
+      const stops = STATIONS.map(({ code: station, name }, at) => {
+        const timeS = 3_600 * (hour + at);
+        return { station, name, arrivalS: timeS, departureS: timeS, ...labels };
+      });
+      const coaches = [{ number: 1, class: 'second', rows: 1, letters: 'AB' }];
+      const run = { line: 'coast', train, date };
+      await cluster.finish(
+        tickets.publish({ run, stops, coaches, timezone: 'UTC', dayStartMs: Date.parse(date) }),
+      );
+    }
+});
+afterEach(() => cluster.shutDown());
+
+const railkv = (line: string) => runOn(cluster, line);
+const advised = (text: string): string => /^ +(--train .*?) {2}\(/m.exec(text)?.[1] ?? '';
+const cancelled = (): Promise<boolean[]> =>
+  cluster.finish(
+    Promise.all(
+      DATES.map(
+        async (date) =>
+          (await tickets.run({ line: 'coast', train: '11', date }, { read: 'linearizable' })).cancelled ===
+          true,
+      ),
+    ),
+  );
+
+it('cancels no train that leaves on another day, and its advice cancels the train of the typed day', async () => {
+  const refused = await railkv(`${CANCEL} --train 11 --date 2026-12-04`);
+  expect(refused.code).toBe(EXIT.refused);
+  expect(refused.err).toMatch(/leaves on another day: 2026-12-05 00:30.*OTHER_DAY/);
+  expect(await cancelled()).toEqual([false, false]);
+  const followed = await railkv(`${CANCEL} ${advised(refused.err)}`);
+  expect(followed.out).toContain('cancelled 11 on 2026-12-03 (coast, first departure 2026-12-04 00:30)');
+  expect(await cancelled()).toEqual([true, false]);
+  await railkv(`${CANCEL} --train 11 --date 2026-12-04 --other-day`);
+  expect(await cancelled()).toEqual([true, true]);
+});
+
+it('names the train that leaves on a day which is not its service date', async () => {
+  const { code, err } = await railkv('passengers --train 11 --date 2026-12-05');
+  expect([code, advised(err)]).toEqual([EXIT.refused, '--train 11 --date 2026-12-04 --line coast']);
+});
+
+it.each([
+  'run cancel --reason Works --dry-run',
+  'run delay --by 5m',
+  'run block --name crew --seat 1-1A',
+  'run resume',
+  'sale close',
+  'sale times --closes-before 5m',
+  'passengers',
+])('%s warns of a train that leaves on another day', async (command) => {
+  const { code, out, err } = await railkv(`${command} --train 11 --date 2026-12-04`);
+  expect(code).toBe(EXIT.ok);
+  expect(err).toContain('leaves on another day: 2026-12-05 00:30');
+  expect(advised(err)).toContain('--date 2026-12-03');
+  if (command !== 'passengers') expect(out).toContain('first departure 2026-12-05 00:30');
+});
+
+it('reports the first departure before and after an amendment, and another day in JSON', async () => {
+  const { out, err } = await railkv(
+    'run amend --train early --date 2026-12-04 --shift 30m --reason Works --yes',
+  );
+  expect(err).toContain('amend Coast (early) on 2026-12-04 (coast, first departure 2026-12-04 08:00)');
+  expect(out).toContain('first departure 2026-12-04 08:30');
+  expect(JSON.parse((await railkv('sale close --train 11 --date 2026-12-04 -o json')).out)).toMatchObject({
+    departure: '2026-12-05T00:30:00+00:00',
+    otherDay: expect.stringContaining('2026-12-05'),
+  });
+});
+
+it('lists the trains that share a display name, and changes none of them', async () => {
+  const { code, err } = await railkv('sale close --train coast --date 2026-12-04');
+  expect(code).toBe(EXIT.usage);
+  expect(err).toMatch(/--train early .*08:00.*\n.*--train late .*10:00/);
+  expect((await railkv(`sale close ${advised(err)}`)).out).toContain('Coast (early)');
+});
+
+it('finds a stop by any name of its station, and does not choose between stations that share one', async () => {
+  const delay = (station: string) => railkv(`run delay --train early --date 2026-12-04 --by ${station}=5m`);
+  for (const station of ['montreal', '蒙特利尔', 'Boston_(BBY)'])
+    expect((await delay(station)).code).toBe(EXIT.ok);
+  expect((await delay('Boston')).err).toContain('@0 (BOS, 08:00) or @1 (BBY, 09:00)');
+  const buy = (from: string) =>
+    railkv(
+      `buy --train Coast --departs 09:00 --date 2026-12-04 --from ${from} --to MTL --class second --passenger p`,
+    );
+  expect((await buy('Boston_(BBY)')).code).toBe(EXIT.ok);
+  const both = await railkv(
+    'buy --train late --date 2026-12-04 --from Boston --to MTL --class second --passenger p',
+  );
+  expect([both.code, both.err]).toEqual([EXIT.usage, expect.stringMatching(/--from BOS.*--from BBY/)]);
+});
