@@ -1,4 +1,4 @@
-/** Finds the runs of one date by line, train number or station, for the console's list of runs. */
+/** Finds the runs of one day by line, train or station, for the lists of the console and the staff site. */
 import {
   RailkvError,
   type ReadCallOptions,
@@ -8,6 +8,9 @@ import {
   type TicketsApi,
 } from '../../../client/index.js';
 import { inParallel } from '../../../env/in-parallel.js';
+import { foldedSpellings, foldName } from '../../../proto/station-names.js';
+import { beginsTrainName } from '../../../proto/train-names.js';
+import { runsOn, serviceDatesAround } from '../../sales/run-days.js';
 
 export const RUNS_MAX = 2_000;
 const READS_IN_FLIGHT = 8;
@@ -16,9 +19,9 @@ const STATIONS_MAX = 50;
 export interface RunQuery {
   /** The id of a line, or empty for all lines. */
   readonly line: string;
-  /** The date of origin. */
+  /** A run's service date, or a day on which it travels. */
   readonly date: string;
-  /** The beginning of a train number, or of a station's name or code. Empty matches every run. */
+  /** The beginning of a train's number, id or display name, or of a station's name or code. Empty matches every run. */
   readonly text: string;
 }
 
@@ -31,41 +34,44 @@ export interface FoundRuns {
 
 type Tickets = Pick<TicketsApi, 'lines' | 'run' | 'runs' | 'stations' | 'suggestStations'>;
 
-/** A text that begins a train number of the date finds only trains. Otherwise it finds the runs that call at a matching station. */
+/**
+ * A text that is a train's id finds only trains, and so does one that begins a train's name and is no station's whole name.
+ * Otherwise it also finds the runs that call at a matching station.
+ */
 export async function findRuns(
   tickets: Tickets,
   { line, date, text }: RunQuery,
   call: ReadCallOptions,
 ): Promise<FoundRuns> {
   const lines = line === '' ? (await tickets.lines(call)).map((each) => each.line) : [line];
-  const unanswered: string[] = [];
-  const list = async (ids: readonly string[], trainPrefix: string): Promise<RunSummary[]> => {
+  const unanswered = new Set<string>();
+  const list = async (
+    ids: readonly string[],
+    isWanted: (run: RunSummary) => boolean,
+  ): Promise<RunSummary[]> => {
     const found: RunSummary[] = [];
     await inParallel(ids, READS_IN_FLIGHT, async (id) => {
       try {
-        for await (const each of tickets.runs(id, { ...call, date })) {
-          if (found.length >= RUNS_MAX) break;
-          if (begins(each.run.train, trainPrefix)) found.push(each);
-        }
+        for (const serviceDate of serviceDatesAround(date))
+          for await (const each of tickets.runs(id, { ...call, date: serviceDate })) {
+            if (found.length >= RUNS_MAX) return;
+            if (isWanted(each) && runsOn(each, date)) found.push(each);
+          }
       } catch (error) {
         if (!(error instanceof RailkvError) || line !== '') throw error;
-        unanswered.push(id);
+        unanswered.add(id);
       }
     });
-    return found.sort(
-      (a, b) => a.departureMs - b.departureMs || a.run.train.localeCompare(b.run.train, 'en'),
-    );
+    return found;
   };
-  let runs = await list(lines, text);
-  if (runs.length === 0 && text !== '') {
-    const codes = (await tickets.suggestStations(text, { ...call, limit: STATIONS_MAX }))
-      .filter(({ code, name, also = [] }) => [code, name, ...also].some((each) => begins(each, text)))
-      .map(({ code }) => code);
-    const serving =
-      codes.length === 0 ? [] : (await tickets.stations(codes, call)).flatMap((each) => each.lines);
+  const runs = await list(lines, (each) => beginsTrainName(each, text));
+  const isTrain = text === '' || runs.some(({ run }) => run.train === text);
+  const codes = isTrain ? [] : await stationsCalled(tickets, text, runs.length > 0, call);
+  if (codes.length > 0) {
+    const serving = (await tickets.stations(codes, call)).flatMap((each) => each.lines);
     const candidates = await list(
       lines.filter((id) => serving.includes(id)),
-      '',
+      (each) => !beginsTrainName(each, text),
     );
     const details = await readDetails(
       tickets,
@@ -73,11 +79,36 @@ export async function findRuns(
       call,
     );
     // A run whose stops cannot be read is listed, because its line serves the station.
-    runs = candidates.filter(
-      (_, at) => details[at]?.stops.some(({ station }) => codes.includes(station)) ?? true,
+    runs.push(
+      ...candidates.filter(
+        (_, at) => details[at]?.stops.some(({ station }) => codes.includes(station)) ?? true,
+      ),
     );
   }
-  return { runs, unanswered: [...new Set(unanswered)].sort() };
+  runs.sort((a, b) => a.departureMs - b.departureMs || a.run.train.localeCompare(b.run.train, 'en'));
+  return { runs: runs.slice(0, RUNS_MAX), unanswered: [...unanswered].sort() };
+}
+
+/**
+ * Returns the codes of the stations that have this name, or a name that begins with it.
+ * @param needsWholeName Returns none unless the text is the whole name of a station.
+ */
+async function stationsCalled(
+  tickets: Tickets,
+  text: string,
+  needsWholeName: boolean,
+  call: ReadCallOptions,
+): Promise<string[]> {
+  const whole = (await tickets.stations([text], call)).flatMap(({ station }) => station ?? []);
+  if (needsWholeName && whole.length === 0) return [];
+  // The suggestions also contain similar names, which a list must not show as matches.
+  const begun = (await tickets.suggestStations(text, { ...call, limit: STATIONS_MAX })).filter(
+    ({ code, name, also = [], spellings = [] }) =>
+      [code, name, ...also, ...spellings]
+        .flatMap(foldedSpellings)
+        .some((each) => each.startsWith(foldName(text))),
+  );
+  return [...new Set([...whole, ...begun].map(({ code }) => code))].slice(0, STATIONS_MAX);
 }
 
 /** Returns the details of each run, or undefined for a run that cannot be read. */
@@ -95,5 +126,3 @@ export async function readDetails(
   });
   return details;
 }
-
-const begins = (name: string, text: string): boolean => name.toLowerCase().startsWith(text.toLowerCase());

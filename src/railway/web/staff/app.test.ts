@@ -75,6 +75,59 @@ describe('the staff site', () => {
     expect([await refunds(), await verdictOn(code)]).toEqual([[2 * FARE], 'Refunded']);
   });
 
+  it('opens on a day with trains, and records the check of a ticket that was found by its code', async () => {
+    expect(visitor.text).toMatch(/2 December 2026 No train runs today.* G1 /);
+    await (await visitor.follow('G1')).follow('Check tickets');
+    await (await visitor.follow('without a barcode')).press('Find', { text: bookingCode(order.orderId) });
+    expect(visitor.text).toContain('This journey is not today');
+    const form = visitor.form('Record a check');
+    expect((await visitor.open(...visitor.form('Record a check', { ticket: '2' }))).status).toBe(400);
+    expect((await visitor.open(...form)).text).toMatch(/Valid .*1111/);
+    expect((await visitor.open(...form)).text).toContain('Already checked');
+    expect((await visitor.open(form[0].replace('G1', 'G3'), form[1])).text).toMatch(
+      /Wrong train .* G1 of 2 Dec \d/,
+    );
+    const found = await find({ by: 'byDocument', text: 'E22222222' });
+    expect(found.match(/Record a check/g)).toHaveLength(1);
+    expect((await visitor.press('Record a check')).text).toMatch(/Valid .*2222/);
+  });
+
+  it('leads from a corrected order to its successor', async () => {
+    const { orders } = sim.gateway.railkv;
+    const wanted = { ...JOURNEY, train: 'G3', class: 'second', ...ALICE };
+    const first = (await orders.place({ ...wanted, passengers: ['typo'] })).order;
+    const second = (await orders.place({ ...wanted, passengers: ['right'], replaces: first.reference }))
+      .order;
+    expect(await find({ text: first.reference })).toContain('corrected this order');
+    expect((await visitor.follow(bookingCode(second.orderId))).text).toContain(second.reference);
+  });
+
+  it('says that a train leaves on another day than its service date, and leads to the train of that day', async () => {
+    const { tickets } = sim.railway;
+    const { stops, coaches } = await tickets.run(order.run);
+    const late = stops.map((stop, at) => ({
+      ...stop,
+      trainName: 'Owl',
+      arrivalS: 88_200 + at * 600,
+      departureS: 88_200 + at * 600,
+    }));
+    for (const day of ['2026-12-01', date])
+      await tickets.publish({
+        run: { ...order.run, train: 'n1', date: day },
+        stops: late,
+        coaches,
+        timezone: 'UTC',
+        dayStartMs: Date.parse(day),
+      });
+    await (await openTrain('run', 'n1')).press('Preview', { reason: 'Works' });
+    expect(visitor.text).toMatch(
+      /Cancel Owl \(n1\) on \S+ 3 December 2026\?.* First departure: 3 Dec 00:30.* list it under \S+ 2 December/,
+    );
+    await (await visitor.follow('Find the train that leaves on 2 Dec')).follow('Owl n1 00:30');
+    await (await visitor.press('Preview', { reason: 'Works' })).press('Cancel Owl');
+    expect(visitor.text).toMatch(/Owl \(n1\) 2 Dec 00:30 Cancelled/);
+  });
+
   it('reports a changed ticket as changed, and leads to the new one', async () => {
     const { orders } = sim.gateway.railkv;
     const { code } = (await orders.get(order.reference, { ...ALICE, barcodes: true })).barcodes![0]!;

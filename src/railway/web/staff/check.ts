@@ -1,22 +1,27 @@
-/** The conductor's page: takes a scanned or pasted barcode, records the check, and shows the verdict. assets/staff.js adds the camera. */
+/** The conductor's page: takes a barcode, or a ticket from an order's page, records the check, and shows the verdict. assets/staff.js adds the camera. */
 
 import { html } from 'hono/html';
 import {
-  type BarcodeVerifier,
   type ListedOrder,
   type RailkvClient,
   RailkvError,
+  type SignedTicket,
   type Ticket,
 } from '../../../client/index.js';
 import { expectedAt, hasArrived } from '../../../proto/expected-times.js';
+import { trainLabelOf } from '../../../proto/train-names.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { bookingCode } from '../../sales/booking-code.js';
 import { isChanged } from '../../sales/order-view.js';
+import { departureDayOf, firstDepartureOf } from '../../sales/run-days.js';
 import { field, notice } from '../shop/parts/layout.js';
 import type { Html } from '../shop/view.js';
-import { orderLink } from './orders.js';
+import { orderLink, orderOf } from './orders.js';
 import { attempt, fact, type Page, statusOf } from './page.js';
-import { readTrain, type Train, trainHeading } from './train.js';
+import { departureText, readTrain, type Train, trainHeading } from './train.js';
+
+/** Tickets are checked on the platform from this long before the first departure, which may be before midnight. */
+const BOARDING_MS = 2 * 3_600_000;
 
 /** Each kind of verdict has its own shape, because colour alone does not reach every reader. */
 const SYMBOLS = {
@@ -34,57 +39,94 @@ export async function showCheck(page: Page, railkv: RailkvClient): Promise<Respo
   const { texts } = page;
   const { barcodes, gateway } = page.site;
   const train = await readTrain(page, railkv);
-  const title = `${train.run.train} ${texts.checkTickets}`;
-  if (barcodes === undefined)
-    return page.render(title, html`${trainHeading(page, train)}${notice('warn', texts.noBarcodeKeys)}`);
-  const code = page.posted('code');
-  const result = code && (await attempt(check(page, railkv, barcodes, train, code)));
+  const title = `${train.label} ${texts.checkTickets}`;
+  const result = await attempt(checkPosted(page, railkv, train));
   const isFailure = result instanceof RailkvError;
+  const shown = isFailure
+    ? verdict('unknown', texts.noVerdict, texts.scanAgain, page.failure(result))
+    : result;
+  const status = isFailure ? statusOf(result) : 200;
+  const search = html`<a class="link" href="${page.link('/orders', { train: train.run.train, date: train.run.date })}">${texts.withoutBarcode}</a>`;
+  if (barcodes === undefined)
+    return page.render(
+      title,
+      html`${trainHeading(page, train)}<div class="stack single">${shown}${notice('warn', texts.noBarcodeKeys)}${search}</div>`,
+      status,
+    );
   const content = html`${trainHeading(page, train)}
 <div class="stack single">
-${!runsToday(train, page.nowMs) && notice('warn', texts.notToday(page.format.date(train.run.date)))}
-<div id="verdict" role="status">${isFailure ? verdict('unknown', texts.noVerdict, texts.scanAgain, page.failure(result)) : result}</div>
+${!runsToday(train, page.nowMs) && notice('warn', texts.notToday(page.format.date(departureDayOf(train.first))))}
+<div id="verdict" role="status">${shown}</div>
 <video id="camera" aria-label="${texts.camera}" muted playsinline hidden></video>
 <button id="scan" class="button primary" data-next="${texts.scanNext}" data-stop="${texts.stopCamera}" hidden>${texts.scan}</button>
 <form id="check" class="card paste" method="post">
 ${field({ id: 'code', name: 'code', label: texts.barcode, value: '', attributes: html`autocomplete="off" autocapitalize="off" spellcheck="false" required` })}
 <button class="button">${texts.check}</button>
 </form>
-<a class="link" href="${page.link('/orders', { train: train.run.train, date: train.run.date })}">${texts.withoutBarcode}</a>
+${search}
 </div>
 <template id="waiting">${verdict('unknown', texts.checking)}</template>
 <template id="unreachable">${verdict('unknown', texts.noVerdict, texts.scanAgain)}</template>
 <template id="no-camera">${notice('warn', texts.noCamera)}</template>
 ${['jsQR.js', 'staff.js'].map((name) => html`<script defer src="${gateway.basePath}/assets/${name}"></script>`)}`;
-  return page.render(title, content, isFailure ? statusOf(result) : 200);
+  return page.render(title, content, status);
 }
 
 /** An overnight or late train runs on every day until its last arrival. */
 function runsToday(train: Train, nowMs: number): boolean {
-  const zone = train.timezone || 'UTC';
+  const { fromTimezone: zone = 'UTC', departureMs } = train.first;
   const today = dateIn(zone, nowMs);
-  return (
-    train.run.date <= today && today <= dateIn(zone, expectedAt(train, train.stops.length - 1, 'arrivalS'))
-  );
+  const hasBegun = departureDayOf(train.first) <= today || departureMs - BOARDING_MS <= nowMs;
+  return hasBegun && today <= dateIn(zone, expectedAt(train, train.stops.length - 1, 'arrivalS'));
 }
 
-async function check(
-  page: Page,
-  { staff }: RailkvClient,
-  barcodes: BarcodeVerifier,
-  train: Train,
-  code: string,
-): Promise<Html> {
+/** Returns the verdict on the submitted ticket, or undefined if none was submitted. */
+async function checkPosted(page: Page, railkv: RailkvClient, train: Train): Promise<Html | undefined> {
+  const { texts, site } = page;
+  const [reference, code] = [page.posted('reference'), page.posted('code')];
+  if (reference !== undefined)
+    return await check(page, railkv, train, await foundTicket(page, railkv, reference));
+  if (!code || site.barcodes === undefined) return undefined;
+  const { ticket: signed, fault } = site.barcodes.verify(code);
+  if (signed !== undefined) return await check(page, railkv, train, signed);
+  return fault === 'malformed'
+    ? verdict('reject', texts.notATicket, texts.notATicketDetail)
+    : verdict('reject', texts.forged, texts.forgedDetail);
+}
+
+/** Returns what the barcode of a ticket would contain. It needs no signature, because the order was read from the cluster. */
+async function foundTicket(page: Page, railkv: RailkvClient, reference: string): Promise<SignedTicket> {
+  const order = await orderOf(railkv, reference, page.posted('buyer') ?? '');
+  const { run, buyer, orderId, createdMs, from, to, tickets } = order;
+  const ticket = tickets.findIndex((_, at) => String(at) === page.posted('ticket'));
+  if (ticket < 0) throw new RailkvError('INVALID_REQUEST', 'the order has no such ticket');
+  return {
+    run,
+    buyer,
+    orderId,
+    createdMs,
+    ticket,
+    fromStation: from.station,
+    toStation: to.station,
+    class: order.class,
+  };
+}
+
+/** Names the run of a ticket for another train, by its key if it cannot be read. */
+async function wrongTrain(page: Page, { tickets }: RailkvClient, { run }: SignedTicket): Promise<Html> {
   const { texts, format } = page;
-  const { ticket: signed, fault } = barcodes.verify(code);
-  if (signed === undefined)
-    return fault === 'malformed'
-      ? verdict('reject', texts.notATicket, texts.notATicketDetail)
-      : verdict('reject', texts.forged, texts.forgedDetail);
+  const detail = await attempt(tickets.run(run));
+  const first = detail instanceof RailkvError ? undefined : firstDepartureOf(detail);
+  const when = first === undefined ? format.date(run.date) : departureText(page, first);
+  return verdict('reject', texts.wrongTrain, texts.ticketIsFor(trainLabelOf(first ?? { run }), when));
+}
+
+async function check(page: Page, railkv: RailkvClient, train: Train, signed: SignedTicket): Promise<Html> {
+  const { texts, format } = page;
   const { run } = signed;
   if (run.line !== train.run.line || run.train !== train.run.train || run.date !== train.run.date)
-    return verdict('reject', texts.wrongTrain, texts.ticketIsFor(run.train, format.date(run.date)));
-  const { verdict: outcome, order } = await staff.check(signed);
+    return await wrongTrain(page, railkv, signed);
+  const { verdict: outcome, order } = await railkv.staff.check(signed);
   const ticket = order?.tickets[signed.ticket];
   if (order === undefined || ticket === undefined)
     return verdict('reject', texts.notValid, texts.orderDeleted);

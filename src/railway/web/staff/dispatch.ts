@@ -4,11 +4,12 @@ import { type AmendmentEffects, type RailkvClient, RailkvError } from '../../../
 import { expectedAt } from '../../../proto/expected-times.js';
 import { DELAY_S_MAX } from '../../../proto/run-limits.js';
 import { dateIn, timeIn } from '../../../text/time-zones.js';
+import { departureDayOf } from '../../sales/run-days.js';
 import { applyDelays } from '../../sales/run-state.js';
 import { field, hidden, notice, select } from '../shop/parts/layout.js';
 import type { Html } from '../shop/view.js';
 import { attempt, fact, hiddenFields, type Page, reasonField, statusOf, type TrainReader } from './page.js';
-import { loadMeter, readTrain, type Train, trainHeading } from './train.js';
+import { departureText, loadMeter, otherDayNotice, readTrain, type Train, trainHeading } from './train.js';
 
 const DELAY_MINUTES_MAX = DELAY_S_MAX / 60;
 
@@ -18,7 +19,7 @@ export const showTrain = async (page: Page, railkv: TrainReader): Promise<Respon
 /** @param failure The cluster's refusal of a delay, or the fault of the field with the minutes. */
 function trainPage(page: Page, train: Train, failure?: RailkvError | string): Response {
   const { texts } = page;
-  const { run, cancelled, suspension, delays, effects } = train;
+  const { cancelled, suspension, delays, effects } = train;
   const [refusal, fault] = typeof failure === 'string' ? [undefined, failure] : [failure, undefined];
   const saved = failure === undefined && page.query('saved');
   const reason = cancelled ? train.amendments?.at(-1)?.reason : (suspension?.reason ?? delays?.reason);
@@ -30,12 +31,16 @@ function trainPage(page: Page, train: Train, failure?: RailkvError | string): Re
       }</section>`
     : page.may('dispatch') &&
       html`<div class="stack">${suspension && liftForm(page, train)}${delayForm(page, train, fault)}${cancelForm(page, train)}</div>`;
-  const content = html`${trainHeading(page, train)}
+  const content = html`${trainHeading(page, train)}${otherDayNotice(page, train)}
 ${refusal && page.failure(refusal)}${saved && notice('good', texts.delaySaved)}
 ${saved === 'kept' && notice('warn', texts.pastStopsKept)}${saved === 'moved' && notice('warn', texts.pastStopsMoved)}
 ${reason && notice('warn', texts.reason(reason))}
 <div class="${side && 'split'}">${stopTable(page, train)}${side}</div>`;
-  return page.render(`${run.train} ${texts.stops}`, content, refusal ? statusOf(refusal) : fault ? 400 : 200);
+  return page.render(
+    `${train.label} ${texts.stops}`,
+    content,
+    refusal ? statusOf(refusal) : fault ? 400 : 200,
+  );
 }
 
 function stopTable(page: Page, train: Train): Html {
@@ -43,7 +48,7 @@ function stopTable(page: Page, train: Train): Html {
   const rows = train.stops.map((stop, at) => {
     const zone = stop.timezone || train.timezone || 'UTC';
     const clock = (ms: number): string =>
-      dateIn(zone, ms) === train.run.date ? timeIn(zone, ms) : format.moment(zone, ms);
+      dateIn(zone, ms) === departureDayOf(train.first) ? timeIn(zone, ms) : format.moment(zone, ms);
     const time = (of: 'arrivalS' | 'departureS'): Html => {
       const [planned, expected] = [
         clock(train.dayStartMs + 1_000 * stop[of]),
@@ -116,18 +121,19 @@ export async function previewCancellation(
   failure?: RailkvError,
 ): Promise<Response> {
   const { texts, format } = page;
-  const { run, cancelled, stops, nameOf } = await readTrain(page, railkv);
+  const train = await readTrain(page, railkv);
+  const { run, cancelled, stops, nameOf, first, label } = train;
   if (cancelled) return page.redirect('/trains/run', { ...run });
   const reason = page.query('reason').trim();
   const preview = await railkv.tickets.previewCancelRun({ run, reason });
   const arrived = preview.checked.passengers - preview.withdrawn.passengers;
-  const title = texts.cancelQuestion(run.train, format.date(run.date));
+  const title = texts.cancelQuestion(label, format.date(departureDayOf(first)));
   const content = html`<form class="card stack single" method="post">${hidden('version', preview.planVersion)}
-<h1>${title}</h1><p class="lead">${texts.journey(nameOf(stops[0]!), nameOf(stops.at(-1)!))}<br>${texts.reason(reason)}</p>
-${failure && page.failure(failure)}${effectFacts(page, preview)}
+<h1>${title}</h1><p class="lead">${texts.journey(nameOf(stops[0]!), nameOf(stops.at(-1)!))}<br>${texts.firstDeparture(departureText(page, first))}<br>${texts.reason(reason)}</p>
+${otherDayNotice(page, train)}${failure && page.failure(failure)}${effectFacts(page, preview)}
 <p>${preview.notifies ? texts.buyersNotified : texts.buyersNotNotified} ${arrived > 0 && texts.arrivedKeepTickets(arrived)}</p>
 ${notice('warn', texts.cancellationIsFinal)}
-<div class="row actions"><button class="button primary danger">${texts.cancelNow(run.train)}</button><a class="button" href="${page.link('/trains/run', { ...run })}">${texts.keepTrain}</a></div>
+<div class="row actions"><button class="button primary danger">${texts.cancelNow(label)}</button><a class="button" href="${page.link('/trains/run', { ...run })}">${texts.keepTrain}</a></div>
 </form>`;
   return page.render(title, content, failure ? statusOf(failure) : 200);
 }

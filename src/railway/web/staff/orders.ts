@@ -8,8 +8,11 @@ import {
   type RailkvClient,
   RailkvError,
 } from '../../../client/index.js';
+import { expectedMs } from '../../../proto/expected-times.js';
 import { forwarded } from '../../../proto/order-links.js';
+import { trainLabelOf } from '../../../proto/train-names.js';
 import { isCalendarDate } from '../../../text/dates.js';
+import { dateIn } from '../../../text/time-zones.js';
 import { journeyWithBarcodes, readLinked } from '../../sales/booking/journey.js';
 import { statusOf as orderStatusOf } from '../../sales/booking/status.js';
 import { bookingCode, parseBookingCode } from '../../sales/booking-code.js';
@@ -23,6 +26,7 @@ import { STATES } from '../shop/parts/order-status.js';
 import { TEXTS_IN as SHOP_TEXTS_IN } from '../shop/texts/texts.js';
 import type { Html } from '../shop/view.js';
 import { attempt, fact, hiddenFields, type Page, type Query, reasonField, statusOf } from './page.js';
+import { trainKey } from './train.js';
 
 const SEARCH_KINDS = ['byTicket', 'byDocument', 'byPassengerId'] as const;
 
@@ -50,7 +54,7 @@ export async function findOrders(page: Page, railkv: RailkvClient): Promise<Resp
   const search: Search = {
     by: SEARCH_KINDS.find((kind) => kind === page.posted('by')) ?? 'byTicket',
     text: page.posted('text') ?? '',
-    train: (page.posted('train') ?? page.query('train')).normalize('NFKC'),
+    train: page.posted('train') ?? page.query('train'),
     date: page.posted('date') ?? (page.query('date') || (await page.timetable.today())),
   };
   const faults = search.text === '' ? undefined : faultsOf(page, search);
@@ -114,7 +118,7 @@ async function orderList(page: Page, title: string, orders: readonly ListedOrder
   const rows = orders.map(
     (
       order,
-    ) => html`<li><a href="${orderLink(page, order)}"><b class="key">${order.run.train}</b> <b>${format.moment(order.from.timezone ?? 'UTC', order.departureMs)}</b>
+    ) => html`<li><a class="${order.trainName && 'named'}" href="${orderLink(page, order)}">${trainKey(order)} <b>${format.moment(order.from.timezone ?? 'UTC', order.departureMs)}</b>
 ${stateBadge(page, order)} <span class="way">${texts.journey(nameOf(order.from), nameOf(order.to))} · ${order.tickets.map(({ passengerId }) => format.passenger(passengerId)).join(', ')}</span></a></li>`,
   );
   return html`<h2>${title}</h2><ul class="card list">${rows}</ul>`;
@@ -124,7 +128,7 @@ ${stateBadge(page, order)} <span class="way">${texts.journey(nameOf(order.from),
 export const readOrder = (page: Page, railkv: RailkvClient): Promise<ListedOrder> =>
   orderOf(railkv, page.query('reference'), page.query('buyer'));
 
-async function orderOf(railkv: RailkvClient, reference: string, buyer: string): Promise<ListedOrder> {
+export async function orderOf(railkv: RailkvClient, reference: string, buyer: string): Promise<ListedOrder> {
   const order = (await ordersOfReference(railkv, reference)).find((each) => each.buyer === buyer);
   if (order === undefined) throw new RailkvError('ORDER_NOT_FOUND', 'the address names no order');
   return order;
@@ -141,18 +145,43 @@ export async function showOrder(page: Page, railkv: RailkvClient, failure?: Rail
   const minutes = Math.floor(Math.max(order.delay?.departureS ?? 0, order.delay?.arrivalS ?? 0) / 60);
   const content = html`<div class="row"><h1>${title}</h1>${stateBadge(page, order)}</div>
 ${hasRefund && outcome === 'refunded' && notice('good', texts.refundDone)}${hasRefund && outcome === 'repeated' && notice('plain', texts.refundRepeated)}
-${outcome === 'none' && notice('bad', texts.chooseTicket)}${order.withdrawn && notice('warn', texts.withdrawn(order.withdrawn))}
+${successorNotice(page, order)}${outcome === 'none' && notice('bad', texts.chooseTicket)}${order.withdrawn && notice('warn', texts.withdrawn(order.withdrawn))}
 ${failure && page.failure(failure)}${view.freeRefund && notice('plain', view.freeRefund.untilMs ? texts.freeRefundUntil(format.moment(view.fromZone, view.freeRefund.untilMs)) : texts.freeWhileSuspended)}
 <div class="split"><div class="stack">
 <section class="card stack"><div class="row"><h2>${texts.journey(nameOf(order.from), nameOf(order.to))}</h2>${order.suspension ? badge('bad', texts.reportedCancelled) : minutes > 0 && badge('warn', texts.late(minutes))}</div>
-<dl class="facts">${fact(texts.train, html`<a href="${page.link('/trains/run', { ...order.run })}">${order.run.train}</a> ${format.sign(order)}`)}${fact(texts.seatClass, format.seatClass(order.class))}
+<dl class="facts">${fact(texts.train, html`<a href="${page.link('/trains/run', { ...order.run })}">${trainLabelOf(order)}</a> ${format.sign(order)}`)}${fact(texts.seatClass, format.seatClass(order.class))}
 ${order.waiting && fact(texts.waitsUntil, format.moment(view.fromZone, order.waiting.untilMs))}
 ${fact(texts.departs, format.moment(view.fromZone, order.departureMs))}${fact(texts.arrives, format.moment(view.toZone, order.arrivalMs))}</dl></section>
-${ticketForm(page, order, view)}${waitlistForm(page, view)}${undoForm(page, view)}${await linkedOrders(page, railkv, order)}</div>
+${ticketForm(page, order, view)}${checkForm(page, order, view)}${waitlistForm(page, view)}${undoForm(page, view)}${await linkedOrders(page, railkv, order)}</div>
 <section class="card stack"><h2>${texts.payment}</h2>${payments(page, view)}
 <dl class="stack hint">${fact(texts.placed, format.moment(view.fromZone, order.createdMs))}${fact(texts.reference, order.reference)}${fact(texts.buyer, order.buyer)}</dl></section>
 </div>`;
   return page.render(title, content, failure ? statusOf(failure) : 200);
+}
+
+function successorNotice(page: Page, { correctedBy: reference = '', buyer }: ListedOrder): Html | undefined {
+  const successor = parseOrderReference(reference);
+  if (successor === undefined) return undefined;
+  const link = html`<a href="${page.link('/orders/order', { reference, buyer })}">${page.texts.order(bookingCode(successor.orderId))}</a>`;
+  return notice('plain', html`${page.texts.correctedBy} ${link}`);
+}
+
+/** Offers a check of each valid ticket that has none. The conductor's page records it, and shows the verdict. */
+function checkForm(page: Page, order: ListedOrder, { tickets, fromZone, toZone }: OrderView): Html | false {
+  const { texts, format, nowMs } = page;
+  const buttons = tickets.flatMap(({ state, checked, passengerId }, at) =>
+    state === 'sold' && !checked
+      ? [
+          html`<button class="button" name="ticket" value="${at}">${texts.recordCheckOf(format.passenger(passengerId))}</button>`,
+        ]
+      : [],
+  );
+  if (buttons.length === 0 || !page.may('check')) return false;
+  const isToday =
+    dateIn(fromZone, order.departureMs) <= dateIn(fromZone, nowMs) &&
+    dateIn(toZone, nowMs) <= dateIn(toZone, expectedMs(order.arrivalMs, order.delay?.arrivalS));
+  return html`<form class="card stack" method="post" action="${page.link('/trains/check', { ...order.run })}"><h2>${texts.checkWithoutBarcode}</h2>${hiddenFields(addressOf(order))}
+${!isToday && notice('warn', texts.journeyNotToday)}<p class="hint">${texts.compareDocument}</p><div class="row actions">${buttons}</div></form>`;
 }
 
 /** Lists the other legs or choices of the order's booking, and the old and new orders of its ticket changes. */

@@ -38,7 +38,7 @@ export async function showPassengers(page: Page, railkv: RailkvClient): Promise<
       ? html`<p class="card message">${texts.noPassengers}</p>`
       : html`<nav class="coaches" aria-label="${texts.coach}">${links}</nav>
 <h2 class="unseen">${texts.coachNumber(chosen)}</h2><ul class="card list">${inCoach(chosen).map((each) => row(page, train, each))}</ul>`;
-  return page.render(`${train.run.train} ${texts.passengers}`, html`${trainHeading(page, train)}${list}`);
+  return page.render(`${train.label} ${texts.passengers}`, html`${trainHeading(page, train)}${list}`);
 }
 
 function row(

@@ -8,6 +8,7 @@ import {
   type RefundQuote,
   type Ticket,
 } from '../../../client/index.js';
+import { trainLabelOf } from '../../../proto/train-names.js';
 import { bookingCode } from '../../sales/booking-code.js';
 import { viewOrder } from '../../sales/order-view.js';
 import { refundOnce } from '../../sales/refund.js';
@@ -40,7 +41,7 @@ export async function showRefund(page: Page, railkv: RailkvClient, failure?: Rai
     html`${view.currency === undefined ? html`<p>${texts.noPrice}</p>` : html`<dl class="sums">${fact(texts.paid, money(paid))}${fact(texts.fee, money(fee))}${fact(texts.refundAmount, money(back))}</dl>`}
 ${hidden('back', back)}<button class="button primary">${texts.refundNow(money(back))}</button>`;
   const title = texts.refundOrder(bookingCode(order.orderId));
-  const content = html`<div><h1>${title}</h1><p class="lead">${order.run.train} · ${format.moment(view.fromZone, order.departureMs)}</p></div>
+  const content = html`<div><h1>${title}</h1><p class="lead">${trainLabelOf(order)} · ${format.moment(view.fromZone, order.departureMs)}</p></div>
 ${failure && page.failure(failure)}
 <div class="card">${chosen.map((ticket) => html`<p class="choice">${ticketLine(page, view, ticket)}</p>`)}</div>
 <div class="split even">

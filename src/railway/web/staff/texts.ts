@@ -57,6 +57,23 @@ export const TEXTS_IN = byLanguage({
     (first, last, all) => `第 ${first} 至 ${last} 趟，共 ${all} 趟`,
   ),
   noTrains: both('No train runs on this date.', '当日没有列车。'),
+  noTrainsToday: both(
+    'No train runs today, so the list shows a later day.',
+    '今日没有列车，以下为之后某日的列车。',
+  ),
+  firstDeparture: both(
+    (when: string) => `First departure: ${when}`,
+    (when) => `始发时间：${when}`,
+  ),
+  leavesOnOtherDay: both(
+    (day: string, serviceDate: string) =>
+      `This train leaves on ${day}, although the timetable and order references list it under ${serviceDate}.`,
+    (day, serviceDate) => `本次列车于${day}始发，但时刻表和订单号将其计入${serviceDate}。`,
+  ),
+  chooseByDeparture: both(
+    (date: string) => `Find the train that leaves on ${date}`,
+    (date) => `查找${date}始发的列车`,
+  ),
   noTrainMatches: both(
     (text: string) => `No train on this date matches “${text}”.`,
     (text) => `当日没有与“${text}”匹配的列车。`,
@@ -169,9 +186,22 @@ export const TEXTS_IN = byLanguage({
   barcode: both('Barcode text', '票码内容'),
   check: both('Check', '核验'),
   withoutBarcode: both('Find a ticket without a barcode', '没有票码？查找订单'),
+  checkWithoutBarcode: both('Check without a barcode', '无票码验票'),
+  compareDocument: both(
+    'Compare the passenger’s document first, because a booking code does not prove who owns the ticket.',
+    '请先核对旅客证件，预订码不能证明车票归属。',
+  ),
+  journeyNotToday: both(
+    'This journey is not today. A check marks the ticket as used, so its buyer can no longer refund or change it.',
+    '该行程不在今日。验票后车票将视为已使用，购票人无法再退票或改签。',
+  ),
+  recordCheckOf: both(
+    (passenger: string) => `Record a check: ${passenger}`,
+    (passenger) => `记录验票：${passenger}`,
+  ),
   noBarcodeKeys: both(
-    'Tickets cannot be checked, because this site has no barcode keys. Ask your administrator to set web.barcodeKeys.',
-    '未配置票码公钥，无法验票。请联系管理员设置 web.barcodeKeys。',
+    'Barcodes cannot be checked, because this site has no barcode keys. Ask your administrator to set web.barcodeKeys.',
+    '未配置票码公钥，无法扫码验票。请联系管理员设置 web.barcodeKeys。',
   ),
   checking: both('Checking…', '核验中…'),
   noVerdict: both('No result', '未获得结果'),
@@ -271,6 +301,10 @@ export const TEXTS_IN = byLanguage({
   noPrice: both('This order was sold without a price.', '该订单未记录票价。'),
   placed: both('Ordered', '下单时间'),
   reference: both('Reference', '订单号'),
+  correctedBy: both(
+    'The buyer corrected this order before the payment. It was replaced by:',
+    '购票人在支付前修改了此订单，新订单为：',
+  ),
   linkedOrders: both('Other trains of this booking', '同一预订的其他车次'),
   linkedUnavailable: both(
     'The other trains of this booking cannot be read now.',

@@ -52,6 +52,13 @@ export class Timetable {
     return dateIn((await optional(timezone)) ?? 'UTC', clock.wallMs());
   }
 
+  /** Returns the date on which the list of trains opens: today, or a coming date with trains if today has none. */
+  async openingDate(): Promise<string> {
+    const date = await this.today();
+    const { runs, unanswered } = await this.runs({ line: '', date, text: '' });
+    return runs.length + unanswered.length > 0 ? date : ((await this.comingDate()) ?? date);
+  }
+
   /** Returns a coming date that has trains, if one can be found. */
   comingDate(): Promise<string | undefined> {
     return optional(

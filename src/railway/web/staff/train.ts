@@ -2,15 +2,25 @@
 import { html } from 'hono/html';
 import { RailkvError, type RunDetail } from '../../../client/index.js';
 import { progressAt } from '../../../proto/expected-times.js';
+import { type NamedTrain, trainLabelOf, trainNameOf } from '../../../proto/train-names.js';
 import { isCalendarDate } from '../../../text/dates.js';
+import {
+  departureDayOf,
+  type FirstDeparture,
+  firstDepartureOf,
+  leavesOnOtherDay,
+} from '../../sales/run-days.js';
 import { delayMinutesOf, seatsOf } from '../../sales/run-state.js';
-import { badge, CURRENT } from '../shop/parts/layout.js';
+import { badge, CURRENT, notice } from '../shop/parts/layout.js';
 import type { Html } from '../shop/view.js';
 import type { Page, TrainReader } from './page.js';
 import type { NameOf } from './timetable.js';
 
 export interface Train extends RunDetail {
   readonly nameOf: NameOf;
+  readonly first: FirstDeparture;
+  /** The display name with the id. */
+  readonly label: string;
 }
 
 /** The read is linearizable, because a change redirects to a page that another gateway may serve. */
@@ -19,15 +29,38 @@ export async function readTrain(page: Page, { tickets }: TrainReader): Promise<T
   if (run.line === '' || run.train === '' || !isCalendarDate(run.date))
     throw new RailkvError('RUN_NOT_FOUND', 'the address names no run');
   const detail = await tickets.run(run, { read: 'linearizable' });
-  return { ...detail, nameOf: await page.timetable.names(detail.stops, page.language) };
+  const first = firstDepartureOf(detail);
+  const nameOf = await page.timetable.names(detail.stops, page.language);
+  return { ...detail, nameOf, first, label: trainLabelOf(first) };
 }
 
-export function trainHeading(page: Page, train: Train): Html {
+export const departureText = (
+  { format }: Page,
+  { fromTimezone = 'UTC', departureMs }: FirstDeparture,
+): string => format.moment(fromTimezone, departureMs);
+
+/** Warns on the pages that change a run if it leaves on another day than its service date, and leads to the trains of that date. */
+export function otherDayNotice(page: Page, { first }: Train): Html | false {
+  if (!leavesOnOtherDay(first)) return false;
   const { texts, format } = page;
-  const { run, stops, nameOf } = train;
+  const { date } = first.run;
+  const list = page.link('/trains', { date, text: trainNameOf(first) });
+  return notice(
+    'warn',
+    html`${texts.leavesOnOtherDay(format.date(departureDayOf(first)), format.date(date))} <a href="${list}">${texts.chooseByDeparture(format.date(date, 'short'))}</a>`,
+  );
+}
+
+/** The first cell of a row in a list: the name that passengers see, and the id if that differs. */
+export const trainKey = (train: NamedTrain): Html =>
+  html`<span><b class="key">${trainNameOf(train)}</b>${train.trainName && html` <small class="hint">${train.run.train}</small>`}</span>`;
+
+export function trainHeading(page: Page, train: Train): Html {
+  const { texts } = page;
+  const { run, stops, nameOf, first, label } = train;
   const tab = (path: string, text: string): Html =>
     html`<a href="${page.link(path, { ...run })}" ${page.here.startsWith(path) && CURRENT}>${text}</a>`;
-  return html`<div><div class="row"><h1>${run.train}</h1><b>${format.date(run.date, 'short')}</b>${statusBadge(page, train)}</div>
+  return html`<div><div class="row"><h1>${label}</h1><b>${departureText(page, first)}</b>${statusBadge(page, train)}</div>
 <p class="lead">${texts.journey(nameOf(stops[0]!), nameOf(stops.at(-1)!))}</p></div>
 ${page.may('list') && html`<nav class="tabs" aria-label="${texts.train}">${tab('/trains/check', texts.checkTickets)}${tab('/trains/passengers', texts.passengers)}${tab('/trains/run', texts.stops)}</nav>`}`;
 }

@@ -1,7 +1,6 @@
 /** The list of one day's trains on all lines, with their delays and loads. */
 import { html } from 'hono/html';
 import type { RunDetail, RunSummary } from '../../../client/index.js';
-import { addDays } from '../../../proto/dates.js';
 import { isCalendarDate } from '../../../text/dates.js';
 import { dateIn, timeIn } from '../../../text/time-zones.js';
 import { RUNS_MAX, type RunQuery, readDetails } from '../console/run-search.js';
@@ -9,7 +8,7 @@ import { badge, field, notice, select } from '../shop/parts/layout.js';
 import type { Html } from '../shop/view.js';
 import type { Page, TrainReader } from './page.js';
 import type { NameOf } from './timetable.js';
-import { loadMeter, statusBadge } from './train.js';
+import { loadMeter, statusBadge, trainKey } from './train.js';
 
 const PAGE_SIZE = 50;
 const SEARCH_LENGTH_MAX = 64;
@@ -18,7 +17,8 @@ const ARRIVED_MS = 2 * 3_600_000;
 
 export async function showTrains(page: Page, { tickets }: TrainReader): Promise<Response> {
   const { texts, format, timetable } = page;
-  const date = page.query('date') || (await timetable.today());
+  const date = page.query('date') || (await timetable.openingDate());
+  const isLater = page.query('date') === '' && date !== (await timetable.today());
   const query = {
     line: page.query('line'),
     date,
@@ -26,7 +26,7 @@ export async function showTrains(page: Page, { tickets }: TrainReader): Promise<
   };
   const form = await searchForm(page, query);
   if (!isCalendarDate(date)) return page.render(texts.trains, html`<h1>${texts.trains}</h1>${form}`, 400);
-  const { runs, notices } = await runsOn(page, query);
+  const { runs, notices } = await runsOf(page, query);
   const asked = Math.floor(Number(page.query('from')));
   const from = asked > 0 && asked < runs.length ? asked : 0;
   const shown = runs.slice(from, from + PAGE_SIZE);
@@ -45,28 +45,20 @@ export async function showTrains(page: Page, { tickets }: TrainReader): Promise<
 <div class="row"><p class="hint">${texts.trainRange(from + 1, from + shown.length, runs.length)}</p>${from > 0 && turn(from - PAGE_SIZE, texts.previous)}${from + PAGE_SIZE < runs.length && turn(from + PAGE_SIZE, texts.next)}</div>`;
   return page.render(
     texts.trains,
-    html`<div class="row"><h1>${texts.trains}</h1><b>${format.date(date)}</b></div>${form}${notices}${runs.length > 0 ? list : await noTrains(page, query)}`,
+    html`<div class="row"><h1>${texts.trains}</h1><b>${format.date(date)}</b></div>${isLater && notice('plain', texts.noTrainsToday)}${form}${notices}${runs.length > 0 ? list : await noTrains(page, query)}`,
   );
 }
 
-/** Includes the overnight trains of the day before. */
-async function runsOn(
+async function runsOf(
   { texts, timetable, nowMs }: Page,
   query: RunQuery,
 ): Promise<{ runs: RunSummary[]; notices: Html }> {
-  const [before, day] = await Promise.all([
-    timetable.runs({ ...query, date: addDays(query.date, -1) }),
-    timetable.runs(query),
-  ]);
-  const overnight = before.runs.filter(
-    ({ toTimezone = 'UTC', arrivalMs }) => dateIn(toTimezone, arrivalMs) >= query.date,
-  );
+  const { runs, unanswered } = await timetable.runs(query);
   const rank = ({ arrivalMs }: RunSummary): number => Number(arrivalMs + ARRIVED_MS < nowMs);
-  const unanswered = [...new Set([...before.unanswered, ...day.unanswered])];
   return {
-    runs: [...overnight, ...day.runs].sort((a, b) => rank(a) - rank(b)),
+    runs: runs.toSorted((a, b) => rank(a) - rank(b)),
     notices: html`${unanswered.length > 0 && notice('warn', texts.linesMissing(unanswered.join(', ')))}
-${Math.max(before.runs.length, day.runs.length) >= RUNS_MAX && notice('warn', texts.tooManyTrains)}`,
+${runs.length >= RUNS_MAX && notice('warn', texts.tooManyTrains)}`,
   };
 }
 
@@ -95,8 +87,8 @@ function trainRow(
   const route = detail
     ? texts.journey(nameOf(detail.stops[0]!), nameOf(detail.stops.at(-1)!))
     : texts.journey(summary.fromName, summary.toName);
-  return html`<li><a class="train" href="${page.link(page.employee?.role === 'staff' ? '/trains/check' : '/trains/run', { ...run })}">
-<b class="key">${run.train}</b> <b>${time(fromTimezone, departureMs)} – ${time(toTimezone, arrivalMs)}</b>
+  return html`<li><a class="train ${summary.trainName && 'named'}" href="${page.link(page.employee?.role === 'staff' ? '/trains/check' : '/trains/run', { ...run })}">
+${trainKey(summary)} <b>${time(fromTimezone, departureMs)} – ${time(toTimezone, arrivalMs)}</b>
 ${detail ? statusBadge(page, detail) : badge('plain', texts.statusUnknown)} <span class="way">${route}</span> ${detail && loadMeter(page, detail)}
 </a></li>`;
 }

@@ -1,8 +1,10 @@
 /** The console's screens of the timetable: the runs of one date, and the seats of one run by segment. */
 import { html } from 'hono/html';
 import type { ClassInventory, RunDetail, RunSummary } from '../../../../client/index.js';
+import { trainLabelOf } from '../../../../proto/train-names.js';
 import { isCalendarDate } from '../../../../text/dates.js';
 import { dateIn, timeIn } from '../../../../text/time-zones.js';
+import { departureDayOf, firstDepartureOf, leavesOnOtherDay } from '../../../sales/run-days.js';
 import { delayMinutesOf, seatsOf } from '../../../sales/run-state.js';
 import { type RunSeats, SEGMENTS_MAX } from '../lookups.js';
 import type { Content, Html, Page, Screen } from '../page.js';
@@ -27,7 +29,7 @@ export async function runsScreen(page: Page): Promise<Screen> {
   );
   const form = html`<form class="filter" action="${page.link('/runs')}" data-keep>
     <label>Train or station<input type="search" name="q" value="${text}" maxlength="${SEARCH_LENGTH_MAX}"></label>
-    <label>Date of origin<input type="date" name="date" value="${date}"></label>
+    <label>Date<input type="date" name="date" value="${date}"></label>
     ${choice('Line', 'line', line, [['', 'all lines'], ...names])}
     <button class="button primary">Show</button>
   </form>`;
@@ -43,7 +45,7 @@ export async function runsScreen(page: Page): Promise<Screen> {
   const rows = items.map((summary, at) => ({ ...summary, detail: details.value?.[at] }));
   const body = whenRead(reading, ({ runs, unanswered }) => [
     runs.length > 0
-      ? runList(page, rows)
+      ? runList(page, date, rows)
       : empty(text === '' ? 'No run is published for this date.' : `No run of this date matches “${text}”.`),
     pager,
     runs.length === RUNS_MAX &&
@@ -58,14 +60,17 @@ export async function runsScreen(page: Page): Promise<Screen> {
 /** A row has no `detail` if its run could not be read. */
 function runList(
   page: Page,
+  date: string,
   rows: readonly (RunSummary & { readonly detail: RunDetail | undefined })[],
 ): Content {
-  const time = (timezone: string | undefined, ms: number): string =>
-    timezone === undefined ? `${timeIn('UTC', ms)} UTC` : timeIn(timezone, ms);
-  return table('Runs', rows, ({ run }) => `${run.line}/${run.train}`, [
+  const time = (timezone: string | undefined, ms: number): string => {
+    const [day, clock] = [dateIn(timezone ?? 'UTC', ms), timeIn(timezone ?? 'UTC', ms)];
+    return `${day === date ? '' : `${day} `}${clock}${timezone === undefined ? ' UTC' : ''}`;
+  };
+  return table('Runs', rows, ({ run }) => `${run.line}/${run.train}/${run.date}`, [
     {
       title: 'Train',
-      cell: ({ run }) => html`<a href="${page.link('/runs/seats', { ...run })}">${run.train}</a>`,
+      cell: (row) => html`<a href="${page.link('/runs/seats', { ...row.run })}">${trainLabelOf(row)}</a>`,
     },
     { title: 'Line', cell: ({ run }) => run.line },
     { title: 'From', cell: ({ fromName }) => fromName },
@@ -129,9 +134,11 @@ export async function seatsScreen(page: Page): Promise<Screen> {
     };
   const { detail, coaches } = seats;
   const chosen = coaches.find(({ number }) => String(number) === page.query['coach']);
+  const first = firstDepartureOf(detail);
+  const departure = `${departureDayOf(first)} ${timeIn(first.fromTimezone ?? 'UTC', first.departureMs)}`;
   return {
-    title,
-    lead: html`${date}, ${detail.stops[0]?.name} to ${detail.stops.at(-1)?.name} · ${saleState(detail, page.nowMs)} ${delay(detail)} ${delay(detail) && detail.delays?.reason} · ${back}`,
+    title: `Train ${trainLabelOf(first)}`,
+    lead: html`${departure}${leavesOnOtherDay(first) && ` (service date ${date})`}, ${detail.stops[0]?.name} to ${detail.stops.at(-1)?.name} · ${saleState(detail, page.nowMs)} ${delay(detail)} ${delay(detail) && detail.delays?.reason} · ${back}`,
     body: [
       card('Seats by segment', pictures(page, seats), { reading }),
       chosen &&
