@@ -22,6 +22,7 @@ import { remarks, seasonOf, timeline, timezoneOf } from '../parts/journey.js';
 import { badge, CURRENT, notice, render, steps } from '../parts/layout.js';
 import { type DaySearch, noTrainsCard } from '../parts/no-trains.js';
 import { type ReturnStep, returnStep, type TripQuery } from '../parts/return-trip.js';
+import { openingBadge, roomBadge } from '../parts/sale-opening.js';
 import {
   type SearchErrors,
   STATION_LENGTH_MAX,
@@ -211,13 +212,8 @@ function days(view: View, query: OfferQuery, today: string): Html {
 }
 
 function trainRow(view: View, offer: PricedOffer): Html {
-  const { texts, format } = view;
-  const { sale, opensMs } = offer;
-  const opening =
-    sale === 'not-yet-open' &&
-    opensMs !== undefined &&
-    badge('plain', texts.opensAt(format.moment(timezoneOf(offer), opensMs)));
-  const room = offer.room && badge('plain', texts.hasWaitingRoom);
+  const opening = openingBadge(view, offer);
+  const room = roomBadge(view, [offer]);
   const classes = offer.classes.toSorted((a, b) => (a.price ?? Infinity) - (b.price ?? Infinity));
   return html`<li class="card train"><h2 class="unseen">${trainNameOf(offer)}</h2>
 <div class="stack">${timeline(view, offer)}${remarks(view, offer)}${(opening || room) && html`<p class="row">${opening} ${room}</p>`}</div>

@@ -8,6 +8,7 @@ import type { Html, View } from '../view.js';
 import { bookingLink } from './booking-link.js';
 import { remarks, timeline, timezoneOf } from './journey.js';
 import { badge } from './layout.js';
+import { roomBadge } from './sale-opening.js';
 import { changeNote, legsTimeline } from './timeline.js';
 import { selectionOf } from './train-filters.js';
 
@@ -40,7 +41,7 @@ export function connectionRow(view: View, legs: OfferedJourney, isFastest: boole
     );
   const hasWarning = legs.some((leg) => remarks(view, leg).length > 0);
   return html`<li class="card train connection"><h2 class="unseen">${trains}</h2>
-<div class="stack"><p class="row hint">${signs} ${isFastest && badge('good', texts.fastestConnection)}</p>${timeline(view, whole)}<ul>${changes}</ul></div>
+<div class="stack"><p class="row hint">${signs} ${isFastest && badge('good', texts.fastestConnection)} ${roomBadge(view, legs)}</p>${timeline(view, whole)}<ul>${changes}</ul></div>
 <ul class="fares"><li>${fare(view, legs, trains)}</li></ul>
 <details class="disclosure" ${hasWarning && 'open'}><summary>${texts.trainsAndClasses}</summary>${legsTimeline(view, legs, (leg) => fares(view, leg))}</details></li>`;
 }

@@ -111,6 +111,10 @@ const TEXTS = {
     (when) => `${when} 起售`,
   ),
   hasWaitingRoom: both('Sold through a queue', '需排队购票'),
+  queueOpensAt: both(
+    (when: string) => `Sold through a queue from ${when}`,
+    (when) => `${when} 起排队购票`,
+  ),
   trainCancelled: both('Cancelled', '停运'),
   reportedCancelled: both('Reported as cancelled', '可能停运'),
   delayed: both(
