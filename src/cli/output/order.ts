@@ -135,7 +135,7 @@ const RELATION_LABELS = {
 
 /** Describes the order's place on the waitlist and its links, as pairs of a label and a text. The orders of a booking are printed anyway. */
 function linkLines({
-  order: { waiting, reference },
+  order: { waiting, reference, correctedBy },
   links,
   booking,
   fromZone,
@@ -146,6 +146,7 @@ function linkLines({
       RELATION_LABELS[link.relation],
       `${link.reference}${link.passengers ? ` for ${link.passengers.join(', ')}` : ''}`,
     ]);
+  if (correctedBy !== undefined) lines.push(['corrected by', correctedBy]);
   if (waiting)
     lines.push([
       'waitlist',

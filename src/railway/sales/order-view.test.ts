@@ -185,7 +185,7 @@ const INTERNAL = `links.booking waiting.unpaid tickets.chosenSeat money.payment 
   reviewMs links.transferTimes links.keepsChange
   told untold planVersion suspension.sinceMs waitUntilMs links.share links.refund links.untilMs links.departureMs links.returning links.lost`;
 /** Only the CLI's JSON has these details. */
-const DETAILS = `${INTERNAL} correctedBy orderId from.stop to.stop tickets.checked.by suspension.atMs
+const DETAILS = `${INTERNAL} orderId from.stop to.stop tickets.checked.by suspension.atMs
   waivers money.debts.passengers money.debts.fee money.debts.waiver`;
 
 describe('every field of an order is shown, or omitted on purpose', () => {
@@ -208,7 +208,7 @@ describe('every field of an order is shown, or omitted on purpose', () => {
   it('in the events', async () => {
     const events = ({ order }: OrderView) =>
       messagesOf(order, 'alice').map((each) => eventOf(each, 'cluster'));
-    const omitted = `${DETAILS} from.onRequest to.onRequest tickets.kind tickets.checked createdMs holdUntilMs money.fares
+    const omitted = `${DETAILS} correctedBy from.onRequest to.onRequest tickets.kind tickets.checked createdMs holdUntilMs money.fares
       money.state money.paid money.debts withdrawn boughtTimes delay.asOfMs links waiting trainName lineName headsign from.platform to.platform`;
     expect(await droppedBy(events, omitted)).toEqual([]);
   });

@@ -206,6 +206,7 @@ export function orderJson(view: BuyerOrder): Json<'order'> {
       state: REFUND_STATES[state],
       ...(note !== undefined && { settled: true }),
     })),
+    correctedBy: order.correctedBy && orderIdOf(order.correctedBy),
     withdrawalReason: order.withdrawn,
     originalTimes: boughtTimes && {
       departure: timeAt(from, boughtTimes.departureMs),

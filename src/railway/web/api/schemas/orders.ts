@@ -20,7 +20,7 @@ export const orderRequest = named(
     pass: passText.optional(),
     replaces: about(
       z.string().max(1_024),
-      'The id of an unpaid order on the same train that this order corrects. Its `payBy` stays, and so do its seats unless others are asked for.',
+      'The id of an unpaid order on the same train that this order corrects. Its `payBy` stays, and so do its seats unless others are asked for. The current fares apply.',
       EXAMPLE_ORDER_ID,
     ).optional(),
   }),
@@ -141,6 +141,10 @@ export const order = named(
       }),
       'The money that is returned to the buyer.',
     ).meta({ examples: [[]] }),
+    correctedBy: text(
+      'Present if a correction cancelled the order: the id of the order that took its place.',
+      EXAMPLE_ORDER_ID,
+    ).optional(),
     withdrawalReason: text(
       'Present if the railway ended the order, for example by cancelling the train.',
       'snow',

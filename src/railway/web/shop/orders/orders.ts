@@ -26,7 +26,9 @@ export async function showOrders(view: View): Promise<Response> {
   const { texts, nowMs } = view;
   const page = { cursor: view.context.req.query('cursor'), limit: ORDERS_EXAMINED };
   const buyer = await view.buyer();
-  const { orders, unanswered, next } = await view.shop.sales.orders(buyer, page);
+  const { orders: all, unanswered, next } = await view.shop.sales.orders(buyer, page);
+  // For its buyer, a corrected order and its correction are one reservation.
+  const orders = all.filter(({ order }) => !all.some((other) => other.order.reference === order.correctedBy));
   const trips = tripsOf(orders);
   const upcoming = trips.filter((legs) => legs.some((placed) => isUpcoming(placed, nowMs)));
   const past = trips.filter((legs) => !upcoming.includes(legs)).sort((a, b) => byDeparture(b[0]!, a[0]!));
