@@ -141,6 +141,29 @@ describe('an itinerary', () => {
     expect(alice.text).toContain('Pay ¥1,106.00');
   });
 
+  it('takes other seats at its turn if a seat that was chosen on a later leg is gone', async () => {
+    await sim.railway.operations.setSettings({ sales: pb.SalesMode.SALES_MODE_PAID });
+    const opensMs = sim.gateway.clock.wallMs() + 20_000;
+    await sim.railway.rooms.create({ id: 'spring', date: JOURNEY.date, opensMs, endsMs: opensMs + 600_000 });
+    sim.services.rooms.start();
+    await sim.cluster.run(3_000);
+    const bob = new Visitor(shopApp(sim.gateway, sim.sales, headerIdentity), { 'x-railkv-caller': 'bob' });
+    await (await bob.open(`/en/book/${idOf('G5', 0, 3)}?class=second`)).press(RESERVE, {
+      document: 'E33333333',
+      seat: '1-1A',
+    });
+    await (await alice.open(CONNECTION)).press('JNK to AOH', ONE);
+    await alice.press(RESERVE, { seat: '1-1A' });
+    await sim.cluster.run(25_000);
+    await bob.press('Check again');
+    const [request, cookies] = [alice.form('Check again'), [...alice.cookies]];
+    for (const _ of ['the request', 'its repetition']) {
+      for (const cookie of cookies) alice.cookies.set(...cookie);
+      expect((await alice.open(...request)).text).toMatch(/we have reserved other seats.*Pay ¥1,106.00/);
+    }
+    expect((await states()).filter((state) => state.endsWith('held'))).toEqual(['G1 held', 'G5 held']);
+  });
+
   it('reports a broken connection first, and changes the missed leg without a fee', async () => {
     await (await alice.open(CONNECTION)).press(RESERVE, ONE);
     await pay();

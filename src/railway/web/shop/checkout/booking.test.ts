@@ -12,6 +12,7 @@ import {
 import { RailkvError, type Reason } from '../../../../client/index.js';
 import { pb } from '../../../../proto/index.js';
 import { readRules } from '../../../sales/rules/rules.js';
+import { FORMAT_IN } from '../../../sales/texts/format.js';
 import { apiApp } from '../../api/app.js';
 import type { Buyer, Identity } from '../../gateway.js';
 import type { SessionKeys } from '../../identity/signed-cookie.js';
@@ -269,6 +270,63 @@ describe('a waiting room', () => {
     expect(await poll(alice)).toContain('data-submit');
     expect([keyOf(alice, 'Check again'), alice.cookies.get('railkv-pass-spring')]).toEqual([key, pass]);
     expect((await alice.press('Check again')).text).toContain('seat 4C');
+  });
+
+  it('is named in the list of trains, with its opening until it has opened', async () => {
+    const { opensMs } = await sim.sales.rooms.get('spring');
+    const opening = `Sold through a queue from ${FORMAT_IN.en.moment('Asia/Shanghai', opensMs)}`;
+    expect((await alice.open(TRAINS)).text).toContain(opening);
+    await sim.cluster.run(25_000);
+    expect((await alice.open(TRAINS)).text).toContain('Sold through a queue');
+    expect(alice.text).not.toContain(opening);
+  });
+
+  describe('in which an earlier place has taken the chosen seat', () => {
+    const OTHER_SEATS = /so we have reserved other seats.*Your seats are reserved/;
+    beforeEach(async () => {
+      const first = await (await openForm(bob())).press(RESERVE, { document: 'BBBBB2', seat: '1-4C' });
+      await (await openForm()).press(RESERVE, { document: 'AAAAA1', seat: '1-4C', preference: 'aisle' });
+      await sim.cluster.run(25_000);
+      expect((await first.press('Check again')).text).toContain('seat 4C');
+      expect(first.text).not.toMatch(OTHER_SEATS);
+    });
+
+    it('orders another seat that meets the preference, and says so until the order is paid', async () => {
+      expect(alice.text).toContain('we reserve other seats');
+      const { url, text } = await alice.press('Check again');
+      expect(text).toMatch(OTHER_SEATS);
+      expect(text).toMatch(/AAA1 Adult · Coach 1, seat \d[CD]/);
+      await sim.payAtBank((await alice.follow('Pay ¥')).url);
+      expect((await alice.open(url)).text).not.toContain('other seats');
+    });
+
+    it('makes one order if the response is lost, even if the chosen seat is free again', async () => {
+      const [request, cookies] = [alice.form('Check again'), [...alice.cookies]];
+      const { url } = await alice.open(...request);
+      await sim.sales.cancel({ name: 'bob' }, (await sim.sales.orders({ name: 'bob' })).orders[0]!.id);
+      for (const cookie of cookies) alice.cookies.set(...cookie);
+      expect((await alice.open(...request)).url).toBe(url);
+      expect(alice.text).toMatch(OTHER_SEATS);
+      expect(await ordersOfAlice()).toHaveLength(1);
+    });
+
+    it('makes one order if the outcome of the fallback is unknown', async () => {
+      const place = sim.sales.place.bind(sim.sales);
+      vi.spyOn(sim.sales, 'place')
+        .mockImplementationOnce(place)
+        .mockImplementationOnce((...request) =>
+          place(...request).then(() => Promise.reject(failure('UNKNOWN'))),
+        );
+      expect((await alice.press('Check again')).text).toContain(QUEUE);
+      expect((await alice.press('Check again')).text).toMatch(OTHER_SEATS);
+      expect(await ordersOfAlice()).toHaveLength(1);
+    });
+
+    it('asks a buyer who submits the form itself to choose again', async () => {
+      await (await alice.follow('Change passengers')).press(RESERVE, { seat: '1-4C' });
+      expect(alice.text).toContain('Seat 1-4C has just been taken');
+      expect(await ordersOfAlice()).toEqual([]);
+    });
   });
 
   it('shows the place of a late buyer, and lets the order through when the room ends', async () => {

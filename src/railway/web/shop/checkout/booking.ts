@@ -22,14 +22,15 @@ import {
   editDraft,
   failureOf,
   formOf,
+  heldSeatOf,
   isBlank,
   NEW_TRAVELLER,
   readDraft,
-  seatOf,
 } from './draft.js';
 import { isSameForm } from './draft-store.js';
 import type { Draft } from './draft-types.js';
 import { passengersPage } from './passengers.js';
+import { earlierFallback, fallbackOf, isSeatGone } from './seat-fallback.js';
 import { isAheadOfPlace, isTemporary } from './waiting-outlook.js';
 import { leftWaitNotice, pendingPage, successorLink } from './waiting-page.js';
 import { joinEarly, offersOf, placeWithPass } from './waiting-room.js';
@@ -88,7 +89,7 @@ async function openDraft(view: View, buyer: Buyer): Promise<{ draft: Draft; held
     ...NEW_TRAVELLER,
     id: ticket.passengerId,
     kind: ticket.kind,
-    seat: seatOf(ticket),
+    ...heldSeatOf(ticket),
   }));
   const draft =
     kept && (kept.replaces === id || state !== 'held')
@@ -109,6 +110,7 @@ function newDraft(view: View, { name: owner }: Buyer): Draft {
   const travellers = Array.from({ length }, (_, at) => ({
     ...(typed[at] ?? NEW_TRAVELLER),
     seat: undefined,
+    heldSeat: undefined,
   }));
   return { ...formOf(view), owner, key: gateway.newKey(), travellers, email: earlier?.email };
 }
@@ -145,16 +147,26 @@ async function order(view: View, buyer: Buyer, submitted: Draft): Promise<Respon
   const offers = await offersOf(view, submitted);
   const rooms = offers.flatMap((offer) => offer?.room?.id ?? []);
   const room = rooms[0] ?? submitted.room;
-  let draft = { ...submitted, room, date: room && offers[0] && departureDate(offers[0]) };
+  let draft: Draft = { ...submitted, room, date: room && offers[0] && departureDate(offers[0]) };
   try {
     if (!draft.isSaved) await saveDetails(view, buyer, draft);
     draft = { ...draft, isSaved: true };
     if (await isAheadOfPlace(view, offers))
       throw new RailkvError('NOT_YOUR_TURN', 'earlier places order first');
-    const { id, order: placed } = await placeWithPass(view, buyer, draft, rooms);
+    // Only the waiting page posts the room.
+    const fallback = submitted.room === undefined ? undefined : fallbackOf(draft);
+    const { id, order: placed } = await placeWithPass(view, buyer, draft, rooms).catch(
+      async (error: unknown) => {
+        if (fallback === undefined) throw error;
+        const earlier = isSeatGone(error) ? undefined : await earlierFallback(view, buyer, fallback, error);
+        draft = fallback;
+        return earlier ?? (await placeWithPass(view, buyer, fallback, rooms));
+      },
+    );
     const travellers = draft.travellers.map((each, at) => ({
       ...each,
-      seat: kindOf(draft) === 'single' ? placed.tickets[at] && seatOf(placed.tickets[at]) : undefined,
+      seat: undefined,
+      ...(kindOf(draft) === 'single' && placed.tickets[at] && heldSeatOf(placed.tickets[at])),
     }));
     drafts.keep(view.context, {
       ...formOf(view),
@@ -163,6 +175,7 @@ async function order(view: View, buyer: Buyer, submitted: Draft): Promise<Respon
       travellers,
       rides: draft.rides,
       replaces: id,
+      ...(draft.hasOtherSeats && { hasOtherSeats: true }),
     });
     return goTo(view, view.link(`/orders/${id}`));
   } catch (error) {
@@ -203,7 +216,14 @@ async function afterFailure(
   if (isFinal && !(room !== undefined && isTemporary(error)))
     return await toForm(
       view,
-      { ...next, room: undefined, waitId: undefined, pending: undefined, refusal: failureOf(error) },
+      {
+        ...next,
+        room: undefined,
+        waitId: undefined,
+        pending: undefined,
+        hasOtherSeats: false,
+        refusal: failureOf(error),
+      },
       { showsErrors: true },
     );
   const retryAtMs =

@@ -16,6 +16,8 @@ export interface Traveller {
   readonly preference?: 'window' | 'aisle' | undefined;
   /** The chosen seat, such as `3-12A`. */
   readonly seat?: string | undefined;
+  /** The passenger's seat in the order that the draft corrects. While `seat` equals it, the buyer has not asked for a seat. */
+  readonly heldSeat?: string | undefined;
 }
 
 /** The parts of an error from which the shop writes its text. */
@@ -57,6 +59,8 @@ export interface Draft extends BookingForm {
   readonly room?: string | undefined;
   /** Identifies one submission of the form, so that its waiting page notices when another tab replaces the draft. */
   readonly waitId?: string | undefined;
+  /** True if a chosen seat was gone at the turn of a waiting order, which therefore takes any seats. */
+  readonly hasOtherSeats?: boolean;
 
   // Only the gateway sets the remaining fields. They are never read from a form.
   /** The folded part of the form whose button was pressed last, which stays open. */

@@ -1,5 +1,6 @@
 /** Tests that the checkout keeps what a buyer has entered: drafts, reserved orders, saved passengers and the e-mail address. */
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { flatFares } from '../../../../../test/sim/order-services.js';
 import {
   FARE,
   headerIdentity,
@@ -157,6 +158,66 @@ describe('a reserved order', () => {
     }
     expect(alice.text).toMatch(/AAA1.*seat 4C/);
     expect((await ordersOfAlice()).filter(({ state }) => state === 'held')).toHaveLength(1);
+  });
+
+  const SAVE = 'Save and continue';
+  const correct = (who = alice): Promise<Visitor> => who.follow('Change passengers or seats');
+  const heldSeats = async () =>
+    (await ordersOfAlice()).find(({ state }) => state === 'held')?.tickets.map(({ seat }) => seat);
+
+  it.each(['the same', 'another'])(
+    'follows a new preference, and seats an added passenger, in %s browser',
+    async (browser) => {
+      await (await openForm()).press(RESERVE, {
+        document: ['AAAAA1', 'BBBBB2'],
+        fare: [`:${FARE}`, `:${FARE}`],
+        seat: ['1-4A', '1-4B'],
+      });
+      const who = browser === 'another' ? await visitor().open(alice.url) : alice;
+      await (await correct(who)).press(SAVE, { preference: ['aisle', ''] });
+      const moved = await heldSeats();
+      expect(moved).toEqual([expect.stringMatching(/[CD]$/), '4B']);
+      await (await correct(who)).press('Add a passenger');
+      await who.press(SAVE, { document: [...typedIn(who)!.slice(0, 2), 'CCCCC3'] });
+      expect(await heldSeats()).toEqual([...moved!, expect.any(String)]);
+    },
+  );
+
+  it('keeps a chosen seat against the preference of the earlier order', async () => {
+    await (await openForm()).press(RESERVE, { document: 'TYPO11', preference: 'window', seat: '1-4C' });
+    await (await correct()).press(SAVE, { document: 'AAAAA1' });
+    expect([alice.text, await heldSeats()]).toEqual([expect.stringContaining('AAA1'), ['4C']]);
+  });
+
+  it('does not ignore a preference beside a newly chosen seat, and follows it once the seats are cleared', async () => {
+    await (await openForm()).press(RESERVE, {
+      document: ['AAAAA1', 'BBBBB2'],
+      fare: [`:${FARE}`, `:${FARE}`],
+      seat: ['1-4A', '1-4B'],
+    });
+    await (await correct()).press(SAVE, { preference: ['aisle', ''], seat: ['1-4A', '1-5B'] });
+    expect(alice.text).toContain('Remove the preference, or clear the seats');
+    await (await alice.press('Clear the seats')).press(SAVE);
+    expect(await heldSeats()).toEqual([expect.stringMatching(/[CD]$/), '4B']);
+  });
+
+  it('is listed once after its corrections', async () => {
+    await reserve('TYPO11');
+    for (const document of ['TYPO22', 'AAAAA1']) await (await correct()).press(SAVE, { document });
+    const { url } = alice;
+    expect((await alice.open('/en/orders')).text.match(/View the order/g)).toHaveLength(1);
+    expect(alice.link('View the order')).toBe(url);
+  });
+
+  it('says that a correction costs the new fare, and offers both prices', async () => {
+    await reserve('TYPO11');
+    await correct();
+    expect(alice.text).not.toContain('The fare has changed');
+    sim.services.fares = flatFares(60_000);
+    await alice.press(SAVE, { document: 'AAAAA1' });
+    expect(alice.text).toMatch(/To keep the price of ¥553.*Total ¥600/);
+    expect((await visitor().open(alice.link('Back to the payment'))).text).toContain('Pay ¥553');
+    expect((await alice.press(SAVE)).text).toMatch(/AAA1.*Pay ¥600/);
   });
 
   it('stays as it is if the buyer goes back and submits again', async () => {

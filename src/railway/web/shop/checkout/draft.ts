@@ -43,6 +43,12 @@ export const NEW_TRAVELLER: Traveller = { document: '', label: '', amount: 0 };
 export const isBlank = ({ document, id, label }: Traveller): boolean => !document && !id && !label;
 
 export const seatOf = ({ coach, seat }: Ticket): string => `${coach}-${seat}`;
+/** The seat fields of a passenger who has this ticket. The preference is cleared, so that a correction follows only a new one. */
+export const heldSeatOf = (ticket: Ticket): Partial<Traveller> => ({
+  seat: seatOf(ticket),
+  heldSeat: seatOf(ticket),
+  preference: undefined,
+});
 export const coachOf = (seat: string): number => Number.parseInt(seat, 10);
 
 export const failureOf = ({ reason, metadata }: RailkvError): Failure => ({
@@ -81,6 +87,7 @@ export function readDraft(view: View, form: URLSearchParams): Draft {
         amount: Number(amount),
         preference: (['window', 'aisle'] as const).find((each) => each === given('preference')),
         seat: given('assigned') || undefined,
+        heldSeat: given('held-seat') || undefined,
       };
     });
   const stored = form.get('stored-email');
@@ -108,6 +115,7 @@ export function readDraft(view: View, form: URLSearchParams): Draft {
     waitId: form.get('wait')?.slice(0, TYPED_LENGTH_MAX),
     ...(form.has('saved') && { isSaved: true }),
     ...(form.has('uncertain') && { uncertain: true }),
+    ...(form.has('other-seats') && { hasOtherSeats: true }),
   };
   return form.has('coach') ? assignSeats(draft, Number(form.get('coach')), form.getAll('seat')) : draft;
 }
@@ -141,6 +149,25 @@ export const seatsByLeg = (draft: Draft): string[][] =>
       ({ seat }, at) => (leg === (draft.seatLeg ?? 0) ? seat : draft.legSeats?.[leg]?.[at]) ?? '',
     ),
   );
+
+export const hasChosenSeats = (draft: Draft): boolean => seatsByLeg(draft).flat().some(Boolean);
+
+export const withoutSeats = (draft: Draft): Draft => ({
+  ...draft,
+  travellers: draft.travellers.map((each) => ({ ...each, seat: undefined })),
+  legSeats: undefined,
+});
+
+/**
+ * Returns the draft as it is ordered. A correction in which the buyer has chosen no new seat names none if a passenger has a preference or
+ * lacks a seat, because an order names all seats or none. The store then keeps the seats of the other passengers.
+ */
+function asOrdered(draft: Draft): Draft {
+  const { replaces, travellers } = draft;
+  const choosesNone = travellers.every(({ seat, heldSeat }) => seat === undefined || seat === heldSeat);
+  const needsSeat = travellers.some(({ seat, preference }) => seat === undefined || preference);
+  return replaces && kindOf(draft) === 'single' && choosesNone && needsSeat ? withoutSeats(draft) : draft;
+}
 
 /** Returns the first leg on which only some travellers have a seat, or -1. */
 export const partlySeatedLeg = (draft: Draft): number =>
@@ -228,7 +255,8 @@ export function editDraft(draft: Draft, edit: string): Draft {
 /** Validates the draft. Returns the errors of its fields, or undefined if it can be ordered. */
 export function checkDraft({ texts }: View, draft: Draft): DraftErrors | undefined {
   if (kindOf(draft) === 'change') return undefined;
-  const { travellers, hasExtraSeats } = draft;
+  const ordered = asOrdered(draft);
+  const { travellers, hasExtraSeats, replaces } = ordered;
   const names = travellers.map(({ document, id }) => id ?? normalizeDocument(document));
   const documents = names.map((name, at) => {
     if (name === undefined) return texts.invalidDocument;
@@ -241,8 +269,11 @@ export function checkDraft({ texts }: View, draft: Draft): DraftErrors | undefin
   const fares = lacksPayingPassenger(travellers.map(({ amount }) => amount))
     ? texts.freeNeedsPaying
     : undefined;
-  const seatsFit = !hasExtraSeats && partlySeatedLeg(draft) < 0;
-  const seats = seatsFit ? undefined : texts.wrongSeatCount(travellers.length);
+  const seatsFit = !hasExtraSeats && partlySeatedLeg(ordered) < 0;
+  const losesPreference =
+    replaces && travellers.some(({ seat, heldSeat, preference }) => preference && seat && seat === heldSeat);
+  const seatConflict = losesPreference ? texts.seatsOrPreference : undefined;
+  const seats = seatsFit ? seatConflict : texts.wrongSeatCount(travellers.length);
   return [...documents, ...labels, fares, seats].some(Boolean)
     ? { documents, labels, fares, seats }
     : undefined;
@@ -263,7 +294,7 @@ export async function placeDraft(
   draft: Draft,
   passes: readonly string[],
 ): Promise<BuyerOrder> {
-  const { key, travellers, replaces, waitUntilMs, rides = ridesOf(draft) } = draft;
+  const { key, travellers, replaces, waitUntilMs, rides = ridesOf(draft) } = asOrdered(draft);
   const ride = { offer: draft.offer, class: draft.class };
   const passengers = travellers.map(({ document, id, kind, preference, seat }) => ({
     ...(id === undefined ? { document } : { id }),
@@ -316,16 +347,17 @@ ${rides?.map((ride) => hidden('ride', formatRide(ride)))}${seatLeg !== undefined
 
 /** The whole draft as hidden fields, for the pages that submit it again unchanged. */
 export function draftFields(draft: Draft): Html {
-  const { travellers, email, room, isSaved, waitUntilMs, quote } = draft;
-  const rows = travellers.map(({ document, id, label, kind, amount, preference, seat }) => [
+  const { travellers, email, room, isSaved, waitUntilMs, quote, hasOtherSeats } = draft;
+  const rows = travellers.map(({ document, id, label, kind, amount, preference, seat, heldSeat }) => [
     hidden('document', document),
     hidden('passenger', id ?? ''),
     hidden('label', label),
     hidden('fare', fareValue(kind, amount)),
     hidden('preference', preference ?? ''),
     hidden('assigned', seat ?? ''),
+    hidden('held-seat', heldSeat ?? ''),
   ]);
   return html`${stateFields(draft)}${hidden('pending', 1)}${rows}${email && [hidden('email', email.wanted), hidden('stored-email', email.stored)]}
 ${waitUntilMs && hidden('wait-until', waitUntilMs)}${quote && [hidden('to-pay', quote.toPay), hidden('refund', quote.back)]}
-${room && hidden('room', room)}${isSaved && hidden('saved', 1)}`;
+${room && hidden('room', room)}${isSaved && hidden('saved', 1)}${hasOtherSeats && hidden('other-seats', 1)}`;
 }

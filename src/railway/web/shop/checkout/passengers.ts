@@ -35,6 +35,7 @@ import {
   editButton,
   errorOf,
   fareValue,
+  hasChosenSeats,
   isBlank,
   partlySeatedLeg,
   seatOf,
@@ -148,6 +149,11 @@ export async function passengersPage(
   const card = termsCard(view, offer, terms ?? {}, priced.reduced, trains.length > 1);
   const offersOthers = kind === 'single' && failure?.reason === 'SOLD_OUT';
   const correctionNote = failure && own.length > 0 ? texts.reservationKept : texts.correcting;
+  const repriced =
+    kind === 'single' &&
+    own.length > 0 &&
+    held?.tickets.some((each) => fareOf(priced, each).amount !== each.fare) &&
+    texts.pricedAgain(view.format.money(held.price, held.currency ?? offer.currency));
   view.formId = FORM_ID;
   const content = html`<div class="wrap page stack">
 ${steps(view, 'stepPassengers')}
@@ -155,6 +161,7 @@ ${heading(view, title, trains.slice(0, outwardOf(draft).length))}
 ${kind === 'waitlist' && notice('plain', html`${offer.priced.seatsLeft === 0 && html`<b>${texts.soldOut}</b><br>`}${texts.waitlistIntro}`)}
 ${errors || isBadEmail ? notice('bad', texts.correctFields) : failure && errorNotice(view, failure, atFault && trainNameOf(atFault))}
 ${draft.replaces && notice('plain', html`${kind === 'single' ? correctionNote : texts.alreadyOrdered} <a href="${view.link(`/orders/${encodeURIComponent(draft.replaces)}`)}">${kind === 'single' ? texts.backToPayment : texts.viewOrder}</a>`)}
+${draft.replaces && repriced && notice('warn', repriced)}
 ${hasEnded && notice('warn', texts.reservationEnded)}
 ${failure?.reason !== 'SEAT_TAKEN' && typed.travellers.some(isLost) && notice('warn', texts.seatsLost)}
 ${offersOthers && (await alternatives(view, offer, draft))}
@@ -165,7 +172,7 @@ ${kind === 'waitlist' && (await choiceSection(view, draft, trains))}
 ${passengerSection(view, booking)}
 ${emailSection(view, buyer, draft, contact, isBadEmail)}
 ${kind === 'itinerary' && legSection(view, draft, trains)}
-${(coaches.length > 0 || kind === 'itinerary') && seatSection(view, booking, coaches, seatsByLeg(typed).flat().some(Boolean))}
+${(coaches.length > 0 || kind === 'itinerary') && seatSection(view, booking, coaches, hasChosenSeats(typed))}
 ${card && fold('conditions', texts.readTerms, false, card)}
 </div>
 ${summary(view, booking)}
@@ -276,7 +283,7 @@ function travellerFields(view: View, booking: Booking, traveller: Traveller, at:
     error: errors?.labels[at],
   });
   return html`<fieldset class="traveller"><legend>${texts.passengerNumber(at + 1)}</legend>
-${hidden('passenger', traveller.id ?? '')}${hidden('assigned', traveller.seat ?? '')}
+${hidden('passenger', traveller.id ?? '')}${hidden('assigned', traveller.seat ?? '')}${hidden('held-seat', traveller.heldSeat ?? '')}
 <div class="traveller-fields">
 ${identityFields(view, booking, traveller, at)}
 ${fares.length > 1 ? select({ id: `fare-${at}`, name: 'fare', label: texts.fareKind, value, options: fares }) : hidden('fare', value)}
@@ -342,7 +349,8 @@ function seatSection(
           html`${seatsByLeg(draft)[at]?.every(Boolean) && icon('check')}${routeOf(view, train)}`,
         ),
   );
-  const content = html`<p class="hint">${texts.chooseSeatsHint}</p>
+  const isCorrection = draft.replaces && kindOf(draft) === 'single';
+  const content = html`<p class="hint">${isCorrection ? texts.correctSeatsHint : texts.chooseSeatsHint}</p>
 ${legs.length > 1 && html`<div class="row">${legs}</div>`}
 ${errors?.seats && html`<p class="field-error">${errors.seats}</p>`}
 ${seatMap(view, coaches, { coach: draft.coach, seats }, `${draftLink(view, draft)}#seats`)}

@@ -9,7 +9,7 @@ import { hidden, message, notice, render, steps } from '../parts/layout.js';
 import { errorText, isRefusal } from '../texts/error-texts.js';
 import type { Html, View } from '../view.js';
 import { trainList, withSeats } from './alternatives.js';
-import { draftFields, errorOf, formOf } from './draft.js';
+import { draftFields, errorOf, formOf, hasChosenSeats } from './draft.js';
 import type { Draft } from './draft-types.js';
 import { type Outlook, outlookOf } from './waiting-outlook.js';
 
@@ -88,6 +88,7 @@ ${steps(view, 'stepPassengers')}
 <div role="status">${stepMarkup(stepAfterAttempt(view, draft, outlook), warnings(view, outlook))}</div>
 <div data-retrying hidden>${notice('warn', texts.stillTrying)}</div>
 <p class="with-script"><b>${texts.roomAutomatic}</b></p><p class="without-script"><b>${texts.roomManual}</b></p>
+${hasChosenSeats(draft) && html`<p class="hint">${texts.seatsAreWish}</p>`}
 <div class="row actions"><button class="button primary">${texts.checkAgain}</button><a class="button" href="${draftLink(view, draft)}">${texts.changePassengers}</a></div>
 <div data-fields hidden>${draftFields(draft)}${waitId && hidden('wait', waitId)}</div>
 </form>

@@ -5,6 +5,7 @@ import { payerLink } from '../../../../proto/order-links.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder } from '../../sales/sales.js';
 import { paymentPage } from '../checkout/payment.js';
+import { otherSeatsNotice } from '../checkout/seat-fallback.js';
 import { notice } from '../parts/layout.js';
 import { orderLink } from '../parts/order-status.js';
 import type { Html, View } from '../view.js';
@@ -66,6 +67,7 @@ export async function actOnOrder(
 async function orderPage(view: View, buyer: Buyer, failure?: RailkvError): Promise<Response> {
   const placed = await view.shop.sales.order(buyer, orderIdOf(view));
   const { order, booking, confirming } = placed;
+  view.alerts = otherSeatsNotice(view, buyer, placed);
   if (order.state !== 'held') return await ticketsPage(view, buyer, placed, failure);
   const payer = payerLink(order)?.reference;
   if (placed.status === 'waiting' && payer === undefined)

@@ -78,6 +78,14 @@ export const CHECKOUT_TEXTS = {
     (why: string) => `The railway has changed your train. Your order is for the times below. Reason: ${why}`,
     (why) => `您的车次已调整，订单以下方时刻为准。原因：${why}`,
   ),
+  seatsAreWish: both(
+    'If a seat that you chose is gone by your turn, we reserve other seats.',
+    '如轮到您时所选座位已售出，我们将为您安排其他座位。',
+  ),
+  otherSeats: both(
+    'A seat that you chose was gone by your turn, so we have reserved other seats. Please check them below.',
+    '轮到您时所选座位已售出，我们已为您安排其他座位，请在下方核对。',
+  ),
   waitLost: both('We cannot place your order', '无法提交您的订单'),
   passKept: both(
     'Your passengers are kept. While the queue lasts, your place is valid for its other trains.',
@@ -103,6 +111,20 @@ export const CHECKOUT_TEXTS = {
   correcting: both(
     'You are changing your reservation. The time to pay stays the same.',
     '您正在修改已提交的订单，支付期限不变。',
+  ),
+  correctSeatsHint: both(
+    'Passengers keep their seats, unless you choose others here or set a seat preference that a free seat meets. We find a seat for an added passenger.',
+    '乘车人保留原座位，除非您在此重新选座，或设置了座位偏好且有符合的空位。新增的乘车人将自动分配座位。',
+  ),
+  seatsOrPreference: both(
+    'A seat preference cannot be combined with seats from the map. Remove the preference, or clear the seats.',
+    '座位偏好不能与自选座位同时使用。请取消座位偏好，或清除选座。',
+  ),
+  pricedAgain: both(
+    (price: string) =>
+      `The fare has changed since you reserved, and a changed reservation costs the new total below. To keep the price of ${price}, go back to the payment without saving.`,
+    (price) =>
+      `票价在您下单后已调整，修改后的订单按下方的新总价计费。如需保留原价 ${price}，请不要保存修改，直接返回支付。`,
   ),
   backToPayment: both('Back to the payment', '返回支付'),
   reservationEnded: both(
