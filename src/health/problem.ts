@@ -56,6 +56,8 @@ export const PROBLEM_KINDS = [
   'unpriced-sales',
   'window-short',
   'room-misses-opening',
+  'room-misses-runs',
+  'room-after-departure',
   'ambiguous-trains',
   'runs-unamended',
   'run-suspended',

@@ -42,6 +42,8 @@ const NOTES: readonly string[] = [
   'unpriced-sales',
   'window-short',
   'room-misses-opening',
+  'room-misses-runs',
+  'room-after-departure',
   'run-suspended',
   'fares-missing',
   'fares-differ',

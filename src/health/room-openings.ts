@@ -1,26 +1,25 @@
 /** Finds the waiting rooms that are not open when the sale of one of their runs opens, for example because of a wrong time zone. */
-import type { CallOptions, Line, RailkvClient, RoomSettings, RunDetail, RunKey } from '../client/index.js';
+import type { RailkvClient, RoomSettings, RunDetail } from '../client/index.js';
 import { inParallel } from '../env/in-parallel.js';
 import { compareText } from '../env/sorted.js';
-import { dateIn, timeIn } from '../text/time-zones.js';
 import { unlessFailed } from './optional-check.js';
 import type { Problem } from './problem.js';
+import {
+  type Comparison,
+  linesOf,
+  moment,
+  READS_IN_FLIGHT,
+  type RoomRuns,
+  readRoomRuns,
+  runProblems,
+} from './room-runs.js';
 
 /** The most lines that are listed, and runs that are read, for all rooms together. A larger timetable is sampled. */
 const READS_MAX = 200;
-const READS_IN_FLIGHT = 16;
 /** Times are shown in minutes, so a room that opens less than a minute after its sale is not reported. */
 const LATE_MS_MIN = 60_000;
 /** For how long a comparison is reused. Sale times rarely change, and a comparison takes hundreds of reads. */
 const REUSED_MS = 5 * 60_000;
-
-interface Comparison {
-  readonly lines: readonly Line[];
-  readonly nowMs: number;
-  /** The zone in which the room's times are shown. By default it is that of the station. */
-  readonly timezone?: string;
-  readonly call: CallOptions;
-}
 
 interface Opening {
   readonly ms: number;
@@ -29,7 +28,7 @@ interface Opening {
   readonly name: string;
 }
 
-/** Keeps the result of `missedOpenings` for a caller that polls, until it is old or a room changes. */
+/** Keeps the result of `roomProblems` for a caller that polls, until it is old or a room changes. */
 export class RoomCheck {
   #last: { readonly rooms: string; readonly atMs: number; readonly notes: readonly Problem[] } | undefined;
 
@@ -41,50 +40,49 @@ export class RoomCheck {
   ): Promise<readonly Problem[]> {
     const [last, atMs, key] = [this.#last, comparison.nowMs, JSON.stringify(rooms)];
     if (last?.rooms === key && Math.abs(atMs - last.atMs) < REUSED_MS) return last.notes;
-    const notes = (await unlessFailed(() => missedOpenings(client, rooms, comparison))) ?? [];
+    const notes = (await unlessFailed(() => sampledProblems(client, rooms, comparison))) ?? [];
     this.#last = { rooms: key, atMs, notes };
     return notes;
   }
 }
 
-/**
- * Compares each room with the openings that are still to come.
- * @throws RailkvError if a read fails.
- */
-export async function missedOpenings(
+const sample = <Item>(items: readonly Item[], countMax: number): Item[] =>
+  items.filter((_, at) => at % Math.ceil(items.length / countMax) === 0);
+
+async function sampledProblems(
   client: RailkvClient,
   rooms: readonly RoomSettings[],
   comparison: Comparison,
 ): Promise<Problem[]> {
+  const readsMax = READS_MAX / rooms.length;
   const problems: Problem[] = [];
   for (const room of rooms) {
-    const openings = await readOpenings(client, room, comparison, READS_MAX / rooms.length);
-    problems.push(...problemsOf(room, openings, comparison));
+    const lines = sample(linesOf(room, comparison.lines), readsMax);
+    const runs = await readRoomRuns(client, room, rooms, { ...comparison, lines });
+    problems.push(...(await roomProblems(client, room, runs, comparison, readsMax)));
   }
   return problems;
 }
 
-/** Returns the future openings of a room's runs, earliest first. */
-async function readOpenings(
+/**
+ * Compares a room with the departures and the openings that are still to come.
+ * @throws RailkvError if a read fails.
+ */
+export async function roomProblems(
   { tickets }: RailkvClient,
   room: RoomSettings,
-  { lines, nowMs, call }: Comparison,
-  readsMax: number,
-): Promise<Opening[]> {
-  const sample = <Item>(items: readonly Item[]): Item[] =>
-    items.filter((_, at) => at % Math.ceil(items.length / readsMax) === 0);
-  const runs: RunKey[] = [];
-  const covered = lines.filter(({ line }) => line === (room.line ?? line));
-  await inParallel(sample(covered), READS_IN_FLIGHT, async ({ line }) => {
-    for await (const { run, cancelled, arrivalMs } of tickets.runs(line, { ...call, date: room.date }))
-      if (!cancelled && arrivalMs > nowMs) runs.push(run);
-  });
-  runs.sort((a, b) => compareText(a.line, b.line) || compareText(a.train, b.train));
+  runs: RoomRuns,
+  comparison: Comparison,
+  readsMax = READS_MAX,
+): Promise<Problem[]> {
   const openings: Opening[] = [];
-  await inParallel(sample(runs), READS_IN_FLIGHT, async (run) => {
-    openings.push(...openingsOf(await tickets.run(run, call)));
+  await inParallel(sample(runs.covered, readsMax), READS_IN_FLIGHT, async ({ run }) => {
+    openings.push(...openingsOf(await tickets.run(run, comparison.call)));
   });
-  return openings.filter(({ ms }) => ms > nowMs).sort((a, b) => a.ms - b.ms || compareText(a.name, b.name));
+  const future = openings
+    .filter(({ ms }) => ms > comparison.nowMs)
+    .sort((a, b) => a.ms - b.ms || compareText(a.name, b.name));
+  return [...runProblems(room, runs, comparison), ...problemsOf(room, future, comparison)];
 }
 
 const openingsOf = ({ run, stops, timezone, sale: { opensMs = 0 } = {} }: RunDetail): Opening[] =>
@@ -97,9 +95,6 @@ const openingsOf = ({ run, stops, timezone, sale: { opensMs = 0 } = {} }: RunDet
           name: `${run.train} from ${stop.name || stop.station}`,
         },
   );
-
-const moment = (timezone: string, ms: number): string =>
-  `${dateIn(timezone, ms)} ${timeIn(timezone, ms)} (${timezone})`;
 
 function problemsOf(
   { id, opensMs, endsMs }: RoomSettings,

@@ -136,7 +136,7 @@ describe('an additional check of the timetable', () => {
 
   it('compares the rooms again only after five minutes, or when a room has changed', async () => {
     let listings = 0;
-    const client = fakeClient(apisWith(() => (listings += 1)));
+    const client = fakeClient(apisWith((options) => (listings += Number(options?.date === room.date))));
     const check = new RoomCheck();
     const lines = await client.tickets.lines();
     const listingsAfter = async (nowMs: number, endsMs: number): Promise<number> => {

@@ -39,7 +39,7 @@ export interface SalesView extends OutboxView {
   readonly unamended?: readonly AmbiguousTrains[];
   /** The runs with an unconfirmed cancellation. */
   readonly suspended?: readonly RunSummary[];
-  /** The notes about waiting rooms that miss the opening of a sale. */
+  /** The notes about waiting rooms that do not fit the timetable. */
   readonly roomNotes?: readonly Problem[];
   /** The periodic jobs of the deployment. */
   readonly jobs?: readonly JobView[];
@@ -105,7 +105,9 @@ export const isTimetableNote = ({ kind }: Problem): boolean =>
   kind === 'nothing-on-sale' ||
   kind === 'window-short' ||
   kind === 'run-suspended' ||
-  kind === 'room-misses-opening';
+  kind === 'room-misses-opening' ||
+  kind === 'room-misses-runs' ||
+  kind === 'room-after-departure';
 
 export const salesProblems = (view: SalesView): Problem[] => [
   ...missingServices(view),

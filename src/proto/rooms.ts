@@ -14,10 +14,12 @@ export const POSTPONE_BEFORE_MS = 15_000;
 export interface RoomSettings {
   /** The name that was given to the room when it was created. */
   readonly id: string;
-  /** The room covers the runs that leave their origin on this date (`YYYY-MM-DD`). */
+  /** The room covers the runs with this service date (`YYYY-MM-DD`). */
   readonly date: string;
   /** If present, the room covers only the runs of this line. */
   readonly line?: string;
+  /** The runs of other service dates that the room covers too. Absent if there are none. */
+  readonly addedRuns?: readonly { readonly line: string; readonly train: string; readonly date: string }[];
   /** When the room opens. A lottery then orders the buyers who have joined so far, and admission begins. */
   readonly opensMs: number;
   /** From this time on, the runs are sold without a pass. It is in the distant future while `plannedEndsMs` is present. */
@@ -38,10 +40,19 @@ export interface RoomSettings {
   readonly createdMs: number;
 }
 
+type AddedRun = NonNullable<RoomSettings['addedRuns']>[number];
+
+export const addedRunFromWire = ({ line, train, date }: pb.RunKey.$Properties): AddedRun => ({
+  line: line ?? '',
+  train: train ?? '',
+  date: date ?? '',
+});
+
 export const roomSettingsFromWire = (wire: pb.RoomSettings.$Properties): RoomSettings => ({
   id: wire.id ?? '',
   date: wire.date ?? '',
   ...(wire.line && { line: wire.line }),
+  ...(wire.addedRuns?.length ? { addedRuns: wire.addedRuns.map(addedRunFromWire) } : {}),
   opensMs: wire.opensMs ?? 0,
   endsMs: wire.endsMs ?? 0,
   rateMax: wire.rateMax || ROOM_RATE_DEFAULT,
@@ -55,6 +66,7 @@ export const roomSettingsFromWire = (wire: pb.RoomSettings.$Properties): RoomSet
 export const roomSettingsToWire = (room: RoomSettings): pb.RoomSettings.$Properties => ({
   ...room,
   sellers: [...room.sellers],
+  addedRuns: [...(room.addedRuns ?? [])],
 });
 
 /** Returns how long a paused room will admit buyers once it is resumed, or undefined if its end is fixed. */
@@ -63,17 +75,26 @@ export const remainingMsOf = ({ opensMs, pausedMs = 0, plannedEndsMs }: RoomSett
 
 export const plannedEndOf = ({ plannedEndsMs, endsMs }: RoomSettings): number => plannedEndsMs ?? endsMs;
 
+export const hasAddedRun = ({ addedRuns }: RoomSettings, run: pb.RunKey.$Properties): boolean =>
+  addedRuns?.some(
+    ({ line, train, date }) => train === run.train && date === run.date && line === run.line,
+  ) === true;
+
 /**
- * Returns the waiting room in which a run is sold, or undefined if there is none. Rooms never overlap.
+ * Returns the waiting room in which a run is sold, or undefined if there is none. A room that has added the run takes precedence over
+ * the room of the run's service date.
  * @param nowMs The current time in milliseconds since the epoch. A room that has ended covers no run.
  */
 export function roomOfRun<T extends RoomSettings>(
   rooms: readonly T[],
-  run: { readonly line?: string | null; readonly date?: string | null },
+  run: { readonly line?: string | null; readonly train?: string | null; readonly date?: string | null },
   nowMs: number,
 ): T | undefined {
-  return rooms.find(
-    ({ date, line, endsMs }) =>
-      date === run.date && (line === undefined || line === run.line) && nowMs < endsMs,
+  return (
+    rooms.find((room) => nowMs < room.endsMs && hasAddedRun(room, run)) ??
+    rooms.find(
+      ({ date, line, endsMs }) =>
+        date === run.date && (line === undefined || line === run.line) && nowMs < endsMs,
+    )
   );
 }

@@ -94,6 +94,7 @@ export const ENTRY_FORMAT_MAX = 21;
  * - 13: the transfers of stations, and whether a city is listed.
  * - 14: a waiting room can be extended and postponed, and a pause moves its end.
  * - 15: a command for all groups always allows the driver to lower their ack quorums, and a recovery of group 0 ends that permission.
+ *   A waiting room can cover single runs of other service dates.
  */
 export const LOWERING_PLACEMENT_FORMAT = 15;
 export const PLACEMENT_FORMAT = 15;
@@ -265,6 +266,7 @@ export const LEVEL_OF = {
   markedDirectories: 30,
   lastAckQuorumWins: 30,
   parties: 30,
+  roomRuns: 30,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

@@ -19,6 +19,7 @@ export function placementFormatOf(
   if (command === undefined) return 1;
   if (level >= LEVEL_OF.lastAckQuorumWins && (command.setReplication != null || recoveryEpoch > 0))
     return LOWERING_PLACEMENT_FORMAT;
+  if (command.changeRoom?.cover) return 15;
   if (
     command.registerLines?.lines?.some(({ stations }) =>
       stations?.some((each) => each.transfers || each.cityListed),

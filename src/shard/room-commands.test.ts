@@ -2,12 +2,13 @@
 import { expect, it } from 'vitest';
 import type { pb } from '../proto/index.js';
 import { salesToWire } from '../proto/placement-names.js';
+import { roomOfRun } from '../proto/rooms.js';
 import { LEVEL_OF } from '../proto/versions.js';
 import { refusedAt } from './cluster-level.js';
 import { PLACEMENT_BUCKET } from './descriptor.js';
 import type { PlacementMachine } from './placement-machine.js';
 import { PlacementView } from './placement-view.js';
-import { ROOMS_MAX } from './room-commands.js';
+import { ADDED_RUNS_MAX, ROOMS_MAX } from './room-commands.js';
 import { apply, bootstrapped, MemoryBucket, machineOn } from './testing/machine.js';
 
 const ENDS_MS = 9_000_000;
@@ -157,4 +158,45 @@ it('postpones and extends a paused room once, even if the commands are repeated'
   for (const changeRoom of [{ extend }, { extend }, { resume: 'spring' }])
     applyAt(machine, { changeRoom }, 400_000);
   expect(machine.view.rooms).toEqual([{ ...before, opensMs: 300_000, endsMs: 2 * ENDS_MS + 100_000 }]);
+});
+
+const NIGHT = { line: 'coast', train: 'N1', date: '2027-01-31' };
+const cover = (machine: PlacementMachine, runs: pb.RunKey.$Properties[], id = 'spring') =>
+  applyAt(machine, { changeRoom: { cover: { id, runs } } });
+
+it('adds a run once, and takes it from the room of its service date until its own end', () => {
+  const machine = paid();
+  create(machine, { id: 'eve', date: NIGHT.date, endsMs: 2 * ENDS_MS });
+  expect(create(machine, { addedRuns: [NIGHT] })).not.toHaveProperty('room.addedRuns');
+  const first = cover(machine, [NIGHT, NIGHT, { ...NIGHT, date: ROOM.date }]);
+  expect(first).toMatchObject({ room: { addedRuns: [NIGHT] } });
+  expect(cover(machine, [NIGHT])).toEqual(first);
+  const idOf = (train: string, nowMs: number) =>
+    roomOfRun(machine.view.rooms, { ...NIGHT, train }, nowMs)?.id;
+  expect([idOf('N1', 0), idOf('N2', 0), idOf('N1', ENDS_MS)]).toEqual(['spring', 'eve', 'eve']);
+  create(machine, { id: 'later', date: '2027-02-02' });
+  expect(cover(machine, [NIGHT], 'later')).toMatchObject({ message: expect.stringContaining('room spring') });
+  const command = { changeRoom: { cover: { id: 'spring', runs: [NIGHT] } } };
+  expect(refusedAt(LEVEL_OF.roomRuns - 1, command, [], 0)).toMatchObject({ reason: 'VERSION_TOO_OLD' });
+});
+
+it.each([{ line: 'other' }, { train: '' }, { train: 'x'.repeat(300) }, { date: '2027-02-30' }])(
+  'adds no run if one has %j',
+  (over) => {
+    const machine = paid();
+    create(machine, { line: NIGHT.line });
+    expect(cover(machine, [NIGHT, { ...NIGHT, ...over }])).toMatchObject({ reason: 'INVALID_REQUEST' });
+    expect(machine.view.rooms[0]?.addedRuns).toBeUndefined();
+  },
+);
+
+it('advises a room for their service date if too many runs are added', () => {
+  const machine = paid();
+  create(machine);
+  const runs = Array.from({ length: ADDED_RUNS_MAX + 1 }, (_, at) => ({ ...NIGHT, train: `N${at}` }));
+  expect(cover(machine, runs)).toMatchObject({
+    message: expect.stringContaining('create a room for their service date'),
+  });
+  create(machine, { id: 'eve', date: NIGHT.date });
+  expect(runs.every((run) => roomOfRun(machine.view.rooms, run, 0)?.id === 'eve')).toBe(true);
 });

@@ -7,6 +7,8 @@ import type { pb } from '../proto/index.js';
 import { COMPONENT_BYTES_MAX } from '../proto/keys.js';
 import { CALLER_SHAPE } from '../proto/principal.js';
 import {
+  addedRunFromWire,
+  hasAddedRun,
   POSTPONE_BEFORE_MS,
   plannedEndOf,
   ROOM_ID_SHAPE,
@@ -19,6 +21,7 @@ import { type PlacementRefusal, refuse } from './placement-check.js';
 import type { PlacementState } from './placement-state.js';
 
 export const ROOMS_MAX = 16;
+export const ADDED_RUNS_MAX = 256;
 const SELLERS_MAX = 32;
 const RATE_MAX = 100_000;
 /** A waiting room must end within this many days of its last change, so that a mistyped year does not restrict a sale permanently. */
@@ -33,10 +36,11 @@ export function changeRoom(
   change: pb.ChangeRoomRequest.$Properties,
   timeMs: number,
 ): PlacementAnswer {
-  const { create, pause, resume, end, extend, postpone } = change;
+  const { create, pause, resume, end, extend, postpone, cover } = change;
   const rooms = state.view.rooms.filter(({ endsMs }) => timeMs < endsMs);
-  if (create != null) return createRoom(state, rooms, roomSettingsFromWire(create), timeMs);
-  const id = pause ?? resume ?? end ?? (extend ?? postpone)?.id;
+  if (create != null)
+    return createRoom(state, rooms, roomSettingsFromWire({ ...create, addedRuns: [] }), timeMs);
+  const id = pause ?? resume ?? end ?? (extend ?? postpone ?? cover)?.id;
   if (id == null) return refuse('INVALID_REQUEST', 'the request names no change to a waiting room');
   const found = rooms.find((room) => room.id === id);
   if (id === end)
@@ -47,7 +51,7 @@ export function changeRoom(
     );
   if (found === undefined)
     return refuse('ROOM_NOT_FOUND', `there is no waiting room ${id.slice(0, 32)}, or it has ended`);
-  const changed = changedRoom(found, change, timeMs);
+  const changed = cover == null ? changedRoom(found, change, timeMs) : covering(found, cover, rooms);
   if (typeof changed === 'string') return refuse('INVALID_REQUEST', changed);
   return stored(
     state,
@@ -68,6 +72,34 @@ function changedRoom(
   if (!movesEnd || room.plannedEndsMs !== undefined) return { ...room, paused: true };
   // A pause stores a distant end, because released programs decide by `endsMs` alone whether a room exists.
   return { ...room, paused: true, pausedMs: timeMs, plannedEndsMs: room.endsMs, endsMs: latestEndMs(timeMs) };
+}
+
+/** Returns the room with the runs that it did not cover yet, or the reason why they cannot be added. */
+function covering(
+  room: RoomSettings,
+  { runs }: pb.RoomRuns.$Properties,
+  rooms: readonly RoomSettings[],
+): RoomSettings | string {
+  let changed = room;
+  for (const run of (runs ?? []).map(addedRunFromWire)) {
+    const { line, train, date } = run;
+    if (
+      !isDate(date) ||
+      ![line, train].every((text) => text !== '' && Buffer.byteLength(text) <= COMPONENT_BYTES_MAX)
+    )
+      return `a run needs a line and a train of 1 to ${COMPONENT_BYTES_MAX} bytes, and a date in the form YYYY-MM-DD`;
+    if (line !== (room.line ?? line))
+      return `waiting room ${room.id} covers only line ${room.line}, and not ${line}`;
+    if (date === room.date || hasAddedRun(changed, run)) continue;
+    const other = rooms.find((each) => hasAddedRun(each, run));
+    if (other !== undefined)
+      return `run ${line}/${train}/${date} was already added to waiting room ${other.id}`;
+    const addedRuns = [...(changed.addedRuns ?? []), run];
+    if (addedRuns.length > ADDED_RUNS_MAX)
+      return `a waiting room covers at most ${ADDED_RUNS_MAX} runs of other service dates: create a room for their service date instead`;
+    changed = { ...changed, addedRuns };
+  }
+  return changed;
 }
 
 function resumed(room: RoomSettings, timeMs: number): RoomSettings {

@@ -1,10 +1,11 @@
-/** Tests the commands that change the times of a waiting room, and their warnings, on whole nodes. */
+/** Tests the commands that change the times and the runs of a waiting room, and their warnings, on whole nodes. */
 import { afterEach, expect, it } from 'vitest';
 import { askStatus } from '../../src/health/status.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import { LEVEL_OF, VERSIONS } from '../../src/proto/versions.js';
 import type { Cluster } from '../sim/cluster.js';
 import { OrderServices } from '../sim/order-services.js';
+import { publish } from '../sim/sample-commands.js';
 import { runOf } from '../sim/split-world.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
 import { runOn } from './simulated-cli.js';
@@ -13,22 +14,36 @@ const CREATE = 'room create spring --date 2026-12-02';
 const caller = { id: 'ann', role: 'buyer' } as const;
 
 let cluster: Cluster;
+let group: number;
 let shop: OrderServices;
 afterEach(() => cluster.shutDown());
 
 async function start(level = VERSIONS.level): Promise<void> {
-  ({ cluster } = await trainOnSale({ versions: { ...VERSIONS, level } }, 1));
+  ({ cluster, group } = await trainOnSale({ versions: { ...VERSIONS, level } }, 1));
   shop = await OrderServices.start(cluster);
   await cluster.finish(shop.railkv.operations.setSettings({ sales: salesToWire('paid') }));
 }
 
-async function railkv(line: string): Promise<string> {
-  const { out, err } = await runOn(cluster, line, { clock: shop.clock });
+async function railkv(line: string, answer?: string): Promise<string> {
+  const { out, err } = await runOn(cluster, line, { clock: shop.clock, ...(answer && { answer }) });
   await cluster.run(1_000);
   return out + err;
 }
 
 const settings = async () => (await cluster.finish(shop.railkv.rooms.settings())).rooms[0]!;
+
+const notes = async () =>
+  (await cluster.finish(askStatus(shop.railkv, {}))).problems
+    .map(({ kind }) => kind)
+    .filter((kind) => kind.startsWith('room-'));
+
+/** Publishes a run of any service date that leaves at the same time as G1, on 2026-12-02. */
+async function publishRun(train: string, date: string) {
+  const run = { ...runOf('G1'), train, date };
+  await cluster.execute(group, publish(cluster.time.nowMs, run));
+  await cluster.run(1_000);
+  return run;
+}
 
 /** Cuts the power of all nodes, and starts them with the newest version. */
 async function restart(): Promise<void> {
@@ -83,15 +98,92 @@ it('warns while a room misses the opening at a stop where passengers board', asy
   const opensMs = [1, 1, 4, 9].map((hours) => Math.round(shop.clock.wallMs()) + hours * 3_600_000);
   await cluster.finish(shop.railkv.tickets.setSaleTimes(runOf('G1'), { opensMs }));
   await cluster.run(1_000);
-  const notes = async () =>
-    (await cluster.finish(askStatus(shop.railkv, {}))).problems.filter(
-      ({ kind }) => kind === 'room-misses-opening',
-    );
   expect(await railkv(`${CREATE} --opens +1h --timezone Europe/Berlin`)).toMatch(
     /warning: .* ends at .*Europe\/Berlin.*G1 from NKH opens at .*Asia\/Shanghai.*no queue/,
   );
-  expect(await notes()).toHaveLength(1);
+  expect(await notes()).toEqual(['room-misses-opening']);
   expect(await railkv('room extend spring --until +5h')).not.toContain('warning');
   expect(await notes()).toEqual([]);
   expect(await railkv('room postpone spring --opens +2h')).toContain('the room delays that sale');
+});
+
+it('asks before a room is postponed past a departure, warns a script, and notes it until the advice is followed', async () => {
+  await start();
+  await railkv(`${CREATE} --opens +1h`);
+  const before = await settings();
+  const late = 'room postpone spring --opens 2026-12-09_10:00';
+  expect(await railkv(late, 'n')).toContain('NOT_CONFIRMED');
+  expect(await settings()).toEqual(before);
+  expect(await railkv('room postpone spring --opens +2h', 'n')).toContain('postponed waiting room');
+  const warning =
+    /warning: .* opens at 2026-12-09 10:00 .*1 run cannot be sold before leaving: G1 from VNP at 2026-12-02/;
+  expect(await railkv(late)).toMatch(warning);
+  const printed = await railkv(`${late} --yes`, 'n');
+  expect(printed).toMatch(warning);
+  expect(await notes()).toEqual(['room-after-departure']);
+  await railkv(/railkv (room end [^,]*), and create the room/.exec(printed)![1]!);
+  expect(await railkv(`${CREATE} --opens +1h`)).not.toContain('warning');
+  expect(await notes()).toEqual([]);
+});
+
+it('warns of an end after a departure, and of an opening after the date of runs that are not published yet', async () => {
+  await start();
+  await railkv(`${CREATE} --opens +1h`);
+  expect(await railkv('room extend spring --until 2026-12-09_10:00')).toContain(
+    'buyers need a pass until the departure of 1 run: G1',
+  );
+  expect(await notes()).toEqual(['room-after-departure']);
+  expect(await railkv('room create later --date 2026-12-05 --opens 2026-12-06_08:00')).toContain(
+    'after its date 2026-12-05',
+  );
+});
+
+it('shows the times of a refusal in the given time zone', async () => {
+  await start();
+  await railkv(`${CREATE} --opens 2026-12-01_23:00 --for 90s`);
+  expect(await railkv('room extend spring --until +1m --timezone Europe/Berlin')).toContain(
+    'lasts until 2026-12-01 16:01:30 (Europe/Berlin)',
+  );
+  expect(await railkv('room postpone spring --opens +1m')).toContain(
+    'opens at 2026-12-01 23:00 (Asia/Shanghai)',
+  );
+});
+
+it('names the runs of its day that have another service date, and covers them', async () => {
+  await start();
+  const runs = [await publishRun('N1', '2026-12-01'), await publishRun('W1', '2026-12-03')];
+  expect(await railkv('room create eve --date 2026-12-01 --opens +1h')).toMatch(
+    /also covers 1 run .* leaving on another day: N1/,
+  );
+  const printed = await railkv(`${CREATE} --opens +1h`);
+  expect(printed).toMatch(
+    /warning: .* misses 2 runs leaving on 2026-12-02 .*N1 from VNP at .*W1 from VNP at/,
+  );
+  expect(await notes()).toEqual(['room-misses-runs']);
+  expect(await railkv(/railkv (room cover \w+)/.exec(printed)![1]!)).toContain('added 2 runs');
+  await restart();
+  await cluster.run(5_000);
+  expect(await railkv('room cover spring')).toContain('nothing to do');
+  expect(await notes()).toEqual([]);
+  shop = await OrderServices.start(cluster, shop);
+  await cluster.finish(shop.rooms.refresh());
+  for (const run of runs) {
+    const offer = { run, from: { stop: 0, station: 'VNP' }, to: { stop: 3, station: 'AOH' } };
+    await expect(
+      cluster.finish(shop.railkv.tickets.buy({ offer, class: 'second', passengers: ['P1'], noPrice: true })),
+    ).rejects.toMatchObject({ metadata: { room: 'spring' } });
+    expect(shop.rooms.covers(run)).toBe(true);
+  }
+});
+
+it('adds no run below its cluster level, where a room for the service date covers it', async () => {
+  await start(LEVEL_OF.roomRuns - 1);
+  const run = await publishRun('N1', '2026-12-01');
+  await railkv(`${CREATE} --opens +1h`);
+  const before = await settings();
+  expect(await railkv('room cover spring')).toContain('VERSION_TOO_OLD');
+  expect(await settings()).toEqual(before);
+  await railkv('room create eve --date 2026-12-01 --opens +1h');
+  await cluster.finish(shop.rooms.refresh());
+  expect(shop.rooms.covers(run)).toBe(true);
 });

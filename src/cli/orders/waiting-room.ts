@@ -5,6 +5,7 @@ import type { PassStanding, RailkvClient, Room } from '../../client/index.js';
 import { hasReason } from '../../railway/sales/public-error.js';
 import type { Invocation } from '../invocation.js';
 import { collect } from '../options.js';
+import { withLocalTimes } from '../output/local-times.js';
 import { dateAndTime } from '../output/order.js';
 
 /** The buyer's place in the queue is printed at most this often. */
@@ -36,9 +37,8 @@ export async function throughRooms<T>(
     try {
       return await place(passes);
     } catch (error) {
-      if (!hasReason(error, expected)) throw error;
-      const { room = '' } = error.metadata;
-      if (waitedFor.has(room)) throw error;
+      const room = hasReason(error, expected) ? (error.metadata['room'] ?? '') : undefined;
+      if (room === undefined || waitedFor.has(room)) throw withLocalTimes(error, invocation.timezone);
       waitedFor.add(room);
       if (expected === 'PASS_REQUIRED') {
         const joined = await client.rooms.join(room, { ...invocation.call, ...(buyer && { buyer }) });

@@ -2,6 +2,7 @@
 import type { PassStanding, Room } from '../../proto/room-pass.js';
 import type { RoomSettings } from '../../proto/rooms.js';
 import type { BuyerOption, CallOptions } from '../call-options.js';
+import type { RunKey } from '../types/ticket-types.js';
 
 export type { PassStanding, Room, RoomSettings };
 
@@ -44,6 +45,13 @@ export interface RoomsApi {
    */
   postpone(id: string, opensMs: number, options?: CallOptions): Promise<RoomSettings>;
 
+  /**
+   * Adds runs of other service dates to a room, such as one that leaves at 00:30 on the room's date. They stay in it until it ends, even
+   * if their own service date has a room. The call is idempotent.
+   * @throws RailkvError ROOM_NOT_FOUND, INVALID_REQUEST, or VERSION_TOO_OLD below cluster level 30.
+   */
+  cover(id: string, runs: readonly RunKey[], options?: CallOptions): Promise<RoomSettings>;
+
   /** Deletes a room, so that its runs are sold without a pass. Returns undefined if there was no such room. */
   end(id: string, options?: CallOptions): Promise<RoomSettings | undefined>;
 
@@ -81,7 +89,7 @@ export interface RoomsApi {
 export interface NewRoom {
   /** 1 to 32 letters, digits, dashes and underscores. */
   readonly id: string;
-  /** The room covers the runs that leave their origin on this date (`YYYY-MM-DD`). */
+  /** The room covers the runs with this service date (`YYYY-MM-DD`). */
   readonly date: string;
   /** Restricts the room to the runs of one line. */
   readonly line?: string;

@@ -11,6 +11,7 @@ import { LEVEL_OF } from '../../proto/versions.js';
 import type { BuyerOption, CallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { Placement } from '../routing/placement.js';
+import type { RunKey } from '../types/ticket-types.js';
 import type {
   CreatedRoom,
   JoinedRoom,
@@ -68,6 +69,10 @@ export class Rooms implements RoomsApi {
     return roomSettingsFromWire(
       (await this.#change({ postpone: { id, timeMs: opensMs } }, options)).room ?? {},
     );
+  }
+
+  async cover(id: string, runs: readonly RunKey[], options: CallOptions = {}): Promise<RoomSettings> {
+    return roomSettingsFromWire((await this.#change({ cover: { id, runs: [...runs] } }, options)).room ?? {});
   }
 
   async end(id: string, options: CallOptions = {}): Promise<RoomSettings | undefined> {
@@ -135,6 +140,8 @@ export class Rooms implements RoomsApi {
     options: CallOptions,
   ): Promise<pb.ChangeRoomResponse> {
     const deadline = this.context.commandDeadline(options);
+    if (change.cover)
+      await this.placement.requireLevel(LEVEL_OF.roomRuns, 'the call adds runs to a waiting room', deadline);
     if (change.extend || change.postpone)
       await this.placement.requireLevel(
         LEVEL_OF.roomTimes,

@@ -7538,6 +7538,9 @@ export namespace railkv {
             /** RoomSettings plannedEndsMs. */
             plannedEndsMs: number;
 
+            /** RoomSettings addedRuns. */
+            addedRuns: railkv.v1.RunKey[];
+
             /**
              * Creates a new RoomSettings instance using the specified properties.
              * @param [properties] Properties to set
@@ -7605,6 +7608,9 @@ export namespace railkv {
 
                 /** RoomSettings plannedEndsMs */
                 plannedEndsMs?: (number|null);
+
+                /** RoomSettings addedRuns */
+                addedRuns?: (railkv.v1.RunKey.$Properties[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -7716,11 +7722,14 @@ export namespace railkv {
             /** ChangeRoomRequest postpone. */
             postpone?: (railkv.v1.RoomTime|null);
 
+            /** ChangeRoomRequest cover. */
+            cover?: (railkv.v1.RoomRuns|null);
+
             /** ChangeRoomRequest movesEnd. */
             movesEnd: boolean;
 
             /** ChangeRoomRequest change. */
-            change?: ("create"|"pause"|"resume"|"end"|"extend"|"postpone");
+            change?: ("create"|"pause"|"resume"|"end"|"extend"|"postpone"|"cover");
 
             /**
              * Creates a new ChangeRoomRequest instance using the specified properties.
@@ -7772,11 +7781,14 @@ export namespace railkv {
                 /** ChangeRoomRequest postpone */
                 postpone?: (railkv.v1.RoomTime.$Properties|null);
 
+                /** ChangeRoomRequest cover */
+                cover?: (railkv.v1.RoomRuns.$Properties|null);
+
                 /** ChangeRoomRequest movesEnd */
                 movesEnd?: (boolean|null);
 
                 /** ChangeRoomRequest change */
-                change?: ("create"|"pause"|"resume"|"end"|"extend"|"postpone");
+                change?: ("create"|"pause"|"resume"|"end"|"extend"|"postpone"|"cover");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -7790,10 +7802,11 @@ export namespace railkv {
               end?: string|null;
               extend?: railkv.v1.RoomTime.$Shape|null;
               postpone?: railkv.v1.RoomTime.$Shape|null;
+              cover?: railkv.v1.RoomRuns.$Shape|null;
               movesEnd?: boolean|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ change?: undefined; create?: null; pause?: null; resume?: null; end?: null; extend?: null; postpone?: null }|{ change?: "create"; create: railkv.v1.RoomSettings.$Shape; pause?: null; resume?: null; end?: null; extend?: null; postpone?: null }|{ change?: "pause"; create?: null; pause: string; resume?: null; end?: null; extend?: null; postpone?: null }|{ change?: "resume"; create?: null; pause?: null; resume: string; end?: null; extend?: null; postpone?: null }|{ change?: "end"; create?: null; pause?: null; resume?: null; end: string; extend?: null; postpone?: null }|{ change?: "extend"; create?: null; pause?: null; resume?: null; end?: null; extend: railkv.v1.RoomTime.$Shape; postpone?: null }|{ change?: "postpone"; create?: null; pause?: null; resume?: null; end?: null; extend?: null; postpone: railkv.v1.RoomTime.$Shape })
+              ({ change?: undefined; create?: null; pause?: null; resume?: null; end?: null; extend?: null; postpone?: null; cover?: null }|{ change?: "create"; create: railkv.v1.RoomSettings.$Shape; pause?: null; resume?: null; end?: null; extend?: null; postpone?: null; cover?: null }|{ change?: "pause"; create?: null; pause: string; resume?: null; end?: null; extend?: null; postpone?: null; cover?: null }|{ change?: "resume"; create?: null; pause?: null; resume: string; end?: null; extend?: null; postpone?: null; cover?: null }|{ change?: "end"; create?: null; pause?: null; resume?: null; end: string; extend?: null; postpone?: null; cover?: null }|{ change?: "extend"; create?: null; pause?: null; resume?: null; end?: null; extend: railkv.v1.RoomTime.$Shape; postpone?: null; cover?: null }|{ change?: "postpone"; create?: null; pause?: null; resume?: null; end?: null; extend?: null; postpone: railkv.v1.RoomTime.$Shape; cover?: null }|{ change?: "cover"; create?: null; pause?: null; resume?: null; end?: null; extend?: null; postpone?: null; cover: railkv.v1.RoomRuns.$Shape })
             );
         }
 
@@ -7866,6 +7879,77 @@ export namespace railkv {
 
             /** Shape of a RoomTime. */
             type $Shape = railkv.v1.RoomTime.$Properties;
+        }
+
+        /**
+         * Properties of a RoomRuns.
+         * @deprecated Use railkv.v1.RoomRuns.$Properties instead.
+         */
+        interface IRoomRuns extends railkv.v1.RoomRuns.$Properties {
+        }
+
+        /** Represents a RoomRuns. */
+        class RoomRuns {
+
+            /**
+             * Constructs a new RoomRuns.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.RoomRuns.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RoomRuns id. */
+            id: string;
+
+            /** RoomRuns runs. */
+            runs: railkv.v1.RunKey[];
+
+            /**
+             * Creates a new RoomRuns instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RoomRuns instance
+             */
+            static create(properties: railkv.v1.RoomRuns.$Shape): railkv.v1.RoomRuns & railkv.v1.RoomRuns.$Shape;
+            static create(properties?: railkv.v1.RoomRuns.$Properties): railkv.v1.RoomRuns;
+
+            /**
+             * Encodes the specified RoomRuns message. Does not implicitly {@link railkv.v1.RoomRuns.verify|verify} messages.
+             * @param message RoomRuns message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.RoomRuns.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RoomRuns message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.RoomRuns & railkv.v1.RoomRuns.$Shape} RoomRuns
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RoomRuns & railkv.v1.RoomRuns.$Shape;
+        }
+
+        namespace RoomRuns {
+
+            /** Properties of a RoomRuns. */
+            interface $Properties {
+
+                /** RoomRuns id */
+                id?: (string|null);
+
+                /** RoomRuns runs */
+                runs?: (railkv.v1.RunKey.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RoomRuns. */
+            type $Shape = railkv.v1.RoomRuns.$Properties;
         }
 
         /**
@@ -8316,9886 +8400,6 @@ export namespace railkv {
 
             /** Shape of a JoinRoomResponse. */
             type $Shape = railkv.v1.JoinRoomResponse.$Properties;
-        }
-
-        /**
-         * Properties of a NodeDescriptor.
-         * @deprecated Use railkv.v1.NodeDescriptor.$Properties instead.
-         */
-        interface INodeDescriptor extends railkv.v1.NodeDescriptor.$Properties {
-        }
-
-        /** Represents a NodeDescriptor. */
-        class NodeDescriptor {
-
-            /**
-             * Constructs a new NodeDescriptor.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.NodeDescriptor.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** NodeDescriptor nodeId. */
-            nodeId: string;
-
-            /** NodeDescriptor peerAddress. */
-            peerAddress: string;
-
-            /** NodeDescriptor clientAddress. */
-            clientAddress: string;
-
-            /** NodeDescriptor labels. */
-            labels: { [k: string]: string };
-
-            /** NodeDescriptor placement. */
-            placement: boolean;
-
-            /** NodeDescriptor revision. */
-            revision: number;
-
-            /** NodeDescriptor state. */
-            state: railkv.v1.NodeState;
-
-            /** NodeDescriptor health. */
-            health: railkv.v1.NodeHealth;
-
-            /** NodeDescriptor version. */
-            version: string;
-
-            /** NodeDescriptor joinId. */
-            joinId: string;
-
-            /** NodeDescriptor healthSinceMs. */
-            healthSinceMs: number;
-
-            /** NodeDescriptor stateSinceMs. */
-            stateSinceMs: number;
-
-            /** NodeDescriptor level. */
-            level: number;
-
-            /** NodeDescriptor lost. */
-            lost: boolean;
-
-            /**
-             * Creates a new NodeDescriptor instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns NodeDescriptor instance
-             */
-            static create(properties: railkv.v1.NodeDescriptor.$Shape): railkv.v1.NodeDescriptor & railkv.v1.NodeDescriptor.$Shape;
-            static create(properties?: railkv.v1.NodeDescriptor.$Properties): railkv.v1.NodeDescriptor;
-
-            /**
-             * Encodes the specified NodeDescriptor message. Does not implicitly {@link railkv.v1.NodeDescriptor.verify|verify} messages.
-             * @param message NodeDescriptor message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.NodeDescriptor.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a NodeDescriptor message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.NodeDescriptor & railkv.v1.NodeDescriptor.$Shape} NodeDescriptor
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.NodeDescriptor & railkv.v1.NodeDescriptor.$Shape;
-        }
-
-        namespace NodeDescriptor {
-
-            /** Properties of a NodeDescriptor. */
-            interface $Properties {
-
-                /** NodeDescriptor nodeId */
-                nodeId?: (string|null);
-
-                /** NodeDescriptor peerAddress */
-                peerAddress?: (string|null);
-
-                /** NodeDescriptor clientAddress */
-                clientAddress?: (string|null);
-
-                /** NodeDescriptor labels */
-                labels?: ({ [k: string]: string }|null);
-
-                /** NodeDescriptor placement */
-                placement?: (boolean|null);
-
-                /** NodeDescriptor revision */
-                revision?: (number|null);
-
-                /** NodeDescriptor state */
-                state?: (railkv.v1.NodeState|null);
-
-                /** NodeDescriptor health */
-                health?: (railkv.v1.NodeHealth|null);
-
-                /** NodeDescriptor version */
-                version?: (string|null);
-
-                /** NodeDescriptor joinId */
-                joinId?: (string|null);
-
-                /** NodeDescriptor healthSinceMs */
-                healthSinceMs?: (number|null);
-
-                /** NodeDescriptor stateSinceMs */
-                stateSinceMs?: (number|null);
-
-                /** NodeDescriptor level */
-                level?: (number|null);
-
-                /** NodeDescriptor lost */
-                lost?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a NodeDescriptor. */
-            type $Shape = railkv.v1.NodeDescriptor.$Properties;
-        }
-
-        /** NodeState enum. */
-        enum NodeState {
-
-            /** NODE_STATE_ACTIVE value */
-            NODE_STATE_ACTIVE = 0,
-
-            /** NODE_STATE_DRAINING value */
-            NODE_STATE_DRAINING = 1,
-
-            /** NODE_STATE_DECOMMISSIONING value */
-            NODE_STATE_DECOMMISSIONING = 2,
-
-            /** NODE_STATE_REMOVED value */
-            NODE_STATE_REMOVED = 3
-        }
-
-        /** NodeHealth enum. */
-        enum NodeHealth {
-
-            /** NODE_HEALTH_UP value */
-            NODE_HEALTH_UP = 0,
-
-            /** NODE_HEALTH_DISCONNECTED value */
-            NODE_HEALTH_DISCONNECTED = 1,
-
-            /** NODE_HEALTH_DOWN value */
-            NODE_HEALTH_DOWN = 2
-        }
-
-        /**
-         * Properties of a GroupDescriptor.
-         * @deprecated Use railkv.v1.GroupDescriptor.$Properties instead.
-         */
-        interface IGroupDescriptor extends railkv.v1.GroupDescriptor.$Properties {
-        }
-
-        /** Represents a GroupDescriptor. */
-        class GroupDescriptor {
-
-            /**
-             * Constructs a new GroupDescriptor.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.GroupDescriptor.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** GroupDescriptor group. */
-            group: number;
-
-            /** GroupDescriptor range. */
-            range?: (railkv.v1.KeyRange|null);
-
-            /** GroupDescriptor epoch. */
-            epoch?: (railkv.v1.Epoch|null);
-
-            /** GroupDescriptor replicas. */
-            replicas: railkv.v1.Replica[];
-
-            /** GroupDescriptor ackQuorum. */
-            ackQuorum: number;
-
-            /** GroupDescriptor revision. */
-            revision: number;
-
-            /** GroupDescriptor createdAtMs. */
-            createdAtMs: number;
-
-            /** GroupDescriptor leaderReplicaId. */
-            leaderReplicaId: number;
-
-            /** GroupDescriptor leaderTerm. */
-            leaderTerm: number;
-
-            /** GroupDescriptor wantedReplicas. */
-            wantedReplicas: number;
-
-            /** GroupDescriptor placementLearners. */
-            placementLearners: string[];
-
-            /** GroupDescriptor keptAckQuorum. */
-            keptAckQuorum: number;
-
-            /** GroupDescriptor intent. */
-            intent?: (railkv.v1.GroupIntent|null);
-
-            /** GroupDescriptor split. */
-            split?: (railkv.v1.SplitReservation|null);
-
-            /**
-             * Creates a new GroupDescriptor instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns GroupDescriptor instance
-             */
-            static create(properties: railkv.v1.GroupDescriptor.$Shape): railkv.v1.GroupDescriptor & railkv.v1.GroupDescriptor.$Shape;
-            static create(properties?: railkv.v1.GroupDescriptor.$Properties): railkv.v1.GroupDescriptor;
-
-            /**
-             * Encodes the specified GroupDescriptor message. Does not implicitly {@link railkv.v1.GroupDescriptor.verify|verify} messages.
-             * @param message GroupDescriptor message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.GroupDescriptor.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a GroupDescriptor message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.GroupDescriptor & railkv.v1.GroupDescriptor.$Shape} GroupDescriptor
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GroupDescriptor & railkv.v1.GroupDescriptor.$Shape;
-        }
-
-        namespace GroupDescriptor {
-
-            /** Properties of a GroupDescriptor. */
-            interface $Properties {
-
-                /** GroupDescriptor group */
-                group?: (number|null);
-
-                /** GroupDescriptor range */
-                range?: (railkv.v1.KeyRange.$Properties|null);
-
-                /** GroupDescriptor epoch */
-                epoch?: (railkv.v1.Epoch.$Properties|null);
-
-                /** GroupDescriptor replicas */
-                replicas?: (railkv.v1.Replica.$Properties[]|null);
-
-                /** GroupDescriptor ackQuorum */
-                ackQuorum?: (number|null);
-
-                /** GroupDescriptor revision */
-                revision?: (number|null);
-
-                /** GroupDescriptor createdAtMs */
-                createdAtMs?: (number|null);
-
-                /** GroupDescriptor leaderReplicaId */
-                leaderReplicaId?: (number|null);
-
-                /** GroupDescriptor leaderTerm */
-                leaderTerm?: (number|null);
-
-                /** GroupDescriptor wantedReplicas */
-                wantedReplicas?: (number|null);
-
-                /** GroupDescriptor placementLearners */
-                placementLearners?: (string[]|null);
-
-                /** GroupDescriptor keptAckQuorum */
-                keptAckQuorum?: (number|null);
-
-                /** GroupDescriptor intent */
-                intent?: (railkv.v1.GroupIntent.$Properties|null);
-
-                /** GroupDescriptor split */
-                split?: (railkv.v1.SplitReservation.$Properties|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a GroupDescriptor. */
-            type $Shape = {
-              group?: number|null;
-              range?: railkv.v1.KeyRange.$Shape|null;
-              epoch?: railkv.v1.Epoch.$Shape|null;
-              replicas?: railkv.v1.Replica.$Shape[]|null;
-              ackQuorum?: number|null;
-              revision?: number|null;
-              createdAtMs?: number|null;
-              leaderReplicaId?: number|null;
-              leaderTerm?: number|null;
-              wantedReplicas?: number|null;
-              placementLearners?: string[]|null;
-              keptAckQuorum?: number|null;
-              intent?: railkv.v1.GroupIntent.$Shape|null;
-              split?: railkv.v1.SplitReservation.$Shape|null;
-              $unknowns?: Uint8Array[];
-            };
-        }
-
-        /**
-         * Properties of a WantedState.
-         * @deprecated Use railkv.v1.WantedState.$Properties instead.
-         */
-        interface IWantedState extends railkv.v1.WantedState.$Properties {
-        }
-
-        /** Represents a WantedState. */
-        class WantedState {
-
-            /**
-             * Constructs a new WantedState.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.WantedState.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** WantedState voters. */
-            voters: number;
-
-            /** WantedState ackQuorum. */
-            ackQuorum: number;
-
-            /** WantedState learners. */
-            learners: string[];
-
-            /** WantedState mayLower. */
-            mayLower: boolean;
-
-            /**
-             * Creates a new WantedState instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns WantedState instance
-             */
-            static create(properties: railkv.v1.WantedState.$Shape): railkv.v1.WantedState & railkv.v1.WantedState.$Shape;
-            static create(properties?: railkv.v1.WantedState.$Properties): railkv.v1.WantedState;
-
-            /**
-             * Encodes the specified WantedState message. Does not implicitly {@link railkv.v1.WantedState.verify|verify} messages.
-             * @param message WantedState message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.WantedState.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a WantedState message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.WantedState & railkv.v1.WantedState.$Shape} WantedState
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.WantedState & railkv.v1.WantedState.$Shape;
-        }
-
-        namespace WantedState {
-
-            /** Properties of a WantedState. */
-            interface $Properties {
-
-                /** WantedState voters */
-                voters?: (number|null);
-
-                /** WantedState ackQuorum */
-                ackQuorum?: (number|null);
-
-                /** WantedState learners */
-                learners?: (string[]|null);
-
-                /** WantedState mayLower */
-                mayLower?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a WantedState. */
-            type $Shape = railkv.v1.WantedState.$Properties;
-        }
-
-        /**
-         * Properties of a GroupIntent.
-         * @deprecated Use railkv.v1.GroupIntent.$Properties instead.
-         */
-        interface IGroupIntent extends railkv.v1.GroupIntent.$Properties {
-        }
-
-        /** Represents a GroupIntent. */
-        class GroupIntent {
-
-            /**
-             * Constructs a new GroupIntent.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.GroupIntent.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** GroupIntent wanted. */
-            wanted?: (railkv.v1.WantedState|null);
-
-            /** GroupIntent version. */
-            version: number;
-
-            /** GroupIntent requests. */
-            requests: railkv.v1.GroupRequest[];
-
-            /** GroupIntent pinnedUntilMs. */
-            pinnedUntilMs: number;
-
-            /** GroupIntent adoptedConfVersion. */
-            adoptedConfVersion: number;
-
-            /**
-             * Creates a new GroupIntent instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns GroupIntent instance
-             */
-            static create(properties: railkv.v1.GroupIntent.$Shape): railkv.v1.GroupIntent & railkv.v1.GroupIntent.$Shape;
-            static create(properties?: railkv.v1.GroupIntent.$Properties): railkv.v1.GroupIntent;
-
-            /**
-             * Encodes the specified GroupIntent message. Does not implicitly {@link railkv.v1.GroupIntent.verify|verify} messages.
-             * @param message GroupIntent message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.GroupIntent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a GroupIntent message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.GroupIntent & railkv.v1.GroupIntent.$Shape} GroupIntent
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GroupIntent & railkv.v1.GroupIntent.$Shape;
-        }
-
-        namespace GroupIntent {
-
-            /** Properties of a GroupIntent. */
-            interface $Properties {
-
-                /** GroupIntent wanted */
-                wanted?: (railkv.v1.WantedState.$Properties|null);
-
-                /** GroupIntent version */
-                version?: (number|null);
-
-                /** GroupIntent requests */
-                requests?: (railkv.v1.GroupRequest.$Properties[]|null);
-
-                /** GroupIntent pinnedUntilMs */
-                pinnedUntilMs?: (number|null);
-
-                /** GroupIntent adoptedConfVersion */
-                adoptedConfVersion?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a GroupIntent. */
-            type $Shape = {
-              wanted?: railkv.v1.WantedState.$Shape|null;
-              version?: number|null;
-              requests?: railkv.v1.GroupRequest.$Shape[]|null;
-              pinnedUntilMs?: number|null;
-              adoptedConfVersion?: number|null;
-              $unknowns?: Uint8Array[];
-            };
-        }
-
-        /** RequestKind enum. */
-        enum RequestKind {
-
-            /** REQUEST_KIND_OTHER value */
-            REQUEST_KIND_OTHER = 0,
-
-            /** REQUEST_KIND_REPAIR value */
-            REQUEST_KIND_REPAIR = 1,
-
-            /** REQUEST_KIND_RESIZE value */
-            REQUEST_KIND_RESIZE = 2
-        }
-
-        /**
-         * Properties of a GroupRequest.
-         * @deprecated Use railkv.v1.GroupRequest.$Properties instead.
-         */
-        interface IGroupRequest extends railkv.v1.GroupRequest.$Properties {
-        }
-
-        /** Represents a GroupRequest. */
-        class GroupRequest {
-
-            /**
-             * Constructs a new GroupRequest.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.GroupRequest.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** GroupRequest id. */
-            id: string;
-
-            /** GroupRequest group. */
-            group: number;
-
-            /** GroupRequest caller. */
-            caller: string;
-
-            /** GroupRequest text. */
-            text: string;
-
-            /** GroupRequest kind. */
-            kind: railkv.v1.RequestKind;
-
-            /** GroupRequest steps. */
-            steps: railkv.v1.OperatorStep[];
-
-            /** GroupRequest wanted. */
-            wanted?: (railkv.v1.WantedState|null);
-
-            /** GroupRequest before. */
-            before?: (railkv.v1.WantedState|null);
-
-            /** GroupRequest intentVersion. */
-            intentVersion: number;
-
-            /** GroupRequest epoch. */
-            epoch?: (railkv.v1.Epoch|null);
-
-            /** GroupRequest direct. */
-            direct: boolean;
-
-            /** GroupRequest operatorId. */
-            operatorId: number;
-
-            /** GroupRequest result. */
-            result: railkv.v1.OperatorResult;
-
-            /** GroupRequest message. */
-            message: string;
-
-            /** GroupRequest timeMs. */
-            timeMs: number;
-
-            /** GroupRequest earlier. */
-            earlier: railkv.v1.GroupRequest[];
-
-            /**
-             * Creates a new GroupRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns GroupRequest instance
-             */
-            static create(properties: railkv.v1.GroupRequest.$Shape): railkv.v1.GroupRequest & railkv.v1.GroupRequest.$Shape;
-            static create(properties?: railkv.v1.GroupRequest.$Properties): railkv.v1.GroupRequest;
-
-            /**
-             * Encodes the specified GroupRequest message. Does not implicitly {@link railkv.v1.GroupRequest.verify|verify} messages.
-             * @param message GroupRequest message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.GroupRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a GroupRequest message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.GroupRequest & railkv.v1.GroupRequest.$Shape} GroupRequest
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GroupRequest & railkv.v1.GroupRequest.$Shape;
-        }
-
-        namespace GroupRequest {
-
-            /** Properties of a GroupRequest. */
-            interface $Properties {
-
-                /** GroupRequest id */
-                id?: (string|null);
-
-                /** GroupRequest group */
-                group?: (number|null);
-
-                /** GroupRequest caller */
-                caller?: (string|null);
-
-                /** GroupRequest text */
-                text?: (string|null);
-
-                /** GroupRequest kind */
-                kind?: (railkv.v1.RequestKind|null);
-
-                /** GroupRequest steps */
-                steps?: (railkv.v1.OperatorStep.$Properties[]|null);
-
-                /** GroupRequest wanted */
-                wanted?: (railkv.v1.WantedState.$Properties|null);
-
-                /** GroupRequest before */
-                before?: (railkv.v1.WantedState.$Properties|null);
-
-                /** GroupRequest intentVersion */
-                intentVersion?: (number|null);
-
-                /** GroupRequest epoch */
-                epoch?: (railkv.v1.Epoch.$Properties|null);
-
-                /** GroupRequest direct */
-                direct?: (boolean|null);
-
-                /** GroupRequest operatorId */
-                operatorId?: (number|null);
-
-                /** GroupRequest result */
-                result?: (railkv.v1.OperatorResult|null);
-
-                /** GroupRequest message */
-                message?: (string|null);
-
-                /** GroupRequest timeMs */
-                timeMs?: (number|null);
-
-                /** GroupRequest earlier */
-                earlier?: (railkv.v1.GroupRequest.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a GroupRequest. */
-            type $Shape = {
-              id?: string|null;
-              group?: number|null;
-              caller?: string|null;
-              text?: string|null;
-              kind?: railkv.v1.RequestKind|null;
-              steps?: railkv.v1.OperatorStep.$Shape[]|null;
-              wanted?: railkv.v1.WantedState.$Shape|null;
-              before?: railkv.v1.WantedState.$Shape|null;
-              intentVersion?: number|null;
-              epoch?: railkv.v1.Epoch.$Shape|null;
-              direct?: boolean|null;
-              operatorId?: number|null;
-              result?: railkv.v1.OperatorResult|null;
-              message?: string|null;
-              timeMs?: number|null;
-              earlier?: railkv.v1.GroupRequest.$Shape[]|null;
-              $unknowns?: Uint8Array[];
-            };
-        }
-
-        /**
-         * Properties of a GroupReport.
-         * @deprecated Use railkv.v1.GroupReport.$Properties instead.
-         */
-        interface IGroupReport extends railkv.v1.GroupReport.$Properties {
-        }
-
-        /** Represents a GroupReport. */
-        class GroupReport {
-
-            /**
-             * Constructs a new GroupReport.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.GroupReport.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** GroupReport group. */
-            group: number;
-
-            /** GroupReport epoch. */
-            epoch?: (railkv.v1.Epoch|null);
-
-            /** GroupReport replicas. */
-            replicas: railkv.v1.Replica[];
-
-            /** GroupReport ackQuorum. */
-            ackQuorum: number;
-
-            /** GroupReport leaderReplicaId. */
-            leaderReplicaId: number;
-
-            /** GroupReport leaderTerm. */
-            leaderTerm: number;
-
-            /** GroupReport preferredReplicaId. */
-            preferredReplicaId: number;
-
-            /** GroupReport wantedReplicas. */
-            wantedReplicas: number;
-
-            /** GroupReport keptAckQuorum. */
-            keptAckQuorum: number;
-
-            /** GroupReport direct. */
-            direct?: (railkv.v1.GroupRequest|null);
-
-            /** GroupReport migrate. */
-            migrate: boolean;
-
-            /** GroupReport range. */
-            range?: (railkv.v1.KeyRange|null);
-
-            /** GroupReport born. */
-            born?: (railkv.v1.SplitBirth|null);
-
-            /** GroupReport splitKey. */
-            splitKey: Uint8Array;
-
-            /**
-             * Creates a new GroupReport instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns GroupReport instance
-             */
-            static create(properties: railkv.v1.GroupReport.$Shape): railkv.v1.GroupReport & railkv.v1.GroupReport.$Shape;
-            static create(properties?: railkv.v1.GroupReport.$Properties): railkv.v1.GroupReport;
-
-            /**
-             * Encodes the specified GroupReport message. Does not implicitly {@link railkv.v1.GroupReport.verify|verify} messages.
-             * @param message GroupReport message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.GroupReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a GroupReport message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.GroupReport & railkv.v1.GroupReport.$Shape} GroupReport
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GroupReport & railkv.v1.GroupReport.$Shape;
-        }
-
-        namespace GroupReport {
-
-            /** Properties of a GroupReport. */
-            interface $Properties {
-
-                /** GroupReport group */
-                group?: (number|null);
-
-                /** GroupReport epoch */
-                epoch?: (railkv.v1.Epoch.$Properties|null);
-
-                /** GroupReport replicas */
-                replicas?: (railkv.v1.Replica.$Properties[]|null);
-
-                /** GroupReport ackQuorum */
-                ackQuorum?: (number|null);
-
-                /** GroupReport leaderReplicaId */
-                leaderReplicaId?: (number|null);
-
-                /** GroupReport leaderTerm */
-                leaderTerm?: (number|null);
-
-                /** GroupReport preferredReplicaId */
-                preferredReplicaId?: (number|null);
-
-                /** GroupReport wantedReplicas */
-                wantedReplicas?: (number|null);
-
-                /** GroupReport keptAckQuorum */
-                keptAckQuorum?: (number|null);
-
-                /** GroupReport direct */
-                direct?: (railkv.v1.GroupRequest.$Properties|null);
-
-                /** GroupReport migrate */
-                migrate?: (boolean|null);
-
-                /** GroupReport range */
-                range?: (railkv.v1.KeyRange.$Properties|null);
-
-                /** GroupReport born */
-                born?: (railkv.v1.SplitBirth.$Properties|null);
-
-                /** GroupReport splitKey */
-                splitKey?: (Uint8Array|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a GroupReport. */
-            type $Shape = {
-              group?: number|null;
-              epoch?: railkv.v1.Epoch.$Shape|null;
-              replicas?: railkv.v1.Replica.$Shape[]|null;
-              ackQuorum?: number|null;
-              leaderReplicaId?: number|null;
-              leaderTerm?: number|null;
-              preferredReplicaId?: number|null;
-              wantedReplicas?: number|null;
-              keptAckQuorum?: number|null;
-              direct?: railkv.v1.GroupRequest.$Shape|null;
-              migrate?: boolean|null;
-              range?: railkv.v1.KeyRange.$Shape|null;
-              born?: railkv.v1.SplitBirth.$Shape|null;
-              splitKey?: Uint8Array|null;
-              $unknowns?: Uint8Array[];
-            };
-        }
-
-        /**
-         * Properties of a ReportGroups.
-         * @deprecated Use railkv.v1.ReportGroups.$Properties instead.
-         */
-        interface IReportGroups extends railkv.v1.ReportGroups.$Properties {
-        }
-
-        /** Represents a ReportGroups. */
-        class ReportGroups {
-
-            /**
-             * Constructs a new ReportGroups.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.ReportGroups.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** ReportGroups reports. */
-            reports: railkv.v1.GroupReport[];
-
-            /**
-             * Creates a new ReportGroups instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ReportGroups instance
-             */
-            static create(properties: railkv.v1.ReportGroups.$Shape): railkv.v1.ReportGroups & railkv.v1.ReportGroups.$Shape;
-            static create(properties?: railkv.v1.ReportGroups.$Properties): railkv.v1.ReportGroups;
-
-            /**
-             * Encodes the specified ReportGroups message. Does not implicitly {@link railkv.v1.ReportGroups.verify|verify} messages.
-             * @param message ReportGroups message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.ReportGroups.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a ReportGroups message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.ReportGroups & railkv.v1.ReportGroups.$Shape} ReportGroups
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ReportGroups & railkv.v1.ReportGroups.$Shape;
-        }
-
-        namespace ReportGroups {
-
-            /** Properties of a ReportGroups. */
-            interface $Properties {
-
-                /** ReportGroups reports */
-                reports?: (railkv.v1.GroupReport.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a ReportGroups. */
-            type $Shape = {
-              reports?: railkv.v1.GroupReport.$Shape[]|null;
-              $unknowns?: Uint8Array[];
-            };
-        }
-
-        /**
-         * Properties of a Station.
-         * @deprecated Use railkv.v1.Station.$Properties instead.
-         */
-        interface IStation extends railkv.v1.Station.$Properties {
-        }
-
-        /** Represents a Station. */
-        class Station {
-
-            /**
-             * Constructs a new Station.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.Station.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Station code. */
-            code: string;
-
-            /** Station name. */
-            name: string;
-
-            /** Station also. */
-            also: string[];
-
-            /** Station city. */
-            city: string;
-
-            /** Station cityNames. */
-            cityNames: string[];
-
-            /** Station spellings. */
-            spellings: string[];
-
-            /** Station coordinates. */
-            coordinates?: (railkv.v1.Coordinates|null);
-
-            /** Station cityListed. */
-            cityListed: boolean;
-
-            /** Station transfers. */
-            transfers?: (railkv.v1.StationTransfers|null);
-
-            /**
-             * Creates a new Station instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Station instance
-             */
-            static create(properties: railkv.v1.Station.$Shape): railkv.v1.Station & railkv.v1.Station.$Shape;
-            static create(properties?: railkv.v1.Station.$Properties): railkv.v1.Station;
-
-            /**
-             * Encodes the specified Station message. Does not implicitly {@link railkv.v1.Station.verify|verify} messages.
-             * @param message Station message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.Station.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Station message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.Station & railkv.v1.Station.$Shape} Station
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Station & railkv.v1.Station.$Shape;
-        }
-
-        namespace Station {
-
-            /** Properties of a Station. */
-            interface $Properties {
-
-                /** Station code */
-                code?: (string|null);
-
-                /** Station name */
-                name?: (string|null);
-
-                /** Station also */
-                also?: (string[]|null);
-
-                /** Station city */
-                city?: (string|null);
-
-                /** Station cityNames */
-                cityNames?: (string[]|null);
-
-                /** Station spellings */
-                spellings?: (string[]|null);
-
-                /** Station coordinates */
-                coordinates?: (railkv.v1.Coordinates.$Properties|null);
-
-                /** Station cityListed */
-                cityListed?: (boolean|null);
-
-                /** Station transfers */
-                transfers?: (railkv.v1.StationTransfers.$Properties|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Station. */
-            type $Shape = railkv.v1.Station.$Properties;
-        }
-
-        /**
-         * Properties of a StationTransfers.
-         * @deprecated Use railkv.v1.StationTransfers.$Properties instead.
-         */
-        interface IStationTransfers extends railkv.v1.StationTransfers.$Properties {
-        }
-
-        /** Represents a StationTransfers. */
-        class StationTransfers {
-
-            /**
-             * Constructs a new StationTransfers.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.StationTransfers.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** StationTransfers transfers. */
-            transfers: railkv.v1.StationTransfer[];
-
-            /**
-             * Creates a new StationTransfers instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns StationTransfers instance
-             */
-            static create(properties: railkv.v1.StationTransfers.$Shape): railkv.v1.StationTransfers & railkv.v1.StationTransfers.$Shape;
-            static create(properties?: railkv.v1.StationTransfers.$Properties): railkv.v1.StationTransfers;
-
-            /**
-             * Encodes the specified StationTransfers message. Does not implicitly {@link railkv.v1.StationTransfers.verify|verify} messages.
-             * @param message StationTransfers message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.StationTransfers.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a StationTransfers message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.StationTransfers & railkv.v1.StationTransfers.$Shape} StationTransfers
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StationTransfers & railkv.v1.StationTransfers.$Shape;
-        }
-
-        namespace StationTransfers {
-
-            /** Properties of a StationTransfers. */
-            interface $Properties {
-
-                /** StationTransfers transfers */
-                transfers?: (railkv.v1.StationTransfer.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a StationTransfers. */
-            type $Shape = railkv.v1.StationTransfers.$Properties;
-        }
-
-        /**
-         * Properties of a StationTransfer.
-         * @deprecated Use railkv.v1.StationTransfer.$Properties instead.
-         */
-        interface IStationTransfer extends railkv.v1.StationTransfer.$Properties {
-        }
-
-        /** Represents a StationTransfer. */
-        class StationTransfer {
-
-            /**
-             * Constructs a new StationTransfer.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.StationTransfer.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** StationTransfer to. */
-            to: string;
-
-            /** StationTransfer neededS. */
-            neededS: number;
-
-            /** StationTransfer forbidden. */
-            forbidden: boolean;
-
-            /** StationTransfer arriving. */
-            arriving: railkv.v1.TransferTrains[];
-
-            /** StationTransfer departing. */
-            departing: railkv.v1.TransferTrains[];
-
-            /** StationTransfer days. */
-            days: number[];
-
-            /** StationTransfer rank. */
-            rank: number;
-
-            /**
-             * Creates a new StationTransfer instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns StationTransfer instance
-             */
-            static create(properties: railkv.v1.StationTransfer.$Shape): railkv.v1.StationTransfer & railkv.v1.StationTransfer.$Shape;
-            static create(properties?: railkv.v1.StationTransfer.$Properties): railkv.v1.StationTransfer;
-
-            /**
-             * Encodes the specified StationTransfer message. Does not implicitly {@link railkv.v1.StationTransfer.verify|verify} messages.
-             * @param message StationTransfer message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.StationTransfer.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a StationTransfer message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.StationTransfer & railkv.v1.StationTransfer.$Shape} StationTransfer
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StationTransfer & railkv.v1.StationTransfer.$Shape;
-        }
-
-        namespace StationTransfer {
-
-            /** Properties of a StationTransfer. */
-            interface $Properties {
-
-                /** StationTransfer to */
-                to?: (string|null);
-
-                /** StationTransfer neededS */
-                neededS?: (number|null);
-
-                /** StationTransfer forbidden */
-                forbidden?: (boolean|null);
-
-                /** StationTransfer arriving */
-                arriving?: (railkv.v1.TransferTrains.$Properties[]|null);
-
-                /** StationTransfer departing */
-                departing?: (railkv.v1.TransferTrains.$Properties[]|null);
-
-                /** StationTransfer days */
-                days?: (number[]|null);
-
-                /** StationTransfer rank */
-                rank?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a StationTransfer. */
-            type $Shape = railkv.v1.StationTransfer.$Properties;
-        }
-
-        /**
-         * Properties of a TransferTrains.
-         * @deprecated Use railkv.v1.TransferTrains.$Properties instead.
-         */
-        interface ITransferTrains extends railkv.v1.TransferTrains.$Properties {
-        }
-
-        /** Represents a TransferTrains. */
-        class TransferTrains {
-
-            /**
-             * Constructs a new TransferTrains.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.TransferTrains.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** TransferTrains line. */
-            line: string;
-
-            /** TransferTrains train. */
-            train: string;
-
-            /**
-             * Creates a new TransferTrains instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns TransferTrains instance
-             */
-            static create(properties: railkv.v1.TransferTrains.$Shape): railkv.v1.TransferTrains & railkv.v1.TransferTrains.$Shape;
-            static create(properties?: railkv.v1.TransferTrains.$Properties): railkv.v1.TransferTrains;
-
-            /**
-             * Encodes the specified TransferTrains message. Does not implicitly {@link railkv.v1.TransferTrains.verify|verify} messages.
-             * @param message TransferTrains message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.TransferTrains.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a TransferTrains message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.TransferTrains & railkv.v1.TransferTrains.$Shape} TransferTrains
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.TransferTrains & railkv.v1.TransferTrains.$Shape;
-        }
-
-        namespace TransferTrains {
-
-            /** Properties of a TransferTrains. */
-            interface $Properties {
-
-                /** TransferTrains line */
-                line?: (string|null);
-
-                /** TransferTrains train */
-                train?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a TransferTrains. */
-            type $Shape = railkv.v1.TransferTrains.$Properties;
-        }
-
-        /**
-         * Properties of a Coordinates.
-         * @deprecated Use railkv.v1.Coordinates.$Properties instead.
-         */
-        interface ICoordinates extends railkv.v1.Coordinates.$Properties {
-        }
-
-        /** Represents a Coordinates. */
-        class Coordinates {
-
-            /**
-             * Constructs a new Coordinates.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.Coordinates.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Coordinates latitude. */
-            latitude: number;
-
-            /** Coordinates longitude. */
-            longitude: number;
-
-            /**
-             * Creates a new Coordinates instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Coordinates instance
-             */
-            static create(properties: railkv.v1.Coordinates.$Shape): railkv.v1.Coordinates & railkv.v1.Coordinates.$Shape;
-            static create(properties?: railkv.v1.Coordinates.$Properties): railkv.v1.Coordinates;
-
-            /**
-             * Encodes the specified Coordinates message. Does not implicitly {@link railkv.v1.Coordinates.verify|verify} messages.
-             * @param message Coordinates message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.Coordinates.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Coordinates message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.Coordinates & railkv.v1.Coordinates.$Shape} Coordinates
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Coordinates & railkv.v1.Coordinates.$Shape;
-        }
-
-        namespace Coordinates {
-
-            /** Properties of a Coordinates. */
-            interface $Properties {
-
-                /** Coordinates latitude */
-                latitude?: (number|null);
-
-                /** Coordinates longitude */
-                longitude?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Coordinates. */
-            type $Shape = railkv.v1.Coordinates.$Properties;
-        }
-
-        /**
-         * Properties of a Line.
-         * @deprecated Use railkv.v1.Line.$Properties instead.
-         */
-        interface ILine extends railkv.v1.Line.$Properties {
-        }
-
-        /** Represents a Line. */
-        class Line {
-
-            /**
-             * Constructs a new Line.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.Line.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Line line. */
-            line: string;
-
-            /** Line name. */
-            name: string;
-
-            /** Line group. */
-            group: number;
-
-            /** Line fares. */
-            fares: railkv.v1.LineFares;
-
-            /** Line stations. */
-            stations: number;
-
-            /**
-             * Creates a new Line instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Line instance
-             */
-            static create(properties: railkv.v1.Line.$Shape): railkv.v1.Line & railkv.v1.Line.$Shape;
-            static create(properties?: railkv.v1.Line.$Properties): railkv.v1.Line;
-
-            /**
-             * Encodes the specified Line message. Does not implicitly {@link railkv.v1.Line.verify|verify} messages.
-             * @param message Line message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.Line.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Line message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.Line & railkv.v1.Line.$Shape} Line
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Line & railkv.v1.Line.$Shape;
-        }
-
-        namespace Line {
-
-            /** Properties of a Line. */
-            interface $Properties {
-
-                /** Line line */
-                line?: (string|null);
-
-                /** Line name */
-                name?: (string|null);
-
-                /** Line group */
-                group?: (number|null);
-
-                /** Line fares */
-                fares?: (railkv.v1.LineFares|null);
-
-                /** Line stations */
-                stations?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Line. */
-            type $Shape = railkv.v1.Line.$Properties;
-        }
-
-        /** LineFares enum. */
-        enum LineFares {
-
-            /** LINE_FARES_NONE value */
-            LINE_FARES_NONE = 0,
-
-            /** LINE_FARES_RECORDED value */
-            LINE_FARES_RECORDED = 1,
-
-            /** LINE_FARES_ASSUMED value */
-            LINE_FARES_ASSUMED = 2
-        }
-
-        /**
-         * Properties of a FareReport.
-         * @deprecated Use railkv.v1.FareReport.$Properties instead.
-         */
-        interface IFareReport extends railkv.v1.FareReport.$Properties {
-        }
-
-        /** Represents a FareReport. */
-        class FareReport {
-
-            /**
-             * Constructs a new FareReport.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.FareReport.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** FareReport withFares. */
-            withFares: string[];
-
-            /** FareReport withoutFares. */
-            withoutFares: string[];
-
-            /** FareReport othersAssumed. */
-            othersAssumed: boolean;
-
-            /**
-             * Creates a new FareReport instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns FareReport instance
-             */
-            static create(properties: railkv.v1.FareReport.$Shape): railkv.v1.FareReport & railkv.v1.FareReport.$Shape;
-            static create(properties?: railkv.v1.FareReport.$Properties): railkv.v1.FareReport;
-
-            /**
-             * Encodes the specified FareReport message. Does not implicitly {@link railkv.v1.FareReport.verify|verify} messages.
-             * @param message FareReport message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.FareReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a FareReport message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.FareReport & railkv.v1.FareReport.$Shape} FareReport
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.FareReport & railkv.v1.FareReport.$Shape;
-        }
-
-        namespace FareReport {
-
-            /** Properties of a FareReport. */
-            interface $Properties {
-
-                /** FareReport withFares */
-                withFares?: (string[]|null);
-
-                /** FareReport withoutFares */
-                withoutFares?: (string[]|null);
-
-                /** FareReport othersAssumed */
-                othersAssumed?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a FareReport. */
-            type $Shape = railkv.v1.FareReport.$Properties;
-        }
-
-        /**
-         * Properties of a LiftSalesStopRequest.
-         * @deprecated Use railkv.v1.LiftSalesStopRequest.$Properties instead.
-         */
-        interface ILiftSalesStopRequest extends railkv.v1.LiftSalesStopRequest.$Properties {
-        }
-
-        /** Represents a LiftSalesStopRequest. */
-        class LiftSalesStopRequest {
-
-            /**
-             * Constructs a new LiftSalesStopRequest.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.LiftSalesStopRequest.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** LiftSalesStopRequest reason. */
-            reason: string;
-
-            /**
-             * Creates a new LiftSalesStopRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns LiftSalesStopRequest instance
-             */
-            static create(properties: railkv.v1.LiftSalesStopRequest.$Shape): railkv.v1.LiftSalesStopRequest & railkv.v1.LiftSalesStopRequest.$Shape;
-            static create(properties?: railkv.v1.LiftSalesStopRequest.$Properties): railkv.v1.LiftSalesStopRequest;
-
-            /**
-             * Encodes the specified LiftSalesStopRequest message. Does not implicitly {@link railkv.v1.LiftSalesStopRequest.verify|verify} messages.
-             * @param message LiftSalesStopRequest message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.LiftSalesStopRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a LiftSalesStopRequest message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.LiftSalesStopRequest & railkv.v1.LiftSalesStopRequest.$Shape} LiftSalesStopRequest
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.LiftSalesStopRequest & railkv.v1.LiftSalesStopRequest.$Shape;
-        }
-
-        namespace LiftSalesStopRequest {
-
-            /** Properties of a LiftSalesStopRequest. */
-            interface $Properties {
-
-                /** LiftSalesStopRequest reason */
-                reason?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a LiftSalesStopRequest. */
-            type $Shape = railkv.v1.LiftSalesStopRequest.$Properties;
-        }
-
-        /**
-         * Properties of a LiftSalesStopResponse.
-         * @deprecated Use railkv.v1.LiftSalesStopResponse.$Properties instead.
-         */
-        interface ILiftSalesStopResponse extends railkv.v1.LiftSalesStopResponse.$Properties {
-        }
-
-        /** Represents a LiftSalesStopResponse. */
-        class LiftSalesStopResponse {
-
-            /**
-             * Constructs a new LiftSalesStopResponse.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.LiftSalesStopResponse.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** LiftSalesStopResponse revision. */
-            revision: number;
-
-            /**
-             * Creates a new LiftSalesStopResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns LiftSalesStopResponse instance
-             */
-            static create(properties: railkv.v1.LiftSalesStopResponse.$Shape): railkv.v1.LiftSalesStopResponse & railkv.v1.LiftSalesStopResponse.$Shape;
-            static create(properties?: railkv.v1.LiftSalesStopResponse.$Properties): railkv.v1.LiftSalesStopResponse;
-
-            /**
-             * Encodes the specified LiftSalesStopResponse message. Does not implicitly {@link railkv.v1.LiftSalesStopResponse.verify|verify} messages.
-             * @param message LiftSalesStopResponse message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.LiftSalesStopResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a LiftSalesStopResponse message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.LiftSalesStopResponse & railkv.v1.LiftSalesStopResponse.$Shape} LiftSalesStopResponse
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.LiftSalesStopResponse & railkv.v1.LiftSalesStopResponse.$Shape;
-        }
-
-        namespace LiftSalesStopResponse {
-
-            /** Properties of a LiftSalesStopResponse. */
-            interface $Properties {
-
-                /** LiftSalesStopResponse revision */
-                revision?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a LiftSalesStopResponse. */
-            type $Shape = railkv.v1.LiftSalesStopResponse.$Properties;
-        }
-
-        /**
-         * Properties of a RecordFaresRequest.
-         * @deprecated Use railkv.v1.RecordFaresRequest.$Properties instead.
-         */
-        interface IRecordFaresRequest extends railkv.v1.RecordFaresRequest.$Properties {
-        }
-
-        /** Represents a RecordFaresRequest. */
-        class RecordFaresRequest {
-
-            /**
-             * Constructs a new RecordFaresRequest.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.RecordFaresRequest.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** RecordFaresRequest report. */
-            report?: (railkv.v1.FareReport|null);
-
-            /** RecordFaresRequest forget. */
-            forget: string[];
-
-            /**
-             * Creates a new RecordFaresRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns RecordFaresRequest instance
-             */
-            static create(properties: railkv.v1.RecordFaresRequest.$Shape): railkv.v1.RecordFaresRequest & railkv.v1.RecordFaresRequest.$Shape;
-            static create(properties?: railkv.v1.RecordFaresRequest.$Properties): railkv.v1.RecordFaresRequest;
-
-            /**
-             * Encodes the specified RecordFaresRequest message. Does not implicitly {@link railkv.v1.RecordFaresRequest.verify|verify} messages.
-             * @param message RecordFaresRequest message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.RecordFaresRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a RecordFaresRequest message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.RecordFaresRequest & railkv.v1.RecordFaresRequest.$Shape} RecordFaresRequest
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RecordFaresRequest & railkv.v1.RecordFaresRequest.$Shape;
-        }
-
-        namespace RecordFaresRequest {
-
-            /** Properties of a RecordFaresRequest. */
-            interface $Properties {
-
-                /** RecordFaresRequest report */
-                report?: (railkv.v1.FareReport.$Properties|null);
-
-                /** RecordFaresRequest forget */
-                forget?: (string[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a RecordFaresRequest. */
-            type $Shape = railkv.v1.RecordFaresRequest.$Properties;
-        }
-
-        /**
-         * Properties of a RecordFaresResponse.
-         * @deprecated Use railkv.v1.RecordFaresResponse.$Properties instead.
-         */
-        interface IRecordFaresResponse extends railkv.v1.RecordFaresResponse.$Properties {
-        }
-
-        /** Represents a RecordFaresResponse. */
-        class RecordFaresResponse {
-
-            /**
-             * Constructs a new RecordFaresResponse.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.RecordFaresResponse.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** RecordFaresResponse revision. */
-            revision: number;
-
-            /**
-             * Creates a new RecordFaresResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns RecordFaresResponse instance
-             */
-            static create(properties: railkv.v1.RecordFaresResponse.$Shape): railkv.v1.RecordFaresResponse & railkv.v1.RecordFaresResponse.$Shape;
-            static create(properties?: railkv.v1.RecordFaresResponse.$Properties): railkv.v1.RecordFaresResponse;
-
-            /**
-             * Encodes the specified RecordFaresResponse message. Does not implicitly {@link railkv.v1.RecordFaresResponse.verify|verify} messages.
-             * @param message RecordFaresResponse message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.RecordFaresResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a RecordFaresResponse message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.RecordFaresResponse & railkv.v1.RecordFaresResponse.$Shape} RecordFaresResponse
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RecordFaresResponse & railkv.v1.RecordFaresResponse.$Shape;
-        }
-
-        namespace RecordFaresResponse {
-
-            /** Properties of a RecordFaresResponse. */
-            interface $Properties {
-
-                /** RecordFaresResponse revision */
-                revision?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a RecordFaresResponse. */
-            type $Shape = railkv.v1.RecordFaresResponse.$Properties;
-        }
-
-        /**
-         * Properties of a LineCatalogueEntry.
-         * @deprecated Use railkv.v1.LineCatalogueEntry.$Properties instead.
-         */
-        interface ILineCatalogueEntry extends railkv.v1.LineCatalogueEntry.$Properties {
-        }
-
-        /** Represents a LineCatalogueEntry. */
-        class LineCatalogueEntry {
-
-            /**
-             * Constructs a new LineCatalogueEntry.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.LineCatalogueEntry.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** LineCatalogueEntry line. */
-            line: string;
-
-            /** LineCatalogueEntry name. */
-            name: string;
-
-            /** LineCatalogueEntry stations. */
-            stations: railkv.v1.Station[];
-
-            /**
-             * Creates a new LineCatalogueEntry instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns LineCatalogueEntry instance
-             */
-            static create(properties: railkv.v1.LineCatalogueEntry.$Shape): railkv.v1.LineCatalogueEntry & railkv.v1.LineCatalogueEntry.$Shape;
-            static create(properties?: railkv.v1.LineCatalogueEntry.$Properties): railkv.v1.LineCatalogueEntry;
-
-            /**
-             * Encodes the specified LineCatalogueEntry message. Does not implicitly {@link railkv.v1.LineCatalogueEntry.verify|verify} messages.
-             * @param message LineCatalogueEntry message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.LineCatalogueEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a LineCatalogueEntry message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.LineCatalogueEntry & railkv.v1.LineCatalogueEntry.$Shape} LineCatalogueEntry
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.LineCatalogueEntry & railkv.v1.LineCatalogueEntry.$Shape;
-        }
-
-        namespace LineCatalogueEntry {
-
-            /** Properties of a LineCatalogueEntry. */
-            interface $Properties {
-
-                /** LineCatalogueEntry line */
-                line?: (string|null);
-
-                /** LineCatalogueEntry name */
-                name?: (string|null);
-
-                /** LineCatalogueEntry stations */
-                stations?: (railkv.v1.Station.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a LineCatalogueEntry. */
-            type $Shape = railkv.v1.LineCatalogueEntry.$Properties;
-        }
-
-        /**
-         * Properties of a GetClusterRequest.
-         * @deprecated Use railkv.v1.GetClusterRequest.$Properties instead.
-         */
-        interface IGetClusterRequest extends railkv.v1.GetClusterRequest.$Properties {
-        }
-
-        /** Represents a GetClusterRequest. */
-        class GetClusterRequest {
-
-            /**
-             * Constructs a new GetClusterRequest.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.GetClusterRequest.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /**
-             * Creates a new GetClusterRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns GetClusterRequest instance
-             */
-            static create(properties: railkv.v1.GetClusterRequest.$Shape): railkv.v1.GetClusterRequest & railkv.v1.GetClusterRequest.$Shape;
-            static create(properties?: railkv.v1.GetClusterRequest.$Properties): railkv.v1.GetClusterRequest;
-
-            /**
-             * Encodes the specified GetClusterRequest message. Does not implicitly {@link railkv.v1.GetClusterRequest.verify|verify} messages.
-             * @param message GetClusterRequest message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.GetClusterRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a GetClusterRequest message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.GetClusterRequest & railkv.v1.GetClusterRequest.$Shape} GetClusterRequest
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GetClusterRequest & railkv.v1.GetClusterRequest.$Shape;
-        }
-
-        namespace GetClusterRequest {
-
-            /** Properties of a GetClusterRequest. */
-            interface $Properties {
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a GetClusterRequest. */
-            type $Shape = railkv.v1.GetClusterRequest.$Properties;
-        }
-
-        /**
-         * Properties of a GetClusterResponse.
-         * @deprecated Use railkv.v1.GetClusterResponse.$Properties instead.
-         */
-        interface IGetClusterResponse extends railkv.v1.GetClusterResponse.$Properties {
-        }
-
-        /** Represents a GetClusterResponse. */
-        class GetClusterResponse {
-
-            /**
-             * Constructs a new GetClusterResponse.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.GetClusterResponse.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** GetClusterResponse clusterId. */
-            clusterId: string;
-
-            /** GetClusterResponse revision. */
-            revision: number;
-
-            /** GetClusterResponse nodes. */
-            nodes: railkv.v1.NodeDescriptor[];
-
-            /** GetClusterResponse defaultReplicas. */
-            defaultReplicas: number;
-
-            /** GetClusterResponse defaultAckQuorum. */
-            defaultAckQuorum: number;
-
-            /** GetClusterResponse answeredBy. */
-            answeredBy: string;
-
-            /** GetClusterResponse level. */
-            level: number;
-
-            /** GetClusterResponse services. */
-            services: string[];
-
-            /** GetClusterResponse sales. */
-            sales: railkv.v1.SalesMode;
-
-            /** GetClusterResponse rooms. */
-            rooms: railkv.v1.RoomSettings[];
-
-            /** GetClusterResponse leaderZones. */
-            leaderZones: railkv.v1.LeaderZone[];
-
-            /** GetClusterResponse nextOpeningMs. */
-            nextOpeningMs: number;
-
-            /** GetClusterResponse salesStopped. */
-            salesStopped: boolean;
-
-            /**
-             * Creates a new GetClusterResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns GetClusterResponse instance
-             */
-            static create(properties: railkv.v1.GetClusterResponse.$Shape): railkv.v1.GetClusterResponse & railkv.v1.GetClusterResponse.$Shape;
-            static create(properties?: railkv.v1.GetClusterResponse.$Properties): railkv.v1.GetClusterResponse;
-
-            /**
-             * Encodes the specified GetClusterResponse message. Does not implicitly {@link railkv.v1.GetClusterResponse.verify|verify} messages.
-             * @param message GetClusterResponse message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.GetClusterResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a GetClusterResponse message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.GetClusterResponse & railkv.v1.GetClusterResponse.$Shape} GetClusterResponse
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GetClusterResponse & railkv.v1.GetClusterResponse.$Shape;
-        }
-
-        namespace GetClusterResponse {
-
-            /** Properties of a GetClusterResponse. */
-            interface $Properties {
-
-                /** GetClusterResponse clusterId */
-                clusterId?: (string|null);
-
-                /** GetClusterResponse revision */
-                revision?: (number|null);
-
-                /** GetClusterResponse nodes */
-                nodes?: (railkv.v1.NodeDescriptor.$Properties[]|null);
-
-                /** GetClusterResponse defaultReplicas */
-                defaultReplicas?: (number|null);
-
-                /** GetClusterResponse defaultAckQuorum */
-                defaultAckQuorum?: (number|null);
-
-                /** GetClusterResponse answeredBy */
-                answeredBy?: (string|null);
-
-                /** GetClusterResponse level */
-                level?: (number|null);
-
-                /** GetClusterResponse services */
-                services?: (string[]|null);
-
-                /** GetClusterResponse sales */
-                sales?: (railkv.v1.SalesMode|null);
-
-                /** GetClusterResponse rooms */
-                rooms?: (railkv.v1.RoomSettings.$Properties[]|null);
-
-                /** GetClusterResponse leaderZones */
-                leaderZones?: (railkv.v1.LeaderZone.$Properties[]|null);
-
-                /** GetClusterResponse nextOpeningMs */
-                nextOpeningMs?: (number|null);
-
-                /** GetClusterResponse salesStopped */
-                salesStopped?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a GetClusterResponse. */
-            type $Shape = railkv.v1.GetClusterResponse.$Properties;
-        }
-
-        /**
-         * Properties of a GetRoutesRequest.
-         * @deprecated Use railkv.v1.GetRoutesRequest.$Properties instead.
-         */
-        interface IGetRoutesRequest extends railkv.v1.GetRoutesRequest.$Properties {
-        }
-
-        /** Represents a GetRoutesRequest. */
-        class GetRoutesRequest {
-
-            /**
-             * Constructs a new GetRoutesRequest.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.GetRoutesRequest.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** GetRoutesRequest lines. */
-            lines: string[];
-
-            /** GetRoutesRequest keys. */
-            keys: Uint8Array[];
-
-            /** GetRoutesRequest all. */
-            all: boolean;
-
-            /** GetRoutesRequest limit. */
-            limit: number;
-
-            /** GetRoutesRequest pageStart. */
-            pageStart: Uint8Array;
-
-            /** GetRoutesRequest groups. */
-            groups: number[];
-
-            /** GetRoutesRequest confirmMissing. */
-            confirmMissing: boolean;
-
-            /** GetRoutesRequest checkLines. */
-            checkLines: string[];
-
-            /**
-             * Creates a new GetRoutesRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns GetRoutesRequest instance
-             */
-            static create(properties: railkv.v1.GetRoutesRequest.$Shape): railkv.v1.GetRoutesRequest & railkv.v1.GetRoutesRequest.$Shape;
-            static create(properties?: railkv.v1.GetRoutesRequest.$Properties): railkv.v1.GetRoutesRequest;
-
-            /**
-             * Encodes the specified GetRoutesRequest message. Does not implicitly {@link railkv.v1.GetRoutesRequest.verify|verify} messages.
-             * @param message GetRoutesRequest message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.GetRoutesRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a GetRoutesRequest message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.GetRoutesRequest & railkv.v1.GetRoutesRequest.$Shape} GetRoutesRequest
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GetRoutesRequest & railkv.v1.GetRoutesRequest.$Shape;
-        }
-
-        namespace GetRoutesRequest {
-
-            /** Properties of a GetRoutesRequest. */
-            interface $Properties {
-
-                /** GetRoutesRequest lines */
-                lines?: (string[]|null);
-
-                /** GetRoutesRequest keys */
-                keys?: (Uint8Array[]|null);
-
-                /** GetRoutesRequest all */
-                all?: (boolean|null);
-
-                /** GetRoutesRequest limit */
-                limit?: (number|null);
-
-                /** GetRoutesRequest pageStart */
-                pageStart?: (Uint8Array|null);
-
-                /** GetRoutesRequest groups */
-                groups?: (number[]|null);
-
-                /** GetRoutesRequest confirmMissing */
-                confirmMissing?: (boolean|null);
-
-                /** GetRoutesRequest checkLines */
-                checkLines?: (string[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a GetRoutesRequest. */
-            type $Shape = railkv.v1.GetRoutesRequest.$Properties;
-        }
-
-        /**
-         * Properties of a GetRoutesResponse.
-         * @deprecated Use railkv.v1.GetRoutesResponse.$Properties instead.
-         */
-        interface IGetRoutesResponse extends railkv.v1.GetRoutesResponse.$Properties {
-        }
-
-        /** Represents a GetRoutesResponse. */
-        class GetRoutesResponse {
-
-            /**
-             * Constructs a new GetRoutesResponse.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.GetRoutesResponse.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** GetRoutesResponse revision. */
-            revision: number;
-
-            /** GetRoutesResponse routes. */
-            routes: railkv.v1.Route[];
-
-            /** GetRoutesResponse next. */
-            next: Uint8Array;
-
-            /** GetRoutesResponse registeredLines. */
-            registeredLines: string[];
-
-            /**
-             * Creates a new GetRoutesResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns GetRoutesResponse instance
-             */
-            static create(properties: railkv.v1.GetRoutesResponse.$Shape): railkv.v1.GetRoutesResponse & railkv.v1.GetRoutesResponse.$Shape;
-            static create(properties?: railkv.v1.GetRoutesResponse.$Properties): railkv.v1.GetRoutesResponse;
-
-            /**
-             * Encodes the specified GetRoutesResponse message. Does not implicitly {@link railkv.v1.GetRoutesResponse.verify|verify} messages.
-             * @param message GetRoutesResponse message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.GetRoutesResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a GetRoutesResponse message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.GetRoutesResponse & railkv.v1.GetRoutesResponse.$Shape} GetRoutesResponse
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GetRoutesResponse & railkv.v1.GetRoutesResponse.$Shape;
-        }
-
-        namespace GetRoutesResponse {
-
-            /** Properties of a GetRoutesResponse. */
-            interface $Properties {
-
-                /** GetRoutesResponse revision */
-                revision?: (number|null);
-
-                /** GetRoutesResponse routes */
-                routes?: (railkv.v1.Route.$Properties[]|null);
-
-                /** GetRoutesResponse next */
-                next?: (Uint8Array|null);
-
-                /** GetRoutesResponse registeredLines */
-                registeredLines?: (string[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a GetRoutesResponse. */
-            type $Shape = railkv.v1.GetRoutesResponse.$Properties;
-        }
-
-        /**
-         * Properties of a RegisterLinesRequest.
-         * @deprecated Use railkv.v1.RegisterLinesRequest.$Properties instead.
-         */
-        interface IRegisterLinesRequest extends railkv.v1.RegisterLinesRequest.$Properties {
-        }
-
-        /** Represents a RegisterLinesRequest. */
-        class RegisterLinesRequest {
-
-            /**
-             * Constructs a new RegisterLinesRequest.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.RegisterLinesRequest.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** RegisterLinesRequest lines. */
-            lines: railkv.v1.LineCatalogueEntry[];
-
-            /** RegisterLinesRequest linesPerGroup. */
-            linesPerGroup: number;
-
-            /**
-             * Creates a new RegisterLinesRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns RegisterLinesRequest instance
-             */
-            static create(properties: railkv.v1.RegisterLinesRequest.$Shape): railkv.v1.RegisterLinesRequest & railkv.v1.RegisterLinesRequest.$Shape;
-            static create(properties?: railkv.v1.RegisterLinesRequest.$Properties): railkv.v1.RegisterLinesRequest;
-
-            /**
-             * Encodes the specified RegisterLinesRequest message. Does not implicitly {@link railkv.v1.RegisterLinesRequest.verify|verify} messages.
-             * @param message RegisterLinesRequest message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.RegisterLinesRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a RegisterLinesRequest message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.RegisterLinesRequest & railkv.v1.RegisterLinesRequest.$Shape} RegisterLinesRequest
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RegisterLinesRequest & railkv.v1.RegisterLinesRequest.$Shape;
-        }
-
-        namespace RegisterLinesRequest {
-
-            /** Properties of a RegisterLinesRequest. */
-            interface $Properties {
-
-                /** RegisterLinesRequest lines */
-                lines?: (railkv.v1.LineCatalogueEntry.$Properties[]|null);
-
-                /** RegisterLinesRequest linesPerGroup */
-                linesPerGroup?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a RegisterLinesRequest. */
-            type $Shape = railkv.v1.RegisterLinesRequest.$Properties;
-        }
-
-        /**
-         * Properties of a RegisterLinesResponse.
-         * @deprecated Use railkv.v1.RegisterLinesResponse.$Properties instead.
-         */
-        interface IRegisterLinesResponse extends railkv.v1.RegisterLinesResponse.$Properties {
-        }
-
-        /** Represents a RegisterLinesResponse. */
-        class RegisterLinesResponse {
-
-            /**
-             * Constructs a new RegisterLinesResponse.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.RegisterLinesResponse.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** RegisterLinesResponse lines. */
-            lines: railkv.v1.Line[];
-
-            /** RegisterLinesResponse revision. */
-            revision: number;
-
-            /** RegisterLinesResponse created. */
-            created: number;
-
-            /**
-             * Creates a new RegisterLinesResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns RegisterLinesResponse instance
-             */
-            static create(properties: railkv.v1.RegisterLinesResponse.$Shape): railkv.v1.RegisterLinesResponse & railkv.v1.RegisterLinesResponse.$Shape;
-            static create(properties?: railkv.v1.RegisterLinesResponse.$Properties): railkv.v1.RegisterLinesResponse;
-
-            /**
-             * Encodes the specified RegisterLinesResponse message. Does not implicitly {@link railkv.v1.RegisterLinesResponse.verify|verify} messages.
-             * @param message RegisterLinesResponse message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.RegisterLinesResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a RegisterLinesResponse message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.RegisterLinesResponse & railkv.v1.RegisterLinesResponse.$Shape} RegisterLinesResponse
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RegisterLinesResponse & railkv.v1.RegisterLinesResponse.$Shape;
-        }
-
-        namespace RegisterLinesResponse {
-
-            /** Properties of a RegisterLinesResponse. */
-            interface $Properties {
-
-                /** RegisterLinesResponse lines */
-                lines?: (railkv.v1.Line.$Properties[]|null);
-
-                /** RegisterLinesResponse revision */
-                revision?: (number|null);
-
-                /** RegisterLinesResponse created */
-                created?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a RegisterLinesResponse. */
-            type $Shape = railkv.v1.RegisterLinesResponse.$Properties;
-        }
-
-        /**
-         * Properties of a FindStationsRequest.
-         * @deprecated Use railkv.v1.FindStationsRequest.$Properties instead.
-         */
-        interface IFindStationsRequest extends railkv.v1.FindStationsRequest.$Properties {
-        }
-
-        /** Represents a FindStationsRequest. */
-        class FindStationsRequest {
-
-            /**
-             * Constructs a new FindStationsRequest.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.FindStationsRequest.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** FindStationsRequest stations. */
-            stations: string[];
-
-            /** FindStationsRequest level. */
-            level: railkv.v1.ReadLevel;
-
-            /** FindStationsRequest wider. */
-            wider: boolean;
-
-            /** FindStationsRequest suggestions. */
-            suggestions: number;
-
-            /** FindStationsRequest transfers. */
-            transfers: boolean;
-
-            /**
-             * Creates a new FindStationsRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns FindStationsRequest instance
-             */
-            static create(properties: railkv.v1.FindStationsRequest.$Shape): railkv.v1.FindStationsRequest & railkv.v1.FindStationsRequest.$Shape;
-            static create(properties?: railkv.v1.FindStationsRequest.$Properties): railkv.v1.FindStationsRequest;
-
-            /**
-             * Encodes the specified FindStationsRequest message. Does not implicitly {@link railkv.v1.FindStationsRequest.verify|verify} messages.
-             * @param message FindStationsRequest message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.FindStationsRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a FindStationsRequest message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.FindStationsRequest & railkv.v1.FindStationsRequest.$Shape} FindStationsRequest
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.FindStationsRequest & railkv.v1.FindStationsRequest.$Shape;
-        }
-
-        namespace FindStationsRequest {
-
-            /** Properties of a FindStationsRequest. */
-            interface $Properties {
-
-                /** FindStationsRequest stations */
-                stations?: (string[]|null);
-
-                /** FindStationsRequest level */
-                level?: (railkv.v1.ReadLevel|null);
-
-                /** FindStationsRequest wider */
-                wider?: (boolean|null);
-
-                /** FindStationsRequest suggestions */
-                suggestions?: (number|null);
-
-                /** FindStationsRequest transfers */
-                transfers?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a FindStationsRequest. */
-            type $Shape = railkv.v1.FindStationsRequest.$Properties;
-        }
-
-        /**
-         * Properties of a StationLines.
-         * @deprecated Use railkv.v1.StationLines.$Properties instead.
-         */
-        interface IStationLines extends railkv.v1.StationLines.$Properties {
-        }
-
-        /** Represents a StationLines. */
-        class StationLines {
-
-            /**
-             * Constructs a new StationLines.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.StationLines.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** StationLines station. */
-            station?: (railkv.v1.Station|null);
-
-            /** StationLines lines. */
-            lines: string[];
-
-            /** StationLines asked. */
-            asked: string;
-
-            /** StationLines near. */
-            near: railkv.v1.Station[];
-
-            /** StationLines wider. */
-            wider: boolean;
-
-            /** StationLines elsewhere. */
-            elsewhere: railkv.v1.Station[];
-
-            /**
-             * Creates a new StationLines instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns StationLines instance
-             */
-            static create(properties: railkv.v1.StationLines.$Shape): railkv.v1.StationLines & railkv.v1.StationLines.$Shape;
-            static create(properties?: railkv.v1.StationLines.$Properties): railkv.v1.StationLines;
-
-            /**
-             * Encodes the specified StationLines message. Does not implicitly {@link railkv.v1.StationLines.verify|verify} messages.
-             * @param message StationLines message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.StationLines.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a StationLines message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.StationLines & railkv.v1.StationLines.$Shape} StationLines
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StationLines & railkv.v1.StationLines.$Shape;
-        }
-
-        namespace StationLines {
-
-            /** Properties of a StationLines. */
-            interface $Properties {
-
-                /** StationLines station */
-                station?: (railkv.v1.Station.$Properties|null);
-
-                /** StationLines lines */
-                lines?: (string[]|null);
-
-                /** StationLines asked */
-                asked?: (string|null);
-
-                /** StationLines near */
-                near?: (railkv.v1.Station.$Properties[]|null);
-
-                /** StationLines wider */
-                wider?: (boolean|null);
-
-                /** StationLines elsewhere */
-                elsewhere?: (railkv.v1.Station.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a StationLines. */
-            type $Shape = railkv.v1.StationLines.$Properties;
-        }
-
-        /**
-         * Properties of a FindStationsResponse.
-         * @deprecated Use railkv.v1.FindStationsResponse.$Properties instead.
-         */
-        interface IFindStationsResponse extends railkv.v1.FindStationsResponse.$Properties {
-        }
-
-        /** Represents a FindStationsResponse. */
-        class FindStationsResponse {
-
-            /**
-             * Constructs a new FindStationsResponse.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.FindStationsResponse.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** FindStationsResponse revision. */
-            revision: number;
-
-            /** FindStationsResponse stations. */
-            stations: railkv.v1.StationLines[];
-
-            /**
-             * Creates a new FindStationsResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns FindStationsResponse instance
-             */
-            static create(properties: railkv.v1.FindStationsResponse.$Shape): railkv.v1.FindStationsResponse & railkv.v1.FindStationsResponse.$Shape;
-            static create(properties?: railkv.v1.FindStationsResponse.$Properties): railkv.v1.FindStationsResponse;
-
-            /**
-             * Encodes the specified FindStationsResponse message. Does not implicitly {@link railkv.v1.FindStationsResponse.verify|verify} messages.
-             * @param message FindStationsResponse message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.FindStationsResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a FindStationsResponse message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.FindStationsResponse & railkv.v1.FindStationsResponse.$Shape} FindStationsResponse
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.FindStationsResponse & railkv.v1.FindStationsResponse.$Shape;
-        }
-
-        namespace FindStationsResponse {
-
-            /** Properties of a FindStationsResponse. */
-            interface $Properties {
-
-                /** FindStationsResponse revision */
-                revision?: (number|null);
-
-                /** FindStationsResponse stations */
-                stations?: (railkv.v1.StationLines.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a FindStationsResponse. */
-            type $Shape = railkv.v1.FindStationsResponse.$Properties;
-        }
-
-        /**
-         * Properties of a ListLinesRequest.
-         * @deprecated Use railkv.v1.ListLinesRequest.$Properties instead.
-         */
-        interface IListLinesRequest extends railkv.v1.ListLinesRequest.$Properties {
-        }
-
-        /** Represents a ListLinesRequest. */
-        class ListLinesRequest {
-
-            /**
-             * Constructs a new ListLinesRequest.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.ListLinesRequest.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /**
-             * Creates a new ListLinesRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ListLinesRequest instance
-             */
-            static create(properties: railkv.v1.ListLinesRequest.$Shape): railkv.v1.ListLinesRequest & railkv.v1.ListLinesRequest.$Shape;
-            static create(properties?: railkv.v1.ListLinesRequest.$Properties): railkv.v1.ListLinesRequest;
-
-            /**
-             * Encodes the specified ListLinesRequest message. Does not implicitly {@link railkv.v1.ListLinesRequest.verify|verify} messages.
-             * @param message ListLinesRequest message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.ListLinesRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a ListLinesRequest message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.ListLinesRequest & railkv.v1.ListLinesRequest.$Shape} ListLinesRequest
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ListLinesRequest & railkv.v1.ListLinesRequest.$Shape;
-        }
-
-        namespace ListLinesRequest {
-
-            /** Properties of a ListLinesRequest. */
-            interface $Properties {
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a ListLinesRequest. */
-            type $Shape = railkv.v1.ListLinesRequest.$Properties;
-        }
-
-        /**
-         * Properties of a ListLinesResponse.
-         * @deprecated Use railkv.v1.ListLinesResponse.$Properties instead.
-         */
-        interface IListLinesResponse extends railkv.v1.ListLinesResponse.$Properties {
-        }
-
-        /** Represents a ListLinesResponse. */
-        class ListLinesResponse {
-
-            /**
-             * Constructs a new ListLinesResponse.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.ListLinesResponse.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** ListLinesResponse revision. */
-            revision: number;
-
-            /** ListLinesResponse lines. */
-            lines: railkv.v1.Line[];
-
-            /**
-             * Creates a new ListLinesResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ListLinesResponse instance
-             */
-            static create(properties: railkv.v1.ListLinesResponse.$Shape): railkv.v1.ListLinesResponse & railkv.v1.ListLinesResponse.$Shape;
-            static create(properties?: railkv.v1.ListLinesResponse.$Properties): railkv.v1.ListLinesResponse;
-
-            /**
-             * Encodes the specified ListLinesResponse message. Does not implicitly {@link railkv.v1.ListLinesResponse.verify|verify} messages.
-             * @param message ListLinesResponse message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.ListLinesResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a ListLinesResponse message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.ListLinesResponse & railkv.v1.ListLinesResponse.$Shape} ListLinesResponse
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ListLinesResponse & railkv.v1.ListLinesResponse.$Shape;
-        }
-
-        namespace ListLinesResponse {
-
-            /** Properties of a ListLinesResponse. */
-            interface $Properties {
-
-                /** ListLinesResponse revision */
-                revision?: (number|null);
-
-                /** ListLinesResponse lines */
-                lines?: (railkv.v1.Line.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a ListLinesResponse. */
-            type $Shape = railkv.v1.ListLinesResponse.$Properties;
-        }
-
-        /**
-         * Properties of a PlacementCommand.
-         * @deprecated Use railkv.v1.PlacementCommand.$Properties instead.
-         */
-        interface IPlacementCommand extends railkv.v1.PlacementCommand.$Properties {
-        }
-
-        /** Represents a PlacementCommand. */
-        class PlacementCommand {
-
-            /**
-             * Constructs a new PlacementCommand.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.PlacementCommand.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** PlacementCommand bootstrap. */
-            bootstrap?: (railkv.v1.BootstrapCluster|null);
-
-            /** PlacementCommand registerLines. */
-            registerLines?: (railkv.v1.RegisterLinesRequest|null);
-
-            /** PlacementCommand reportGroups. */
-            reportGroups?: (railkv.v1.ReportGroups|null);
-
-            /** PlacementCommand joinNode. */
-            joinNode?: (railkv.v1.JoinNode|null);
-
-            /** PlacementCommand setNodeLabels. */
-            setNodeLabels?: (railkv.v1.SetNodeLabelsRequest|null);
-
-            /** PlacementCommand setNodeState. */
-            setNodeState?: (railkv.v1.SetNodeState|null);
-
-            /** PlacementCommand removeNode. */
-            removeNode?: (railkv.v1.RemoveNode|null);
-
-            /** PlacementCommand markNodes. */
-            markNodes?: (railkv.v1.MarkNodes|null);
-
-            /** PlacementCommand setSettings. */
-            setSettings?: (railkv.v1.SetSettingsRequest|null);
-
-            /** PlacementCommand startOperators. */
-            startOperators?: (railkv.v1.StartOperators|null);
-
-            /** PlacementCommand updateOperators. */
-            updateOperators?: (railkv.v1.UpdateOperators|null);
-
-            /** PlacementCommand endOperators. */
-            endOperators?: (railkv.v1.EndOperators|null);
-
-            /** PlacementCommand raiseLevel. */
-            raiseLevel?: (railkv.v1.RaiseLevel|null);
-
-            /** PlacementCommand noteRecoveries. */
-            noteRecoveries?: (railkv.v1.NoteRecoveries|null);
-
-            /** PlacementCommand recordFares. */
-            recordFares?: (railkv.v1.RecordFaresRequest|null);
-
-            /** PlacementCommand changeRoom. */
-            changeRoom?: (railkv.v1.ChangeRoomRequest|null);
-
-            /** PlacementCommand setLeaderZone. */
-            setLeaderZone?: (railkv.v1.SetLeaderZoneRequest|null);
-
-            /** PlacementCommand liftSalesStop. */
-            liftSalesStop?: (railkv.v1.LiftSalesStopRequest|null);
-
-            /** PlacementCommand changeGroup. */
-            changeGroup?: (railkv.v1.GroupRequest|null);
-
-            /** PlacementCommand setReplication. */
-            setReplication?: (railkv.v1.SetReplicationRequest|null);
-
-            /** PlacementCommand body. */
-            body?: ("bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|"recordFares"|"changeRoom"|"setLeaderZone"|"liftSalesStop"|"changeGroup"|"setReplication");
-
-            /**
-             * Creates a new PlacementCommand instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns PlacementCommand instance
-             */
-            static create(properties: railkv.v1.PlacementCommand.$Shape): railkv.v1.PlacementCommand & railkv.v1.PlacementCommand.$Shape;
-            static create(properties?: railkv.v1.PlacementCommand.$Properties): railkv.v1.PlacementCommand;
-
-            /**
-             * Encodes the specified PlacementCommand message. Does not implicitly {@link railkv.v1.PlacementCommand.verify|verify} messages.
-             * @param message PlacementCommand message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.PlacementCommand.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a PlacementCommand message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.PlacementCommand & railkv.v1.PlacementCommand.$Shape} PlacementCommand
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.PlacementCommand & railkv.v1.PlacementCommand.$Shape;
-        }
-
-        namespace PlacementCommand {
-
-            /** Properties of a PlacementCommand. */
-            interface $Properties {
-
-                /** PlacementCommand bootstrap */
-                bootstrap?: (railkv.v1.BootstrapCluster.$Properties|null);
-
-                /** PlacementCommand registerLines */
-                registerLines?: (railkv.v1.RegisterLinesRequest.$Properties|null);
-
-                /** PlacementCommand reportGroups */
-                reportGroups?: (railkv.v1.ReportGroups.$Properties|null);
-
-                /** PlacementCommand joinNode */
-                joinNode?: (railkv.v1.JoinNode.$Properties|null);
-
-                /** PlacementCommand setNodeLabels */
-                setNodeLabels?: (railkv.v1.SetNodeLabelsRequest.$Properties|null);
-
-                /** PlacementCommand setNodeState */
-                setNodeState?: (railkv.v1.SetNodeState.$Properties|null);
-
-                /** PlacementCommand removeNode */
-                removeNode?: (railkv.v1.RemoveNode.$Properties|null);
-
-                /** PlacementCommand markNodes */
-                markNodes?: (railkv.v1.MarkNodes.$Properties|null);
-
-                /** PlacementCommand setSettings */
-                setSettings?: (railkv.v1.SetSettingsRequest.$Properties|null);
-
-                /** PlacementCommand startOperators */
-                startOperators?: (railkv.v1.StartOperators.$Properties|null);
-
-                /** PlacementCommand updateOperators */
-                updateOperators?: (railkv.v1.UpdateOperators.$Properties|null);
-
-                /** PlacementCommand endOperators */
-                endOperators?: (railkv.v1.EndOperators.$Properties|null);
-
-                /** PlacementCommand raiseLevel */
-                raiseLevel?: (railkv.v1.RaiseLevel.$Properties|null);
-
-                /** PlacementCommand noteRecoveries */
-                noteRecoveries?: (railkv.v1.NoteRecoveries.$Properties|null);
-
-                /** PlacementCommand recordFares */
-                recordFares?: (railkv.v1.RecordFaresRequest.$Properties|null);
-
-                /** PlacementCommand changeRoom */
-                changeRoom?: (railkv.v1.ChangeRoomRequest.$Properties|null);
-
-                /** PlacementCommand setLeaderZone */
-                setLeaderZone?: (railkv.v1.SetLeaderZoneRequest.$Properties|null);
-
-                /** PlacementCommand liftSalesStop */
-                liftSalesStop?: (railkv.v1.LiftSalesStopRequest.$Properties|null);
-
-                /** PlacementCommand changeGroup */
-                changeGroup?: (railkv.v1.GroupRequest.$Properties|null);
-
-                /** PlacementCommand setReplication */
-                setReplication?: (railkv.v1.SetReplicationRequest.$Properties|null);
-
-                /** PlacementCommand body */
-                body?: ("bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|"recordFares"|"changeRoom"|"setLeaderZone"|"liftSalesStop"|"changeGroup"|"setReplication");
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Narrowed shape of a PlacementCommand. */
-            type $Shape = {
-              bootstrap?: railkv.v1.BootstrapCluster.$Shape|null;
-              registerLines?: railkv.v1.RegisterLinesRequest.$Shape|null;
-              reportGroups?: railkv.v1.ReportGroups.$Shape|null;
-              joinNode?: railkv.v1.JoinNode.$Shape|null;
-              setNodeLabels?: railkv.v1.SetNodeLabelsRequest.$Shape|null;
-              setNodeState?: railkv.v1.SetNodeState.$Shape|null;
-              removeNode?: railkv.v1.RemoveNode.$Shape|null;
-              markNodes?: railkv.v1.MarkNodes.$Shape|null;
-              setSettings?: railkv.v1.SetSettingsRequest.$Shape|null;
-              startOperators?: railkv.v1.StartOperators.$Shape|null;
-              updateOperators?: railkv.v1.UpdateOperators.$Shape|null;
-              endOperators?: railkv.v1.EndOperators.$Shape|null;
-              raiseLevel?: railkv.v1.RaiseLevel.$Shape|null;
-              noteRecoveries?: railkv.v1.NoteRecoveries.$Shape|null;
-              recordFares?: railkv.v1.RecordFaresRequest.$Shape|null;
-              changeRoom?: railkv.v1.ChangeRoomRequest.$Shape|null;
-              setLeaderZone?: railkv.v1.SetLeaderZoneRequest.$Shape|null;
-              liftSalesStop?: railkv.v1.LiftSalesStopRequest.$Shape|null;
-              changeGroup?: railkv.v1.GroupRequest.$Shape|null;
-              setReplication?: railkv.v1.SetReplicationRequest.$Shape|null;
-              $unknowns?: Uint8Array[];
-            } & (
-              ({ body?: undefined; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "bootstrap"; bootstrap: railkv.v1.BootstrapCluster.$Shape; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "registerLines"; bootstrap?: null; registerLines: railkv.v1.RegisterLinesRequest.$Shape; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "reportGroups"; bootstrap?: null; registerLines?: null; reportGroups: railkv.v1.ReportGroups.$Shape; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "joinNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode: railkv.v1.JoinNode.$Shape; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "setNodeLabels"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels: railkv.v1.SetNodeLabelsRequest.$Shape; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "setNodeState"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState: railkv.v1.SetNodeState.$Shape; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "removeNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode: railkv.v1.RemoveNode.$Shape; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "markNodes"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes: railkv.v1.MarkNodes.$Shape; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "setSettings"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings: railkv.v1.SetSettingsRequest.$Shape; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "startOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators: railkv.v1.StartOperators.$Shape; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "updateOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators: railkv.v1.UpdateOperators.$Shape; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "endOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators: railkv.v1.EndOperators.$Shape; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "raiseLevel"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel: railkv.v1.RaiseLevel.$Shape; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "noteRecoveries"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries: railkv.v1.NoteRecoveries.$Shape; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "recordFares"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares: railkv.v1.RecordFaresRequest.$Shape; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "changeRoom"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom: railkv.v1.ChangeRoomRequest.$Shape; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "setLeaderZone"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone: railkv.v1.SetLeaderZoneRequest.$Shape; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "liftSalesStop"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop: railkv.v1.LiftSalesStopRequest.$Shape; changeGroup?: null; setReplication?: null }|{ body?: "changeGroup"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup: railkv.v1.GroupRequest.$Shape; setReplication?: null }|{ body?: "setReplication"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication: railkv.v1.SetReplicationRequest.$Shape })
-            );
-        }
-
-        /**
-         * Properties of a JoinNode.
-         * @deprecated Use railkv.v1.JoinNode.$Properties instead.
-         */
-        interface IJoinNode extends railkv.v1.JoinNode.$Properties {
-        }
-
-        /** Represents a JoinNode. */
-        class JoinNode {
-
-            /**
-             * Constructs a new JoinNode.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.JoinNode.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** JoinNode clusterId. */
-            clusterId: string;
-
-            /** JoinNode node. */
-            node?: (railkv.v1.NodeDescriptor|null);
-
-            /** JoinNode inPlace. */
-            inPlace: boolean;
-
-            /**
-             * Creates a new JoinNode instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns JoinNode instance
-             */
-            static create(properties: railkv.v1.JoinNode.$Shape): railkv.v1.JoinNode & railkv.v1.JoinNode.$Shape;
-            static create(properties?: railkv.v1.JoinNode.$Properties): railkv.v1.JoinNode;
-
-            /**
-             * Encodes the specified JoinNode message. Does not implicitly {@link railkv.v1.JoinNode.verify|verify} messages.
-             * @param message JoinNode message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.JoinNode.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a JoinNode message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.JoinNode & railkv.v1.JoinNode.$Shape} JoinNode
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.JoinNode & railkv.v1.JoinNode.$Shape;
-        }
-
-        namespace JoinNode {
-
-            /** Properties of a JoinNode. */
-            interface $Properties {
-
-                /** JoinNode clusterId */
-                clusterId?: (string|null);
-
-                /** JoinNode node */
-                node?: (railkv.v1.NodeDescriptor.$Properties|null);
-
-                /** JoinNode inPlace */
-                inPlace?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a JoinNode. */
-            type $Shape = railkv.v1.JoinNode.$Properties;
-        }
-
-        /**
-         * Properties of a RecoveryRecord.
-         * @deprecated Use railkv.v1.RecoveryRecord.$Properties instead.
-         */
-        interface IRecoveryRecord extends railkv.v1.RecoveryRecord.$Properties {
-        }
-
-        /** Represents a RecoveryRecord. */
-        class RecoveryRecord {
-
-            /**
-             * Constructs a new RecoveryRecord.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.RecoveryRecord.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** RecoveryRecord recoveryEpoch. */
-            recoveryEpoch: number;
-
-            /** RecoveryRecord recoveryId. */
-            recoveryId: string;
-
-            /** RecoveryRecord lostNodes. */
-            lostNodes: string[];
-
-            /**
-             * Creates a new RecoveryRecord instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns RecoveryRecord instance
-             */
-            static create(properties: railkv.v1.RecoveryRecord.$Shape): railkv.v1.RecoveryRecord & railkv.v1.RecoveryRecord.$Shape;
-            static create(properties?: railkv.v1.RecoveryRecord.$Properties): railkv.v1.RecoveryRecord;
-
-            /**
-             * Encodes the specified RecoveryRecord message. Does not implicitly {@link railkv.v1.RecoveryRecord.verify|verify} messages.
-             * @param message RecoveryRecord message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.RecoveryRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a RecoveryRecord message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.RecoveryRecord & railkv.v1.RecoveryRecord.$Shape} RecoveryRecord
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RecoveryRecord & railkv.v1.RecoveryRecord.$Shape;
-        }
-
-        namespace RecoveryRecord {
-
-            /** Properties of a RecoveryRecord. */
-            interface $Properties {
-
-                /** RecoveryRecord recoveryEpoch */
-                recoveryEpoch?: (number|null);
-
-                /** RecoveryRecord recoveryId */
-                recoveryId?: (string|null);
-
-                /** RecoveryRecord lostNodes */
-                lostNodes?: (string[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a RecoveryRecord. */
-            type $Shape = railkv.v1.RecoveryRecord.$Properties;
-        }
-
-        /**
-         * Properties of a NoteRecoveries.
-         * @deprecated Use railkv.v1.NoteRecoveries.$Properties instead.
-         */
-        interface INoteRecoveries extends railkv.v1.NoteRecoveries.$Properties {
-        }
-
-        /** Represents a NoteRecoveries. */
-        class NoteRecoveries {
-
-            /**
-             * Constructs a new NoteRecoveries.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.NoteRecoveries.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** NoteRecoveries recoveries. */
-            recoveries: railkv.v1.RecoveryRecord[];
-
-            /** NoteRecoveries allHeard. */
-            allHeard: boolean;
-
-            /**
-             * Creates a new NoteRecoveries instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns NoteRecoveries instance
-             */
-            static create(properties: railkv.v1.NoteRecoveries.$Shape): railkv.v1.NoteRecoveries & railkv.v1.NoteRecoveries.$Shape;
-            static create(properties?: railkv.v1.NoteRecoveries.$Properties): railkv.v1.NoteRecoveries;
-
-            /**
-             * Encodes the specified NoteRecoveries message. Does not implicitly {@link railkv.v1.NoteRecoveries.verify|verify} messages.
-             * @param message NoteRecoveries message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.NoteRecoveries.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a NoteRecoveries message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.NoteRecoveries & railkv.v1.NoteRecoveries.$Shape} NoteRecoveries
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.NoteRecoveries & railkv.v1.NoteRecoveries.$Shape;
-        }
-
-        namespace NoteRecoveries {
-
-            /** Properties of a NoteRecoveries. */
-            interface $Properties {
-
-                /** NoteRecoveries recoveries */
-                recoveries?: (railkv.v1.RecoveryRecord.$Properties[]|null);
-
-                /** NoteRecoveries allHeard */
-                allHeard?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a NoteRecoveries. */
-            type $Shape = railkv.v1.NoteRecoveries.$Properties;
-        }
-
-        /**
-         * Properties of a SetNodeState.
-         * @deprecated Use railkv.v1.SetNodeState.$Properties instead.
-         */
-        interface ISetNodeState extends railkv.v1.SetNodeState.$Properties {
-        }
-
-        /** Represents a SetNodeState. */
-        class SetNodeState {
-
-            /**
-             * Constructs a new SetNodeState.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.SetNodeState.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** SetNodeState nodeId. */
-            nodeId: string;
-
-            /** SetNodeState state. */
-            state: railkv.v1.NodeState;
-
-            /** SetNodeState reason. */
-            reason: string;
-
-            /** SetNodeState from. */
-            from: railkv.v1.NodeState[];
-
-            /** SetNodeState lost. */
-            lost: boolean;
-
-            /** SetNodeState withoutSpare. */
-            withoutSpare: boolean;
-
-            /**
-             * Creates a new SetNodeState instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns SetNodeState instance
-             */
-            static create(properties: railkv.v1.SetNodeState.$Shape): railkv.v1.SetNodeState & railkv.v1.SetNodeState.$Shape;
-            static create(properties?: railkv.v1.SetNodeState.$Properties): railkv.v1.SetNodeState;
-
-            /**
-             * Encodes the specified SetNodeState message. Does not implicitly {@link railkv.v1.SetNodeState.verify|verify} messages.
-             * @param message SetNodeState message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.SetNodeState.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a SetNodeState message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.SetNodeState & railkv.v1.SetNodeState.$Shape} SetNodeState
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SetNodeState & railkv.v1.SetNodeState.$Shape;
-        }
-
-        namespace SetNodeState {
-
-            /** Properties of a SetNodeState. */
-            interface $Properties {
-
-                /** SetNodeState nodeId */
-                nodeId?: (string|null);
-
-                /** SetNodeState state */
-                state?: (railkv.v1.NodeState|null);
-
-                /** SetNodeState reason */
-                reason?: (string|null);
-
-                /** SetNodeState from */
-                from?: (railkv.v1.NodeState[]|null);
-
-                /** SetNodeState lost */
-                lost?: (boolean|null);
-
-                /** SetNodeState withoutSpare */
-                withoutSpare?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a SetNodeState. */
-            type $Shape = railkv.v1.SetNodeState.$Properties;
-        }
-
-        /**
-         * Properties of a NodeLevel.
-         * @deprecated Use railkv.v1.NodeLevel.$Properties instead.
-         */
-        interface INodeLevel extends railkv.v1.NodeLevel.$Properties {
-        }
-
-        /** Represents a NodeLevel. */
-        class NodeLevel {
-
-            /**
-             * Constructs a new NodeLevel.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.NodeLevel.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** NodeLevel nodeId. */
-            nodeId: string;
-
-            /** NodeLevel level. */
-            level: number;
-
-            /** NodeLevel version. */
-            version: string;
-
-            /**
-             * Creates a new NodeLevel instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns NodeLevel instance
-             */
-            static create(properties: railkv.v1.NodeLevel.$Shape): railkv.v1.NodeLevel & railkv.v1.NodeLevel.$Shape;
-            static create(properties?: railkv.v1.NodeLevel.$Properties): railkv.v1.NodeLevel;
-
-            /**
-             * Encodes the specified NodeLevel message. Does not implicitly {@link railkv.v1.NodeLevel.verify|verify} messages.
-             * @param message NodeLevel message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.NodeLevel.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a NodeLevel message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.NodeLevel & railkv.v1.NodeLevel.$Shape} NodeLevel
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.NodeLevel & railkv.v1.NodeLevel.$Shape;
-        }
-
-        namespace NodeLevel {
-
-            /** Properties of a NodeLevel. */
-            interface $Properties {
-
-                /** NodeLevel nodeId */
-                nodeId?: (string|null);
-
-                /** NodeLevel level */
-                level?: (number|null);
-
-                /** NodeLevel version */
-                version?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a NodeLevel. */
-            type $Shape = railkv.v1.NodeLevel.$Properties;
-        }
-
-        /**
-         * Properties of a RaiseLevel.
-         * @deprecated Use railkv.v1.RaiseLevel.$Properties instead.
-         */
-        interface IRaiseLevel extends railkv.v1.RaiseLevel.$Properties {
-        }
-
-        /** Represents a RaiseLevel. */
-        class RaiseLevel {
-
-            /**
-             * Constructs a new RaiseLevel.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.RaiseLevel.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** RaiseLevel level. */
-            level: number;
-
-            /** RaiseLevel nodes. */
-            nodes: railkv.v1.NodeLevel[];
-
-            /**
-             * Creates a new RaiseLevel instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns RaiseLevel instance
-             */
-            static create(properties: railkv.v1.RaiseLevel.$Shape): railkv.v1.RaiseLevel & railkv.v1.RaiseLevel.$Shape;
-            static create(properties?: railkv.v1.RaiseLevel.$Properties): railkv.v1.RaiseLevel;
-
-            /**
-             * Encodes the specified RaiseLevel message. Does not implicitly {@link railkv.v1.RaiseLevel.verify|verify} messages.
-             * @param message RaiseLevel message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.RaiseLevel.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a RaiseLevel message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.RaiseLevel & railkv.v1.RaiseLevel.$Shape} RaiseLevel
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RaiseLevel & railkv.v1.RaiseLevel.$Shape;
-        }
-
-        namespace RaiseLevel {
-
-            /** Properties of a RaiseLevel. */
-            interface $Properties {
-
-                /** RaiseLevel level */
-                level?: (number|null);
-
-                /** RaiseLevel nodes */
-                nodes?: (railkv.v1.NodeLevel.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a RaiseLevel. */
-            type $Shape = railkv.v1.RaiseLevel.$Properties;
-        }
-
-        /**
-         * Properties of a RemoveNode.
-         * @deprecated Use railkv.v1.RemoveNode.$Properties instead.
-         */
-        interface IRemoveNode extends railkv.v1.RemoveNode.$Properties {
-        }
-
-        /** Represents a RemoveNode. */
-        class RemoveNode {
-
-            /**
-             * Constructs a new RemoveNode.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.RemoveNode.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** RemoveNode nodeId. */
-            nodeId: string;
-
-            /**
-             * Creates a new RemoveNode instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns RemoveNode instance
-             */
-            static create(properties: railkv.v1.RemoveNode.$Shape): railkv.v1.RemoveNode & railkv.v1.RemoveNode.$Shape;
-            static create(properties?: railkv.v1.RemoveNode.$Properties): railkv.v1.RemoveNode;
-
-            /**
-             * Encodes the specified RemoveNode message. Does not implicitly {@link railkv.v1.RemoveNode.verify|verify} messages.
-             * @param message RemoveNode message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.RemoveNode.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a RemoveNode message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.RemoveNode & railkv.v1.RemoveNode.$Shape} RemoveNode
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RemoveNode & railkv.v1.RemoveNode.$Shape;
-        }
-
-        namespace RemoveNode {
-
-            /** Properties of a RemoveNode. */
-            interface $Properties {
-
-                /** RemoveNode nodeId */
-                nodeId?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a RemoveNode. */
-            type $Shape = railkv.v1.RemoveNode.$Properties;
-        }
-
-        /**
-         * Properties of a NodeMark.
-         * @deprecated Use railkv.v1.NodeMark.$Properties instead.
-         */
-        interface INodeMark extends railkv.v1.NodeMark.$Properties {
-        }
-
-        /** Represents a NodeMark. */
-        class NodeMark {
-
-            /**
-             * Constructs a new NodeMark.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.NodeMark.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** NodeMark nodeId. */
-            nodeId: string;
-
-            /** NodeMark health. */
-            health: railkv.v1.NodeHealth;
-
-            /** NodeMark version. */
-            version: string;
-
-            /** NodeMark peerAddress. */
-            peerAddress: string;
-
-            /** NodeMark clientAddress. */
-            clientAddress: string;
-
-            /**
-             * Creates a new NodeMark instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns NodeMark instance
-             */
-            static create(properties: railkv.v1.NodeMark.$Shape): railkv.v1.NodeMark & railkv.v1.NodeMark.$Shape;
-            static create(properties?: railkv.v1.NodeMark.$Properties): railkv.v1.NodeMark;
-
-            /**
-             * Encodes the specified NodeMark message. Does not implicitly {@link railkv.v1.NodeMark.verify|verify} messages.
-             * @param message NodeMark message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.NodeMark.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a NodeMark message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.NodeMark & railkv.v1.NodeMark.$Shape} NodeMark
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.NodeMark & railkv.v1.NodeMark.$Shape;
-        }
-
-        namespace NodeMark {
-
-            /** Properties of a NodeMark. */
-            interface $Properties {
-
-                /** NodeMark nodeId */
-                nodeId?: (string|null);
-
-                /** NodeMark health */
-                health?: (railkv.v1.NodeHealth|null);
-
-                /** NodeMark version */
-                version?: (string|null);
-
-                /** NodeMark peerAddress */
-                peerAddress?: (string|null);
-
-                /** NodeMark clientAddress */
-                clientAddress?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a NodeMark. */
-            type $Shape = railkv.v1.NodeMark.$Properties;
-        }
-
-        /**
-         * Properties of a MarkNodes.
-         * @deprecated Use railkv.v1.MarkNodes.$Properties instead.
-         */
-        interface IMarkNodes extends railkv.v1.MarkNodes.$Properties {
-        }
-
-        /** Represents a MarkNodes. */
-        class MarkNodes {
-
-            /**
-             * Constructs a new MarkNodes.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.MarkNodes.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** MarkNodes marks. */
-            marks: railkv.v1.NodeMark[];
-
-            /**
-             * Creates a new MarkNodes instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns MarkNodes instance
-             */
-            static create(properties: railkv.v1.MarkNodes.$Shape): railkv.v1.MarkNodes & railkv.v1.MarkNodes.$Shape;
-            static create(properties?: railkv.v1.MarkNodes.$Properties): railkv.v1.MarkNodes;
-
-            /**
-             * Encodes the specified MarkNodes message. Does not implicitly {@link railkv.v1.MarkNodes.verify|verify} messages.
-             * @param message MarkNodes message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.MarkNodes.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a MarkNodes message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.MarkNodes & railkv.v1.MarkNodes.$Shape} MarkNodes
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.MarkNodes & railkv.v1.MarkNodes.$Shape;
-        }
-
-        namespace MarkNodes {
-
-            /** Properties of a MarkNodes. */
-            interface $Properties {
-
-                /** MarkNodes marks */
-                marks?: (railkv.v1.NodeMark.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a MarkNodes. */
-            type $Shape = railkv.v1.MarkNodes.$Properties;
-        }
-
-        /**
-         * Properties of a StartOperators.
-         * @deprecated Use railkv.v1.StartOperators.$Properties instead.
-         */
-        interface IStartOperators extends railkv.v1.StartOperators.$Properties {
-        }
-
-        /** Represents a StartOperators. */
-        class StartOperators {
-
-            /**
-             * Constructs a new StartOperators.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.StartOperators.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** StartOperators plans. */
-            plans: railkv.v1.OperatorPlan[];
-
-            /**
-             * Creates a new StartOperators instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns StartOperators instance
-             */
-            static create(properties: railkv.v1.StartOperators.$Shape): railkv.v1.StartOperators & railkv.v1.StartOperators.$Shape;
-            static create(properties?: railkv.v1.StartOperators.$Properties): railkv.v1.StartOperators;
-
-            /**
-             * Encodes the specified StartOperators message. Does not implicitly {@link railkv.v1.StartOperators.verify|verify} messages.
-             * @param message StartOperators message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.StartOperators.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a StartOperators message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.StartOperators & railkv.v1.StartOperators.$Shape} StartOperators
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StartOperators & railkv.v1.StartOperators.$Shape;
-        }
-
-        namespace StartOperators {
-
-            /** Properties of a StartOperators. */
-            interface $Properties {
-
-                /** StartOperators plans */
-                plans?: (railkv.v1.OperatorPlan.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a StartOperators. */
-            type $Shape = {
-              plans?: railkv.v1.OperatorPlan.$Shape[]|null;
-              $unknowns?: Uint8Array[];
-            };
-        }
-
-        /**
-         * Properties of an OperatorPlan.
-         * @deprecated Use railkv.v1.OperatorPlan.$Properties instead.
-         */
-        interface IOperatorPlan extends railkv.v1.OperatorPlan.$Properties {
-        }
-
-        /** Represents an OperatorPlan. */
-        class OperatorPlan {
-
-            /**
-             * Constructs a new OperatorPlan.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.OperatorPlan.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** OperatorPlan group. */
-            group: number;
-
-            /** OperatorPlan confVersion. */
-            confVersion: number;
-
-            /** OperatorPlan kind. */
-            kind: railkv.v1.OperatorKind;
-
-            /** OperatorPlan steps. */
-            steps: railkv.v1.OperatorStep[];
-
-            /** OperatorPlan reason. */
-            reason: string;
-
-            /** OperatorPlan deadlineMs. */
-            deadlineMs: number;
-
-            /**
-             * Creates a new OperatorPlan instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns OperatorPlan instance
-             */
-            static create(properties: railkv.v1.OperatorPlan.$Shape): railkv.v1.OperatorPlan & railkv.v1.OperatorPlan.$Shape;
-            static create(properties?: railkv.v1.OperatorPlan.$Properties): railkv.v1.OperatorPlan;
-
-            /**
-             * Encodes the specified OperatorPlan message. Does not implicitly {@link railkv.v1.OperatorPlan.verify|verify} messages.
-             * @param message OperatorPlan message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.OperatorPlan.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes an OperatorPlan message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.OperatorPlan & railkv.v1.OperatorPlan.$Shape} OperatorPlan
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.OperatorPlan & railkv.v1.OperatorPlan.$Shape;
-        }
-
-        namespace OperatorPlan {
-
-            /** Properties of an OperatorPlan. */
-            interface $Properties {
-
-                /** OperatorPlan group */
-                group?: (number|null);
-
-                /** OperatorPlan confVersion */
-                confVersion?: (number|null);
-
-                /** OperatorPlan kind */
-                kind?: (railkv.v1.OperatorKind|null);
-
-                /** OperatorPlan steps */
-                steps?: (railkv.v1.OperatorStep.$Properties[]|null);
-
-                /** OperatorPlan reason */
-                reason?: (string|null);
-
-                /** OperatorPlan deadlineMs */
-                deadlineMs?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of an OperatorPlan. */
-            type $Shape = {
-              group?: number|null;
-              confVersion?: number|null;
-              kind?: railkv.v1.OperatorKind|null;
-              steps?: railkv.v1.OperatorStep.$Shape[]|null;
-              reason?: string|null;
-              deadlineMs?: number|null;
-              $unknowns?: Uint8Array[];
-            };
-        }
-
-        /**
-         * Properties of an OperatorUpdate.
-         * @deprecated Use railkv.v1.OperatorUpdate.$Properties instead.
-         */
-        interface IOperatorUpdate extends railkv.v1.OperatorUpdate.$Properties {
-        }
-
-        /** Represents an OperatorUpdate. */
-        class OperatorUpdate {
-
-            /**
-             * Constructs a new OperatorUpdate.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.OperatorUpdate.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** OperatorUpdate operatorId. */
-            operatorId: number;
-
-            /** OperatorUpdate step. */
-            step: number;
-
-            /** OperatorUpdate doing. */
-            doing: string;
-
-            /** OperatorUpdate waitsFor. */
-            waitsFor: string;
-
-            /**
-             * Creates a new OperatorUpdate instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns OperatorUpdate instance
-             */
-            static create(properties: railkv.v1.OperatorUpdate.$Shape): railkv.v1.OperatorUpdate & railkv.v1.OperatorUpdate.$Shape;
-            static create(properties?: railkv.v1.OperatorUpdate.$Properties): railkv.v1.OperatorUpdate;
-
-            /**
-             * Encodes the specified OperatorUpdate message. Does not implicitly {@link railkv.v1.OperatorUpdate.verify|verify} messages.
-             * @param message OperatorUpdate message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.OperatorUpdate.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes an OperatorUpdate message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.OperatorUpdate & railkv.v1.OperatorUpdate.$Shape} OperatorUpdate
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.OperatorUpdate & railkv.v1.OperatorUpdate.$Shape;
-        }
-
-        namespace OperatorUpdate {
-
-            /** Properties of an OperatorUpdate. */
-            interface $Properties {
-
-                /** OperatorUpdate operatorId */
-                operatorId?: (number|null);
-
-                /** OperatorUpdate step */
-                step?: (number|null);
-
-                /** OperatorUpdate doing */
-                doing?: (string|null);
-
-                /** OperatorUpdate waitsFor */
-                waitsFor?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of an OperatorUpdate. */
-            type $Shape = railkv.v1.OperatorUpdate.$Properties;
-        }
-
-        /**
-         * Properties of an UpdateOperators.
-         * @deprecated Use railkv.v1.UpdateOperators.$Properties instead.
-         */
-        interface IUpdateOperators extends railkv.v1.UpdateOperators.$Properties {
-        }
-
-        /** Represents an UpdateOperators. */
-        class UpdateOperators {
-
-            /**
-             * Constructs a new UpdateOperators.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.UpdateOperators.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** UpdateOperators updates. */
-            updates: railkv.v1.OperatorUpdate[];
-
-            /**
-             * Creates a new UpdateOperators instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns UpdateOperators instance
-             */
-            static create(properties: railkv.v1.UpdateOperators.$Shape): railkv.v1.UpdateOperators & railkv.v1.UpdateOperators.$Shape;
-            static create(properties?: railkv.v1.UpdateOperators.$Properties): railkv.v1.UpdateOperators;
-
-            /**
-             * Encodes the specified UpdateOperators message. Does not implicitly {@link railkv.v1.UpdateOperators.verify|verify} messages.
-             * @param message UpdateOperators message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.UpdateOperators.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes an UpdateOperators message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.UpdateOperators & railkv.v1.UpdateOperators.$Shape} UpdateOperators
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.UpdateOperators & railkv.v1.UpdateOperators.$Shape;
-        }
-
-        namespace UpdateOperators {
-
-            /** Properties of an UpdateOperators. */
-            interface $Properties {
-
-                /** UpdateOperators updates */
-                updates?: (railkv.v1.OperatorUpdate.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of an UpdateOperators. */
-            type $Shape = railkv.v1.UpdateOperators.$Properties;
-        }
-
-        /**
-         * Properties of an OperatorEnd.
-         * @deprecated Use railkv.v1.OperatorEnd.$Properties instead.
-         */
-        interface IOperatorEnd extends railkv.v1.OperatorEnd.$Properties {
-        }
-
-        /** Represents an OperatorEnd. */
-        class OperatorEnd {
-
-            /**
-             * Constructs a new OperatorEnd.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.OperatorEnd.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** OperatorEnd operatorId. */
-            operatorId: number;
-
-            /** OperatorEnd result. */
-            result: railkv.v1.OperatorResult;
-
-            /** OperatorEnd message. */
-            message: string;
-
-            /**
-             * Creates a new OperatorEnd instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns OperatorEnd instance
-             */
-            static create(properties: railkv.v1.OperatorEnd.$Shape): railkv.v1.OperatorEnd & railkv.v1.OperatorEnd.$Shape;
-            static create(properties?: railkv.v1.OperatorEnd.$Properties): railkv.v1.OperatorEnd;
-
-            /**
-             * Encodes the specified OperatorEnd message. Does not implicitly {@link railkv.v1.OperatorEnd.verify|verify} messages.
-             * @param message OperatorEnd message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.OperatorEnd.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes an OperatorEnd message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.OperatorEnd & railkv.v1.OperatorEnd.$Shape} OperatorEnd
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.OperatorEnd & railkv.v1.OperatorEnd.$Shape;
-        }
-
-        namespace OperatorEnd {
-
-            /** Properties of an OperatorEnd. */
-            interface $Properties {
-
-                /** OperatorEnd operatorId */
-                operatorId?: (number|null);
-
-                /** OperatorEnd result */
-                result?: (railkv.v1.OperatorResult|null);
-
-                /** OperatorEnd message */
-                message?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of an OperatorEnd. */
-            type $Shape = railkv.v1.OperatorEnd.$Properties;
-        }
-
-        /**
-         * Properties of an EndOperators.
-         * @deprecated Use railkv.v1.EndOperators.$Properties instead.
-         */
-        interface IEndOperators extends railkv.v1.EndOperators.$Properties {
-        }
-
-        /** Represents an EndOperators. */
-        class EndOperators {
-
-            /**
-             * Constructs a new EndOperators.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.EndOperators.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** EndOperators ends. */
-            ends: railkv.v1.OperatorEnd[];
-
-            /**
-             * Creates a new EndOperators instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns EndOperators instance
-             */
-            static create(properties: railkv.v1.EndOperators.$Shape): railkv.v1.EndOperators & railkv.v1.EndOperators.$Shape;
-            static create(properties?: railkv.v1.EndOperators.$Properties): railkv.v1.EndOperators;
-
-            /**
-             * Encodes the specified EndOperators message. Does not implicitly {@link railkv.v1.EndOperators.verify|verify} messages.
-             * @param message EndOperators message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.EndOperators.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes an EndOperators message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.EndOperators & railkv.v1.EndOperators.$Shape} EndOperators
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.EndOperators & railkv.v1.EndOperators.$Shape;
-        }
-
-        namespace EndOperators {
-
-            /** Properties of an EndOperators. */
-            interface $Properties {
-
-                /** EndOperators ends */
-                ends?: (railkv.v1.OperatorEnd.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of an EndOperators. */
-            type $Shape = railkv.v1.EndOperators.$Properties;
-        }
-
-        /**
-         * Properties of a BootstrapCluster.
-         * @deprecated Use railkv.v1.BootstrapCluster.$Properties instead.
-         */
-        interface IBootstrapCluster extends railkv.v1.BootstrapCluster.$Properties {
-        }
-
-        /** Represents a BootstrapCluster. */
-        class BootstrapCluster {
-
-            /**
-             * Constructs a new BootstrapCluster.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.BootstrapCluster.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** BootstrapCluster clusterId. */
-            clusterId: string;
-
-            /** BootstrapCluster nodes. */
-            nodes: railkv.v1.NodeDescriptor[];
-
-            /** BootstrapCluster defaultReplicas. */
-            defaultReplicas: number;
-
-            /** BootstrapCluster defaultAckQuorum. */
-            defaultAckQuorum: number;
-
-            /** BootstrapCluster level. */
-            level: number;
-
-            /** BootstrapCluster sales. */
-            sales: railkv.v1.SalesMode;
-
-            /**
-             * Creates a new BootstrapCluster instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns BootstrapCluster instance
-             */
-            static create(properties: railkv.v1.BootstrapCluster.$Shape): railkv.v1.BootstrapCluster & railkv.v1.BootstrapCluster.$Shape;
-            static create(properties?: railkv.v1.BootstrapCluster.$Properties): railkv.v1.BootstrapCluster;
-
-            /**
-             * Encodes the specified BootstrapCluster message. Does not implicitly {@link railkv.v1.BootstrapCluster.verify|verify} messages.
-             * @param message BootstrapCluster message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.BootstrapCluster.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a BootstrapCluster message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.BootstrapCluster & railkv.v1.BootstrapCluster.$Shape} BootstrapCluster
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.BootstrapCluster & railkv.v1.BootstrapCluster.$Shape;
-        }
-
-        namespace BootstrapCluster {
-
-            /** Properties of a BootstrapCluster. */
-            interface $Properties {
-
-                /** BootstrapCluster clusterId */
-                clusterId?: (string|null);
-
-                /** BootstrapCluster nodes */
-                nodes?: (railkv.v1.NodeDescriptor.$Properties[]|null);
-
-                /** BootstrapCluster defaultReplicas */
-                defaultReplicas?: (number|null);
-
-                /** BootstrapCluster defaultAckQuorum */
-                defaultAckQuorum?: (number|null);
-
-                /** BootstrapCluster level */
-                level?: (number|null);
-
-                /** BootstrapCluster sales */
-                sales?: (railkv.v1.SalesMode|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a BootstrapCluster. */
-            type $Shape = railkv.v1.BootstrapCluster.$Properties;
-        }
-
-        /**
-         * Properties of a PlacementEntry.
-         * @deprecated Use railkv.v1.PlacementEntry.$Properties instead.
-         */
-        interface IPlacementEntry extends railkv.v1.PlacementEntry.$Properties {
-        }
-
-        /** Represents a PlacementEntry. */
-        class PlacementEntry {
-
-            /**
-             * Constructs a new PlacementEntry.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.PlacementEntry.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** PlacementEntry format. */
-            format: number;
-
-            /** PlacementEntry timeMs. */
-            timeMs: number;
-
-            /** PlacementEntry caller. */
-            caller: string;
-
-            /** PlacementEntry command. */
-            command?: (railkv.v1.PlacementCommand|null);
-
-            /** PlacementEntry nameDigest. */
-            nameDigest: boolean;
-
-            /** PlacementEntry recoveryEpoch. */
-            recoveryEpoch: number;
-
-            /**
-             * Creates a new PlacementEntry instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns PlacementEntry instance
-             */
-            static create(properties: railkv.v1.PlacementEntry.$Shape): railkv.v1.PlacementEntry & railkv.v1.PlacementEntry.$Shape;
-            static create(properties?: railkv.v1.PlacementEntry.$Properties): railkv.v1.PlacementEntry;
-
-            /**
-             * Encodes the specified PlacementEntry message. Does not implicitly {@link railkv.v1.PlacementEntry.verify|verify} messages.
-             * @param message PlacementEntry message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.PlacementEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a PlacementEntry message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.PlacementEntry & railkv.v1.PlacementEntry.$Shape} PlacementEntry
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.PlacementEntry & railkv.v1.PlacementEntry.$Shape;
-        }
-
-        namespace PlacementEntry {
-
-            /** Properties of a PlacementEntry. */
-            interface $Properties {
-
-                /** PlacementEntry format */
-                format?: (number|null);
-
-                /** PlacementEntry timeMs */
-                timeMs?: (number|null);
-
-                /** PlacementEntry caller */
-                caller?: (string|null);
-
-                /** PlacementEntry command */
-                command?: (railkv.v1.PlacementCommand.$Properties|null);
-
-                /** PlacementEntry nameDigest */
-                nameDigest?: (boolean|null);
-
-                /** PlacementEntry recoveryEpoch */
-                recoveryEpoch?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a PlacementEntry. */
-            type $Shape = {
-              format?: number|null;
-              timeMs?: number|null;
-              caller?: string|null;
-              command?: railkv.v1.PlacementCommand.$Shape|null;
-              nameDigest?: boolean|null;
-              recoveryEpoch?: number|null;
-              $unknowns?: Uint8Array[];
-            };
-        }
-
-        /**
-         * Properties of a PlacementHead.
-         * @deprecated Use railkv.v1.PlacementHead.$Properties instead.
-         */
-        interface IPlacementHead extends railkv.v1.PlacementHead.$Properties {
-        }
-
-        /** Represents a PlacementHead. */
-        class PlacementHead {
-
-            /**
-             * Constructs a new PlacementHead.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.PlacementHead.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** PlacementHead clusterId. */
-            clusterId: string;
-
-            /** PlacementHead revision. */
-            revision: number;
-
-            /** PlacementHead defaultReplicas. */
-            defaultReplicas: number;
-
-            /** PlacementHead defaultAckQuorum. */
-            defaultAckQuorum: number;
-
-            /** PlacementHead nextGroup. */
-            nextGroup: number;
-
-            /** PlacementHead level. */
-            level: number;
-
-            /** PlacementHead recoveries. */
-            recoveries: railkv.v1.RecoveryRecord[];
-
-            /** PlacementHead reconciledEpoch. */
-            reconciledEpoch: number;
-
-            /** PlacementHead salesStopped. */
-            salesStopped: boolean;
-
-            /**
-             * Creates a new PlacementHead instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns PlacementHead instance
-             */
-            static create(properties: railkv.v1.PlacementHead.$Shape): railkv.v1.PlacementHead & railkv.v1.PlacementHead.$Shape;
-            static create(properties?: railkv.v1.PlacementHead.$Properties): railkv.v1.PlacementHead;
-
-            /**
-             * Encodes the specified PlacementHead message. Does not implicitly {@link railkv.v1.PlacementHead.verify|verify} messages.
-             * @param message PlacementHead message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.PlacementHead.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a PlacementHead message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.PlacementHead & railkv.v1.PlacementHead.$Shape} PlacementHead
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.PlacementHead & railkv.v1.PlacementHead.$Shape;
-        }
-
-        namespace PlacementHead {
-
-            /** Properties of a PlacementHead. */
-            interface $Properties {
-
-                /** PlacementHead clusterId */
-                clusterId?: (string|null);
-
-                /** PlacementHead revision */
-                revision?: (number|null);
-
-                /** PlacementHead defaultReplicas */
-                defaultReplicas?: (number|null);
-
-                /** PlacementHead defaultAckQuorum */
-                defaultAckQuorum?: (number|null);
-
-                /** PlacementHead nextGroup */
-                nextGroup?: (number|null);
-
-                /** PlacementHead level */
-                level?: (number|null);
-
-                /** PlacementHead recoveries */
-                recoveries?: (railkv.v1.RecoveryRecord.$Properties[]|null);
-
-                /** PlacementHead reconciledEpoch */
-                reconciledEpoch?: (number|null);
-
-                /** PlacementHead salesStopped */
-                salesStopped?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a PlacementHead. */
-            type $Shape = railkv.v1.PlacementHead.$Properties;
-        }
-
-        /**
-         * Properties of an OperatorCounters.
-         * @deprecated Use railkv.v1.OperatorCounters.$Properties instead.
-         */
-        interface IOperatorCounters extends railkv.v1.OperatorCounters.$Properties {
-        }
-
-        /** Represents an OperatorCounters. */
-        class OperatorCounters {
-
-            /**
-             * Constructs a new OperatorCounters.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.OperatorCounters.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** OperatorCounters nextOperator. */
-            nextOperator: number;
-
-            /** OperatorCounters ended. */
-            ended: number;
-
-            /**
-             * Creates a new OperatorCounters instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns OperatorCounters instance
-             */
-            static create(properties: railkv.v1.OperatorCounters.$Shape): railkv.v1.OperatorCounters & railkv.v1.OperatorCounters.$Shape;
-            static create(properties?: railkv.v1.OperatorCounters.$Properties): railkv.v1.OperatorCounters;
-
-            /**
-             * Encodes the specified OperatorCounters message. Does not implicitly {@link railkv.v1.OperatorCounters.verify|verify} messages.
-             * @param message OperatorCounters message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.OperatorCounters.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes an OperatorCounters message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.OperatorCounters & railkv.v1.OperatorCounters.$Shape} OperatorCounters
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.OperatorCounters & railkv.v1.OperatorCounters.$Shape;
-        }
-
-        namespace OperatorCounters {
-
-            /** Properties of an OperatorCounters. */
-            interface $Properties {
-
-                /** OperatorCounters nextOperator */
-                nextOperator?: (number|null);
-
-                /** OperatorCounters ended */
-                ended?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of an OperatorCounters. */
-            type $Shape = railkv.v1.OperatorCounters.$Properties;
-        }
-
-        /**
-         * Properties of a LineRow.
-         * @deprecated Use railkv.v1.LineRow.$Properties instead.
-         */
-        interface ILineRow extends railkv.v1.LineRow.$Properties {
-        }
-
-        /** Represents a LineRow. */
-        class LineRow {
-
-            /**
-             * Constructs a new LineRow.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.LineRow.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** LineRow line. */
-            line: string;
-
-            /** LineRow name. */
-            name: string;
-
-            /** LineRow stations. */
-            stations: string[];
-
-            /**
-             * Creates a new LineRow instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns LineRow instance
-             */
-            static create(properties: railkv.v1.LineRow.$Shape): railkv.v1.LineRow & railkv.v1.LineRow.$Shape;
-            static create(properties?: railkv.v1.LineRow.$Properties): railkv.v1.LineRow;
-
-            /**
-             * Encodes the specified LineRow message. Does not implicitly {@link railkv.v1.LineRow.verify|verify} messages.
-             * @param message LineRow message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.LineRow.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a LineRow message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.LineRow & railkv.v1.LineRow.$Shape} LineRow
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.LineRow & railkv.v1.LineRow.$Shape;
-        }
-
-        namespace LineRow {
-
-            /** Properties of a LineRow. */
-            interface $Properties {
-
-                /** LineRow line */
-                line?: (string|null);
-
-                /** LineRow name */
-                name?: (string|null);
-
-                /** LineRow stations */
-                stations?: (string[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a LineRow. */
-            type $Shape = railkv.v1.LineRow.$Properties;
-        }
-
-        /**
-         * Properties of a NodePicture.
-         * @deprecated Use railkv.v1.NodePicture.$Properties instead.
-         */
-        interface INodePicture extends railkv.v1.NodePicture.$Properties {
-        }
-
-        /** Represents a NodePicture. */
-        class NodePicture {
-
-            /**
-             * Constructs a new NodePicture.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.NodePicture.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** NodePicture node. */
-            node?: (railkv.v1.NodeDescriptor|null);
-
-            /** NodePicture replicas. */
-            replicas: number;
-
-            /** NodePicture leaders. */
-            leaders: number;
-
-            /** NodePicture heard. */
-            heard: boolean;
-
-            /** NodePicture silentMs. */
-            silentMs: number;
-
-            /** NodePicture diskFreeBytes. */
-            diskFreeBytes: number;
-
-            /** NodePicture diskTotalBytes. */
-            diskTotalBytes: number;
-
-            /** NodePicture lowOnDisk. */
-            lowOnDisk: boolean;
-
-            /** NodePicture leftToMove. */
-            leftToMove: number;
-
-            /** NodePicture operatorId. */
-            operatorId: number;
-
-            /** NodePicture notes. */
-            notes: string[];
-
-            /** NodePicture copiesArriving. */
-            copiesArriving: number;
-
-            /** NodePicture copiesLeaving. */
-            copiesLeaving: number;
-
-            /** NodePicture commandsPerSecond. */
-            commandsPerSecond: number;
-
-            /** NodePicture oversizedGroups. */
-            oversizedGroups: number[];
-
-            /**
-             * Creates a new NodePicture instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns NodePicture instance
-             */
-            static create(properties: railkv.v1.NodePicture.$Shape): railkv.v1.NodePicture & railkv.v1.NodePicture.$Shape;
-            static create(properties?: railkv.v1.NodePicture.$Properties): railkv.v1.NodePicture;
-
-            /**
-             * Encodes the specified NodePicture message. Does not implicitly {@link railkv.v1.NodePicture.verify|verify} messages.
-             * @param message NodePicture message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.NodePicture.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a NodePicture message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.NodePicture & railkv.v1.NodePicture.$Shape} NodePicture
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.NodePicture & railkv.v1.NodePicture.$Shape;
-        }
-
-        namespace NodePicture {
-
-            /** Properties of a NodePicture. */
-            interface $Properties {
-
-                /** NodePicture node */
-                node?: (railkv.v1.NodeDescriptor.$Properties|null);
-
-                /** NodePicture replicas */
-                replicas?: (number|null);
-
-                /** NodePicture leaders */
-                leaders?: (number|null);
-
-                /** NodePicture heard */
-                heard?: (boolean|null);
-
-                /** NodePicture silentMs */
-                silentMs?: (number|null);
-
-                /** NodePicture diskFreeBytes */
-                diskFreeBytes?: (number|null);
-
-                /** NodePicture diskTotalBytes */
-                diskTotalBytes?: (number|null);
-
-                /** NodePicture lowOnDisk */
-                lowOnDisk?: (boolean|null);
-
-                /** NodePicture leftToMove */
-                leftToMove?: (number|null);
-
-                /** NodePicture operatorId */
-                operatorId?: (number|null);
-
-                /** NodePicture notes */
-                notes?: (string[]|null);
-
-                /** NodePicture copiesArriving */
-                copiesArriving?: (number|null);
-
-                /** NodePicture copiesLeaving */
-                copiesLeaving?: (number|null);
-
-                /** NodePicture commandsPerSecond */
-                commandsPerSecond?: (number|null);
-
-                /** NodePicture oversizedGroups */
-                oversizedGroups?: (number[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a NodePicture. */
-            type $Shape = railkv.v1.NodePicture.$Properties;
-        }
-
-        /**
-         * Properties of a ListNodesRequest.
-         * @deprecated Use railkv.v1.ListNodesRequest.$Properties instead.
-         */
-        interface IListNodesRequest extends railkv.v1.ListNodesRequest.$Properties {
-        }
-
-        /** Represents a ListNodesRequest. */
-        class ListNodesRequest {
-
-            /**
-             * Constructs a new ListNodesRequest.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.ListNodesRequest.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** ListNodesRequest removed. */
-            removed: boolean;
-
-            /**
-             * Creates a new ListNodesRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ListNodesRequest instance
-             */
-            static create(properties: railkv.v1.ListNodesRequest.$Shape): railkv.v1.ListNodesRequest & railkv.v1.ListNodesRequest.$Shape;
-            static create(properties?: railkv.v1.ListNodesRequest.$Properties): railkv.v1.ListNodesRequest;
-
-            /**
-             * Encodes the specified ListNodesRequest message. Does not implicitly {@link railkv.v1.ListNodesRequest.verify|verify} messages.
-             * @param message ListNodesRequest message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.ListNodesRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a ListNodesRequest message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.ListNodesRequest & railkv.v1.ListNodesRequest.$Shape} ListNodesRequest
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ListNodesRequest & railkv.v1.ListNodesRequest.$Shape;
-        }
-
-        namespace ListNodesRequest {
-
-            /** Properties of a ListNodesRequest. */
-            interface $Properties {
-
-                /** ListNodesRequest removed */
-                removed?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a ListNodesRequest. */
-            type $Shape = railkv.v1.ListNodesRequest.$Properties;
-        }
-
-        /**
-         * Properties of a ListNodesResponse.
-         * @deprecated Use railkv.v1.ListNodesResponse.$Properties instead.
-         */
-        interface IListNodesResponse extends railkv.v1.ListNodesResponse.$Properties {
-        }
-
-        /** Represents a ListNodesResponse. */
-        class ListNodesResponse {
-
-            /**
-             * Constructs a new ListNodesResponse.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.ListNodesResponse.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** ListNodesResponse revision. */
-            revision: number;
-
-            /** ListNodesResponse nodes. */
-            nodes: railkv.v1.NodePicture[];
-
-            /** ListNodesResponse settings. */
-            settings?: (railkv.v1.PlacementSettings|null);
-
-            /** ListNodesResponse hearing. */
-            hearing?: (railkv.v1.Hearing|null);
-
-            /** ListNodesResponse replication. */
-            replication?: (railkv.v1.Replication|null);
-
-            /**
-             * Creates a new ListNodesResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ListNodesResponse instance
-             */
-            static create(properties: railkv.v1.ListNodesResponse.$Shape): railkv.v1.ListNodesResponse & railkv.v1.ListNodesResponse.$Shape;
-            static create(properties?: railkv.v1.ListNodesResponse.$Properties): railkv.v1.ListNodesResponse;
-
-            /**
-             * Encodes the specified ListNodesResponse message. Does not implicitly {@link railkv.v1.ListNodesResponse.verify|verify} messages.
-             * @param message ListNodesResponse message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.ListNodesResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a ListNodesResponse message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.ListNodesResponse & railkv.v1.ListNodesResponse.$Shape} ListNodesResponse
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ListNodesResponse & railkv.v1.ListNodesResponse.$Shape;
-        }
-
-        namespace ListNodesResponse {
-
-            /** Properties of a ListNodesResponse. */
-            interface $Properties {
-
-                /** ListNodesResponse revision */
-                revision?: (number|null);
-
-                /** ListNodesResponse nodes */
-                nodes?: (railkv.v1.NodePicture.$Properties[]|null);
-
-                /** ListNodesResponse settings */
-                settings?: (railkv.v1.PlacementSettings.$Properties|null);
-
-                /** ListNodesResponse hearing */
-                hearing?: (railkv.v1.Hearing.$Properties|null);
-
-                /** ListNodesResponse replication */
-                replication?: (railkv.v1.Replication.$Properties|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a ListNodesResponse. */
-            type $Shape = railkv.v1.ListNodesResponse.$Properties;
-        }
-
-        /**
-         * Properties of a Replication.
-         * @deprecated Use railkv.v1.Replication.$Properties instead.
-         */
-        interface IReplication extends railkv.v1.Replication.$Properties {
-        }
-
-        /** Represents a Replication. */
-        class Replication {
-
-            /**
-             * Constructs a new Replication.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.Replication.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Replication defaultReplicas. */
-            defaultReplicas: number;
-
-            /** Replication defaultAckQuorum. */
-            defaultAckQuorum: number;
-
-            /** Replication shapes. */
-            shapes: railkv.v1.ReplicationShape[];
-
-            /** Replication stalled. */
-            stalled: railkv.v1.StalledGroup[];
-
-            /** Replication stalledCount. */
-            stalledCount: number;
-
-            /** Replication unexplainedLearners. */
-            unexplainedLearners: railkv.v1.GroupLearner[];
-
-            /** Replication unexplainedCount. */
-            unexplainedCount: number;
-
-            /**
-             * Creates a new Replication instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Replication instance
-             */
-            static create(properties: railkv.v1.Replication.$Shape): railkv.v1.Replication & railkv.v1.Replication.$Shape;
-            static create(properties?: railkv.v1.Replication.$Properties): railkv.v1.Replication;
-
-            /**
-             * Encodes the specified Replication message. Does not implicitly {@link railkv.v1.Replication.verify|verify} messages.
-             * @param message Replication message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.Replication.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Replication message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.Replication & railkv.v1.Replication.$Shape} Replication
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Replication & railkv.v1.Replication.$Shape;
-        }
-
-        namespace Replication {
-
-            /** Properties of a Replication. */
-            interface $Properties {
-
-                /** Replication defaultReplicas */
-                defaultReplicas?: (number|null);
-
-                /** Replication defaultAckQuorum */
-                defaultAckQuorum?: (number|null);
-
-                /** Replication shapes */
-                shapes?: (railkv.v1.ReplicationShape.$Properties[]|null);
-
-                /** Replication stalled */
-                stalled?: (railkv.v1.StalledGroup.$Properties[]|null);
-
-                /** Replication stalledCount */
-                stalledCount?: (number|null);
-
-                /** Replication unexplainedLearners */
-                unexplainedLearners?: (railkv.v1.GroupLearner.$Properties[]|null);
-
-                /** Replication unexplainedCount */
-                unexplainedCount?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Replication. */
-            type $Shape = railkv.v1.Replication.$Properties;
-        }
-
-        /**
-         * Properties of a ReplicationShape.
-         * @deprecated Use railkv.v1.ReplicationShape.$Properties instead.
-         */
-        interface IReplicationShape extends railkv.v1.ReplicationShape.$Properties {
-        }
-
-        /** Represents a ReplicationShape. */
-        class ReplicationShape {
-
-            /**
-             * Constructs a new ReplicationShape.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.ReplicationShape.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** ReplicationShape voters. */
-            voters: number;
-
-            /** ReplicationShape ackQuorum. */
-            ackQuorum: number;
-
-            /** ReplicationShape wantedVoters. */
-            wantedVoters: number;
-
-            /** ReplicationShape wantedAckQuorum. */
-            wantedAckQuorum: number;
-
-            /** ReplicationShape count. */
-            count: number;
-
-            /** ReplicationShape groups. */
-            groups: number[];
-
-            /** ReplicationShape keepsAckQuorum. */
-            keepsAckQuorum: boolean;
-
-            /**
-             * Creates a new ReplicationShape instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ReplicationShape instance
-             */
-            static create(properties: railkv.v1.ReplicationShape.$Shape): railkv.v1.ReplicationShape & railkv.v1.ReplicationShape.$Shape;
-            static create(properties?: railkv.v1.ReplicationShape.$Properties): railkv.v1.ReplicationShape;
-
-            /**
-             * Encodes the specified ReplicationShape message. Does not implicitly {@link railkv.v1.ReplicationShape.verify|verify} messages.
-             * @param message ReplicationShape message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.ReplicationShape.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a ReplicationShape message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.ReplicationShape & railkv.v1.ReplicationShape.$Shape} ReplicationShape
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ReplicationShape & railkv.v1.ReplicationShape.$Shape;
-        }
-
-        namespace ReplicationShape {
-
-            /** Properties of a ReplicationShape. */
-            interface $Properties {
-
-                /** ReplicationShape voters */
-                voters?: (number|null);
-
-                /** ReplicationShape ackQuorum */
-                ackQuorum?: (number|null);
-
-                /** ReplicationShape wantedVoters */
-                wantedVoters?: (number|null);
-
-                /** ReplicationShape wantedAckQuorum */
-                wantedAckQuorum?: (number|null);
-
-                /** ReplicationShape count */
-                count?: (number|null);
-
-                /** ReplicationShape groups */
-                groups?: (number[]|null);
-
-                /** ReplicationShape keepsAckQuorum */
-                keepsAckQuorum?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a ReplicationShape. */
-            type $Shape = railkv.v1.ReplicationShape.$Properties;
-        }
-
-        /**
-         * Properties of a StalledGroup.
-         * @deprecated Use railkv.v1.StalledGroup.$Properties instead.
-         */
-        interface IStalledGroup extends railkv.v1.StalledGroup.$Properties {
-        }
-
-        /** Represents a StalledGroup. */
-        class StalledGroup {
-
-            /**
-             * Constructs a new StalledGroup.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.StalledGroup.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** StalledGroup group. */
-            group: number;
-
-            /** StalledGroup text. */
-            text: string;
-
-            /**
-             * Creates a new StalledGroup instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns StalledGroup instance
-             */
-            static create(properties: railkv.v1.StalledGroup.$Shape): railkv.v1.StalledGroup & railkv.v1.StalledGroup.$Shape;
-            static create(properties?: railkv.v1.StalledGroup.$Properties): railkv.v1.StalledGroup;
-
-            /**
-             * Encodes the specified StalledGroup message. Does not implicitly {@link railkv.v1.StalledGroup.verify|verify} messages.
-             * @param message StalledGroup message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.StalledGroup.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a StalledGroup message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.StalledGroup & railkv.v1.StalledGroup.$Shape} StalledGroup
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StalledGroup & railkv.v1.StalledGroup.$Shape;
-        }
-
-        namespace StalledGroup {
-
-            /** Properties of a StalledGroup. */
-            interface $Properties {
-
-                /** StalledGroup group */
-                group?: (number|null);
-
-                /** StalledGroup text */
-                text?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a StalledGroup. */
-            type $Shape = railkv.v1.StalledGroup.$Properties;
-        }
-
-        /**
-         * Properties of a GroupLearner.
-         * @deprecated Use railkv.v1.GroupLearner.$Properties instead.
-         */
-        interface IGroupLearner extends railkv.v1.GroupLearner.$Properties {
-        }
-
-        /** Represents a GroupLearner. */
-        class GroupLearner {
-
-            /**
-             * Constructs a new GroupLearner.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.GroupLearner.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** GroupLearner group. */
-            group: number;
-
-            /** GroupLearner nodeId. */
-            nodeId: string;
-
-            /**
-             * Creates a new GroupLearner instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns GroupLearner instance
-             */
-            static create(properties: railkv.v1.GroupLearner.$Shape): railkv.v1.GroupLearner & railkv.v1.GroupLearner.$Shape;
-            static create(properties?: railkv.v1.GroupLearner.$Properties): railkv.v1.GroupLearner;
-
-            /**
-             * Encodes the specified GroupLearner message. Does not implicitly {@link railkv.v1.GroupLearner.verify|verify} messages.
-             * @param message GroupLearner message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.GroupLearner.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a GroupLearner message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.GroupLearner & railkv.v1.GroupLearner.$Shape} GroupLearner
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GroupLearner & railkv.v1.GroupLearner.$Shape;
-        }
-
-        namespace GroupLearner {
-
-            /** Properties of a GroupLearner. */
-            interface $Properties {
-
-                /** GroupLearner group */
-                group?: (number|null);
-
-                /** GroupLearner nodeId */
-                nodeId?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a GroupLearner. */
-            type $Shape = railkv.v1.GroupLearner.$Properties;
-        }
-
-        /**
-         * Properties of a SetReplicationRequest.
-         * @deprecated Use railkv.v1.SetReplicationRequest.$Properties instead.
-         */
-        interface ISetReplicationRequest extends railkv.v1.SetReplicationRequest.$Properties {
-        }
-
-        /** Represents a SetReplicationRequest. */
-        class SetReplicationRequest {
-
-            /**
-             * Constructs a new SetReplicationRequest.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.SetReplicationRequest.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** SetReplicationRequest replicas. */
-            replicas: number;
-
-            /** SetReplicationRequest ackQuorum. */
-            ackQuorum: number;
-
-            /** SetReplicationRequest all. */
-            all: boolean;
-
-            /** SetReplicationRequest dryRun. */
-            dryRun: boolean;
-
-            /**
-             * Creates a new SetReplicationRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns SetReplicationRequest instance
-             */
-            static create(properties: railkv.v1.SetReplicationRequest.$Shape): railkv.v1.SetReplicationRequest & railkv.v1.SetReplicationRequest.$Shape;
-            static create(properties?: railkv.v1.SetReplicationRequest.$Properties): railkv.v1.SetReplicationRequest;
-
-            /**
-             * Encodes the specified SetReplicationRequest message. Does not implicitly {@link railkv.v1.SetReplicationRequest.verify|verify} messages.
-             * @param message SetReplicationRequest message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.SetReplicationRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a SetReplicationRequest message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.SetReplicationRequest & railkv.v1.SetReplicationRequest.$Shape} SetReplicationRequest
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SetReplicationRequest & railkv.v1.SetReplicationRequest.$Shape;
-        }
-
-        namespace SetReplicationRequest {
-
-            /** Properties of a SetReplicationRequest. */
-            interface $Properties {
-
-                /** SetReplicationRequest replicas */
-                replicas?: (number|null);
-
-                /** SetReplicationRequest ackQuorum */
-                ackQuorum?: (number|null);
-
-                /** SetReplicationRequest all */
-                all?: (boolean|null);
-
-                /** SetReplicationRequest dryRun */
-                dryRun?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a SetReplicationRequest. */
-            type $Shape = railkv.v1.SetReplicationRequest.$Properties;
-        }
-
-        /**
-         * Properties of a SetReplicationResponse.
-         * @deprecated Use railkv.v1.SetReplicationResponse.$Properties instead.
-         */
-        interface ISetReplicationResponse extends railkv.v1.SetReplicationResponse.$Properties {
-        }
-
-        /** Represents a SetReplicationResponse. */
-        class SetReplicationResponse {
-
-            /**
-             * Constructs a new SetReplicationResponse.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.SetReplicationResponse.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** SetReplicationResponse replicas. */
-            replicas: number;
-
-            /** SetReplicationResponse ackQuorum. */
-            ackQuorum: number;
-
-            /** SetReplicationResponse changed. */
-            changed: boolean;
-
-            /** SetReplicationResponse groups. */
-            groups: number;
-
-            /**
-             * Creates a new SetReplicationResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns SetReplicationResponse instance
-             */
-            static create(properties: railkv.v1.SetReplicationResponse.$Shape): railkv.v1.SetReplicationResponse & railkv.v1.SetReplicationResponse.$Shape;
-            static create(properties?: railkv.v1.SetReplicationResponse.$Properties): railkv.v1.SetReplicationResponse;
-
-            /**
-             * Encodes the specified SetReplicationResponse message. Does not implicitly {@link railkv.v1.SetReplicationResponse.verify|verify} messages.
-             * @param message SetReplicationResponse message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.SetReplicationResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a SetReplicationResponse message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.SetReplicationResponse & railkv.v1.SetReplicationResponse.$Shape} SetReplicationResponse
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SetReplicationResponse & railkv.v1.SetReplicationResponse.$Shape;
-        }
-
-        namespace SetReplicationResponse {
-
-            /** Properties of a SetReplicationResponse. */
-            interface $Properties {
-
-                /** SetReplicationResponse replicas */
-                replicas?: (number|null);
-
-                /** SetReplicationResponse ackQuorum */
-                ackQuorum?: (number|null);
-
-                /** SetReplicationResponse changed */
-                changed?: (boolean|null);
-
-                /** SetReplicationResponse groups */
-                groups?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a SetReplicationResponse. */
-            type $Shape = railkv.v1.SetReplicationResponse.$Properties;
-        }
-
-        /**
-         * Properties of a Hearing.
-         * @deprecated Use railkv.v1.Hearing.$Properties instead.
-         */
-        interface IHearing extends railkv.v1.Hearing.$Properties {
-        }
-
-        /** Represents a Hearing. */
-        class Hearing {
-
-            /**
-             * Constructs a new Hearing.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.Hearing.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Hearing enough. */
-            enough: boolean;
-
-            /** Hearing groupsHeard. */
-            groupsHeard: number;
-
-            /** Hearing groups. */
-            groups: number;
-
-            /** Hearing waitsFor. */
-            waitsFor: string;
-
-            /**
-             * Creates a new Hearing instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Hearing instance
-             */
-            static create(properties: railkv.v1.Hearing.$Shape): railkv.v1.Hearing & railkv.v1.Hearing.$Shape;
-            static create(properties?: railkv.v1.Hearing.$Properties): railkv.v1.Hearing;
-
-            /**
-             * Encodes the specified Hearing message. Does not implicitly {@link railkv.v1.Hearing.verify|verify} messages.
-             * @param message Hearing message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.Hearing.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Hearing message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.Hearing & railkv.v1.Hearing.$Shape} Hearing
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Hearing & railkv.v1.Hearing.$Shape;
-        }
-
-        namespace Hearing {
-
-            /** Properties of a Hearing. */
-            interface $Properties {
-
-                /** Hearing enough */
-                enough?: (boolean|null);
-
-                /** Hearing groupsHeard */
-                groupsHeard?: (number|null);
-
-                /** Hearing groups */
-                groups?: (number|null);
-
-                /** Hearing waitsFor */
-                waitsFor?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Hearing. */
-            type $Shape = railkv.v1.Hearing.$Properties;
-        }
-
-        /**
-         * Properties of a GetNodeRequest.
-         * @deprecated Use railkv.v1.GetNodeRequest.$Properties instead.
-         */
-        interface IGetNodeRequest extends railkv.v1.GetNodeRequest.$Properties {
-        }
-
-        /** Represents a GetNodeRequest. */
-        class GetNodeRequest {
-
-            /**
-             * Constructs a new GetNodeRequest.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.GetNodeRequest.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** GetNodeRequest nodeId. */
-            nodeId: string;
-
-            /**
-             * Creates a new GetNodeRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns GetNodeRequest instance
-             */
-            static create(properties: railkv.v1.GetNodeRequest.$Shape): railkv.v1.GetNodeRequest & railkv.v1.GetNodeRequest.$Shape;
-            static create(properties?: railkv.v1.GetNodeRequest.$Properties): railkv.v1.GetNodeRequest;
-
-            /**
-             * Encodes the specified GetNodeRequest message. Does not implicitly {@link railkv.v1.GetNodeRequest.verify|verify} messages.
-             * @param message GetNodeRequest message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.GetNodeRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a GetNodeRequest message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.GetNodeRequest & railkv.v1.GetNodeRequest.$Shape} GetNodeRequest
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GetNodeRequest & railkv.v1.GetNodeRequest.$Shape;
-        }
-
-        namespace GetNodeRequest {
-
-            /** Properties of a GetNodeRequest. */
-            interface $Properties {
-
-                /** GetNodeRequest nodeId */
-                nodeId?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a GetNodeRequest. */
-            type $Shape = railkv.v1.GetNodeRequest.$Properties;
-        }
-
-        /**
-         * Properties of a GetNodeResponse.
-         * @deprecated Use railkv.v1.GetNodeResponse.$Properties instead.
-         */
-        interface IGetNodeResponse extends railkv.v1.GetNodeResponse.$Properties {
-        }
-
-        /** Represents a GetNodeResponse. */
-        class GetNodeResponse {
-
-            /**
-             * Constructs a new GetNodeResponse.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.GetNodeResponse.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** GetNodeResponse node. */
-            node?: (railkv.v1.NodePicture|null);
-
-            /** GetNodeResponse operators. */
-            operators: railkv.v1.Operator[];
-
-            /** GetNodeResponse leaving. */
-            leaving: railkv.v1.GroupArithmetic[];
-
-            /**
-             * Creates a new GetNodeResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns GetNodeResponse instance
-             */
-            static create(properties: railkv.v1.GetNodeResponse.$Shape): railkv.v1.GetNodeResponse & railkv.v1.GetNodeResponse.$Shape;
-            static create(properties?: railkv.v1.GetNodeResponse.$Properties): railkv.v1.GetNodeResponse;
-
-            /**
-             * Encodes the specified GetNodeResponse message. Does not implicitly {@link railkv.v1.GetNodeResponse.verify|verify} messages.
-             * @param message GetNodeResponse message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.GetNodeResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a GetNodeResponse message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.GetNodeResponse & railkv.v1.GetNodeResponse.$Shape} GetNodeResponse
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GetNodeResponse & railkv.v1.GetNodeResponse.$Shape;
-        }
-
-        namespace GetNodeResponse {
-
-            /** Properties of a GetNodeResponse. */
-            interface $Properties {
-
-                /** GetNodeResponse node */
-                node?: (railkv.v1.NodePicture.$Properties|null);
-
-                /** GetNodeResponse operators */
-                operators?: (railkv.v1.Operator.$Properties[]|null);
-
-                /** GetNodeResponse leaving */
-                leaving?: (railkv.v1.GroupArithmetic.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a GetNodeResponse. */
-            type $Shape = {
-              node?: railkv.v1.NodePicture.$Shape|null;
-              operators?: railkv.v1.Operator.$Shape[]|null;
-              leaving?: railkv.v1.GroupArithmetic.$Shape[]|null;
-              $unknowns?: Uint8Array[];
-            };
-        }
-
-        /**
-         * Properties of a JoinClusterRequest.
-         * @deprecated Use railkv.v1.JoinClusterRequest.$Properties instead.
-         */
-        interface IJoinClusterRequest extends railkv.v1.JoinClusterRequest.$Properties {
-        }
-
-        /** Represents a JoinClusterRequest. */
-        class JoinClusterRequest {
-
-            /**
-             * Constructs a new JoinClusterRequest.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.JoinClusterRequest.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** JoinClusterRequest clusterId. */
-            clusterId: string;
-
-            /** JoinClusterRequest node. */
-            node?: (railkv.v1.NodeDescriptor|null);
-
-            /**
-             * Creates a new JoinClusterRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns JoinClusterRequest instance
-             */
-            static create(properties: railkv.v1.JoinClusterRequest.$Shape): railkv.v1.JoinClusterRequest & railkv.v1.JoinClusterRequest.$Shape;
-            static create(properties?: railkv.v1.JoinClusterRequest.$Properties): railkv.v1.JoinClusterRequest;
-
-            /**
-             * Encodes the specified JoinClusterRequest message. Does not implicitly {@link railkv.v1.JoinClusterRequest.verify|verify} messages.
-             * @param message JoinClusterRequest message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.JoinClusterRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a JoinClusterRequest message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.JoinClusterRequest & railkv.v1.JoinClusterRequest.$Shape} JoinClusterRequest
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.JoinClusterRequest & railkv.v1.JoinClusterRequest.$Shape;
-        }
-
-        namespace JoinClusterRequest {
-
-            /** Properties of a JoinClusterRequest. */
-            interface $Properties {
-
-                /** JoinClusterRequest clusterId */
-                clusterId?: (string|null);
-
-                /** JoinClusterRequest node */
-                node?: (railkv.v1.NodeDescriptor.$Properties|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a JoinClusterRequest. */
-            type $Shape = railkv.v1.JoinClusterRequest.$Properties;
-        }
-
-        /**
-         * Properties of a JoinClusterResponse.
-         * @deprecated Use railkv.v1.JoinClusterResponse.$Properties instead.
-         */
-        interface IJoinClusterResponse extends railkv.v1.JoinClusterResponse.$Properties {
-        }
-
-        /** Represents a JoinClusterResponse. */
-        class JoinClusterResponse {
-
-            /**
-             * Constructs a new JoinClusterResponse.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.JoinClusterResponse.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** JoinClusterResponse clusterId. */
-            clusterId: string;
-
-            /** JoinClusterResponse revision. */
-            revision: number;
-
-            /** JoinClusterResponse nodes. */
-            nodes: railkv.v1.NodeDescriptor[];
-
-            /** JoinClusterResponse defaultReplicas. */
-            defaultReplicas: number;
-
-            /** JoinClusterResponse defaultAckQuorum. */
-            defaultAckQuorum: number;
-
-            /**
-             * Creates a new JoinClusterResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns JoinClusterResponse instance
-             */
-            static create(properties: railkv.v1.JoinClusterResponse.$Shape): railkv.v1.JoinClusterResponse & railkv.v1.JoinClusterResponse.$Shape;
-            static create(properties?: railkv.v1.JoinClusterResponse.$Properties): railkv.v1.JoinClusterResponse;
-
-            /**
-             * Encodes the specified JoinClusterResponse message. Does not implicitly {@link railkv.v1.JoinClusterResponse.verify|verify} messages.
-             * @param message JoinClusterResponse message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.JoinClusterResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a JoinClusterResponse message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.JoinClusterResponse & railkv.v1.JoinClusterResponse.$Shape} JoinClusterResponse
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.JoinClusterResponse & railkv.v1.JoinClusterResponse.$Shape;
-        }
-
-        namespace JoinClusterResponse {
-
-            /** Properties of a JoinClusterResponse. */
-            interface $Properties {
-
-                /** JoinClusterResponse clusterId */
-                clusterId?: (string|null);
-
-                /** JoinClusterResponse revision */
-                revision?: (number|null);
-
-                /** JoinClusterResponse nodes */
-                nodes?: (railkv.v1.NodeDescriptor.$Properties[]|null);
-
-                /** JoinClusterResponse defaultReplicas */
-                defaultReplicas?: (number|null);
-
-                /** JoinClusterResponse defaultAckQuorum */
-                defaultAckQuorum?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a JoinClusterResponse. */
-            type $Shape = railkv.v1.JoinClusterResponse.$Properties;
-        }
-
-        /**
-         * Properties of a SetNodeLabelsRequest.
-         * @deprecated Use railkv.v1.SetNodeLabelsRequest.$Properties instead.
-         */
-        interface ISetNodeLabelsRequest extends railkv.v1.SetNodeLabelsRequest.$Properties {
-        }
-
-        /** Represents a SetNodeLabelsRequest. */
-        class SetNodeLabelsRequest {
-
-            /**
-             * Constructs a new SetNodeLabelsRequest.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.SetNodeLabelsRequest.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** SetNodeLabelsRequest nodeId. */
-            nodeId: string;
-
-            /** SetNodeLabelsRequest labels. */
-            labels: { [k: string]: string };
-
-            /** SetNodeLabelsRequest remove. */
-            remove: string[];
-
-            /**
-             * Creates a new SetNodeLabelsRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns SetNodeLabelsRequest instance
-             */
-            static create(properties: railkv.v1.SetNodeLabelsRequest.$Shape): railkv.v1.SetNodeLabelsRequest & railkv.v1.SetNodeLabelsRequest.$Shape;
-            static create(properties?: railkv.v1.SetNodeLabelsRequest.$Properties): railkv.v1.SetNodeLabelsRequest;
-
-            /**
-             * Encodes the specified SetNodeLabelsRequest message. Does not implicitly {@link railkv.v1.SetNodeLabelsRequest.verify|verify} messages.
-             * @param message SetNodeLabelsRequest message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.SetNodeLabelsRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a SetNodeLabelsRequest message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.SetNodeLabelsRequest & railkv.v1.SetNodeLabelsRequest.$Shape} SetNodeLabelsRequest
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SetNodeLabelsRequest & railkv.v1.SetNodeLabelsRequest.$Shape;
-        }
-
-        namespace SetNodeLabelsRequest {
-
-            /** Properties of a SetNodeLabelsRequest. */
-            interface $Properties {
-
-                /** SetNodeLabelsRequest nodeId */
-                nodeId?: (string|null);
-
-                /** SetNodeLabelsRequest labels */
-                labels?: ({ [k: string]: string }|null);
-
-                /** SetNodeLabelsRequest remove */
-                remove?: (string[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a SetNodeLabelsRequest. */
-            type $Shape = railkv.v1.SetNodeLabelsRequest.$Properties;
-        }
-
-        /**
-         * Properties of a SetNodeLabelsResponse.
-         * @deprecated Use railkv.v1.SetNodeLabelsResponse.$Properties instead.
-         */
-        interface ISetNodeLabelsResponse extends railkv.v1.SetNodeLabelsResponse.$Properties {
-        }
-
-        /** Represents a SetNodeLabelsResponse. */
-        class SetNodeLabelsResponse {
-
-            /**
-             * Constructs a new SetNodeLabelsResponse.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.SetNodeLabelsResponse.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** SetNodeLabelsResponse node. */
-            node?: (railkv.v1.NodeDescriptor|null);
-
-            /** SetNodeLabelsResponse revision. */
-            revision: number;
-
-            /**
-             * Creates a new SetNodeLabelsResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns SetNodeLabelsResponse instance
-             */
-            static create(properties: railkv.v1.SetNodeLabelsResponse.$Shape): railkv.v1.SetNodeLabelsResponse & railkv.v1.SetNodeLabelsResponse.$Shape;
-            static create(properties?: railkv.v1.SetNodeLabelsResponse.$Properties): railkv.v1.SetNodeLabelsResponse;
-
-            /**
-             * Encodes the specified SetNodeLabelsResponse message. Does not implicitly {@link railkv.v1.SetNodeLabelsResponse.verify|verify} messages.
-             * @param message SetNodeLabelsResponse message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.SetNodeLabelsResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a SetNodeLabelsResponse message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.SetNodeLabelsResponse & railkv.v1.SetNodeLabelsResponse.$Shape} SetNodeLabelsResponse
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SetNodeLabelsResponse & railkv.v1.SetNodeLabelsResponse.$Shape;
-        }
-
-        namespace SetNodeLabelsResponse {
-
-            /** Properties of a SetNodeLabelsResponse. */
-            interface $Properties {
-
-                /** SetNodeLabelsResponse node */
-                node?: (railkv.v1.NodeDescriptor.$Properties|null);
-
-                /** SetNodeLabelsResponse revision */
-                revision?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a SetNodeLabelsResponse. */
-            type $Shape = railkv.v1.SetNodeLabelsResponse.$Properties;
-        }
-
-        /**
-         * Properties of a ChangeNodeRequest.
-         * @deprecated Use railkv.v1.ChangeNodeRequest.$Properties instead.
-         */
-        interface IChangeNodeRequest extends railkv.v1.ChangeNodeRequest.$Properties {
-        }
-
-        /** Represents a ChangeNodeRequest. */
-        class ChangeNodeRequest {
-
-            /**
-             * Constructs a new ChangeNodeRequest.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.ChangeNodeRequest.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** ChangeNodeRequest nodeId. */
-            nodeId: string;
-
-            /** ChangeNodeRequest dryRun. */
-            dryRun: boolean;
-
-            /** ChangeNodeRequest reason. */
-            reason: string;
-
-            /** ChangeNodeRequest lost. */
-            lost: boolean;
-
-            /** ChangeNodeRequest allowOutage. */
-            allowOutage: boolean;
-
-            /**
-             * Creates a new ChangeNodeRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ChangeNodeRequest instance
-             */
-            static create(properties: railkv.v1.ChangeNodeRequest.$Shape): railkv.v1.ChangeNodeRequest & railkv.v1.ChangeNodeRequest.$Shape;
-            static create(properties?: railkv.v1.ChangeNodeRequest.$Properties): railkv.v1.ChangeNodeRequest;
-
-            /**
-             * Encodes the specified ChangeNodeRequest message. Does not implicitly {@link railkv.v1.ChangeNodeRequest.verify|verify} messages.
-             * @param message ChangeNodeRequest message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.ChangeNodeRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a ChangeNodeRequest message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.ChangeNodeRequest & railkv.v1.ChangeNodeRequest.$Shape} ChangeNodeRequest
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ChangeNodeRequest & railkv.v1.ChangeNodeRequest.$Shape;
-        }
-
-        namespace ChangeNodeRequest {
-
-            /** Properties of a ChangeNodeRequest. */
-            interface $Properties {
-
-                /** ChangeNodeRequest nodeId */
-                nodeId?: (string|null);
-
-                /** ChangeNodeRequest dryRun */
-                dryRun?: (boolean|null);
-
-                /** ChangeNodeRequest reason */
-                reason?: (string|null);
-
-                /** ChangeNodeRequest lost */
-                lost?: (boolean|null);
-
-                /** ChangeNodeRequest allowOutage */
-                allowOutage?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a ChangeNodeRequest. */
-            type $Shape = railkv.v1.ChangeNodeRequest.$Properties;
-        }
-
-        /**
-         * Properties of a ChangeNodeResponse.
-         * @deprecated Use railkv.v1.ChangeNodeResponse.$Properties instead.
-         */
-        interface IChangeNodeResponse extends railkv.v1.ChangeNodeResponse.$Properties {
-        }
-
-        /** Represents a ChangeNodeResponse. */
-        class ChangeNodeResponse {
-
-            /**
-             * Constructs a new ChangeNodeResponse.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.ChangeNodeResponse.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** ChangeNodeResponse node. */
-            node?: (railkv.v1.NodeDescriptor|null);
-
-            /** ChangeNodeResponse operatorId. */
-            operatorId: number;
-
-            /** ChangeNodeResponse arithmetic. */
-            arithmetic?: (railkv.v1.QuorumArithmetic|null);
-
-            /** ChangeNodeResponse changed. */
-            changed: boolean;
-
-            /**
-             * Creates a new ChangeNodeResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ChangeNodeResponse instance
-             */
-            static create(properties: railkv.v1.ChangeNodeResponse.$Shape): railkv.v1.ChangeNodeResponse & railkv.v1.ChangeNodeResponse.$Shape;
-            static create(properties?: railkv.v1.ChangeNodeResponse.$Properties): railkv.v1.ChangeNodeResponse;
-
-            /**
-             * Encodes the specified ChangeNodeResponse message. Does not implicitly {@link railkv.v1.ChangeNodeResponse.verify|verify} messages.
-             * @param message ChangeNodeResponse message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.ChangeNodeResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a ChangeNodeResponse message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.ChangeNodeResponse & railkv.v1.ChangeNodeResponse.$Shape} ChangeNodeResponse
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ChangeNodeResponse & railkv.v1.ChangeNodeResponse.$Shape;
-        }
-
-        namespace ChangeNodeResponse {
-
-            /** Properties of a ChangeNodeResponse. */
-            interface $Properties {
-
-                /** ChangeNodeResponse node */
-                node?: (railkv.v1.NodeDescriptor.$Properties|null);
-
-                /** ChangeNodeResponse operatorId */
-                operatorId?: (number|null);
-
-                /** ChangeNodeResponse arithmetic */
-                arithmetic?: (railkv.v1.QuorumArithmetic.$Properties|null);
-
-                /** ChangeNodeResponse changed */
-                changed?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a ChangeNodeResponse. */
-            type $Shape = railkv.v1.ChangeNodeResponse.$Properties;
-        }
-
-        /**
-         * Properties of a QuorumArithmetic.
-         * @deprecated Use railkv.v1.QuorumArithmetic.$Properties instead.
-         */
-        interface IQuorumArithmetic extends railkv.v1.QuorumArithmetic.$Properties {
-        }
-
-        /** Represents a QuorumArithmetic. */
-        class QuorumArithmetic {
-
-            /**
-             * Constructs a new QuorumArithmetic.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.QuorumArithmetic.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** QuorumArithmetic leaders. */
-            leaders: number;
-
-            /** QuorumArithmetic copies. */
-            copies: number;
-
-            /** QuorumArithmetic blocked. */
-            blocked: number;
-
-            /** QuorumArithmetic groups. */
-            groups: railkv.v1.GroupArithmetic[];
-
-            /** QuorumArithmetic text. */
-            text: string[];
-
-            /** QuorumArithmetic outage. */
-            outage: string;
-
-            /**
-             * Creates a new QuorumArithmetic instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns QuorumArithmetic instance
-             */
-            static create(properties: railkv.v1.QuorumArithmetic.$Shape): railkv.v1.QuorumArithmetic & railkv.v1.QuorumArithmetic.$Shape;
-            static create(properties?: railkv.v1.QuorumArithmetic.$Properties): railkv.v1.QuorumArithmetic;
-
-            /**
-             * Encodes the specified QuorumArithmetic message. Does not implicitly {@link railkv.v1.QuorumArithmetic.verify|verify} messages.
-             * @param message QuorumArithmetic message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.QuorumArithmetic.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a QuorumArithmetic message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.QuorumArithmetic & railkv.v1.QuorumArithmetic.$Shape} QuorumArithmetic
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.QuorumArithmetic & railkv.v1.QuorumArithmetic.$Shape;
-        }
-
-        namespace QuorumArithmetic {
-
-            /** Properties of a QuorumArithmetic. */
-            interface $Properties {
-
-                /** QuorumArithmetic leaders */
-                leaders?: (number|null);
-
-                /** QuorumArithmetic copies */
-                copies?: (number|null);
-
-                /** QuorumArithmetic blocked */
-                blocked?: (number|null);
-
-                /** QuorumArithmetic groups */
-                groups?: (railkv.v1.GroupArithmetic.$Properties[]|null);
-
-                /** QuorumArithmetic text */
-                text?: (string[]|null);
-
-                /** QuorumArithmetic outage */
-                outage?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a QuorumArithmetic. */
-            type $Shape = railkv.v1.QuorumArithmetic.$Properties;
-        }
-
-        /**
-         * Properties of a GroupArithmetic.
-         * @deprecated Use railkv.v1.GroupArithmetic.$Properties instead.
-         */
-        interface IGroupArithmetic extends railkv.v1.GroupArithmetic.$Properties {
-        }
-
-        /** Represents a GroupArithmetic. */
-        class GroupArithmetic {
-
-            /**
-             * Constructs a new GroupArithmetic.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.GroupArithmetic.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** GroupArithmetic group. */
-            group: number;
-
-            /** GroupArithmetic voters. */
-            voters: number;
-
-            /** GroupArithmetic votersAlive. */
-            votersAlive: number;
-
-            /** GroupArithmetic ackQuorum. */
-            ackQuorum: number;
-
-            /** GroupArithmetic needed. */
-            needed: number;
-
-            /** GroupArithmetic goesOn. */
-            goesOn: boolean;
-
-            /** GroupArithmetic targetNodeId. */
-            targetNodeId: string;
-
-            /** GroupArithmetic text. */
-            text: string;
-
-            /** GroupArithmetic wantedAfter. */
-            wantedAfter: number;
-
-            /**
-             * Creates a new GroupArithmetic instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns GroupArithmetic instance
-             */
-            static create(properties: railkv.v1.GroupArithmetic.$Shape): railkv.v1.GroupArithmetic & railkv.v1.GroupArithmetic.$Shape;
-            static create(properties?: railkv.v1.GroupArithmetic.$Properties): railkv.v1.GroupArithmetic;
-
-            /**
-             * Encodes the specified GroupArithmetic message. Does not implicitly {@link railkv.v1.GroupArithmetic.verify|verify} messages.
-             * @param message GroupArithmetic message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.GroupArithmetic.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a GroupArithmetic message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.GroupArithmetic & railkv.v1.GroupArithmetic.$Shape} GroupArithmetic
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GroupArithmetic & railkv.v1.GroupArithmetic.$Shape;
-        }
-
-        namespace GroupArithmetic {
-
-            /** Properties of a GroupArithmetic. */
-            interface $Properties {
-
-                /** GroupArithmetic group */
-                group?: (number|null);
-
-                /** GroupArithmetic voters */
-                voters?: (number|null);
-
-                /** GroupArithmetic votersAlive */
-                votersAlive?: (number|null);
-
-                /** GroupArithmetic ackQuorum */
-                ackQuorum?: (number|null);
-
-                /** GroupArithmetic needed */
-                needed?: (number|null);
-
-                /** GroupArithmetic goesOn */
-                goesOn?: (boolean|null);
-
-                /** GroupArithmetic targetNodeId */
-                targetNodeId?: (string|null);
-
-                /** GroupArithmetic text */
-                text?: (string|null);
-
-                /** GroupArithmetic wantedAfter */
-                wantedAfter?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a GroupArithmetic. */
-            type $Shape = railkv.v1.GroupArithmetic.$Properties;
-        }
-
-        /** OperatorKind enum. */
-        enum OperatorKind {
-
-            /** OPERATOR_KIND_UNSPECIFIED value */
-            OPERATOR_KIND_UNSPECIFIED = 0,
-
-            /** OPERATOR_KIND_REPAIR value */
-            OPERATOR_KIND_REPAIR = 1,
-
-            /** OPERATOR_KIND_ZONE value */
-            OPERATOR_KIND_ZONE = 2,
-
-            /** OPERATOR_KIND_BALANCE_REPLICA value */
-            OPERATOR_KIND_BALANCE_REPLICA = 3,
-
-            /** OPERATOR_KIND_BALANCE_LEADER value */
-            OPERATOR_KIND_BALANCE_LEADER = 4,
-
-            /** OPERATOR_KIND_DRAIN value */
-            OPERATOR_KIND_DRAIN = 5,
-
-            /** OPERATOR_KIND_SPLIT value */
-            OPERATOR_KIND_SPLIT = 6,
-
-            /** OPERATOR_KIND_ADMIN value */
-            OPERATOR_KIND_ADMIN = 7,
-
-            /** OPERATOR_KIND_NODE_DRAIN value */
-            OPERATOR_KIND_NODE_DRAIN = 8,
-
-            /** OPERATOR_KIND_NODE_DECOMMISSION value */
-            OPERATOR_KIND_NODE_DECOMMISSION = 9
-        }
-
-        /** OperatorResult enum. */
-        enum OperatorResult {
-
-            /** OPERATOR_RESULT_RUNNING value */
-            OPERATOR_RESULT_RUNNING = 0,
-
-            /** OPERATOR_RESULT_DONE value */
-            OPERATOR_RESULT_DONE = 1,
-
-            /** OPERATOR_RESULT_CANCELLED value */
-            OPERATOR_RESULT_CANCELLED = 2,
-
-            /** OPERATOR_RESULT_REPLACED value */
-            OPERATOR_RESULT_REPLACED = 3,
-
-            /** OPERATOR_RESULT_TIMED_OUT value */
-            OPERATOR_RESULT_TIMED_OUT = 4,
-
-            /** OPERATOR_RESULT_FAILED value */
-            OPERATOR_RESULT_FAILED = 5,
-
-            /** OPERATOR_RESULT_OBSOLETE value */
-            OPERATOR_RESULT_OBSOLETE = 6
-        }
-
-        /**
-         * Properties of an OperatorStep.
-         * @deprecated Use railkv.v1.OperatorStep.$Properties instead.
-         */
-        interface IOperatorStep extends railkv.v1.OperatorStep.$Properties {
-        }
-
-        /** Represents an OperatorStep. */
-        class OperatorStep {
-
-            /**
-             * Constructs a new OperatorStep.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.OperatorStep.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** OperatorStep addLearner. */
-            addLearner?: (railkv.v1.StepAddLearner|null);
-
-            /** OperatorStep catchUp. */
-            catchUp?: (railkv.v1.StepCatchUp|null);
-
-            /** OperatorStep joint. */
-            joint?: (railkv.v1.StepJoint|null);
-
-            /** OperatorStep transferLeader. */
-            transferLeader?: (railkv.v1.StepTransferLeader|null);
-
-            /** OperatorStep remove. */
-            remove?: (railkv.v1.StepRemove|null);
-
-            /** OperatorStep split. */
-            split?: (railkv.v1.StepSplit|null);
-
-            /** OperatorStep setAckQuorum. */
-            setAckQuorum?: (railkv.v1.StepSetAckQuorum|null);
-
-            /** OperatorStep step. */
-            step?: ("addLearner"|"catchUp"|"joint"|"transferLeader"|"remove"|"split"|"setAckQuorum");
-
-            /**
-             * Creates a new OperatorStep instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns OperatorStep instance
-             */
-            static create(properties: railkv.v1.OperatorStep.$Shape): railkv.v1.OperatorStep & railkv.v1.OperatorStep.$Shape;
-            static create(properties?: railkv.v1.OperatorStep.$Properties): railkv.v1.OperatorStep;
-
-            /**
-             * Encodes the specified OperatorStep message. Does not implicitly {@link railkv.v1.OperatorStep.verify|verify} messages.
-             * @param message OperatorStep message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.OperatorStep.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes an OperatorStep message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.OperatorStep & railkv.v1.OperatorStep.$Shape} OperatorStep
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.OperatorStep & railkv.v1.OperatorStep.$Shape;
-        }
-
-        namespace OperatorStep {
-
-            /** Properties of an OperatorStep. */
-            interface $Properties {
-
-                /** OperatorStep addLearner */
-                addLearner?: (railkv.v1.StepAddLearner.$Properties|null);
-
-                /** OperatorStep catchUp */
-                catchUp?: (railkv.v1.StepCatchUp.$Properties|null);
-
-                /** OperatorStep joint */
-                joint?: (railkv.v1.StepJoint.$Properties|null);
-
-                /** OperatorStep transferLeader */
-                transferLeader?: (railkv.v1.StepTransferLeader.$Properties|null);
-
-                /** OperatorStep remove */
-                remove?: (railkv.v1.StepRemove.$Properties|null);
-
-                /** OperatorStep split */
-                split?: (railkv.v1.StepSplit.$Properties|null);
-
-                /** OperatorStep setAckQuorum */
-                setAckQuorum?: (railkv.v1.StepSetAckQuorum.$Properties|null);
-
-                /** OperatorStep step */
-                step?: ("addLearner"|"catchUp"|"joint"|"transferLeader"|"remove"|"split"|"setAckQuorum");
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Narrowed shape of an OperatorStep. */
-            type $Shape = {
-              addLearner?: railkv.v1.StepAddLearner.$Shape|null;
-              catchUp?: railkv.v1.StepCatchUp.$Shape|null;
-              joint?: railkv.v1.StepJoint.$Shape|null;
-              transferLeader?: railkv.v1.StepTransferLeader.$Shape|null;
-              remove?: railkv.v1.StepRemove.$Shape|null;
-              split?: railkv.v1.StepSplit.$Shape|null;
-              setAckQuorum?: railkv.v1.StepSetAckQuorum.$Shape|null;
-              $unknowns?: Uint8Array[];
-            } & (
-              ({ step?: undefined; addLearner?: null; catchUp?: null; joint?: null; transferLeader?: null; remove?: null; split?: null; setAckQuorum?: null }|{ step?: "addLearner"; addLearner: railkv.v1.StepAddLearner.$Shape; catchUp?: null; joint?: null; transferLeader?: null; remove?: null; split?: null; setAckQuorum?: null }|{ step?: "catchUp"; addLearner?: null; catchUp: railkv.v1.StepCatchUp.$Shape; joint?: null; transferLeader?: null; remove?: null; split?: null; setAckQuorum?: null }|{ step?: "joint"; addLearner?: null; catchUp?: null; joint: railkv.v1.StepJoint.$Shape; transferLeader?: null; remove?: null; split?: null; setAckQuorum?: null }|{ step?: "transferLeader"; addLearner?: null; catchUp?: null; joint?: null; transferLeader: railkv.v1.StepTransferLeader.$Shape; remove?: null; split?: null; setAckQuorum?: null }|{ step?: "remove"; addLearner?: null; catchUp?: null; joint?: null; transferLeader?: null; remove: railkv.v1.StepRemove.$Shape; split?: null; setAckQuorum?: null }|{ step?: "split"; addLearner?: null; catchUp?: null; joint?: null; transferLeader?: null; remove?: null; split: railkv.v1.StepSplit.$Shape; setAckQuorum?: null }|{ step?: "setAckQuorum"; addLearner?: null; catchUp?: null; joint?: null; transferLeader?: null; remove?: null; split?: null; setAckQuorum: railkv.v1.StepSetAckQuorum.$Shape })
-            );
-        }
-
-        /**
-         * Properties of a StepAddLearner.
-         * @deprecated Use railkv.v1.StepAddLearner.$Properties instead.
-         */
-        interface IStepAddLearner extends railkv.v1.StepAddLearner.$Properties {
-        }
-
-        /** Represents a StepAddLearner. */
-        class StepAddLearner {
-
-            /**
-             * Constructs a new StepAddLearner.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.StepAddLearner.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** StepAddLearner nodeId. */
-            nodeId: string;
-
-            /**
-             * Creates a new StepAddLearner instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns StepAddLearner instance
-             */
-            static create(properties: railkv.v1.StepAddLearner.$Shape): railkv.v1.StepAddLearner & railkv.v1.StepAddLearner.$Shape;
-            static create(properties?: railkv.v1.StepAddLearner.$Properties): railkv.v1.StepAddLearner;
-
-            /**
-             * Encodes the specified StepAddLearner message. Does not implicitly {@link railkv.v1.StepAddLearner.verify|verify} messages.
-             * @param message StepAddLearner message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.StepAddLearner.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a StepAddLearner message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.StepAddLearner & railkv.v1.StepAddLearner.$Shape} StepAddLearner
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StepAddLearner & railkv.v1.StepAddLearner.$Shape;
-        }
-
-        namespace StepAddLearner {
-
-            /** Properties of a StepAddLearner. */
-            interface $Properties {
-
-                /** StepAddLearner nodeId */
-                nodeId?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a StepAddLearner. */
-            type $Shape = railkv.v1.StepAddLearner.$Properties;
-        }
-
-        /**
-         * Properties of a StepCatchUp.
-         * @deprecated Use railkv.v1.StepCatchUp.$Properties instead.
-         */
-        interface IStepCatchUp extends railkv.v1.StepCatchUp.$Properties {
-        }
-
-        /** Represents a StepCatchUp. */
-        class StepCatchUp {
-
-            /**
-             * Constructs a new StepCatchUp.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.StepCatchUp.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** StepCatchUp nodeId. */
-            nodeId: string;
-
-            /**
-             * Creates a new StepCatchUp instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns StepCatchUp instance
-             */
-            static create(properties: railkv.v1.StepCatchUp.$Shape): railkv.v1.StepCatchUp & railkv.v1.StepCatchUp.$Shape;
-            static create(properties?: railkv.v1.StepCatchUp.$Properties): railkv.v1.StepCatchUp;
-
-            /**
-             * Encodes the specified StepCatchUp message. Does not implicitly {@link railkv.v1.StepCatchUp.verify|verify} messages.
-             * @param message StepCatchUp message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.StepCatchUp.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a StepCatchUp message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.StepCatchUp & railkv.v1.StepCatchUp.$Shape} StepCatchUp
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StepCatchUp & railkv.v1.StepCatchUp.$Shape;
-        }
-
-        namespace StepCatchUp {
-
-            /** Properties of a StepCatchUp. */
-            interface $Properties {
-
-                /** StepCatchUp nodeId */
-                nodeId?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a StepCatchUp. */
-            type $Shape = railkv.v1.StepCatchUp.$Properties;
-        }
-
-        /**
-         * Properties of a StepJoint.
-         * @deprecated Use railkv.v1.StepJoint.$Properties instead.
-         */
-        interface IStepJoint extends railkv.v1.StepJoint.$Properties {
-        }
-
-        /** Represents a StepJoint. */
-        class StepJoint {
-
-            /**
-             * Constructs a new StepJoint.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.StepJoint.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** StepJoint addNodeId. */
-            addNodeId: string;
-
-            /** StepJoint removeNodeId. */
-            removeNodeId: string;
-
-            /** StepJoint ackQuorum. */
-            ackQuorum: number;
-
-            /**
-             * Creates a new StepJoint instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns StepJoint instance
-             */
-            static create(properties: railkv.v1.StepJoint.$Shape): railkv.v1.StepJoint & railkv.v1.StepJoint.$Shape;
-            static create(properties?: railkv.v1.StepJoint.$Properties): railkv.v1.StepJoint;
-
-            /**
-             * Encodes the specified StepJoint message. Does not implicitly {@link railkv.v1.StepJoint.verify|verify} messages.
-             * @param message StepJoint message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.StepJoint.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a StepJoint message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.StepJoint & railkv.v1.StepJoint.$Shape} StepJoint
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StepJoint & railkv.v1.StepJoint.$Shape;
-        }
-
-        namespace StepJoint {
-
-            /** Properties of a StepJoint. */
-            interface $Properties {
-
-                /** StepJoint addNodeId */
-                addNodeId?: (string|null);
-
-                /** StepJoint removeNodeId */
-                removeNodeId?: (string|null);
-
-                /** StepJoint ackQuorum */
-                ackQuorum?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a StepJoint. */
-            type $Shape = railkv.v1.StepJoint.$Properties;
-        }
-
-        /**
-         * Properties of a StepTransferLeader.
-         * @deprecated Use railkv.v1.StepTransferLeader.$Properties instead.
-         */
-        interface IStepTransferLeader extends railkv.v1.StepTransferLeader.$Properties {
-        }
-
-        /** Represents a StepTransferLeader. */
-        class StepTransferLeader {
-
-            /**
-             * Constructs a new StepTransferLeader.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.StepTransferLeader.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** StepTransferLeader nodeId. */
-            nodeId: string;
-
-            /**
-             * Creates a new StepTransferLeader instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns StepTransferLeader instance
-             */
-            static create(properties: railkv.v1.StepTransferLeader.$Shape): railkv.v1.StepTransferLeader & railkv.v1.StepTransferLeader.$Shape;
-            static create(properties?: railkv.v1.StepTransferLeader.$Properties): railkv.v1.StepTransferLeader;
-
-            /**
-             * Encodes the specified StepTransferLeader message. Does not implicitly {@link railkv.v1.StepTransferLeader.verify|verify} messages.
-             * @param message StepTransferLeader message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.StepTransferLeader.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a StepTransferLeader message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.StepTransferLeader & railkv.v1.StepTransferLeader.$Shape} StepTransferLeader
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StepTransferLeader & railkv.v1.StepTransferLeader.$Shape;
-        }
-
-        namespace StepTransferLeader {
-
-            /** Properties of a StepTransferLeader. */
-            interface $Properties {
-
-                /** StepTransferLeader nodeId */
-                nodeId?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a StepTransferLeader. */
-            type $Shape = railkv.v1.StepTransferLeader.$Properties;
-        }
-
-        /**
-         * Properties of a StepRemove.
-         * @deprecated Use railkv.v1.StepRemove.$Properties instead.
-         */
-        interface IStepRemove extends railkv.v1.StepRemove.$Properties {
-        }
-
-        /** Represents a StepRemove. */
-        class StepRemove {
-
-            /**
-             * Constructs a new StepRemove.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.StepRemove.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** StepRemove nodeId. */
-            nodeId: string;
-
-            /**
-             * Creates a new StepRemove instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns StepRemove instance
-             */
-            static create(properties: railkv.v1.StepRemove.$Shape): railkv.v1.StepRemove & railkv.v1.StepRemove.$Shape;
-            static create(properties?: railkv.v1.StepRemove.$Properties): railkv.v1.StepRemove;
-
-            /**
-             * Encodes the specified StepRemove message. Does not implicitly {@link railkv.v1.StepRemove.verify|verify} messages.
-             * @param message StepRemove message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.StepRemove.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a StepRemove message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.StepRemove & railkv.v1.StepRemove.$Shape} StepRemove
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StepRemove & railkv.v1.StepRemove.$Shape;
-        }
-
-        namespace StepRemove {
-
-            /** Properties of a StepRemove. */
-            interface $Properties {
-
-                /** StepRemove nodeId */
-                nodeId?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a StepRemove. */
-            type $Shape = railkv.v1.StepRemove.$Properties;
-        }
-
-        /**
-         * Properties of a StepSplit.
-         * @deprecated Use railkv.v1.StepSplit.$Properties instead.
-         */
-        interface IStepSplit extends railkv.v1.StepSplit.$Properties {
-        }
-
-        /** Represents a StepSplit. */
-        class StepSplit {
-
-            /**
-             * Constructs a new StepSplit.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.StepSplit.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** StepSplit key. */
-            key: Uint8Array;
-
-            /** StepSplit childGroup. */
-            childGroup: number;
-
-            /**
-             * Creates a new StepSplit instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns StepSplit instance
-             */
-            static create(properties: railkv.v1.StepSplit.$Shape): railkv.v1.StepSplit & railkv.v1.StepSplit.$Shape;
-            static create(properties?: railkv.v1.StepSplit.$Properties): railkv.v1.StepSplit;
-
-            /**
-             * Encodes the specified StepSplit message. Does not implicitly {@link railkv.v1.StepSplit.verify|verify} messages.
-             * @param message StepSplit message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.StepSplit.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a StepSplit message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.StepSplit & railkv.v1.StepSplit.$Shape} StepSplit
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StepSplit & railkv.v1.StepSplit.$Shape;
-        }
-
-        namespace StepSplit {
-
-            /** Properties of a StepSplit. */
-            interface $Properties {
-
-                /** StepSplit key */
-                key?: (Uint8Array|null);
-
-                /** StepSplit childGroup */
-                childGroup?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a StepSplit. */
-            type $Shape = railkv.v1.StepSplit.$Properties;
-        }
-
-        /**
-         * Properties of a StepSetAckQuorum.
-         * @deprecated Use railkv.v1.StepSetAckQuorum.$Properties instead.
-         */
-        interface IStepSetAckQuorum extends railkv.v1.StepSetAckQuorum.$Properties {
-        }
-
-        /** Represents a StepSetAckQuorum. */
-        class StepSetAckQuorum {
-
-            /**
-             * Constructs a new StepSetAckQuorum.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.StepSetAckQuorum.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** StepSetAckQuorum ackQuorum. */
-            ackQuorum: number;
-
-            /**
-             * Creates a new StepSetAckQuorum instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns StepSetAckQuorum instance
-             */
-            static create(properties: railkv.v1.StepSetAckQuorum.$Shape): railkv.v1.StepSetAckQuorum & railkv.v1.StepSetAckQuorum.$Shape;
-            static create(properties?: railkv.v1.StepSetAckQuorum.$Properties): railkv.v1.StepSetAckQuorum;
-
-            /**
-             * Encodes the specified StepSetAckQuorum message. Does not implicitly {@link railkv.v1.StepSetAckQuorum.verify|verify} messages.
-             * @param message StepSetAckQuorum message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.StepSetAckQuorum.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a StepSetAckQuorum message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.StepSetAckQuorum & railkv.v1.StepSetAckQuorum.$Shape} StepSetAckQuorum
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StepSetAckQuorum & railkv.v1.StepSetAckQuorum.$Shape;
-        }
-
-        namespace StepSetAckQuorum {
-
-            /** Properties of a StepSetAckQuorum. */
-            interface $Properties {
-
-                /** StepSetAckQuorum ackQuorum */
-                ackQuorum?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a StepSetAckQuorum. */
-            type $Shape = railkv.v1.StepSetAckQuorum.$Properties;
-        }
-
-        /**
-         * Properties of an Operator.
-         * @deprecated Use railkv.v1.Operator.$Properties instead.
-         */
-        interface IOperator extends railkv.v1.Operator.$Properties {
-        }
-
-        /** Represents an Operator. */
-        class Operator {
-
-            /**
-             * Constructs a new Operator.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.Operator.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Operator operatorId. */
-            operatorId: number;
-
-            /** Operator group. */
-            group: number;
-
-            /** Operator nodeId. */
-            nodeId: string;
-
-            /** Operator kind. */
-            kind: railkv.v1.OperatorKind;
-
-            /** Operator steps. */
-            steps: railkv.v1.OperatorStep[];
-
-            /** Operator step. */
-            step: number;
-
-            /** Operator doing. */
-            doing: string;
-
-            /** Operator waitsFor. */
-            waitsFor: string;
-
-            /** Operator reason. */
-            reason: string;
-
-            /** Operator caller. */
-            caller: string;
-
-            /** Operator startedMs. */
-            startedMs: number;
-
-            /** Operator deadlineMs. */
-            deadlineMs: number;
-
-            /** Operator stepSinceMs. */
-            stepSinceMs: number;
-
-            /** Operator result. */
-            result: railkv.v1.OperatorResult;
-
-            /** Operator message. */
-            message: string;
-
-            /** Operator endedMs. */
-            endedMs: number;
-
-            /** Operator endedAt. */
-            endedAt: number;
-
-            /** Operator confVersion. */
-            confVersion: number;
-
-            /** Operator total. */
-            total: number;
-
-            /**
-             * Creates a new Operator instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Operator instance
-             */
-            static create(properties: railkv.v1.Operator.$Shape): railkv.v1.Operator & railkv.v1.Operator.$Shape;
-            static create(properties?: railkv.v1.Operator.$Properties): railkv.v1.Operator;
-
-            /**
-             * Encodes the specified Operator message. Does not implicitly {@link railkv.v1.Operator.verify|verify} messages.
-             * @param message Operator message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.Operator.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes an Operator message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.Operator & railkv.v1.Operator.$Shape} Operator
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Operator & railkv.v1.Operator.$Shape;
-        }
-
-        namespace Operator {
-
-            /** Properties of an Operator. */
-            interface $Properties {
-
-                /** Operator operatorId */
-                operatorId?: (number|null);
-
-                /** Operator group */
-                group?: (number|null);
-
-                /** Operator nodeId */
-                nodeId?: (string|null);
-
-                /** Operator kind */
-                kind?: (railkv.v1.OperatorKind|null);
-
-                /** Operator steps */
-                steps?: (railkv.v1.OperatorStep.$Properties[]|null);
-
-                /** Operator step */
-                step?: (number|null);
-
-                /** Operator doing */
-                doing?: (string|null);
-
-                /** Operator waitsFor */
-                waitsFor?: (string|null);
-
-                /** Operator reason */
-                reason?: (string|null);
-
-                /** Operator caller */
-                caller?: (string|null);
-
-                /** Operator startedMs */
-                startedMs?: (number|null);
-
-                /** Operator deadlineMs */
-                deadlineMs?: (number|null);
-
-                /** Operator stepSinceMs */
-                stepSinceMs?: (number|null);
-
-                /** Operator result */
-                result?: (railkv.v1.OperatorResult|null);
-
-                /** Operator message */
-                message?: (string|null);
-
-                /** Operator endedMs */
-                endedMs?: (number|null);
-
-                /** Operator endedAt */
-                endedAt?: (number|null);
-
-                /** Operator confVersion */
-                confVersion?: (number|null);
-
-                /** Operator total */
-                total?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of an Operator. */
-            type $Shape = {
-              operatorId?: number|null;
-              group?: number|null;
-              nodeId?: string|null;
-              kind?: railkv.v1.OperatorKind|null;
-              steps?: railkv.v1.OperatorStep.$Shape[]|null;
-              step?: number|null;
-              doing?: string|null;
-              waitsFor?: string|null;
-              reason?: string|null;
-              caller?: string|null;
-              startedMs?: number|null;
-              deadlineMs?: number|null;
-              stepSinceMs?: number|null;
-              result?: railkv.v1.OperatorResult|null;
-              message?: string|null;
-              endedMs?: number|null;
-              endedAt?: number|null;
-              confVersion?: number|null;
-              total?: number|null;
-              $unknowns?: Uint8Array[];
-            };
-        }
-
-        /**
-         * Properties of a ListOperatorsRequest.
-         * @deprecated Use railkv.v1.ListOperatorsRequest.$Properties instead.
-         */
-        interface IListOperatorsRequest extends railkv.v1.ListOperatorsRequest.$Properties {
-        }
-
-        /** Represents a ListOperatorsRequest. */
-        class ListOperatorsRequest {
-
-            /**
-             * Constructs a new ListOperatorsRequest.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.ListOperatorsRequest.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** ListOperatorsRequest history. */
-            history: boolean;
-
-            /** ListOperatorsRequest group. */
-            group: number;
-
-            /** ListOperatorsRequest byGroup. */
-            byGroup: boolean;
-
-            /** ListOperatorsRequest nodeId. */
-            nodeId: string;
-
-            /** ListOperatorsRequest limit. */
-            limit: number;
-
-            /**
-             * Creates a new ListOperatorsRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ListOperatorsRequest instance
-             */
-            static create(properties: railkv.v1.ListOperatorsRequest.$Shape): railkv.v1.ListOperatorsRequest & railkv.v1.ListOperatorsRequest.$Shape;
-            static create(properties?: railkv.v1.ListOperatorsRequest.$Properties): railkv.v1.ListOperatorsRequest;
-
-            /**
-             * Encodes the specified ListOperatorsRequest message. Does not implicitly {@link railkv.v1.ListOperatorsRequest.verify|verify} messages.
-             * @param message ListOperatorsRequest message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.ListOperatorsRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a ListOperatorsRequest message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.ListOperatorsRequest & railkv.v1.ListOperatorsRequest.$Shape} ListOperatorsRequest
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ListOperatorsRequest & railkv.v1.ListOperatorsRequest.$Shape;
-        }
-
-        namespace ListOperatorsRequest {
-
-            /** Properties of a ListOperatorsRequest. */
-            interface $Properties {
-
-                /** ListOperatorsRequest history */
-                history?: (boolean|null);
-
-                /** ListOperatorsRequest group */
-                group?: (number|null);
-
-                /** ListOperatorsRequest byGroup */
-                byGroup?: (boolean|null);
-
-                /** ListOperatorsRequest nodeId */
-                nodeId?: (string|null);
-
-                /** ListOperatorsRequest limit */
-                limit?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a ListOperatorsRequest. */
-            type $Shape = railkv.v1.ListOperatorsRequest.$Properties;
-        }
-
-        /**
-         * Properties of a ListOperatorsResponse.
-         * @deprecated Use railkv.v1.ListOperatorsResponse.$Properties instead.
-         */
-        interface IListOperatorsResponse extends railkv.v1.ListOperatorsResponse.$Properties {
-        }
-
-        /** Represents a ListOperatorsResponse. */
-        class ListOperatorsResponse {
-
-            /**
-             * Constructs a new ListOperatorsResponse.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.ListOperatorsResponse.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** ListOperatorsResponse operators. */
-            operators: railkv.v1.Operator[];
-
-            /** ListOperatorsResponse more. */
-            more: boolean;
-
-            /**
-             * Creates a new ListOperatorsResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ListOperatorsResponse instance
-             */
-            static create(properties: railkv.v1.ListOperatorsResponse.$Shape): railkv.v1.ListOperatorsResponse & railkv.v1.ListOperatorsResponse.$Shape;
-            static create(properties?: railkv.v1.ListOperatorsResponse.$Properties): railkv.v1.ListOperatorsResponse;
-
-            /**
-             * Encodes the specified ListOperatorsResponse message. Does not implicitly {@link railkv.v1.ListOperatorsResponse.verify|verify} messages.
-             * @param message ListOperatorsResponse message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.ListOperatorsResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a ListOperatorsResponse message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.ListOperatorsResponse & railkv.v1.ListOperatorsResponse.$Shape} ListOperatorsResponse
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ListOperatorsResponse & railkv.v1.ListOperatorsResponse.$Shape;
-        }
-
-        namespace ListOperatorsResponse {
-
-            /** Properties of a ListOperatorsResponse. */
-            interface $Properties {
-
-                /** ListOperatorsResponse operators */
-                operators?: (railkv.v1.Operator.$Properties[]|null);
-
-                /** ListOperatorsResponse more */
-                more?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a ListOperatorsResponse. */
-            type $Shape = {
-              operators?: railkv.v1.Operator.$Shape[]|null;
-              more?: boolean|null;
-              $unknowns?: Uint8Array[];
-            };
-        }
-
-        /**
-         * Properties of a GetOperatorRequest.
-         * @deprecated Use railkv.v1.GetOperatorRequest.$Properties instead.
-         */
-        interface IGetOperatorRequest extends railkv.v1.GetOperatorRequest.$Properties {
-        }
-
-        /** Represents a GetOperatorRequest. */
-        class GetOperatorRequest {
-
-            /**
-             * Constructs a new GetOperatorRequest.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.GetOperatorRequest.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** GetOperatorRequest operatorId. */
-            operatorId: number;
-
-            /**
-             * Creates a new GetOperatorRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns GetOperatorRequest instance
-             */
-            static create(properties: railkv.v1.GetOperatorRequest.$Shape): railkv.v1.GetOperatorRequest & railkv.v1.GetOperatorRequest.$Shape;
-            static create(properties?: railkv.v1.GetOperatorRequest.$Properties): railkv.v1.GetOperatorRequest;
-
-            /**
-             * Encodes the specified GetOperatorRequest message. Does not implicitly {@link railkv.v1.GetOperatorRequest.verify|verify} messages.
-             * @param message GetOperatorRequest message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.GetOperatorRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a GetOperatorRequest message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.GetOperatorRequest & railkv.v1.GetOperatorRequest.$Shape} GetOperatorRequest
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GetOperatorRequest & railkv.v1.GetOperatorRequest.$Shape;
-        }
-
-        namespace GetOperatorRequest {
-
-            /** Properties of a GetOperatorRequest. */
-            interface $Properties {
-
-                /** GetOperatorRequest operatorId */
-                operatorId?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a GetOperatorRequest. */
-            type $Shape = railkv.v1.GetOperatorRequest.$Properties;
-        }
-
-        /**
-         * Properties of a GetOperatorResponse.
-         * @deprecated Use railkv.v1.GetOperatorResponse.$Properties instead.
-         */
-        interface IGetOperatorResponse extends railkv.v1.GetOperatorResponse.$Properties {
-        }
-
-        /** Represents a GetOperatorResponse. */
-        class GetOperatorResponse {
-
-            /**
-             * Constructs a new GetOperatorResponse.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.GetOperatorResponse.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** GetOperatorResponse operator. */
-            operator?: (railkv.v1.Operator|null);
-
-            /**
-             * Creates a new GetOperatorResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns GetOperatorResponse instance
-             */
-            static create(properties: railkv.v1.GetOperatorResponse.$Shape): railkv.v1.GetOperatorResponse & railkv.v1.GetOperatorResponse.$Shape;
-            static create(properties?: railkv.v1.GetOperatorResponse.$Properties): railkv.v1.GetOperatorResponse;
-
-            /**
-             * Encodes the specified GetOperatorResponse message. Does not implicitly {@link railkv.v1.GetOperatorResponse.verify|verify} messages.
-             * @param message GetOperatorResponse message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.GetOperatorResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a GetOperatorResponse message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.GetOperatorResponse & railkv.v1.GetOperatorResponse.$Shape} GetOperatorResponse
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GetOperatorResponse & railkv.v1.GetOperatorResponse.$Shape;
-        }
-
-        namespace GetOperatorResponse {
-
-            /** Properties of a GetOperatorResponse. */
-            interface $Properties {
-
-                /** GetOperatorResponse operator */
-                operator?: (railkv.v1.Operator.$Properties|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a GetOperatorResponse. */
-            type $Shape = {
-              operator?: railkv.v1.Operator.$Shape|null;
-              $unknowns?: Uint8Array[];
-            };
-        }
-
-        /**
-         * Properties of a CancelOperatorRequest.
-         * @deprecated Use railkv.v1.CancelOperatorRequest.$Properties instead.
-         */
-        interface ICancelOperatorRequest extends railkv.v1.CancelOperatorRequest.$Properties {
-        }
-
-        /** Represents a CancelOperatorRequest. */
-        class CancelOperatorRequest {
-
-            /**
-             * Constructs a new CancelOperatorRequest.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.CancelOperatorRequest.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** CancelOperatorRequest operatorId. */
-            operatorId: number;
-
-            /**
-             * Creates a new CancelOperatorRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns CancelOperatorRequest instance
-             */
-            static create(properties: railkv.v1.CancelOperatorRequest.$Shape): railkv.v1.CancelOperatorRequest & railkv.v1.CancelOperatorRequest.$Shape;
-            static create(properties?: railkv.v1.CancelOperatorRequest.$Properties): railkv.v1.CancelOperatorRequest;
-
-            /**
-             * Encodes the specified CancelOperatorRequest message. Does not implicitly {@link railkv.v1.CancelOperatorRequest.verify|verify} messages.
-             * @param message CancelOperatorRequest message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.CancelOperatorRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a CancelOperatorRequest message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.CancelOperatorRequest & railkv.v1.CancelOperatorRequest.$Shape} CancelOperatorRequest
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.CancelOperatorRequest & railkv.v1.CancelOperatorRequest.$Shape;
-        }
-
-        namespace CancelOperatorRequest {
-
-            /** Properties of a CancelOperatorRequest. */
-            interface $Properties {
-
-                /** CancelOperatorRequest operatorId */
-                operatorId?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a CancelOperatorRequest. */
-            type $Shape = railkv.v1.CancelOperatorRequest.$Properties;
-        }
-
-        /**
-         * Properties of a CancelOperatorResponse.
-         * @deprecated Use railkv.v1.CancelOperatorResponse.$Properties instead.
-         */
-        interface ICancelOperatorResponse extends railkv.v1.CancelOperatorResponse.$Properties {
-        }
-
-        /** Represents a CancelOperatorResponse. */
-        class CancelOperatorResponse {
-
-            /**
-             * Constructs a new CancelOperatorResponse.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.CancelOperatorResponse.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** CancelOperatorResponse operator. */
-            operator?: (railkv.v1.Operator|null);
-
-            /** CancelOperatorResponse changed. */
-            changed: boolean;
-
-            /**
-             * Creates a new CancelOperatorResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns CancelOperatorResponse instance
-             */
-            static create(properties: railkv.v1.CancelOperatorResponse.$Shape): railkv.v1.CancelOperatorResponse & railkv.v1.CancelOperatorResponse.$Shape;
-            static create(properties?: railkv.v1.CancelOperatorResponse.$Properties): railkv.v1.CancelOperatorResponse;
-
-            /**
-             * Encodes the specified CancelOperatorResponse message. Does not implicitly {@link railkv.v1.CancelOperatorResponse.verify|verify} messages.
-             * @param message CancelOperatorResponse message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.CancelOperatorResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a CancelOperatorResponse message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.CancelOperatorResponse & railkv.v1.CancelOperatorResponse.$Shape} CancelOperatorResponse
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.CancelOperatorResponse & railkv.v1.CancelOperatorResponse.$Shape;
-        }
-
-        namespace CancelOperatorResponse {
-
-            /** Properties of a CancelOperatorResponse. */
-            interface $Properties {
-
-                /** CancelOperatorResponse operator */
-                operator?: (railkv.v1.Operator.$Properties|null);
-
-                /** CancelOperatorResponse changed */
-                changed?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a CancelOperatorResponse. */
-            type $Shape = {
-              operator?: railkv.v1.Operator.$Shape|null;
-              changed?: boolean|null;
-              $unknowns?: Uint8Array[];
-            };
-        }
-
-        /**
-         * Properties of a Maintenance.
-         * @deprecated Use railkv.v1.Maintenance.$Properties instead.
-         */
-        interface IMaintenance extends railkv.v1.Maintenance.$Properties {
-        }
-
-        /** Represents a Maintenance. */
-        class Maintenance {
-
-            /**
-             * Constructs a new Maintenance.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.Maintenance.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Maintenance on. */
-            on: boolean;
-
-            /** Maintenance repairs. */
-            repairs: boolean;
-
-            /** Maintenance reason. */
-            reason: string;
-
-            /** Maintenance sinceMs. */
-            sinceMs: number;
-
-            /** Maintenance caller. */
-            caller: string;
-
-            /**
-             * Creates a new Maintenance instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Maintenance instance
-             */
-            static create(properties: railkv.v1.Maintenance.$Shape): railkv.v1.Maintenance & railkv.v1.Maintenance.$Shape;
-            static create(properties?: railkv.v1.Maintenance.$Properties): railkv.v1.Maintenance;
-
-            /**
-             * Encodes the specified Maintenance message. Does not implicitly {@link railkv.v1.Maintenance.verify|verify} messages.
-             * @param message Maintenance message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.Maintenance.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Maintenance message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.Maintenance & railkv.v1.Maintenance.$Shape} Maintenance
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Maintenance & railkv.v1.Maintenance.$Shape;
-        }
-
-        namespace Maintenance {
-
-            /** Properties of a Maintenance. */
-            interface $Properties {
-
-                /** Maintenance on */
-                on?: (boolean|null);
-
-                /** Maintenance repairs */
-                repairs?: (boolean|null);
-
-                /** Maintenance reason */
-                reason?: (string|null);
-
-                /** Maintenance sinceMs */
-                sinceMs?: (number|null);
-
-                /** Maintenance caller */
-                caller?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Maintenance. */
-            type $Shape = railkv.v1.Maintenance.$Properties;
-        }
-
-        /**
-         * Properties of a PlacementSettings.
-         * @deprecated Use railkv.v1.PlacementSettings.$Properties instead.
-         */
-        interface IPlacementSettings extends railkv.v1.PlacementSettings.$Properties {
-        }
-
-        /** Represents a PlacementSettings. */
-        class PlacementSettings {
-
-            /**
-             * Constructs a new PlacementSettings.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.PlacementSettings.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** PlacementSettings maintenance. */
-            maintenance?: (railkv.v1.Maintenance|null);
-
-            /** PlacementSettings disconnectedAfterMs. */
-            disconnectedAfterMs: number;
-
-            /** PlacementSettings downAfterMs. */
-            downAfterMs: number;
-
-            /** PlacementSettings operatorsMax. */
-            operatorsMax: number;
-
-            /** PlacementSettings arrivingMax. */
-            arrivingMax: number;
-
-            /** PlacementSettings leavingMax. */
-            leavingMax: number;
-
-            /** PlacementSettings repairsMax. */
-            repairsMax: number;
-
-            /** PlacementSettings transfersMax. */
-            transfersMax: number;
-
-            /** PlacementSettings splitCommandsPerSecond. */
-            splitCommandsPerSecond: number;
-
-            /** PlacementSettings splitAfterMs. */
-            splitAfterMs: number;
-
-            /** PlacementSettings balancePercent. */
-            balancePercent: number;
-
-            /** PlacementSettings sales. */
-            sales: railkv.v1.SalesMode;
-
-            /** PlacementSettings backup. */
-            backup?: (railkv.v1.BackupSetting|null);
-
-            /**
-             * Creates a new PlacementSettings instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns PlacementSettings instance
-             */
-            static create(properties: railkv.v1.PlacementSettings.$Shape): railkv.v1.PlacementSettings & railkv.v1.PlacementSettings.$Shape;
-            static create(properties?: railkv.v1.PlacementSettings.$Properties): railkv.v1.PlacementSettings;
-
-            /**
-             * Encodes the specified PlacementSettings message. Does not implicitly {@link railkv.v1.PlacementSettings.verify|verify} messages.
-             * @param message PlacementSettings message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.PlacementSettings.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a PlacementSettings message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.PlacementSettings & railkv.v1.PlacementSettings.$Shape} PlacementSettings
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.PlacementSettings & railkv.v1.PlacementSettings.$Shape;
-        }
-
-        namespace PlacementSettings {
-
-            /** Properties of a PlacementSettings. */
-            interface $Properties {
-
-                /** PlacementSettings maintenance */
-                maintenance?: (railkv.v1.Maintenance.$Properties|null);
-
-                /** PlacementSettings disconnectedAfterMs */
-                disconnectedAfterMs?: (number|null);
-
-                /** PlacementSettings downAfterMs */
-                downAfterMs?: (number|null);
-
-                /** PlacementSettings operatorsMax */
-                operatorsMax?: (number|null);
-
-                /** PlacementSettings arrivingMax */
-                arrivingMax?: (number|null);
-
-                /** PlacementSettings leavingMax */
-                leavingMax?: (number|null);
-
-                /** PlacementSettings repairsMax */
-                repairsMax?: (number|null);
-
-                /** PlacementSettings transfersMax */
-                transfersMax?: (number|null);
-
-                /** PlacementSettings splitCommandsPerSecond */
-                splitCommandsPerSecond?: (number|null);
-
-                /** PlacementSettings splitAfterMs */
-                splitAfterMs?: (number|null);
-
-                /** PlacementSettings balancePercent */
-                balancePercent?: (number|null);
-
-                /** PlacementSettings sales */
-                sales?: (railkv.v1.SalesMode|null);
-
-                /** PlacementSettings backup */
-                backup?: (railkv.v1.BackupSetting.$Properties|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a PlacementSettings. */
-            type $Shape = railkv.v1.PlacementSettings.$Properties;
-        }
-
-        /**
-         * Properties of a BackupSetting.
-         * @deprecated Use railkv.v1.BackupSetting.$Properties instead.
-         */
-        interface IBackupSetting extends railkv.v1.BackupSetting.$Properties {
-        }
-
-        /** Represents a BackupSetting. */
-        class BackupSetting {
-
-            /**
-             * Constructs a new BackupSetting.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.BackupSetting.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** BackupSetting expected. */
-            expected: boolean;
-
-            /**
-             * Creates a new BackupSetting instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns BackupSetting instance
-             */
-            static create(properties: railkv.v1.BackupSetting.$Shape): railkv.v1.BackupSetting & railkv.v1.BackupSetting.$Shape;
-            static create(properties?: railkv.v1.BackupSetting.$Properties): railkv.v1.BackupSetting;
-
-            /**
-             * Encodes the specified BackupSetting message. Does not implicitly {@link railkv.v1.BackupSetting.verify|verify} messages.
-             * @param message BackupSetting message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.BackupSetting.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a BackupSetting message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.BackupSetting & railkv.v1.BackupSetting.$Shape} BackupSetting
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.BackupSetting & railkv.v1.BackupSetting.$Shape;
-        }
-
-        namespace BackupSetting {
-
-            /** Properties of a BackupSetting. */
-            interface $Properties {
-
-                /** BackupSetting expected */
-                expected?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a BackupSetting. */
-            type $Shape = railkv.v1.BackupSetting.$Properties;
-        }
-
-        /** SalesMode enum. */
-        enum SalesMode {
-
-            /** SALES_MODE_UNCHANGED value */
-            SALES_MODE_UNCHANGED = 0,
-
-            /** SALES_MODE_OPEN value */
-            SALES_MODE_OPEN = 1,
-
-            /** SALES_MODE_TOLD value */
-            SALES_MODE_TOLD = 2,
-
-            /** SALES_MODE_PAID value */
-            SALES_MODE_PAID = 3
-        }
-
-        /**
-         * Properties of a SetMaintenanceRequest.
-         * @deprecated Use railkv.v1.SetMaintenanceRequest.$Properties instead.
-         */
-        interface ISetMaintenanceRequest extends railkv.v1.SetMaintenanceRequest.$Properties {
-        }
-
-        /** Represents a SetMaintenanceRequest. */
-        class SetMaintenanceRequest {
-
-            /**
-             * Constructs a new SetMaintenanceRequest.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.SetMaintenanceRequest.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** SetMaintenanceRequest on. */
-            on: boolean;
-
-            /** SetMaintenanceRequest repairs. */
-            repairs: boolean;
-
-            /** SetMaintenanceRequest reason. */
-            reason: string;
-
-            /**
-             * Creates a new SetMaintenanceRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns SetMaintenanceRequest instance
-             */
-            static create(properties: railkv.v1.SetMaintenanceRequest.$Shape): railkv.v1.SetMaintenanceRequest & railkv.v1.SetMaintenanceRequest.$Shape;
-            static create(properties?: railkv.v1.SetMaintenanceRequest.$Properties): railkv.v1.SetMaintenanceRequest;
-
-            /**
-             * Encodes the specified SetMaintenanceRequest message. Does not implicitly {@link railkv.v1.SetMaintenanceRequest.verify|verify} messages.
-             * @param message SetMaintenanceRequest message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.SetMaintenanceRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a SetMaintenanceRequest message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.SetMaintenanceRequest & railkv.v1.SetMaintenanceRequest.$Shape} SetMaintenanceRequest
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SetMaintenanceRequest & railkv.v1.SetMaintenanceRequest.$Shape;
-        }
-
-        namespace SetMaintenanceRequest {
-
-            /** Properties of a SetMaintenanceRequest. */
-            interface $Properties {
-
-                /** SetMaintenanceRequest on */
-                on?: (boolean|null);
-
-                /** SetMaintenanceRequest repairs */
-                repairs?: (boolean|null);
-
-                /** SetMaintenanceRequest reason */
-                reason?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a SetMaintenanceRequest. */
-            type $Shape = railkv.v1.SetMaintenanceRequest.$Properties;
-        }
-
-        /**
-         * Properties of a SetMaintenanceResponse.
-         * @deprecated Use railkv.v1.SetMaintenanceResponse.$Properties instead.
-         */
-        interface ISetMaintenanceResponse extends railkv.v1.SetMaintenanceResponse.$Properties {
-        }
-
-        /** Represents a SetMaintenanceResponse. */
-        class SetMaintenanceResponse {
-
-            /**
-             * Constructs a new SetMaintenanceResponse.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.SetMaintenanceResponse.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** SetMaintenanceResponse settings. */
-            settings?: (railkv.v1.PlacementSettings|null);
-
-            /** SetMaintenanceResponse running. */
-            running: number;
-
-            /**
-             * Creates a new SetMaintenanceResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns SetMaintenanceResponse instance
-             */
-            static create(properties: railkv.v1.SetMaintenanceResponse.$Shape): railkv.v1.SetMaintenanceResponse & railkv.v1.SetMaintenanceResponse.$Shape;
-            static create(properties?: railkv.v1.SetMaintenanceResponse.$Properties): railkv.v1.SetMaintenanceResponse;
-
-            /**
-             * Encodes the specified SetMaintenanceResponse message. Does not implicitly {@link railkv.v1.SetMaintenanceResponse.verify|verify} messages.
-             * @param message SetMaintenanceResponse message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.SetMaintenanceResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a SetMaintenanceResponse message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.SetMaintenanceResponse & railkv.v1.SetMaintenanceResponse.$Shape} SetMaintenanceResponse
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SetMaintenanceResponse & railkv.v1.SetMaintenanceResponse.$Shape;
-        }
-
-        namespace SetMaintenanceResponse {
-
-            /** Properties of a SetMaintenanceResponse. */
-            interface $Properties {
-
-                /** SetMaintenanceResponse settings */
-                settings?: (railkv.v1.PlacementSettings.$Properties|null);
-
-                /** SetMaintenanceResponse running */
-                running?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a SetMaintenanceResponse. */
-            type $Shape = railkv.v1.SetMaintenanceResponse.$Properties;
-        }
-
-        /**
-         * Properties of a LeaderZone.
-         * @deprecated Use railkv.v1.LeaderZone.$Properties instead.
-         */
-        interface ILeaderZone extends railkv.v1.LeaderZone.$Properties {
-        }
-
-        /** Represents a LeaderZone. */
-        class LeaderZone {
-
-            /**
-             * Constructs a new LeaderZone.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.LeaderZone.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** LeaderZone line. */
-            line: string;
-
-            /** LeaderZone zone. */
-            zone: string;
-
-            /**
-             * Creates a new LeaderZone instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns LeaderZone instance
-             */
-            static create(properties: railkv.v1.LeaderZone.$Shape): railkv.v1.LeaderZone & railkv.v1.LeaderZone.$Shape;
-            static create(properties?: railkv.v1.LeaderZone.$Properties): railkv.v1.LeaderZone;
-
-            /**
-             * Encodes the specified LeaderZone message. Does not implicitly {@link railkv.v1.LeaderZone.verify|verify} messages.
-             * @param message LeaderZone message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.LeaderZone.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a LeaderZone message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.LeaderZone & railkv.v1.LeaderZone.$Shape} LeaderZone
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.LeaderZone & railkv.v1.LeaderZone.$Shape;
-        }
-
-        namespace LeaderZone {
-
-            /** Properties of a LeaderZone. */
-            interface $Properties {
-
-                /** LeaderZone line */
-                line?: (string|null);
-
-                /** LeaderZone zone */
-                zone?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a LeaderZone. */
-            type $Shape = railkv.v1.LeaderZone.$Properties;
-        }
-
-        /**
-         * Properties of a LeaderZonesRow.
-         * @deprecated Use railkv.v1.LeaderZonesRow.$Properties instead.
-         */
-        interface ILeaderZonesRow extends railkv.v1.LeaderZonesRow.$Properties {
-        }
-
-        /** Represents a LeaderZonesRow. */
-        class LeaderZonesRow {
-
-            /**
-             * Constructs a new LeaderZonesRow.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.LeaderZonesRow.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** LeaderZonesRow zones. */
-            zones: railkv.v1.LeaderZone[];
-
-            /**
-             * Creates a new LeaderZonesRow instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns LeaderZonesRow instance
-             */
-            static create(properties: railkv.v1.LeaderZonesRow.$Shape): railkv.v1.LeaderZonesRow & railkv.v1.LeaderZonesRow.$Shape;
-            static create(properties?: railkv.v1.LeaderZonesRow.$Properties): railkv.v1.LeaderZonesRow;
-
-            /**
-             * Encodes the specified LeaderZonesRow message. Does not implicitly {@link railkv.v1.LeaderZonesRow.verify|verify} messages.
-             * @param message LeaderZonesRow message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.LeaderZonesRow.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a LeaderZonesRow message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.LeaderZonesRow & railkv.v1.LeaderZonesRow.$Shape} LeaderZonesRow
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.LeaderZonesRow & railkv.v1.LeaderZonesRow.$Shape;
-        }
-
-        namespace LeaderZonesRow {
-
-            /** Properties of a LeaderZonesRow. */
-            interface $Properties {
-
-                /** LeaderZonesRow zones */
-                zones?: (railkv.v1.LeaderZone.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a LeaderZonesRow. */
-            type $Shape = railkv.v1.LeaderZonesRow.$Properties;
-        }
-
-        /**
-         * Properties of a SetLeaderZoneRequest.
-         * @deprecated Use railkv.v1.SetLeaderZoneRequest.$Properties instead.
-         */
-        interface ISetLeaderZoneRequest extends railkv.v1.SetLeaderZoneRequest.$Properties {
-        }
-
-        /** Represents a SetLeaderZoneRequest. */
-        class SetLeaderZoneRequest {
-
-            /**
-             * Constructs a new SetLeaderZoneRequest.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.SetLeaderZoneRequest.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** SetLeaderZoneRequest line. */
-            line: string;
-
-            /** SetLeaderZoneRequest zone. */
-            zone: string;
-
-            /**
-             * Creates a new SetLeaderZoneRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns SetLeaderZoneRequest instance
-             */
-            static create(properties: railkv.v1.SetLeaderZoneRequest.$Shape): railkv.v1.SetLeaderZoneRequest & railkv.v1.SetLeaderZoneRequest.$Shape;
-            static create(properties?: railkv.v1.SetLeaderZoneRequest.$Properties): railkv.v1.SetLeaderZoneRequest;
-
-            /**
-             * Encodes the specified SetLeaderZoneRequest message. Does not implicitly {@link railkv.v1.SetLeaderZoneRequest.verify|verify} messages.
-             * @param message SetLeaderZoneRequest message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.SetLeaderZoneRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a SetLeaderZoneRequest message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.SetLeaderZoneRequest & railkv.v1.SetLeaderZoneRequest.$Shape} SetLeaderZoneRequest
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SetLeaderZoneRequest & railkv.v1.SetLeaderZoneRequest.$Shape;
-        }
-
-        namespace SetLeaderZoneRequest {
-
-            /** Properties of a SetLeaderZoneRequest. */
-            interface $Properties {
-
-                /** SetLeaderZoneRequest line */
-                line?: (string|null);
-
-                /** SetLeaderZoneRequest zone */
-                zone?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a SetLeaderZoneRequest. */
-            type $Shape = railkv.v1.SetLeaderZoneRequest.$Properties;
-        }
-
-        /**
-         * Properties of a SetLeaderZoneResponse.
-         * @deprecated Use railkv.v1.SetLeaderZoneResponse.$Properties instead.
-         */
-        interface ISetLeaderZoneResponse extends railkv.v1.SetLeaderZoneResponse.$Properties {
-        }
-
-        /** Represents a SetLeaderZoneResponse. */
-        class SetLeaderZoneResponse {
-
-            /**
-             * Constructs a new SetLeaderZoneResponse.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.SetLeaderZoneResponse.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** SetLeaderZoneResponse revision. */
-            revision: number;
-
-            /**
-             * Creates a new SetLeaderZoneResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns SetLeaderZoneResponse instance
-             */
-            static create(properties: railkv.v1.SetLeaderZoneResponse.$Shape): railkv.v1.SetLeaderZoneResponse & railkv.v1.SetLeaderZoneResponse.$Shape;
-            static create(properties?: railkv.v1.SetLeaderZoneResponse.$Properties): railkv.v1.SetLeaderZoneResponse;
-
-            /**
-             * Encodes the specified SetLeaderZoneResponse message. Does not implicitly {@link railkv.v1.SetLeaderZoneResponse.verify|verify} messages.
-             * @param message SetLeaderZoneResponse message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.SetLeaderZoneResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a SetLeaderZoneResponse message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.SetLeaderZoneResponse & railkv.v1.SetLeaderZoneResponse.$Shape} SetLeaderZoneResponse
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SetLeaderZoneResponse & railkv.v1.SetLeaderZoneResponse.$Shape;
-        }
-
-        namespace SetLeaderZoneResponse {
-
-            /** Properties of a SetLeaderZoneResponse. */
-            interface $Properties {
-
-                /** SetLeaderZoneResponse revision */
-                revision?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a SetLeaderZoneResponse. */
-            type $Shape = railkv.v1.SetLeaderZoneResponse.$Properties;
-        }
-
-        /**
-         * Properties of a GetSettingsRequest.
-         * @deprecated Use railkv.v1.GetSettingsRequest.$Properties instead.
-         */
-        interface IGetSettingsRequest extends railkv.v1.GetSettingsRequest.$Properties {
-        }
-
-        /** Represents a GetSettingsRequest. */
-        class GetSettingsRequest {
-
-            /**
-             * Constructs a new GetSettingsRequest.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.GetSettingsRequest.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /**
-             * Creates a new GetSettingsRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns GetSettingsRequest instance
-             */
-            static create(properties: railkv.v1.GetSettingsRequest.$Shape): railkv.v1.GetSettingsRequest & railkv.v1.GetSettingsRequest.$Shape;
-            static create(properties?: railkv.v1.GetSettingsRequest.$Properties): railkv.v1.GetSettingsRequest;
-
-            /**
-             * Encodes the specified GetSettingsRequest message. Does not implicitly {@link railkv.v1.GetSettingsRequest.verify|verify} messages.
-             * @param message GetSettingsRequest message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.GetSettingsRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a GetSettingsRequest message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.GetSettingsRequest & railkv.v1.GetSettingsRequest.$Shape} GetSettingsRequest
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GetSettingsRequest & railkv.v1.GetSettingsRequest.$Shape;
-        }
-
-        namespace GetSettingsRequest {
-
-            /** Properties of a GetSettingsRequest. */
-            interface $Properties {
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a GetSettingsRequest. */
-            type $Shape = railkv.v1.GetSettingsRequest.$Properties;
-        }
-
-        /**
-         * Properties of a GetSettingsResponse.
-         * @deprecated Use railkv.v1.GetSettingsResponse.$Properties instead.
-         */
-        interface IGetSettingsResponse extends railkv.v1.GetSettingsResponse.$Properties {
-        }
-
-        /** Represents a GetSettingsResponse. */
-        class GetSettingsResponse {
-
-            /**
-             * Constructs a new GetSettingsResponse.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.GetSettingsResponse.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** GetSettingsResponse settings. */
-            settings?: (railkv.v1.PlacementSettings|null);
-
-            /**
-             * Creates a new GetSettingsResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns GetSettingsResponse instance
-             */
-            static create(properties: railkv.v1.GetSettingsResponse.$Shape): railkv.v1.GetSettingsResponse & railkv.v1.GetSettingsResponse.$Shape;
-            static create(properties?: railkv.v1.GetSettingsResponse.$Properties): railkv.v1.GetSettingsResponse;
-
-            /**
-             * Encodes the specified GetSettingsResponse message. Does not implicitly {@link railkv.v1.GetSettingsResponse.verify|verify} messages.
-             * @param message GetSettingsResponse message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.GetSettingsResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a GetSettingsResponse message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.GetSettingsResponse & railkv.v1.GetSettingsResponse.$Shape} GetSettingsResponse
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GetSettingsResponse & railkv.v1.GetSettingsResponse.$Shape;
-        }
-
-        namespace GetSettingsResponse {
-
-            /** Properties of a GetSettingsResponse. */
-            interface $Properties {
-
-                /** GetSettingsResponse settings */
-                settings?: (railkv.v1.PlacementSettings.$Properties|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a GetSettingsResponse. */
-            type $Shape = railkv.v1.GetSettingsResponse.$Properties;
-        }
-
-        /**
-         * Properties of a SetSettingsRequest.
-         * @deprecated Use railkv.v1.SetSettingsRequest.$Properties instead.
-         */
-        interface ISetSettingsRequest extends railkv.v1.SetSettingsRequest.$Properties {
-        }
-
-        /** Represents a SetSettingsRequest. */
-        class SetSettingsRequest {
-
-            /**
-             * Constructs a new SetSettingsRequest.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.SetSettingsRequest.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** SetSettingsRequest settings. */
-            settings?: (railkv.v1.PlacementSettings|null);
-
-            /**
-             * Creates a new SetSettingsRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns SetSettingsRequest instance
-             */
-            static create(properties: railkv.v1.SetSettingsRequest.$Shape): railkv.v1.SetSettingsRequest & railkv.v1.SetSettingsRequest.$Shape;
-            static create(properties?: railkv.v1.SetSettingsRequest.$Properties): railkv.v1.SetSettingsRequest;
-
-            /**
-             * Encodes the specified SetSettingsRequest message. Does not implicitly {@link railkv.v1.SetSettingsRequest.verify|verify} messages.
-             * @param message SetSettingsRequest message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.SetSettingsRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a SetSettingsRequest message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.SetSettingsRequest & railkv.v1.SetSettingsRequest.$Shape} SetSettingsRequest
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SetSettingsRequest & railkv.v1.SetSettingsRequest.$Shape;
-        }
-
-        namespace SetSettingsRequest {
-
-            /** Properties of a SetSettingsRequest. */
-            interface $Properties {
-
-                /** SetSettingsRequest settings */
-                settings?: (railkv.v1.PlacementSettings.$Properties|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a SetSettingsRequest. */
-            type $Shape = railkv.v1.SetSettingsRequest.$Properties;
-        }
-
-        /**
-         * Properties of a SetSettingsResponse.
-         * @deprecated Use railkv.v1.SetSettingsResponse.$Properties instead.
-         */
-        interface ISetSettingsResponse extends railkv.v1.SetSettingsResponse.$Properties {
-        }
-
-        /** Represents a SetSettingsResponse. */
-        class SetSettingsResponse {
-
-            /**
-             * Constructs a new SetSettingsResponse.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.SetSettingsResponse.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** SetSettingsResponse settings. */
-            settings?: (railkv.v1.PlacementSettings|null);
-
-            /**
-             * Creates a new SetSettingsResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns SetSettingsResponse instance
-             */
-            static create(properties: railkv.v1.SetSettingsResponse.$Shape): railkv.v1.SetSettingsResponse & railkv.v1.SetSettingsResponse.$Shape;
-            static create(properties?: railkv.v1.SetSettingsResponse.$Properties): railkv.v1.SetSettingsResponse;
-
-            /**
-             * Encodes the specified SetSettingsResponse message. Does not implicitly {@link railkv.v1.SetSettingsResponse.verify|verify} messages.
-             * @param message SetSettingsResponse message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.SetSettingsResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a SetSettingsResponse message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.SetSettingsResponse & railkv.v1.SetSettingsResponse.$Shape} SetSettingsResponse
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SetSettingsResponse & railkv.v1.SetSettingsResponse.$Shape;
-        }
-
-        namespace SetSettingsResponse {
-
-            /** Properties of a SetSettingsResponse. */
-            interface $Properties {
-
-                /** SetSettingsResponse settings */
-                settings?: (railkv.v1.PlacementSettings.$Properties|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a SetSettingsResponse. */
-            type $Shape = railkv.v1.SetSettingsResponse.$Properties;
-        }
-
-        /**
-         * Properties of an ExplainGroupRequest.
-         * @deprecated Use railkv.v1.ExplainGroupRequest.$Properties instead.
-         */
-        interface IExplainGroupRequest extends railkv.v1.ExplainGroupRequest.$Properties {
-        }
-
-        /** Represents an ExplainGroupRequest. */
-        class ExplainGroupRequest {
-
-            /**
-             * Constructs a new ExplainGroupRequest.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.ExplainGroupRequest.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** ExplainGroupRequest group. */
-            group: number;
-
-            /**
-             * Creates a new ExplainGroupRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ExplainGroupRequest instance
-             */
-            static create(properties: railkv.v1.ExplainGroupRequest.$Shape): railkv.v1.ExplainGroupRequest & railkv.v1.ExplainGroupRequest.$Shape;
-            static create(properties?: railkv.v1.ExplainGroupRequest.$Properties): railkv.v1.ExplainGroupRequest;
-
-            /**
-             * Encodes the specified ExplainGroupRequest message. Does not implicitly {@link railkv.v1.ExplainGroupRequest.verify|verify} messages.
-             * @param message ExplainGroupRequest message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.ExplainGroupRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes an ExplainGroupRequest message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.ExplainGroupRequest & railkv.v1.ExplainGroupRequest.$Shape} ExplainGroupRequest
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ExplainGroupRequest & railkv.v1.ExplainGroupRequest.$Shape;
-        }
-
-        namespace ExplainGroupRequest {
-
-            /** Properties of an ExplainGroupRequest. */
-            interface $Properties {
-
-                /** ExplainGroupRequest group */
-                group?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of an ExplainGroupRequest. */
-            type $Shape = railkv.v1.ExplainGroupRequest.$Properties;
-        }
-
-        /** Verdict enum. */
-        enum Verdict {
-
-            /** VERDICT_UNSPECIFIED value */
-            VERDICT_UNSPECIFIED = 0,
-
-            /** VERDICT_FINE value */
-            VERDICT_FINE = 1,
-
-            /** VERDICT_WANTS value */
-            VERDICT_WANTS = 2,
-
-            /** VERDICT_WAITS value */
-            VERDICT_WAITS = 3,
-
-            /** VERDICT_BLOCKED value */
-            VERDICT_BLOCKED = 4
-        }
-
-        /**
-         * Properties of a CheckerWord.
-         * @deprecated Use railkv.v1.CheckerWord.$Properties instead.
-         */
-        interface ICheckerWord extends railkv.v1.CheckerWord.$Properties {
-        }
-
-        /** Represents a CheckerWord. */
-        class CheckerWord {
-
-            /**
-             * Constructs a new CheckerWord.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.CheckerWord.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** CheckerWord checker. */
-            checker: string;
-
-            /** CheckerWord verdict. */
-            verdict: railkv.v1.Verdict;
-
-            /** CheckerWord text. */
-            text: string;
-
-            /** CheckerWord plan. */
-            plan?: (railkv.v1.OperatorPlan|null);
-
-            /**
-             * Creates a new CheckerWord instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns CheckerWord instance
-             */
-            static create(properties: railkv.v1.CheckerWord.$Shape): railkv.v1.CheckerWord & railkv.v1.CheckerWord.$Shape;
-            static create(properties?: railkv.v1.CheckerWord.$Properties): railkv.v1.CheckerWord;
-
-            /**
-             * Encodes the specified CheckerWord message. Does not implicitly {@link railkv.v1.CheckerWord.verify|verify} messages.
-             * @param message CheckerWord message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.CheckerWord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a CheckerWord message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.CheckerWord & railkv.v1.CheckerWord.$Shape} CheckerWord
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.CheckerWord & railkv.v1.CheckerWord.$Shape;
-        }
-
-        namespace CheckerWord {
-
-            /** Properties of a CheckerWord. */
-            interface $Properties {
-
-                /** CheckerWord checker */
-                checker?: (string|null);
-
-                /** CheckerWord verdict */
-                verdict?: (railkv.v1.Verdict|null);
-
-                /** CheckerWord text */
-                text?: (string|null);
-
-                /** CheckerWord plan */
-                plan?: (railkv.v1.OperatorPlan.$Properties|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a CheckerWord. */
-            type $Shape = {
-              checker?: string|null;
-              verdict?: railkv.v1.Verdict|null;
-              text?: string|null;
-              plan?: railkv.v1.OperatorPlan.$Shape|null;
-              $unknowns?: Uint8Array[];
-            };
-        }
-
-        /**
-         * Properties of a NodeWord.
-         * @deprecated Use railkv.v1.NodeWord.$Properties instead.
-         */
-        interface INodeWord extends railkv.v1.NodeWord.$Properties {
-        }
-
-        /** Represents a NodeWord. */
-        class NodeWord {
-
-            /**
-             * Constructs a new NodeWord.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.NodeWord.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** NodeWord nodeId. */
-            nodeId: string;
-
-            /** NodeWord member. */
-            member: boolean;
-
-            /** NodeWord couldTake. */
-            couldTake: boolean;
-
-            /** NodeWord text. */
-            text: string;
-
-            /**
-             * Creates a new NodeWord instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns NodeWord instance
-             */
-            static create(properties: railkv.v1.NodeWord.$Shape): railkv.v1.NodeWord & railkv.v1.NodeWord.$Shape;
-            static create(properties?: railkv.v1.NodeWord.$Properties): railkv.v1.NodeWord;
-
-            /**
-             * Encodes the specified NodeWord message. Does not implicitly {@link railkv.v1.NodeWord.verify|verify} messages.
-             * @param message NodeWord message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.NodeWord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a NodeWord message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.NodeWord & railkv.v1.NodeWord.$Shape} NodeWord
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.NodeWord & railkv.v1.NodeWord.$Shape;
-        }
-
-        namespace NodeWord {
-
-            /** Properties of a NodeWord. */
-            interface $Properties {
-
-                /** NodeWord nodeId */
-                nodeId?: (string|null);
-
-                /** NodeWord member */
-                member?: (boolean|null);
-
-                /** NodeWord couldTake */
-                couldTake?: (boolean|null);
-
-                /** NodeWord text */
-                text?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a NodeWord. */
-            type $Shape = railkv.v1.NodeWord.$Properties;
-        }
-
-        /**
-         * Properties of an ExplainGroupResponse.
-         * @deprecated Use railkv.v1.ExplainGroupResponse.$Properties instead.
-         */
-        interface IExplainGroupResponse extends railkv.v1.ExplainGroupResponse.$Properties {
-        }
-
-        /** Represents an ExplainGroupResponse. */
-        class ExplainGroupResponse {
-
-            /**
-             * Constructs a new ExplainGroupResponse.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.ExplainGroupResponse.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** ExplainGroupResponse group. */
-            group?: (railkv.v1.GroupDescriptor|null);
-
-            /** ExplainGroupResponse wantedReplicas. */
-            wantedReplicas: number;
-
-            /** ExplainGroupResponse heard. */
-            heard: boolean;
-
-            /** ExplainGroupResponse checkers. */
-            checkers: railkv.v1.CheckerWord[];
-
-            /** ExplainGroupResponse nodes. */
-            nodes: railkv.v1.NodeWord[];
-
-            /** ExplainGroupResponse operator. */
-            operator?: (railkv.v1.Operator|null);
-
-            /** ExplainGroupResponse history. */
-            history: railkv.v1.Operator[];
-
-            /** ExplainGroupResponse hearing. */
-            hearing?: (railkv.v1.Hearing|null);
-
-            /**
-             * Creates a new ExplainGroupResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ExplainGroupResponse instance
-             */
-            static create(properties: railkv.v1.ExplainGroupResponse.$Shape): railkv.v1.ExplainGroupResponse & railkv.v1.ExplainGroupResponse.$Shape;
-            static create(properties?: railkv.v1.ExplainGroupResponse.$Properties): railkv.v1.ExplainGroupResponse;
-
-            /**
-             * Encodes the specified ExplainGroupResponse message. Does not implicitly {@link railkv.v1.ExplainGroupResponse.verify|verify} messages.
-             * @param message ExplainGroupResponse message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.ExplainGroupResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes an ExplainGroupResponse message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.ExplainGroupResponse & railkv.v1.ExplainGroupResponse.$Shape} ExplainGroupResponse
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ExplainGroupResponse & railkv.v1.ExplainGroupResponse.$Shape;
-        }
-
-        namespace ExplainGroupResponse {
-
-            /** Properties of an ExplainGroupResponse. */
-            interface $Properties {
-
-                /** ExplainGroupResponse group */
-                group?: (railkv.v1.GroupDescriptor.$Properties|null);
-
-                /** ExplainGroupResponse wantedReplicas */
-                wantedReplicas?: (number|null);
-
-                /** ExplainGroupResponse heard */
-                heard?: (boolean|null);
-
-                /** ExplainGroupResponse checkers */
-                checkers?: (railkv.v1.CheckerWord.$Properties[]|null);
-
-                /** ExplainGroupResponse nodes */
-                nodes?: (railkv.v1.NodeWord.$Properties[]|null);
-
-                /** ExplainGroupResponse operator */
-                operator?: (railkv.v1.Operator.$Properties|null);
-
-                /** ExplainGroupResponse history */
-                history?: (railkv.v1.Operator.$Properties[]|null);
-
-                /** ExplainGroupResponse hearing */
-                hearing?: (railkv.v1.Hearing.$Properties|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of an ExplainGroupResponse. */
-            type $Shape = {
-              group?: railkv.v1.GroupDescriptor.$Shape|null;
-              wantedReplicas?: number|null;
-              heard?: boolean|null;
-              checkers?: railkv.v1.CheckerWord.$Shape[]|null;
-              nodes?: railkv.v1.NodeWord.$Shape[]|null;
-              operator?: railkv.v1.Operator.$Shape|null;
-              history?: railkv.v1.Operator.$Shape[]|null;
-              hearing?: railkv.v1.Hearing.$Shape|null;
-              $unknowns?: Uint8Array[];
-            };
-        }
-
-        /**
-         * Properties of a NodeReport.
-         * @deprecated Use railkv.v1.NodeReport.$Properties instead.
-         */
-        interface INodeReport extends railkv.v1.NodeReport.$Properties {
-        }
-
-        /** Represents a NodeReport. */
-        class NodeReport {
-
-            /**
-             * Constructs a new NodeReport.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.NodeReport.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** NodeReport version. */
-            version: string;
-
-            /** NodeReport diskFreeBytes. */
-            diskFreeBytes: number;
-
-            /** NodeReport diskTotalBytes. */
-            diskTotalBytes: number;
-
-            /** NodeReport lowOnDisk. */
-            lowOnDisk: boolean;
-
-            /** NodeReport damagedGroups. */
-            damagedGroups: number[];
-
-            /** NodeReport snapshotsReceiving. */
-            snapshotsReceiving: number;
-
-            /** NodeReport placementRevision. */
-            placementRevision: number;
-
-            /** NodeReport unknownGroups. */
-            unknownGroups: number[];
-
-            /** NodeReport recoveries. */
-            recoveries: railkv.v1.RecoveryRecord[];
-
-            /** NodeReport carried. */
-            carried?: (railkv.v1.Carried|null);
-
-            /** NodeReport peerAddress. */
-            peerAddress: string;
-
-            /** NodeReport clientAddress. */
-            clientAddress: string;
-
-            /** NodeReport condition. */
-            condition?: (railkv.v1.NodeCondition|null);
-
-            /** NodeReport oversizedGroups. */
-            oversizedGroups: number[];
-
-            /**
-             * Creates a new NodeReport instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns NodeReport instance
-             */
-            static create(properties: railkv.v1.NodeReport.$Shape): railkv.v1.NodeReport & railkv.v1.NodeReport.$Shape;
-            static create(properties?: railkv.v1.NodeReport.$Properties): railkv.v1.NodeReport;
-
-            /**
-             * Encodes the specified NodeReport message. Does not implicitly {@link railkv.v1.NodeReport.verify|verify} messages.
-             * @param message NodeReport message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.NodeReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a NodeReport message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.NodeReport & railkv.v1.NodeReport.$Shape} NodeReport
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.NodeReport & railkv.v1.NodeReport.$Shape;
-        }
-
-        namespace NodeReport {
-
-            /** Properties of a NodeReport. */
-            interface $Properties {
-
-                /** NodeReport version */
-                version?: (string|null);
-
-                /** NodeReport diskFreeBytes */
-                diskFreeBytes?: (number|null);
-
-                /** NodeReport diskTotalBytes */
-                diskTotalBytes?: (number|null);
-
-                /** NodeReport lowOnDisk */
-                lowOnDisk?: (boolean|null);
-
-                /** NodeReport damagedGroups */
-                damagedGroups?: (number[]|null);
-
-                /** NodeReport snapshotsReceiving */
-                snapshotsReceiving?: (number|null);
-
-                /** NodeReport placementRevision */
-                placementRevision?: (number|null);
-
-                /** NodeReport unknownGroups */
-                unknownGroups?: (number[]|null);
-
-                /** NodeReport recoveries */
-                recoveries?: (railkv.v1.RecoveryRecord.$Properties[]|null);
-
-                /** NodeReport carried */
-                carried?: (railkv.v1.Carried.$Properties|null);
-
-                /** NodeReport peerAddress */
-                peerAddress?: (string|null);
-
-                /** NodeReport clientAddress */
-                clientAddress?: (string|null);
-
-                /** NodeReport condition */
-                condition?: (railkv.v1.NodeCondition.$Properties|null);
-
-                /** NodeReport oversizedGroups */
-                oversizedGroups?: (number[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a NodeReport. */
-            type $Shape = railkv.v1.NodeReport.$Properties;
-        }
-
-        /**
-         * Properties of a Carried.
-         * @deprecated Use railkv.v1.Carried.$Properties instead.
-         */
-        interface ICarried extends railkv.v1.Carried.$Properties {
-        }
-
-        /** Represents a Carried. */
-        class Carried {
-
-            /**
-             * Constructs a new Carried.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.Carried.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Carried groups. */
-            groups: number[];
-
-            /**
-             * Creates a new Carried instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Carried instance
-             */
-            static create(properties: railkv.v1.Carried.$Shape): railkv.v1.Carried & railkv.v1.Carried.$Shape;
-            static create(properties?: railkv.v1.Carried.$Properties): railkv.v1.Carried;
-
-            /**
-             * Encodes the specified Carried message. Does not implicitly {@link railkv.v1.Carried.verify|verify} messages.
-             * @param message Carried message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.Carried.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Carried message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.Carried & railkv.v1.Carried.$Shape} Carried
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Carried & railkv.v1.Carried.$Shape;
-        }
-
-        namespace Carried {
-
-            /** Properties of a Carried. */
-            interface $Properties {
-
-                /** Carried groups */
-                groups?: (number[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Carried. */
-            type $Shape = railkv.v1.Carried.$Properties;
-        }
-
-        /**
-         * Properties of a GroupFigures.
-         * @deprecated Use railkv.v1.GroupFigures.$Properties instead.
-         */
-        interface IGroupFigures extends railkv.v1.GroupFigures.$Properties {
-        }
-
-        /** Represents a GroupFigures. */
-        class GroupFigures {
-
-            /**
-             * Constructs a new GroupFigures.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.GroupFigures.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** GroupFigures group. */
-            group: number;
-
-            /** GroupFigures leaderReplicaId. */
-            leaderReplicaId: number;
-
-            /** GroupFigures leaderTerm. */
-            leaderTerm: number;
-
-            /** GroupFigures confVersion. */
-            confVersion: number;
-
-            /** GroupFigures joint. */
-            joint: boolean;
-
-            /** GroupFigures notCaughtUp. */
-            notCaughtUp: number[];
-
-            /** GroupFigures commandsPerSecond. */
-            commandsPerSecond: number;
-
-            /** GroupFigures splitKey. */
-            splitKey: Uint8Array;
-
-            /** GroupFigures step. */
-            step?: (railkv.v1.StepReport|null);
-
-            /** GroupFigures keyReadsPerSecond. */
-            keyReadsPerSecond: number;
-
-            /** GroupFigures unreachable. */
-            unreachable: number[];
-
-            /** GroupFigures lagging. */
-            lagging: string[];
-
-            /**
-             * Creates a new GroupFigures instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns GroupFigures instance
-             */
-            static create(properties: railkv.v1.GroupFigures.$Shape): railkv.v1.GroupFigures & railkv.v1.GroupFigures.$Shape;
-            static create(properties?: railkv.v1.GroupFigures.$Properties): railkv.v1.GroupFigures;
-
-            /**
-             * Encodes the specified GroupFigures message. Does not implicitly {@link railkv.v1.GroupFigures.verify|verify} messages.
-             * @param message GroupFigures message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.GroupFigures.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a GroupFigures message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.GroupFigures & railkv.v1.GroupFigures.$Shape} GroupFigures
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GroupFigures & railkv.v1.GroupFigures.$Shape;
-        }
-
-        namespace GroupFigures {
-
-            /** Properties of a GroupFigures. */
-            interface $Properties {
-
-                /** GroupFigures group */
-                group?: (number|null);
-
-                /** GroupFigures leaderReplicaId */
-                leaderReplicaId?: (number|null);
-
-                /** GroupFigures leaderTerm */
-                leaderTerm?: (number|null);
-
-                /** GroupFigures confVersion */
-                confVersion?: (number|null);
-
-                /** GroupFigures joint */
-                joint?: (boolean|null);
-
-                /** GroupFigures notCaughtUp */
-                notCaughtUp?: (number[]|null);
-
-                /** GroupFigures commandsPerSecond */
-                commandsPerSecond?: (number|null);
-
-                /** GroupFigures splitKey */
-                splitKey?: (Uint8Array|null);
-
-                /** GroupFigures step */
-                step?: (railkv.v1.StepReport.$Properties|null);
-
-                /** GroupFigures keyReadsPerSecond */
-                keyReadsPerSecond?: (number|null);
-
-                /** GroupFigures unreachable */
-                unreachable?: (number[]|null);
-
-                /** GroupFigures lagging */
-                lagging?: (string[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a GroupFigures. */
-            type $Shape = railkv.v1.GroupFigures.$Properties;
-        }
-
-        /**
-         * Properties of a StepOrder.
-         * @deprecated Use railkv.v1.StepOrder.$Properties instead.
-         */
-        interface IStepOrder extends railkv.v1.StepOrder.$Properties {
-        }
-
-        /** Represents a StepOrder. */
-        class StepOrder {
-
-            /**
-             * Constructs a new StepOrder.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.StepOrder.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** StepOrder operatorId. */
-            operatorId: number;
-
-            /** StepOrder group. */
-            group: number;
-
-            /** StepOrder step. */
-            step: number;
-
-            /** StepOrder what. */
-            what?: (railkv.v1.OperatorStep|null);
-
-            /** StepOrder cancelled. */
-            cancelled: boolean;
-
-            /** StepOrder confVersion. */
-            confVersion: number;
-
-            /** StepOrder expectedConfVersion. */
-            expectedConfVersion: number;
-
-            /** StepOrder requested. */
-            requested: boolean;
-
-            /**
-             * Creates a new StepOrder instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns StepOrder instance
-             */
-            static create(properties: railkv.v1.StepOrder.$Shape): railkv.v1.StepOrder & railkv.v1.StepOrder.$Shape;
-            static create(properties?: railkv.v1.StepOrder.$Properties): railkv.v1.StepOrder;
-
-            /**
-             * Encodes the specified StepOrder message. Does not implicitly {@link railkv.v1.StepOrder.verify|verify} messages.
-             * @param message StepOrder message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.StepOrder.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a StepOrder message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.StepOrder & railkv.v1.StepOrder.$Shape} StepOrder
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StepOrder & railkv.v1.StepOrder.$Shape;
-        }
-
-        namespace StepOrder {
-
-            /** Properties of a StepOrder. */
-            interface $Properties {
-
-                /** StepOrder operatorId */
-                operatorId?: (number|null);
-
-                /** StepOrder group */
-                group?: (number|null);
-
-                /** StepOrder step */
-                step?: (number|null);
-
-                /** StepOrder what */
-                what?: (railkv.v1.OperatorStep.$Properties|null);
-
-                /** StepOrder cancelled */
-                cancelled?: (boolean|null);
-
-                /** StepOrder confVersion */
-                confVersion?: (number|null);
-
-                /** StepOrder expectedConfVersion */
-                expectedConfVersion?: (number|null);
-
-                /** StepOrder requested */
-                requested?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a StepOrder. */
-            type $Shape = {
-              operatorId?: number|null;
-              group?: number|null;
-              step?: number|null;
-              what?: railkv.v1.OperatorStep.$Shape|null;
-              cancelled?: boolean|null;
-              confVersion?: number|null;
-              expectedConfVersion?: number|null;
-              requested?: boolean|null;
-              $unknowns?: Uint8Array[];
-            };
-        }
-
-        /**
-         * Properties of a StepReport.
-         * @deprecated Use railkv.v1.StepReport.$Properties instead.
-         */
-        interface IStepReport extends railkv.v1.StepReport.$Properties {
-        }
-
-        /** Represents a StepReport. */
-        class StepReport {
-
-            /**
-             * Constructs a new StepReport.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.StepReport.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** StepReport operatorId. */
-            operatorId: number;
-
-            /** StepReport step. */
-            step: number;
-
-            /** StepReport done. */
-            done: boolean;
-
-            /** StepReport doing. */
-            doing: string;
-
-            /** StepReport refused. */
-            refused: string;
-
-            /** StepReport refusedReason. */
-            refusedReason: string;
-
-            /**
-             * Creates a new StepReport instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns StepReport instance
-             */
-            static create(properties: railkv.v1.StepReport.$Shape): railkv.v1.StepReport & railkv.v1.StepReport.$Shape;
-            static create(properties?: railkv.v1.StepReport.$Properties): railkv.v1.StepReport;
-
-            /**
-             * Encodes the specified StepReport message. Does not implicitly {@link railkv.v1.StepReport.verify|verify} messages.
-             * @param message StepReport message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.StepReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a StepReport message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.StepReport & railkv.v1.StepReport.$Shape} StepReport
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StepReport & railkv.v1.StepReport.$Shape;
-        }
-
-        namespace StepReport {
-
-            /** Properties of a StepReport. */
-            interface $Properties {
-
-                /** StepReport operatorId */
-                operatorId?: (number|null);
-
-                /** StepReport step */
-                step?: (number|null);
-
-                /** StepReport done */
-                done?: (boolean|null);
-
-                /** StepReport doing */
-                doing?: (string|null);
-
-                /** StepReport refused */
-                refused?: (string|null);
-
-                /** StepReport refusedReason */
-                refusedReason?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a StepReport. */
-            type $Shape = railkv.v1.StepReport.$Properties;
-        }
-
-        /**
-         * Properties of a SplitOrder.
-         * @deprecated Use railkv.v1.SplitOrder.$Properties instead.
-         */
-        interface ISplitOrder extends railkv.v1.SplitOrder.$Properties {
-        }
-
-        /** Represents a SplitOrder. */
-        class SplitOrder {
-
-            /**
-             * Constructs a new SplitOrder.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.SplitOrder.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** SplitOrder key. */
-            key: Uint8Array;
-
-            /** SplitOrder child. */
-            child: number;
-
-            /** SplitOrder confVersion. */
-            confVersion: number;
-
-            /** SplitOrder rangeVersion. */
-            rangeVersion: number;
-
-            /** SplitOrder replicas. */
-            replicas: railkv.v1.Replica[];
-
-            /**
-             * Creates a new SplitOrder instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns SplitOrder instance
-             */
-            static create(properties: railkv.v1.SplitOrder.$Shape): railkv.v1.SplitOrder & railkv.v1.SplitOrder.$Shape;
-            static create(properties?: railkv.v1.SplitOrder.$Properties): railkv.v1.SplitOrder;
-
-            /**
-             * Encodes the specified SplitOrder message. Does not implicitly {@link railkv.v1.SplitOrder.verify|verify} messages.
-             * @param message SplitOrder message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.SplitOrder.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a SplitOrder message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.SplitOrder & railkv.v1.SplitOrder.$Shape} SplitOrder
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SplitOrder & railkv.v1.SplitOrder.$Shape;
-        }
-
-        namespace SplitOrder {
-
-            /** Properties of a SplitOrder. */
-            interface $Properties {
-
-                /** SplitOrder key */
-                key?: (Uint8Array|null);
-
-                /** SplitOrder child */
-                child?: (number|null);
-
-                /** SplitOrder confVersion */
-                confVersion?: (number|null);
-
-                /** SplitOrder rangeVersion */
-                rangeVersion?: (number|null);
-
-                /** SplitOrder replicas */
-                replicas?: (railkv.v1.Replica.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a SplitOrder. */
-            type $Shape = railkv.v1.SplitOrder.$Properties;
-        }
-
-        /**
-         * Properties of a SplitBirth.
-         * @deprecated Use railkv.v1.SplitBirth.$Properties instead.
-         */
-        interface ISplitBirth extends railkv.v1.SplitBirth.$Properties {
-        }
-
-        /** Represents a SplitBirth. */
-        class SplitBirth {
-
-            /**
-             * Constructs a new SplitBirth.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.SplitBirth.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** SplitBirth child. */
-            child: number;
-
-            /** SplitBirth range. */
-            range?: (railkv.v1.KeyRange|null);
-
-            /** SplitBirth replicas. */
-            replicas: railkv.v1.Replica[];
-
-            /** SplitBirth rangeVersion. */
-            rangeVersion: number;
-
-            /**
-             * Creates a new SplitBirth instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns SplitBirth instance
-             */
-            static create(properties: railkv.v1.SplitBirth.$Shape): railkv.v1.SplitBirth & railkv.v1.SplitBirth.$Shape;
-            static create(properties?: railkv.v1.SplitBirth.$Properties): railkv.v1.SplitBirth;
-
-            /**
-             * Encodes the specified SplitBirth message. Does not implicitly {@link railkv.v1.SplitBirth.verify|verify} messages.
-             * @param message SplitBirth message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.SplitBirth.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a SplitBirth message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.SplitBirth & railkv.v1.SplitBirth.$Shape} SplitBirth
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SplitBirth & railkv.v1.SplitBirth.$Shape;
-        }
-
-        namespace SplitBirth {
-
-            /** Properties of a SplitBirth. */
-            interface $Properties {
-
-                /** SplitBirth child */
-                child?: (number|null);
-
-                /** SplitBirth range */
-                range?: (railkv.v1.KeyRange.$Properties|null);
-
-                /** SplitBirth replicas */
-                replicas?: (railkv.v1.Replica.$Properties[]|null);
-
-                /** SplitBirth rangeVersion */
-                rangeVersion?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a SplitBirth. */
-            type $Shape = railkv.v1.SplitBirth.$Properties;
-        }
-
-        /**
-         * Properties of a SplitReservation.
-         * @deprecated Use railkv.v1.SplitReservation.$Properties instead.
-         */
-        interface ISplitReservation extends railkv.v1.SplitReservation.$Properties {
-        }
-
-        /** Represents a SplitReservation. */
-        class SplitReservation {
-
-            /**
-             * Constructs a new SplitReservation.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.SplitReservation.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** SplitReservation key. */
-            key: Uint8Array;
-
-            /** SplitReservation child. */
-            child: number;
-
-            /** SplitReservation rangeVersion. */
-            rangeVersion: number;
-
-            /**
-             * Creates a new SplitReservation instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns SplitReservation instance
-             */
-            static create(properties: railkv.v1.SplitReservation.$Shape): railkv.v1.SplitReservation & railkv.v1.SplitReservation.$Shape;
-            static create(properties?: railkv.v1.SplitReservation.$Properties): railkv.v1.SplitReservation;
-
-            /**
-             * Encodes the specified SplitReservation message. Does not implicitly {@link railkv.v1.SplitReservation.verify|verify} messages.
-             * @param message SplitReservation message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.SplitReservation.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a SplitReservation message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.SplitReservation & railkv.v1.SplitReservation.$Shape} SplitReservation
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SplitReservation & railkv.v1.SplitReservation.$Shape;
-        }
-
-        namespace SplitReservation {
-
-            /** Properties of a SplitReservation. */
-            interface $Properties {
-
-                /** SplitReservation key */
-                key?: (Uint8Array|null);
-
-                /** SplitReservation child */
-                child?: (number|null);
-
-                /** SplitReservation rangeVersion */
-                rangeVersion?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a SplitReservation. */
-            type $Shape = railkv.v1.SplitReservation.$Properties;
-        }
-
-        /**
-         * Properties of a Barcode.
-         * @deprecated Use railkv.v1.Barcode.$Properties instead.
-         */
-        interface IBarcode extends railkv.v1.Barcode.$Properties {
-        }
-
-        /** Represents a Barcode. */
-        class Barcode {
-
-            /**
-             * Constructs a new Barcode.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.Barcode.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Barcode keyId. */
-            keyId: Uint8Array;
-
-            /** Barcode run. */
-            run?: (railkv.v1.RunKey|null);
-
-            /** Barcode buyer. */
-            buyer: string;
-
-            /** Barcode orderId. */
-            orderId: string;
-
-            /** Barcode createdMs. */
-            createdMs: number;
-
-            /** Barcode ticket. */
-            ticket: number;
-
-            /** Barcode fromStation. */
-            fromStation: string;
-
-            /** Barcode toStation. */
-            toStation: string;
-
-            /** Barcode class. */
-            class: string;
-
-            /**
-             * Creates a new Barcode instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Barcode instance
-             */
-            static create(properties: railkv.v1.Barcode.$Shape): railkv.v1.Barcode & railkv.v1.Barcode.$Shape;
-            static create(properties?: railkv.v1.Barcode.$Properties): railkv.v1.Barcode;
-
-            /**
-             * Encodes the specified Barcode message. Does not implicitly {@link railkv.v1.Barcode.verify|verify} messages.
-             * @param message Barcode message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.Barcode.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Barcode message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.Barcode & railkv.v1.Barcode.$Shape} Barcode
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Barcode & railkv.v1.Barcode.$Shape;
-        }
-
-        namespace Barcode {
-
-            /** Properties of a Barcode. */
-            interface $Properties {
-
-                /** Barcode keyId */
-                keyId?: (Uint8Array|null);
-
-                /** Barcode run */
-                run?: (railkv.v1.RunKey.$Properties|null);
-
-                /** Barcode buyer */
-                buyer?: (string|null);
-
-                /** Barcode orderId */
-                orderId?: (string|null);
-
-                /** Barcode createdMs */
-                createdMs?: (number|null);
-
-                /** Barcode ticket */
-                ticket?: (number|null);
-
-                /** Barcode fromStation */
-                fromStation?: (string|null);
-
-                /** Barcode toStation */
-                toStation?: (string|null);
-
-                /** Barcode class */
-                "class"?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Barcode. */
-            type $Shape = railkv.v1.Barcode.$Properties;
         }
 
         /**
@@ -28344,6 +18548,9886 @@ export namespace railkv {
 
             /** Shape of a KvOperationResult. */
             type $Shape = railkv.v1.KvOperationResult.$Properties;
+        }
+
+        /**
+         * Properties of a NodeDescriptor.
+         * @deprecated Use railkv.v1.NodeDescriptor.$Properties instead.
+         */
+        interface INodeDescriptor extends railkv.v1.NodeDescriptor.$Properties {
+        }
+
+        /** Represents a NodeDescriptor. */
+        class NodeDescriptor {
+
+            /**
+             * Constructs a new NodeDescriptor.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.NodeDescriptor.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** NodeDescriptor nodeId. */
+            nodeId: string;
+
+            /** NodeDescriptor peerAddress. */
+            peerAddress: string;
+
+            /** NodeDescriptor clientAddress. */
+            clientAddress: string;
+
+            /** NodeDescriptor labels. */
+            labels: { [k: string]: string };
+
+            /** NodeDescriptor placement. */
+            placement: boolean;
+
+            /** NodeDescriptor revision. */
+            revision: number;
+
+            /** NodeDescriptor state. */
+            state: railkv.v1.NodeState;
+
+            /** NodeDescriptor health. */
+            health: railkv.v1.NodeHealth;
+
+            /** NodeDescriptor version. */
+            version: string;
+
+            /** NodeDescriptor joinId. */
+            joinId: string;
+
+            /** NodeDescriptor healthSinceMs. */
+            healthSinceMs: number;
+
+            /** NodeDescriptor stateSinceMs. */
+            stateSinceMs: number;
+
+            /** NodeDescriptor level. */
+            level: number;
+
+            /** NodeDescriptor lost. */
+            lost: boolean;
+
+            /**
+             * Creates a new NodeDescriptor instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns NodeDescriptor instance
+             */
+            static create(properties: railkv.v1.NodeDescriptor.$Shape): railkv.v1.NodeDescriptor & railkv.v1.NodeDescriptor.$Shape;
+            static create(properties?: railkv.v1.NodeDescriptor.$Properties): railkv.v1.NodeDescriptor;
+
+            /**
+             * Encodes the specified NodeDescriptor message. Does not implicitly {@link railkv.v1.NodeDescriptor.verify|verify} messages.
+             * @param message NodeDescriptor message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.NodeDescriptor.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a NodeDescriptor message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.NodeDescriptor & railkv.v1.NodeDescriptor.$Shape} NodeDescriptor
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.NodeDescriptor & railkv.v1.NodeDescriptor.$Shape;
+        }
+
+        namespace NodeDescriptor {
+
+            /** Properties of a NodeDescriptor. */
+            interface $Properties {
+
+                /** NodeDescriptor nodeId */
+                nodeId?: (string|null);
+
+                /** NodeDescriptor peerAddress */
+                peerAddress?: (string|null);
+
+                /** NodeDescriptor clientAddress */
+                clientAddress?: (string|null);
+
+                /** NodeDescriptor labels */
+                labels?: ({ [k: string]: string }|null);
+
+                /** NodeDescriptor placement */
+                placement?: (boolean|null);
+
+                /** NodeDescriptor revision */
+                revision?: (number|null);
+
+                /** NodeDescriptor state */
+                state?: (railkv.v1.NodeState|null);
+
+                /** NodeDescriptor health */
+                health?: (railkv.v1.NodeHealth|null);
+
+                /** NodeDescriptor version */
+                version?: (string|null);
+
+                /** NodeDescriptor joinId */
+                joinId?: (string|null);
+
+                /** NodeDescriptor healthSinceMs */
+                healthSinceMs?: (number|null);
+
+                /** NodeDescriptor stateSinceMs */
+                stateSinceMs?: (number|null);
+
+                /** NodeDescriptor level */
+                level?: (number|null);
+
+                /** NodeDescriptor lost */
+                lost?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a NodeDescriptor. */
+            type $Shape = railkv.v1.NodeDescriptor.$Properties;
+        }
+
+        /** NodeState enum. */
+        enum NodeState {
+
+            /** NODE_STATE_ACTIVE value */
+            NODE_STATE_ACTIVE = 0,
+
+            /** NODE_STATE_DRAINING value */
+            NODE_STATE_DRAINING = 1,
+
+            /** NODE_STATE_DECOMMISSIONING value */
+            NODE_STATE_DECOMMISSIONING = 2,
+
+            /** NODE_STATE_REMOVED value */
+            NODE_STATE_REMOVED = 3
+        }
+
+        /** NodeHealth enum. */
+        enum NodeHealth {
+
+            /** NODE_HEALTH_UP value */
+            NODE_HEALTH_UP = 0,
+
+            /** NODE_HEALTH_DISCONNECTED value */
+            NODE_HEALTH_DISCONNECTED = 1,
+
+            /** NODE_HEALTH_DOWN value */
+            NODE_HEALTH_DOWN = 2
+        }
+
+        /**
+         * Properties of a GroupDescriptor.
+         * @deprecated Use railkv.v1.GroupDescriptor.$Properties instead.
+         */
+        interface IGroupDescriptor extends railkv.v1.GroupDescriptor.$Properties {
+        }
+
+        /** Represents a GroupDescriptor. */
+        class GroupDescriptor {
+
+            /**
+             * Constructs a new GroupDescriptor.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GroupDescriptor.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GroupDescriptor group. */
+            group: number;
+
+            /** GroupDescriptor range. */
+            range?: (railkv.v1.KeyRange|null);
+
+            /** GroupDescriptor epoch. */
+            epoch?: (railkv.v1.Epoch|null);
+
+            /** GroupDescriptor replicas. */
+            replicas: railkv.v1.Replica[];
+
+            /** GroupDescriptor ackQuorum. */
+            ackQuorum: number;
+
+            /** GroupDescriptor revision. */
+            revision: number;
+
+            /** GroupDescriptor createdAtMs. */
+            createdAtMs: number;
+
+            /** GroupDescriptor leaderReplicaId. */
+            leaderReplicaId: number;
+
+            /** GroupDescriptor leaderTerm. */
+            leaderTerm: number;
+
+            /** GroupDescriptor wantedReplicas. */
+            wantedReplicas: number;
+
+            /** GroupDescriptor placementLearners. */
+            placementLearners: string[];
+
+            /** GroupDescriptor keptAckQuorum. */
+            keptAckQuorum: number;
+
+            /** GroupDescriptor intent. */
+            intent?: (railkv.v1.GroupIntent|null);
+
+            /** GroupDescriptor split. */
+            split?: (railkv.v1.SplitReservation|null);
+
+            /**
+             * Creates a new GroupDescriptor instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GroupDescriptor instance
+             */
+            static create(properties: railkv.v1.GroupDescriptor.$Shape): railkv.v1.GroupDescriptor & railkv.v1.GroupDescriptor.$Shape;
+            static create(properties?: railkv.v1.GroupDescriptor.$Properties): railkv.v1.GroupDescriptor;
+
+            /**
+             * Encodes the specified GroupDescriptor message. Does not implicitly {@link railkv.v1.GroupDescriptor.verify|verify} messages.
+             * @param message GroupDescriptor message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GroupDescriptor.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GroupDescriptor message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GroupDescriptor & railkv.v1.GroupDescriptor.$Shape} GroupDescriptor
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GroupDescriptor & railkv.v1.GroupDescriptor.$Shape;
+        }
+
+        namespace GroupDescriptor {
+
+            /** Properties of a GroupDescriptor. */
+            interface $Properties {
+
+                /** GroupDescriptor group */
+                group?: (number|null);
+
+                /** GroupDescriptor range */
+                range?: (railkv.v1.KeyRange.$Properties|null);
+
+                /** GroupDescriptor epoch */
+                epoch?: (railkv.v1.Epoch.$Properties|null);
+
+                /** GroupDescriptor replicas */
+                replicas?: (railkv.v1.Replica.$Properties[]|null);
+
+                /** GroupDescriptor ackQuorum */
+                ackQuorum?: (number|null);
+
+                /** GroupDescriptor revision */
+                revision?: (number|null);
+
+                /** GroupDescriptor createdAtMs */
+                createdAtMs?: (number|null);
+
+                /** GroupDescriptor leaderReplicaId */
+                leaderReplicaId?: (number|null);
+
+                /** GroupDescriptor leaderTerm */
+                leaderTerm?: (number|null);
+
+                /** GroupDescriptor wantedReplicas */
+                wantedReplicas?: (number|null);
+
+                /** GroupDescriptor placementLearners */
+                placementLearners?: (string[]|null);
+
+                /** GroupDescriptor keptAckQuorum */
+                keptAckQuorum?: (number|null);
+
+                /** GroupDescriptor intent */
+                intent?: (railkv.v1.GroupIntent.$Properties|null);
+
+                /** GroupDescriptor split */
+                split?: (railkv.v1.SplitReservation.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GroupDescriptor. */
+            type $Shape = {
+              group?: number|null;
+              range?: railkv.v1.KeyRange.$Shape|null;
+              epoch?: railkv.v1.Epoch.$Shape|null;
+              replicas?: railkv.v1.Replica.$Shape[]|null;
+              ackQuorum?: number|null;
+              revision?: number|null;
+              createdAtMs?: number|null;
+              leaderReplicaId?: number|null;
+              leaderTerm?: number|null;
+              wantedReplicas?: number|null;
+              placementLearners?: string[]|null;
+              keptAckQuorum?: number|null;
+              intent?: railkv.v1.GroupIntent.$Shape|null;
+              split?: railkv.v1.SplitReservation.$Shape|null;
+              $unknowns?: Uint8Array[];
+            };
+        }
+
+        /**
+         * Properties of a WantedState.
+         * @deprecated Use railkv.v1.WantedState.$Properties instead.
+         */
+        interface IWantedState extends railkv.v1.WantedState.$Properties {
+        }
+
+        /** Represents a WantedState. */
+        class WantedState {
+
+            /**
+             * Constructs a new WantedState.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.WantedState.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** WantedState voters. */
+            voters: number;
+
+            /** WantedState ackQuorum. */
+            ackQuorum: number;
+
+            /** WantedState learners. */
+            learners: string[];
+
+            /** WantedState mayLower. */
+            mayLower: boolean;
+
+            /**
+             * Creates a new WantedState instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns WantedState instance
+             */
+            static create(properties: railkv.v1.WantedState.$Shape): railkv.v1.WantedState & railkv.v1.WantedState.$Shape;
+            static create(properties?: railkv.v1.WantedState.$Properties): railkv.v1.WantedState;
+
+            /**
+             * Encodes the specified WantedState message. Does not implicitly {@link railkv.v1.WantedState.verify|verify} messages.
+             * @param message WantedState message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.WantedState.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a WantedState message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.WantedState & railkv.v1.WantedState.$Shape} WantedState
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.WantedState & railkv.v1.WantedState.$Shape;
+        }
+
+        namespace WantedState {
+
+            /** Properties of a WantedState. */
+            interface $Properties {
+
+                /** WantedState voters */
+                voters?: (number|null);
+
+                /** WantedState ackQuorum */
+                ackQuorum?: (number|null);
+
+                /** WantedState learners */
+                learners?: (string[]|null);
+
+                /** WantedState mayLower */
+                mayLower?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a WantedState. */
+            type $Shape = railkv.v1.WantedState.$Properties;
+        }
+
+        /**
+         * Properties of a GroupIntent.
+         * @deprecated Use railkv.v1.GroupIntent.$Properties instead.
+         */
+        interface IGroupIntent extends railkv.v1.GroupIntent.$Properties {
+        }
+
+        /** Represents a GroupIntent. */
+        class GroupIntent {
+
+            /**
+             * Constructs a new GroupIntent.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GroupIntent.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GroupIntent wanted. */
+            wanted?: (railkv.v1.WantedState|null);
+
+            /** GroupIntent version. */
+            version: number;
+
+            /** GroupIntent requests. */
+            requests: railkv.v1.GroupRequest[];
+
+            /** GroupIntent pinnedUntilMs. */
+            pinnedUntilMs: number;
+
+            /** GroupIntent adoptedConfVersion. */
+            adoptedConfVersion: number;
+
+            /**
+             * Creates a new GroupIntent instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GroupIntent instance
+             */
+            static create(properties: railkv.v1.GroupIntent.$Shape): railkv.v1.GroupIntent & railkv.v1.GroupIntent.$Shape;
+            static create(properties?: railkv.v1.GroupIntent.$Properties): railkv.v1.GroupIntent;
+
+            /**
+             * Encodes the specified GroupIntent message. Does not implicitly {@link railkv.v1.GroupIntent.verify|verify} messages.
+             * @param message GroupIntent message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GroupIntent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GroupIntent message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GroupIntent & railkv.v1.GroupIntent.$Shape} GroupIntent
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GroupIntent & railkv.v1.GroupIntent.$Shape;
+        }
+
+        namespace GroupIntent {
+
+            /** Properties of a GroupIntent. */
+            interface $Properties {
+
+                /** GroupIntent wanted */
+                wanted?: (railkv.v1.WantedState.$Properties|null);
+
+                /** GroupIntent version */
+                version?: (number|null);
+
+                /** GroupIntent requests */
+                requests?: (railkv.v1.GroupRequest.$Properties[]|null);
+
+                /** GroupIntent pinnedUntilMs */
+                pinnedUntilMs?: (number|null);
+
+                /** GroupIntent adoptedConfVersion */
+                adoptedConfVersion?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GroupIntent. */
+            type $Shape = {
+              wanted?: railkv.v1.WantedState.$Shape|null;
+              version?: number|null;
+              requests?: railkv.v1.GroupRequest.$Shape[]|null;
+              pinnedUntilMs?: number|null;
+              adoptedConfVersion?: number|null;
+              $unknowns?: Uint8Array[];
+            };
+        }
+
+        /** RequestKind enum. */
+        enum RequestKind {
+
+            /** REQUEST_KIND_OTHER value */
+            REQUEST_KIND_OTHER = 0,
+
+            /** REQUEST_KIND_REPAIR value */
+            REQUEST_KIND_REPAIR = 1,
+
+            /** REQUEST_KIND_RESIZE value */
+            REQUEST_KIND_RESIZE = 2
+        }
+
+        /**
+         * Properties of a GroupRequest.
+         * @deprecated Use railkv.v1.GroupRequest.$Properties instead.
+         */
+        interface IGroupRequest extends railkv.v1.GroupRequest.$Properties {
+        }
+
+        /** Represents a GroupRequest. */
+        class GroupRequest {
+
+            /**
+             * Constructs a new GroupRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GroupRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GroupRequest id. */
+            id: string;
+
+            /** GroupRequest group. */
+            group: number;
+
+            /** GroupRequest caller. */
+            caller: string;
+
+            /** GroupRequest text. */
+            text: string;
+
+            /** GroupRequest kind. */
+            kind: railkv.v1.RequestKind;
+
+            /** GroupRequest steps. */
+            steps: railkv.v1.OperatorStep[];
+
+            /** GroupRequest wanted. */
+            wanted?: (railkv.v1.WantedState|null);
+
+            /** GroupRequest before. */
+            before?: (railkv.v1.WantedState|null);
+
+            /** GroupRequest intentVersion. */
+            intentVersion: number;
+
+            /** GroupRequest epoch. */
+            epoch?: (railkv.v1.Epoch|null);
+
+            /** GroupRequest direct. */
+            direct: boolean;
+
+            /** GroupRequest operatorId. */
+            operatorId: number;
+
+            /** GroupRequest result. */
+            result: railkv.v1.OperatorResult;
+
+            /** GroupRequest message. */
+            message: string;
+
+            /** GroupRequest timeMs. */
+            timeMs: number;
+
+            /** GroupRequest earlier. */
+            earlier: railkv.v1.GroupRequest[];
+
+            /**
+             * Creates a new GroupRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GroupRequest instance
+             */
+            static create(properties: railkv.v1.GroupRequest.$Shape): railkv.v1.GroupRequest & railkv.v1.GroupRequest.$Shape;
+            static create(properties?: railkv.v1.GroupRequest.$Properties): railkv.v1.GroupRequest;
+
+            /**
+             * Encodes the specified GroupRequest message. Does not implicitly {@link railkv.v1.GroupRequest.verify|verify} messages.
+             * @param message GroupRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GroupRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GroupRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GroupRequest & railkv.v1.GroupRequest.$Shape} GroupRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GroupRequest & railkv.v1.GroupRequest.$Shape;
+        }
+
+        namespace GroupRequest {
+
+            /** Properties of a GroupRequest. */
+            interface $Properties {
+
+                /** GroupRequest id */
+                id?: (string|null);
+
+                /** GroupRequest group */
+                group?: (number|null);
+
+                /** GroupRequest caller */
+                caller?: (string|null);
+
+                /** GroupRequest text */
+                text?: (string|null);
+
+                /** GroupRequest kind */
+                kind?: (railkv.v1.RequestKind|null);
+
+                /** GroupRequest steps */
+                steps?: (railkv.v1.OperatorStep.$Properties[]|null);
+
+                /** GroupRequest wanted */
+                wanted?: (railkv.v1.WantedState.$Properties|null);
+
+                /** GroupRequest before */
+                before?: (railkv.v1.WantedState.$Properties|null);
+
+                /** GroupRequest intentVersion */
+                intentVersion?: (number|null);
+
+                /** GroupRequest epoch */
+                epoch?: (railkv.v1.Epoch.$Properties|null);
+
+                /** GroupRequest direct */
+                direct?: (boolean|null);
+
+                /** GroupRequest operatorId */
+                operatorId?: (number|null);
+
+                /** GroupRequest result */
+                result?: (railkv.v1.OperatorResult|null);
+
+                /** GroupRequest message */
+                message?: (string|null);
+
+                /** GroupRequest timeMs */
+                timeMs?: (number|null);
+
+                /** GroupRequest earlier */
+                earlier?: (railkv.v1.GroupRequest.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GroupRequest. */
+            type $Shape = {
+              id?: string|null;
+              group?: number|null;
+              caller?: string|null;
+              text?: string|null;
+              kind?: railkv.v1.RequestKind|null;
+              steps?: railkv.v1.OperatorStep.$Shape[]|null;
+              wanted?: railkv.v1.WantedState.$Shape|null;
+              before?: railkv.v1.WantedState.$Shape|null;
+              intentVersion?: number|null;
+              epoch?: railkv.v1.Epoch.$Shape|null;
+              direct?: boolean|null;
+              operatorId?: number|null;
+              result?: railkv.v1.OperatorResult|null;
+              message?: string|null;
+              timeMs?: number|null;
+              earlier?: railkv.v1.GroupRequest.$Shape[]|null;
+              $unknowns?: Uint8Array[];
+            };
+        }
+
+        /**
+         * Properties of a GroupReport.
+         * @deprecated Use railkv.v1.GroupReport.$Properties instead.
+         */
+        interface IGroupReport extends railkv.v1.GroupReport.$Properties {
+        }
+
+        /** Represents a GroupReport. */
+        class GroupReport {
+
+            /**
+             * Constructs a new GroupReport.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GroupReport.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GroupReport group. */
+            group: number;
+
+            /** GroupReport epoch. */
+            epoch?: (railkv.v1.Epoch|null);
+
+            /** GroupReport replicas. */
+            replicas: railkv.v1.Replica[];
+
+            /** GroupReport ackQuorum. */
+            ackQuorum: number;
+
+            /** GroupReport leaderReplicaId. */
+            leaderReplicaId: number;
+
+            /** GroupReport leaderTerm. */
+            leaderTerm: number;
+
+            /** GroupReport preferredReplicaId. */
+            preferredReplicaId: number;
+
+            /** GroupReport wantedReplicas. */
+            wantedReplicas: number;
+
+            /** GroupReport keptAckQuorum. */
+            keptAckQuorum: number;
+
+            /** GroupReport direct. */
+            direct?: (railkv.v1.GroupRequest|null);
+
+            /** GroupReport migrate. */
+            migrate: boolean;
+
+            /** GroupReport range. */
+            range?: (railkv.v1.KeyRange|null);
+
+            /** GroupReport born. */
+            born?: (railkv.v1.SplitBirth|null);
+
+            /** GroupReport splitKey. */
+            splitKey: Uint8Array;
+
+            /**
+             * Creates a new GroupReport instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GroupReport instance
+             */
+            static create(properties: railkv.v1.GroupReport.$Shape): railkv.v1.GroupReport & railkv.v1.GroupReport.$Shape;
+            static create(properties?: railkv.v1.GroupReport.$Properties): railkv.v1.GroupReport;
+
+            /**
+             * Encodes the specified GroupReport message. Does not implicitly {@link railkv.v1.GroupReport.verify|verify} messages.
+             * @param message GroupReport message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GroupReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GroupReport message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GroupReport & railkv.v1.GroupReport.$Shape} GroupReport
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GroupReport & railkv.v1.GroupReport.$Shape;
+        }
+
+        namespace GroupReport {
+
+            /** Properties of a GroupReport. */
+            interface $Properties {
+
+                /** GroupReport group */
+                group?: (number|null);
+
+                /** GroupReport epoch */
+                epoch?: (railkv.v1.Epoch.$Properties|null);
+
+                /** GroupReport replicas */
+                replicas?: (railkv.v1.Replica.$Properties[]|null);
+
+                /** GroupReport ackQuorum */
+                ackQuorum?: (number|null);
+
+                /** GroupReport leaderReplicaId */
+                leaderReplicaId?: (number|null);
+
+                /** GroupReport leaderTerm */
+                leaderTerm?: (number|null);
+
+                /** GroupReport preferredReplicaId */
+                preferredReplicaId?: (number|null);
+
+                /** GroupReport wantedReplicas */
+                wantedReplicas?: (number|null);
+
+                /** GroupReport keptAckQuorum */
+                keptAckQuorum?: (number|null);
+
+                /** GroupReport direct */
+                direct?: (railkv.v1.GroupRequest.$Properties|null);
+
+                /** GroupReport migrate */
+                migrate?: (boolean|null);
+
+                /** GroupReport range */
+                range?: (railkv.v1.KeyRange.$Properties|null);
+
+                /** GroupReport born */
+                born?: (railkv.v1.SplitBirth.$Properties|null);
+
+                /** GroupReport splitKey */
+                splitKey?: (Uint8Array|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GroupReport. */
+            type $Shape = {
+              group?: number|null;
+              epoch?: railkv.v1.Epoch.$Shape|null;
+              replicas?: railkv.v1.Replica.$Shape[]|null;
+              ackQuorum?: number|null;
+              leaderReplicaId?: number|null;
+              leaderTerm?: number|null;
+              preferredReplicaId?: number|null;
+              wantedReplicas?: number|null;
+              keptAckQuorum?: number|null;
+              direct?: railkv.v1.GroupRequest.$Shape|null;
+              migrate?: boolean|null;
+              range?: railkv.v1.KeyRange.$Shape|null;
+              born?: railkv.v1.SplitBirth.$Shape|null;
+              splitKey?: Uint8Array|null;
+              $unknowns?: Uint8Array[];
+            };
+        }
+
+        /**
+         * Properties of a ReportGroups.
+         * @deprecated Use railkv.v1.ReportGroups.$Properties instead.
+         */
+        interface IReportGroups extends railkv.v1.ReportGroups.$Properties {
+        }
+
+        /** Represents a ReportGroups. */
+        class ReportGroups {
+
+            /**
+             * Constructs a new ReportGroups.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ReportGroups.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ReportGroups reports. */
+            reports: railkv.v1.GroupReport[];
+
+            /**
+             * Creates a new ReportGroups instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ReportGroups instance
+             */
+            static create(properties: railkv.v1.ReportGroups.$Shape): railkv.v1.ReportGroups & railkv.v1.ReportGroups.$Shape;
+            static create(properties?: railkv.v1.ReportGroups.$Properties): railkv.v1.ReportGroups;
+
+            /**
+             * Encodes the specified ReportGroups message. Does not implicitly {@link railkv.v1.ReportGroups.verify|verify} messages.
+             * @param message ReportGroups message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ReportGroups.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReportGroups message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ReportGroups & railkv.v1.ReportGroups.$Shape} ReportGroups
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ReportGroups & railkv.v1.ReportGroups.$Shape;
+        }
+
+        namespace ReportGroups {
+
+            /** Properties of a ReportGroups. */
+            interface $Properties {
+
+                /** ReportGroups reports */
+                reports?: (railkv.v1.GroupReport.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ReportGroups. */
+            type $Shape = {
+              reports?: railkv.v1.GroupReport.$Shape[]|null;
+              $unknowns?: Uint8Array[];
+            };
+        }
+
+        /**
+         * Properties of a Station.
+         * @deprecated Use railkv.v1.Station.$Properties instead.
+         */
+        interface IStation extends railkv.v1.Station.$Properties {
+        }
+
+        /** Represents a Station. */
+        class Station {
+
+            /**
+             * Constructs a new Station.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.Station.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Station code. */
+            code: string;
+
+            /** Station name. */
+            name: string;
+
+            /** Station also. */
+            also: string[];
+
+            /** Station city. */
+            city: string;
+
+            /** Station cityNames. */
+            cityNames: string[];
+
+            /** Station spellings. */
+            spellings: string[];
+
+            /** Station coordinates. */
+            coordinates?: (railkv.v1.Coordinates|null);
+
+            /** Station cityListed. */
+            cityListed: boolean;
+
+            /** Station transfers. */
+            transfers?: (railkv.v1.StationTransfers|null);
+
+            /**
+             * Creates a new Station instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Station instance
+             */
+            static create(properties: railkv.v1.Station.$Shape): railkv.v1.Station & railkv.v1.Station.$Shape;
+            static create(properties?: railkv.v1.Station.$Properties): railkv.v1.Station;
+
+            /**
+             * Encodes the specified Station message. Does not implicitly {@link railkv.v1.Station.verify|verify} messages.
+             * @param message Station message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.Station.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Station message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.Station & railkv.v1.Station.$Shape} Station
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Station & railkv.v1.Station.$Shape;
+        }
+
+        namespace Station {
+
+            /** Properties of a Station. */
+            interface $Properties {
+
+                /** Station code */
+                code?: (string|null);
+
+                /** Station name */
+                name?: (string|null);
+
+                /** Station also */
+                also?: (string[]|null);
+
+                /** Station city */
+                city?: (string|null);
+
+                /** Station cityNames */
+                cityNames?: (string[]|null);
+
+                /** Station spellings */
+                spellings?: (string[]|null);
+
+                /** Station coordinates */
+                coordinates?: (railkv.v1.Coordinates.$Properties|null);
+
+                /** Station cityListed */
+                cityListed?: (boolean|null);
+
+                /** Station transfers */
+                transfers?: (railkv.v1.StationTransfers.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Station. */
+            type $Shape = railkv.v1.Station.$Properties;
+        }
+
+        /**
+         * Properties of a StationTransfers.
+         * @deprecated Use railkv.v1.StationTransfers.$Properties instead.
+         */
+        interface IStationTransfers extends railkv.v1.StationTransfers.$Properties {
+        }
+
+        /** Represents a StationTransfers. */
+        class StationTransfers {
+
+            /**
+             * Constructs a new StationTransfers.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.StationTransfers.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StationTransfers transfers. */
+            transfers: railkv.v1.StationTransfer[];
+
+            /**
+             * Creates a new StationTransfers instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StationTransfers instance
+             */
+            static create(properties: railkv.v1.StationTransfers.$Shape): railkv.v1.StationTransfers & railkv.v1.StationTransfers.$Shape;
+            static create(properties?: railkv.v1.StationTransfers.$Properties): railkv.v1.StationTransfers;
+
+            /**
+             * Encodes the specified StationTransfers message. Does not implicitly {@link railkv.v1.StationTransfers.verify|verify} messages.
+             * @param message StationTransfers message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.StationTransfers.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StationTransfers message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.StationTransfers & railkv.v1.StationTransfers.$Shape} StationTransfers
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StationTransfers & railkv.v1.StationTransfers.$Shape;
+        }
+
+        namespace StationTransfers {
+
+            /** Properties of a StationTransfers. */
+            interface $Properties {
+
+                /** StationTransfers transfers */
+                transfers?: (railkv.v1.StationTransfer.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StationTransfers. */
+            type $Shape = railkv.v1.StationTransfers.$Properties;
+        }
+
+        /**
+         * Properties of a StationTransfer.
+         * @deprecated Use railkv.v1.StationTransfer.$Properties instead.
+         */
+        interface IStationTransfer extends railkv.v1.StationTransfer.$Properties {
+        }
+
+        /** Represents a StationTransfer. */
+        class StationTransfer {
+
+            /**
+             * Constructs a new StationTransfer.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.StationTransfer.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StationTransfer to. */
+            to: string;
+
+            /** StationTransfer neededS. */
+            neededS: number;
+
+            /** StationTransfer forbidden. */
+            forbidden: boolean;
+
+            /** StationTransfer arriving. */
+            arriving: railkv.v1.TransferTrains[];
+
+            /** StationTransfer departing. */
+            departing: railkv.v1.TransferTrains[];
+
+            /** StationTransfer days. */
+            days: number[];
+
+            /** StationTransfer rank. */
+            rank: number;
+
+            /**
+             * Creates a new StationTransfer instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StationTransfer instance
+             */
+            static create(properties: railkv.v1.StationTransfer.$Shape): railkv.v1.StationTransfer & railkv.v1.StationTransfer.$Shape;
+            static create(properties?: railkv.v1.StationTransfer.$Properties): railkv.v1.StationTransfer;
+
+            /**
+             * Encodes the specified StationTransfer message. Does not implicitly {@link railkv.v1.StationTransfer.verify|verify} messages.
+             * @param message StationTransfer message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.StationTransfer.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StationTransfer message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.StationTransfer & railkv.v1.StationTransfer.$Shape} StationTransfer
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StationTransfer & railkv.v1.StationTransfer.$Shape;
+        }
+
+        namespace StationTransfer {
+
+            /** Properties of a StationTransfer. */
+            interface $Properties {
+
+                /** StationTransfer to */
+                to?: (string|null);
+
+                /** StationTransfer neededS */
+                neededS?: (number|null);
+
+                /** StationTransfer forbidden */
+                forbidden?: (boolean|null);
+
+                /** StationTransfer arriving */
+                arriving?: (railkv.v1.TransferTrains.$Properties[]|null);
+
+                /** StationTransfer departing */
+                departing?: (railkv.v1.TransferTrains.$Properties[]|null);
+
+                /** StationTransfer days */
+                days?: (number[]|null);
+
+                /** StationTransfer rank */
+                rank?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StationTransfer. */
+            type $Shape = railkv.v1.StationTransfer.$Properties;
+        }
+
+        /**
+         * Properties of a TransferTrains.
+         * @deprecated Use railkv.v1.TransferTrains.$Properties instead.
+         */
+        interface ITransferTrains extends railkv.v1.TransferTrains.$Properties {
+        }
+
+        /** Represents a TransferTrains. */
+        class TransferTrains {
+
+            /**
+             * Constructs a new TransferTrains.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.TransferTrains.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TransferTrains line. */
+            line: string;
+
+            /** TransferTrains train. */
+            train: string;
+
+            /**
+             * Creates a new TransferTrains instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns TransferTrains instance
+             */
+            static create(properties: railkv.v1.TransferTrains.$Shape): railkv.v1.TransferTrains & railkv.v1.TransferTrains.$Shape;
+            static create(properties?: railkv.v1.TransferTrains.$Properties): railkv.v1.TransferTrains;
+
+            /**
+             * Encodes the specified TransferTrains message. Does not implicitly {@link railkv.v1.TransferTrains.verify|verify} messages.
+             * @param message TransferTrains message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.TransferTrains.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TransferTrains message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.TransferTrains & railkv.v1.TransferTrains.$Shape} TransferTrains
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.TransferTrains & railkv.v1.TransferTrains.$Shape;
+        }
+
+        namespace TransferTrains {
+
+            /** Properties of a TransferTrains. */
+            interface $Properties {
+
+                /** TransferTrains line */
+                line?: (string|null);
+
+                /** TransferTrains train */
+                train?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TransferTrains. */
+            type $Shape = railkv.v1.TransferTrains.$Properties;
+        }
+
+        /**
+         * Properties of a Coordinates.
+         * @deprecated Use railkv.v1.Coordinates.$Properties instead.
+         */
+        interface ICoordinates extends railkv.v1.Coordinates.$Properties {
+        }
+
+        /** Represents a Coordinates. */
+        class Coordinates {
+
+            /**
+             * Constructs a new Coordinates.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.Coordinates.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Coordinates latitude. */
+            latitude: number;
+
+            /** Coordinates longitude. */
+            longitude: number;
+
+            /**
+             * Creates a new Coordinates instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Coordinates instance
+             */
+            static create(properties: railkv.v1.Coordinates.$Shape): railkv.v1.Coordinates & railkv.v1.Coordinates.$Shape;
+            static create(properties?: railkv.v1.Coordinates.$Properties): railkv.v1.Coordinates;
+
+            /**
+             * Encodes the specified Coordinates message. Does not implicitly {@link railkv.v1.Coordinates.verify|verify} messages.
+             * @param message Coordinates message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.Coordinates.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Coordinates message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.Coordinates & railkv.v1.Coordinates.$Shape} Coordinates
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Coordinates & railkv.v1.Coordinates.$Shape;
+        }
+
+        namespace Coordinates {
+
+            /** Properties of a Coordinates. */
+            interface $Properties {
+
+                /** Coordinates latitude */
+                latitude?: (number|null);
+
+                /** Coordinates longitude */
+                longitude?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Coordinates. */
+            type $Shape = railkv.v1.Coordinates.$Properties;
+        }
+
+        /**
+         * Properties of a Line.
+         * @deprecated Use railkv.v1.Line.$Properties instead.
+         */
+        interface ILine extends railkv.v1.Line.$Properties {
+        }
+
+        /** Represents a Line. */
+        class Line {
+
+            /**
+             * Constructs a new Line.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.Line.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Line line. */
+            line: string;
+
+            /** Line name. */
+            name: string;
+
+            /** Line group. */
+            group: number;
+
+            /** Line fares. */
+            fares: railkv.v1.LineFares;
+
+            /** Line stations. */
+            stations: number;
+
+            /**
+             * Creates a new Line instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Line instance
+             */
+            static create(properties: railkv.v1.Line.$Shape): railkv.v1.Line & railkv.v1.Line.$Shape;
+            static create(properties?: railkv.v1.Line.$Properties): railkv.v1.Line;
+
+            /**
+             * Encodes the specified Line message. Does not implicitly {@link railkv.v1.Line.verify|verify} messages.
+             * @param message Line message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.Line.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Line message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.Line & railkv.v1.Line.$Shape} Line
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Line & railkv.v1.Line.$Shape;
+        }
+
+        namespace Line {
+
+            /** Properties of a Line. */
+            interface $Properties {
+
+                /** Line line */
+                line?: (string|null);
+
+                /** Line name */
+                name?: (string|null);
+
+                /** Line group */
+                group?: (number|null);
+
+                /** Line fares */
+                fares?: (railkv.v1.LineFares|null);
+
+                /** Line stations */
+                stations?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Line. */
+            type $Shape = railkv.v1.Line.$Properties;
+        }
+
+        /** LineFares enum. */
+        enum LineFares {
+
+            /** LINE_FARES_NONE value */
+            LINE_FARES_NONE = 0,
+
+            /** LINE_FARES_RECORDED value */
+            LINE_FARES_RECORDED = 1,
+
+            /** LINE_FARES_ASSUMED value */
+            LINE_FARES_ASSUMED = 2
+        }
+
+        /**
+         * Properties of a FareReport.
+         * @deprecated Use railkv.v1.FareReport.$Properties instead.
+         */
+        interface IFareReport extends railkv.v1.FareReport.$Properties {
+        }
+
+        /** Represents a FareReport. */
+        class FareReport {
+
+            /**
+             * Constructs a new FareReport.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.FareReport.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** FareReport withFares. */
+            withFares: string[];
+
+            /** FareReport withoutFares. */
+            withoutFares: string[];
+
+            /** FareReport othersAssumed. */
+            othersAssumed: boolean;
+
+            /**
+             * Creates a new FareReport instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns FareReport instance
+             */
+            static create(properties: railkv.v1.FareReport.$Shape): railkv.v1.FareReport & railkv.v1.FareReport.$Shape;
+            static create(properties?: railkv.v1.FareReport.$Properties): railkv.v1.FareReport;
+
+            /**
+             * Encodes the specified FareReport message. Does not implicitly {@link railkv.v1.FareReport.verify|verify} messages.
+             * @param message FareReport message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.FareReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FareReport message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.FareReport & railkv.v1.FareReport.$Shape} FareReport
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.FareReport & railkv.v1.FareReport.$Shape;
+        }
+
+        namespace FareReport {
+
+            /** Properties of a FareReport. */
+            interface $Properties {
+
+                /** FareReport withFares */
+                withFares?: (string[]|null);
+
+                /** FareReport withoutFares */
+                withoutFares?: (string[]|null);
+
+                /** FareReport othersAssumed */
+                othersAssumed?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a FareReport. */
+            type $Shape = railkv.v1.FareReport.$Properties;
+        }
+
+        /**
+         * Properties of a LiftSalesStopRequest.
+         * @deprecated Use railkv.v1.LiftSalesStopRequest.$Properties instead.
+         */
+        interface ILiftSalesStopRequest extends railkv.v1.LiftSalesStopRequest.$Properties {
+        }
+
+        /** Represents a LiftSalesStopRequest. */
+        class LiftSalesStopRequest {
+
+            /**
+             * Constructs a new LiftSalesStopRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.LiftSalesStopRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LiftSalesStopRequest reason. */
+            reason: string;
+
+            /**
+             * Creates a new LiftSalesStopRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns LiftSalesStopRequest instance
+             */
+            static create(properties: railkv.v1.LiftSalesStopRequest.$Shape): railkv.v1.LiftSalesStopRequest & railkv.v1.LiftSalesStopRequest.$Shape;
+            static create(properties?: railkv.v1.LiftSalesStopRequest.$Properties): railkv.v1.LiftSalesStopRequest;
+
+            /**
+             * Encodes the specified LiftSalesStopRequest message. Does not implicitly {@link railkv.v1.LiftSalesStopRequest.verify|verify} messages.
+             * @param message LiftSalesStopRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.LiftSalesStopRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LiftSalesStopRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.LiftSalesStopRequest & railkv.v1.LiftSalesStopRequest.$Shape} LiftSalesStopRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.LiftSalesStopRequest & railkv.v1.LiftSalesStopRequest.$Shape;
+        }
+
+        namespace LiftSalesStopRequest {
+
+            /** Properties of a LiftSalesStopRequest. */
+            interface $Properties {
+
+                /** LiftSalesStopRequest reason */
+                reason?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LiftSalesStopRequest. */
+            type $Shape = railkv.v1.LiftSalesStopRequest.$Properties;
+        }
+
+        /**
+         * Properties of a LiftSalesStopResponse.
+         * @deprecated Use railkv.v1.LiftSalesStopResponse.$Properties instead.
+         */
+        interface ILiftSalesStopResponse extends railkv.v1.LiftSalesStopResponse.$Properties {
+        }
+
+        /** Represents a LiftSalesStopResponse. */
+        class LiftSalesStopResponse {
+
+            /**
+             * Constructs a new LiftSalesStopResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.LiftSalesStopResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LiftSalesStopResponse revision. */
+            revision: number;
+
+            /**
+             * Creates a new LiftSalesStopResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns LiftSalesStopResponse instance
+             */
+            static create(properties: railkv.v1.LiftSalesStopResponse.$Shape): railkv.v1.LiftSalesStopResponse & railkv.v1.LiftSalesStopResponse.$Shape;
+            static create(properties?: railkv.v1.LiftSalesStopResponse.$Properties): railkv.v1.LiftSalesStopResponse;
+
+            /**
+             * Encodes the specified LiftSalesStopResponse message. Does not implicitly {@link railkv.v1.LiftSalesStopResponse.verify|verify} messages.
+             * @param message LiftSalesStopResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.LiftSalesStopResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LiftSalesStopResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.LiftSalesStopResponse & railkv.v1.LiftSalesStopResponse.$Shape} LiftSalesStopResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.LiftSalesStopResponse & railkv.v1.LiftSalesStopResponse.$Shape;
+        }
+
+        namespace LiftSalesStopResponse {
+
+            /** Properties of a LiftSalesStopResponse. */
+            interface $Properties {
+
+                /** LiftSalesStopResponse revision */
+                revision?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LiftSalesStopResponse. */
+            type $Shape = railkv.v1.LiftSalesStopResponse.$Properties;
+        }
+
+        /**
+         * Properties of a RecordFaresRequest.
+         * @deprecated Use railkv.v1.RecordFaresRequest.$Properties instead.
+         */
+        interface IRecordFaresRequest extends railkv.v1.RecordFaresRequest.$Properties {
+        }
+
+        /** Represents a RecordFaresRequest. */
+        class RecordFaresRequest {
+
+            /**
+             * Constructs a new RecordFaresRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.RecordFaresRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RecordFaresRequest report. */
+            report?: (railkv.v1.FareReport|null);
+
+            /** RecordFaresRequest forget. */
+            forget: string[];
+
+            /**
+             * Creates a new RecordFaresRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RecordFaresRequest instance
+             */
+            static create(properties: railkv.v1.RecordFaresRequest.$Shape): railkv.v1.RecordFaresRequest & railkv.v1.RecordFaresRequest.$Shape;
+            static create(properties?: railkv.v1.RecordFaresRequest.$Properties): railkv.v1.RecordFaresRequest;
+
+            /**
+             * Encodes the specified RecordFaresRequest message. Does not implicitly {@link railkv.v1.RecordFaresRequest.verify|verify} messages.
+             * @param message RecordFaresRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.RecordFaresRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RecordFaresRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.RecordFaresRequest & railkv.v1.RecordFaresRequest.$Shape} RecordFaresRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RecordFaresRequest & railkv.v1.RecordFaresRequest.$Shape;
+        }
+
+        namespace RecordFaresRequest {
+
+            /** Properties of a RecordFaresRequest. */
+            interface $Properties {
+
+                /** RecordFaresRequest report */
+                report?: (railkv.v1.FareReport.$Properties|null);
+
+                /** RecordFaresRequest forget */
+                forget?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RecordFaresRequest. */
+            type $Shape = railkv.v1.RecordFaresRequest.$Properties;
+        }
+
+        /**
+         * Properties of a RecordFaresResponse.
+         * @deprecated Use railkv.v1.RecordFaresResponse.$Properties instead.
+         */
+        interface IRecordFaresResponse extends railkv.v1.RecordFaresResponse.$Properties {
+        }
+
+        /** Represents a RecordFaresResponse. */
+        class RecordFaresResponse {
+
+            /**
+             * Constructs a new RecordFaresResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.RecordFaresResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RecordFaresResponse revision. */
+            revision: number;
+
+            /**
+             * Creates a new RecordFaresResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RecordFaresResponse instance
+             */
+            static create(properties: railkv.v1.RecordFaresResponse.$Shape): railkv.v1.RecordFaresResponse & railkv.v1.RecordFaresResponse.$Shape;
+            static create(properties?: railkv.v1.RecordFaresResponse.$Properties): railkv.v1.RecordFaresResponse;
+
+            /**
+             * Encodes the specified RecordFaresResponse message. Does not implicitly {@link railkv.v1.RecordFaresResponse.verify|verify} messages.
+             * @param message RecordFaresResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.RecordFaresResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RecordFaresResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.RecordFaresResponse & railkv.v1.RecordFaresResponse.$Shape} RecordFaresResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RecordFaresResponse & railkv.v1.RecordFaresResponse.$Shape;
+        }
+
+        namespace RecordFaresResponse {
+
+            /** Properties of a RecordFaresResponse. */
+            interface $Properties {
+
+                /** RecordFaresResponse revision */
+                revision?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RecordFaresResponse. */
+            type $Shape = railkv.v1.RecordFaresResponse.$Properties;
+        }
+
+        /**
+         * Properties of a LineCatalogueEntry.
+         * @deprecated Use railkv.v1.LineCatalogueEntry.$Properties instead.
+         */
+        interface ILineCatalogueEntry extends railkv.v1.LineCatalogueEntry.$Properties {
+        }
+
+        /** Represents a LineCatalogueEntry. */
+        class LineCatalogueEntry {
+
+            /**
+             * Constructs a new LineCatalogueEntry.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.LineCatalogueEntry.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LineCatalogueEntry line. */
+            line: string;
+
+            /** LineCatalogueEntry name. */
+            name: string;
+
+            /** LineCatalogueEntry stations. */
+            stations: railkv.v1.Station[];
+
+            /**
+             * Creates a new LineCatalogueEntry instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns LineCatalogueEntry instance
+             */
+            static create(properties: railkv.v1.LineCatalogueEntry.$Shape): railkv.v1.LineCatalogueEntry & railkv.v1.LineCatalogueEntry.$Shape;
+            static create(properties?: railkv.v1.LineCatalogueEntry.$Properties): railkv.v1.LineCatalogueEntry;
+
+            /**
+             * Encodes the specified LineCatalogueEntry message. Does not implicitly {@link railkv.v1.LineCatalogueEntry.verify|verify} messages.
+             * @param message LineCatalogueEntry message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.LineCatalogueEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LineCatalogueEntry message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.LineCatalogueEntry & railkv.v1.LineCatalogueEntry.$Shape} LineCatalogueEntry
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.LineCatalogueEntry & railkv.v1.LineCatalogueEntry.$Shape;
+        }
+
+        namespace LineCatalogueEntry {
+
+            /** Properties of a LineCatalogueEntry. */
+            interface $Properties {
+
+                /** LineCatalogueEntry line */
+                line?: (string|null);
+
+                /** LineCatalogueEntry name */
+                name?: (string|null);
+
+                /** LineCatalogueEntry stations */
+                stations?: (railkv.v1.Station.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LineCatalogueEntry. */
+            type $Shape = railkv.v1.LineCatalogueEntry.$Properties;
+        }
+
+        /**
+         * Properties of a GetClusterRequest.
+         * @deprecated Use railkv.v1.GetClusterRequest.$Properties instead.
+         */
+        interface IGetClusterRequest extends railkv.v1.GetClusterRequest.$Properties {
+        }
+
+        /** Represents a GetClusterRequest. */
+        class GetClusterRequest {
+
+            /**
+             * Constructs a new GetClusterRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GetClusterRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /**
+             * Creates a new GetClusterRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GetClusterRequest instance
+             */
+            static create(properties: railkv.v1.GetClusterRequest.$Shape): railkv.v1.GetClusterRequest & railkv.v1.GetClusterRequest.$Shape;
+            static create(properties?: railkv.v1.GetClusterRequest.$Properties): railkv.v1.GetClusterRequest;
+
+            /**
+             * Encodes the specified GetClusterRequest message. Does not implicitly {@link railkv.v1.GetClusterRequest.verify|verify} messages.
+             * @param message GetClusterRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GetClusterRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GetClusterRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GetClusterRequest & railkv.v1.GetClusterRequest.$Shape} GetClusterRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GetClusterRequest & railkv.v1.GetClusterRequest.$Shape;
+        }
+
+        namespace GetClusterRequest {
+
+            /** Properties of a GetClusterRequest. */
+            interface $Properties {
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GetClusterRequest. */
+            type $Shape = railkv.v1.GetClusterRequest.$Properties;
+        }
+
+        /**
+         * Properties of a GetClusterResponse.
+         * @deprecated Use railkv.v1.GetClusterResponse.$Properties instead.
+         */
+        interface IGetClusterResponse extends railkv.v1.GetClusterResponse.$Properties {
+        }
+
+        /** Represents a GetClusterResponse. */
+        class GetClusterResponse {
+
+            /**
+             * Constructs a new GetClusterResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GetClusterResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GetClusterResponse clusterId. */
+            clusterId: string;
+
+            /** GetClusterResponse revision. */
+            revision: number;
+
+            /** GetClusterResponse nodes. */
+            nodes: railkv.v1.NodeDescriptor[];
+
+            /** GetClusterResponse defaultReplicas. */
+            defaultReplicas: number;
+
+            /** GetClusterResponse defaultAckQuorum. */
+            defaultAckQuorum: number;
+
+            /** GetClusterResponse answeredBy. */
+            answeredBy: string;
+
+            /** GetClusterResponse level. */
+            level: number;
+
+            /** GetClusterResponse services. */
+            services: string[];
+
+            /** GetClusterResponse sales. */
+            sales: railkv.v1.SalesMode;
+
+            /** GetClusterResponse rooms. */
+            rooms: railkv.v1.RoomSettings[];
+
+            /** GetClusterResponse leaderZones. */
+            leaderZones: railkv.v1.LeaderZone[];
+
+            /** GetClusterResponse nextOpeningMs. */
+            nextOpeningMs: number;
+
+            /** GetClusterResponse salesStopped. */
+            salesStopped: boolean;
+
+            /**
+             * Creates a new GetClusterResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GetClusterResponse instance
+             */
+            static create(properties: railkv.v1.GetClusterResponse.$Shape): railkv.v1.GetClusterResponse & railkv.v1.GetClusterResponse.$Shape;
+            static create(properties?: railkv.v1.GetClusterResponse.$Properties): railkv.v1.GetClusterResponse;
+
+            /**
+             * Encodes the specified GetClusterResponse message. Does not implicitly {@link railkv.v1.GetClusterResponse.verify|verify} messages.
+             * @param message GetClusterResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GetClusterResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GetClusterResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GetClusterResponse & railkv.v1.GetClusterResponse.$Shape} GetClusterResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GetClusterResponse & railkv.v1.GetClusterResponse.$Shape;
+        }
+
+        namespace GetClusterResponse {
+
+            /** Properties of a GetClusterResponse. */
+            interface $Properties {
+
+                /** GetClusterResponse clusterId */
+                clusterId?: (string|null);
+
+                /** GetClusterResponse revision */
+                revision?: (number|null);
+
+                /** GetClusterResponse nodes */
+                nodes?: (railkv.v1.NodeDescriptor.$Properties[]|null);
+
+                /** GetClusterResponse defaultReplicas */
+                defaultReplicas?: (number|null);
+
+                /** GetClusterResponse defaultAckQuorum */
+                defaultAckQuorum?: (number|null);
+
+                /** GetClusterResponse answeredBy */
+                answeredBy?: (string|null);
+
+                /** GetClusterResponse level */
+                level?: (number|null);
+
+                /** GetClusterResponse services */
+                services?: (string[]|null);
+
+                /** GetClusterResponse sales */
+                sales?: (railkv.v1.SalesMode|null);
+
+                /** GetClusterResponse rooms */
+                rooms?: (railkv.v1.RoomSettings.$Properties[]|null);
+
+                /** GetClusterResponse leaderZones */
+                leaderZones?: (railkv.v1.LeaderZone.$Properties[]|null);
+
+                /** GetClusterResponse nextOpeningMs */
+                nextOpeningMs?: (number|null);
+
+                /** GetClusterResponse salesStopped */
+                salesStopped?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GetClusterResponse. */
+            type $Shape = railkv.v1.GetClusterResponse.$Properties;
+        }
+
+        /**
+         * Properties of a GetRoutesRequest.
+         * @deprecated Use railkv.v1.GetRoutesRequest.$Properties instead.
+         */
+        interface IGetRoutesRequest extends railkv.v1.GetRoutesRequest.$Properties {
+        }
+
+        /** Represents a GetRoutesRequest. */
+        class GetRoutesRequest {
+
+            /**
+             * Constructs a new GetRoutesRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GetRoutesRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GetRoutesRequest lines. */
+            lines: string[];
+
+            /** GetRoutesRequest keys. */
+            keys: Uint8Array[];
+
+            /** GetRoutesRequest all. */
+            all: boolean;
+
+            /** GetRoutesRequest limit. */
+            limit: number;
+
+            /** GetRoutesRequest pageStart. */
+            pageStart: Uint8Array;
+
+            /** GetRoutesRequest groups. */
+            groups: number[];
+
+            /** GetRoutesRequest confirmMissing. */
+            confirmMissing: boolean;
+
+            /** GetRoutesRequest checkLines. */
+            checkLines: string[];
+
+            /**
+             * Creates a new GetRoutesRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GetRoutesRequest instance
+             */
+            static create(properties: railkv.v1.GetRoutesRequest.$Shape): railkv.v1.GetRoutesRequest & railkv.v1.GetRoutesRequest.$Shape;
+            static create(properties?: railkv.v1.GetRoutesRequest.$Properties): railkv.v1.GetRoutesRequest;
+
+            /**
+             * Encodes the specified GetRoutesRequest message. Does not implicitly {@link railkv.v1.GetRoutesRequest.verify|verify} messages.
+             * @param message GetRoutesRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GetRoutesRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GetRoutesRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GetRoutesRequest & railkv.v1.GetRoutesRequest.$Shape} GetRoutesRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GetRoutesRequest & railkv.v1.GetRoutesRequest.$Shape;
+        }
+
+        namespace GetRoutesRequest {
+
+            /** Properties of a GetRoutesRequest. */
+            interface $Properties {
+
+                /** GetRoutesRequest lines */
+                lines?: (string[]|null);
+
+                /** GetRoutesRequest keys */
+                keys?: (Uint8Array[]|null);
+
+                /** GetRoutesRequest all */
+                all?: (boolean|null);
+
+                /** GetRoutesRequest limit */
+                limit?: (number|null);
+
+                /** GetRoutesRequest pageStart */
+                pageStart?: (Uint8Array|null);
+
+                /** GetRoutesRequest groups */
+                groups?: (number[]|null);
+
+                /** GetRoutesRequest confirmMissing */
+                confirmMissing?: (boolean|null);
+
+                /** GetRoutesRequest checkLines */
+                checkLines?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GetRoutesRequest. */
+            type $Shape = railkv.v1.GetRoutesRequest.$Properties;
+        }
+
+        /**
+         * Properties of a GetRoutesResponse.
+         * @deprecated Use railkv.v1.GetRoutesResponse.$Properties instead.
+         */
+        interface IGetRoutesResponse extends railkv.v1.GetRoutesResponse.$Properties {
+        }
+
+        /** Represents a GetRoutesResponse. */
+        class GetRoutesResponse {
+
+            /**
+             * Constructs a new GetRoutesResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GetRoutesResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GetRoutesResponse revision. */
+            revision: number;
+
+            /** GetRoutesResponse routes. */
+            routes: railkv.v1.Route[];
+
+            /** GetRoutesResponse next. */
+            next: Uint8Array;
+
+            /** GetRoutesResponse registeredLines. */
+            registeredLines: string[];
+
+            /**
+             * Creates a new GetRoutesResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GetRoutesResponse instance
+             */
+            static create(properties: railkv.v1.GetRoutesResponse.$Shape): railkv.v1.GetRoutesResponse & railkv.v1.GetRoutesResponse.$Shape;
+            static create(properties?: railkv.v1.GetRoutesResponse.$Properties): railkv.v1.GetRoutesResponse;
+
+            /**
+             * Encodes the specified GetRoutesResponse message. Does not implicitly {@link railkv.v1.GetRoutesResponse.verify|verify} messages.
+             * @param message GetRoutesResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GetRoutesResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GetRoutesResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GetRoutesResponse & railkv.v1.GetRoutesResponse.$Shape} GetRoutesResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GetRoutesResponse & railkv.v1.GetRoutesResponse.$Shape;
+        }
+
+        namespace GetRoutesResponse {
+
+            /** Properties of a GetRoutesResponse. */
+            interface $Properties {
+
+                /** GetRoutesResponse revision */
+                revision?: (number|null);
+
+                /** GetRoutesResponse routes */
+                routes?: (railkv.v1.Route.$Properties[]|null);
+
+                /** GetRoutesResponse next */
+                next?: (Uint8Array|null);
+
+                /** GetRoutesResponse registeredLines */
+                registeredLines?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GetRoutesResponse. */
+            type $Shape = railkv.v1.GetRoutesResponse.$Properties;
+        }
+
+        /**
+         * Properties of a RegisterLinesRequest.
+         * @deprecated Use railkv.v1.RegisterLinesRequest.$Properties instead.
+         */
+        interface IRegisterLinesRequest extends railkv.v1.RegisterLinesRequest.$Properties {
+        }
+
+        /** Represents a RegisterLinesRequest. */
+        class RegisterLinesRequest {
+
+            /**
+             * Constructs a new RegisterLinesRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.RegisterLinesRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RegisterLinesRequest lines. */
+            lines: railkv.v1.LineCatalogueEntry[];
+
+            /** RegisterLinesRequest linesPerGroup. */
+            linesPerGroup: number;
+
+            /**
+             * Creates a new RegisterLinesRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RegisterLinesRequest instance
+             */
+            static create(properties: railkv.v1.RegisterLinesRequest.$Shape): railkv.v1.RegisterLinesRequest & railkv.v1.RegisterLinesRequest.$Shape;
+            static create(properties?: railkv.v1.RegisterLinesRequest.$Properties): railkv.v1.RegisterLinesRequest;
+
+            /**
+             * Encodes the specified RegisterLinesRequest message. Does not implicitly {@link railkv.v1.RegisterLinesRequest.verify|verify} messages.
+             * @param message RegisterLinesRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.RegisterLinesRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RegisterLinesRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.RegisterLinesRequest & railkv.v1.RegisterLinesRequest.$Shape} RegisterLinesRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RegisterLinesRequest & railkv.v1.RegisterLinesRequest.$Shape;
+        }
+
+        namespace RegisterLinesRequest {
+
+            /** Properties of a RegisterLinesRequest. */
+            interface $Properties {
+
+                /** RegisterLinesRequest lines */
+                lines?: (railkv.v1.LineCatalogueEntry.$Properties[]|null);
+
+                /** RegisterLinesRequest linesPerGroup */
+                linesPerGroup?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RegisterLinesRequest. */
+            type $Shape = railkv.v1.RegisterLinesRequest.$Properties;
+        }
+
+        /**
+         * Properties of a RegisterLinesResponse.
+         * @deprecated Use railkv.v1.RegisterLinesResponse.$Properties instead.
+         */
+        interface IRegisterLinesResponse extends railkv.v1.RegisterLinesResponse.$Properties {
+        }
+
+        /** Represents a RegisterLinesResponse. */
+        class RegisterLinesResponse {
+
+            /**
+             * Constructs a new RegisterLinesResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.RegisterLinesResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RegisterLinesResponse lines. */
+            lines: railkv.v1.Line[];
+
+            /** RegisterLinesResponse revision. */
+            revision: number;
+
+            /** RegisterLinesResponse created. */
+            created: number;
+
+            /**
+             * Creates a new RegisterLinesResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RegisterLinesResponse instance
+             */
+            static create(properties: railkv.v1.RegisterLinesResponse.$Shape): railkv.v1.RegisterLinesResponse & railkv.v1.RegisterLinesResponse.$Shape;
+            static create(properties?: railkv.v1.RegisterLinesResponse.$Properties): railkv.v1.RegisterLinesResponse;
+
+            /**
+             * Encodes the specified RegisterLinesResponse message. Does not implicitly {@link railkv.v1.RegisterLinesResponse.verify|verify} messages.
+             * @param message RegisterLinesResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.RegisterLinesResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RegisterLinesResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.RegisterLinesResponse & railkv.v1.RegisterLinesResponse.$Shape} RegisterLinesResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RegisterLinesResponse & railkv.v1.RegisterLinesResponse.$Shape;
+        }
+
+        namespace RegisterLinesResponse {
+
+            /** Properties of a RegisterLinesResponse. */
+            interface $Properties {
+
+                /** RegisterLinesResponse lines */
+                lines?: (railkv.v1.Line.$Properties[]|null);
+
+                /** RegisterLinesResponse revision */
+                revision?: (number|null);
+
+                /** RegisterLinesResponse created */
+                created?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RegisterLinesResponse. */
+            type $Shape = railkv.v1.RegisterLinesResponse.$Properties;
+        }
+
+        /**
+         * Properties of a FindStationsRequest.
+         * @deprecated Use railkv.v1.FindStationsRequest.$Properties instead.
+         */
+        interface IFindStationsRequest extends railkv.v1.FindStationsRequest.$Properties {
+        }
+
+        /** Represents a FindStationsRequest. */
+        class FindStationsRequest {
+
+            /**
+             * Constructs a new FindStationsRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.FindStationsRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** FindStationsRequest stations. */
+            stations: string[];
+
+            /** FindStationsRequest level. */
+            level: railkv.v1.ReadLevel;
+
+            /** FindStationsRequest wider. */
+            wider: boolean;
+
+            /** FindStationsRequest suggestions. */
+            suggestions: number;
+
+            /** FindStationsRequest transfers. */
+            transfers: boolean;
+
+            /**
+             * Creates a new FindStationsRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns FindStationsRequest instance
+             */
+            static create(properties: railkv.v1.FindStationsRequest.$Shape): railkv.v1.FindStationsRequest & railkv.v1.FindStationsRequest.$Shape;
+            static create(properties?: railkv.v1.FindStationsRequest.$Properties): railkv.v1.FindStationsRequest;
+
+            /**
+             * Encodes the specified FindStationsRequest message. Does not implicitly {@link railkv.v1.FindStationsRequest.verify|verify} messages.
+             * @param message FindStationsRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.FindStationsRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FindStationsRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.FindStationsRequest & railkv.v1.FindStationsRequest.$Shape} FindStationsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.FindStationsRequest & railkv.v1.FindStationsRequest.$Shape;
+        }
+
+        namespace FindStationsRequest {
+
+            /** Properties of a FindStationsRequest. */
+            interface $Properties {
+
+                /** FindStationsRequest stations */
+                stations?: (string[]|null);
+
+                /** FindStationsRequest level */
+                level?: (railkv.v1.ReadLevel|null);
+
+                /** FindStationsRequest wider */
+                wider?: (boolean|null);
+
+                /** FindStationsRequest suggestions */
+                suggestions?: (number|null);
+
+                /** FindStationsRequest transfers */
+                transfers?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a FindStationsRequest. */
+            type $Shape = railkv.v1.FindStationsRequest.$Properties;
+        }
+
+        /**
+         * Properties of a StationLines.
+         * @deprecated Use railkv.v1.StationLines.$Properties instead.
+         */
+        interface IStationLines extends railkv.v1.StationLines.$Properties {
+        }
+
+        /** Represents a StationLines. */
+        class StationLines {
+
+            /**
+             * Constructs a new StationLines.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.StationLines.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StationLines station. */
+            station?: (railkv.v1.Station|null);
+
+            /** StationLines lines. */
+            lines: string[];
+
+            /** StationLines asked. */
+            asked: string;
+
+            /** StationLines near. */
+            near: railkv.v1.Station[];
+
+            /** StationLines wider. */
+            wider: boolean;
+
+            /** StationLines elsewhere. */
+            elsewhere: railkv.v1.Station[];
+
+            /**
+             * Creates a new StationLines instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StationLines instance
+             */
+            static create(properties: railkv.v1.StationLines.$Shape): railkv.v1.StationLines & railkv.v1.StationLines.$Shape;
+            static create(properties?: railkv.v1.StationLines.$Properties): railkv.v1.StationLines;
+
+            /**
+             * Encodes the specified StationLines message. Does not implicitly {@link railkv.v1.StationLines.verify|verify} messages.
+             * @param message StationLines message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.StationLines.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StationLines message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.StationLines & railkv.v1.StationLines.$Shape} StationLines
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StationLines & railkv.v1.StationLines.$Shape;
+        }
+
+        namespace StationLines {
+
+            /** Properties of a StationLines. */
+            interface $Properties {
+
+                /** StationLines station */
+                station?: (railkv.v1.Station.$Properties|null);
+
+                /** StationLines lines */
+                lines?: (string[]|null);
+
+                /** StationLines asked */
+                asked?: (string|null);
+
+                /** StationLines near */
+                near?: (railkv.v1.Station.$Properties[]|null);
+
+                /** StationLines wider */
+                wider?: (boolean|null);
+
+                /** StationLines elsewhere */
+                elsewhere?: (railkv.v1.Station.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StationLines. */
+            type $Shape = railkv.v1.StationLines.$Properties;
+        }
+
+        /**
+         * Properties of a FindStationsResponse.
+         * @deprecated Use railkv.v1.FindStationsResponse.$Properties instead.
+         */
+        interface IFindStationsResponse extends railkv.v1.FindStationsResponse.$Properties {
+        }
+
+        /** Represents a FindStationsResponse. */
+        class FindStationsResponse {
+
+            /**
+             * Constructs a new FindStationsResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.FindStationsResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** FindStationsResponse revision. */
+            revision: number;
+
+            /** FindStationsResponse stations. */
+            stations: railkv.v1.StationLines[];
+
+            /**
+             * Creates a new FindStationsResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns FindStationsResponse instance
+             */
+            static create(properties: railkv.v1.FindStationsResponse.$Shape): railkv.v1.FindStationsResponse & railkv.v1.FindStationsResponse.$Shape;
+            static create(properties?: railkv.v1.FindStationsResponse.$Properties): railkv.v1.FindStationsResponse;
+
+            /**
+             * Encodes the specified FindStationsResponse message. Does not implicitly {@link railkv.v1.FindStationsResponse.verify|verify} messages.
+             * @param message FindStationsResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.FindStationsResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FindStationsResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.FindStationsResponse & railkv.v1.FindStationsResponse.$Shape} FindStationsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.FindStationsResponse & railkv.v1.FindStationsResponse.$Shape;
+        }
+
+        namespace FindStationsResponse {
+
+            /** Properties of a FindStationsResponse. */
+            interface $Properties {
+
+                /** FindStationsResponse revision */
+                revision?: (number|null);
+
+                /** FindStationsResponse stations */
+                stations?: (railkv.v1.StationLines.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a FindStationsResponse. */
+            type $Shape = railkv.v1.FindStationsResponse.$Properties;
+        }
+
+        /**
+         * Properties of a ListLinesRequest.
+         * @deprecated Use railkv.v1.ListLinesRequest.$Properties instead.
+         */
+        interface IListLinesRequest extends railkv.v1.ListLinesRequest.$Properties {
+        }
+
+        /** Represents a ListLinesRequest. */
+        class ListLinesRequest {
+
+            /**
+             * Constructs a new ListLinesRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ListLinesRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /**
+             * Creates a new ListLinesRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ListLinesRequest instance
+             */
+            static create(properties: railkv.v1.ListLinesRequest.$Shape): railkv.v1.ListLinesRequest & railkv.v1.ListLinesRequest.$Shape;
+            static create(properties?: railkv.v1.ListLinesRequest.$Properties): railkv.v1.ListLinesRequest;
+
+            /**
+             * Encodes the specified ListLinesRequest message. Does not implicitly {@link railkv.v1.ListLinesRequest.verify|verify} messages.
+             * @param message ListLinesRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ListLinesRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListLinesRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ListLinesRequest & railkv.v1.ListLinesRequest.$Shape} ListLinesRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ListLinesRequest & railkv.v1.ListLinesRequest.$Shape;
+        }
+
+        namespace ListLinesRequest {
+
+            /** Properties of a ListLinesRequest. */
+            interface $Properties {
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ListLinesRequest. */
+            type $Shape = railkv.v1.ListLinesRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ListLinesResponse.
+         * @deprecated Use railkv.v1.ListLinesResponse.$Properties instead.
+         */
+        interface IListLinesResponse extends railkv.v1.ListLinesResponse.$Properties {
+        }
+
+        /** Represents a ListLinesResponse. */
+        class ListLinesResponse {
+
+            /**
+             * Constructs a new ListLinesResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ListLinesResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ListLinesResponse revision. */
+            revision: number;
+
+            /** ListLinesResponse lines. */
+            lines: railkv.v1.Line[];
+
+            /**
+             * Creates a new ListLinesResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ListLinesResponse instance
+             */
+            static create(properties: railkv.v1.ListLinesResponse.$Shape): railkv.v1.ListLinesResponse & railkv.v1.ListLinesResponse.$Shape;
+            static create(properties?: railkv.v1.ListLinesResponse.$Properties): railkv.v1.ListLinesResponse;
+
+            /**
+             * Encodes the specified ListLinesResponse message. Does not implicitly {@link railkv.v1.ListLinesResponse.verify|verify} messages.
+             * @param message ListLinesResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ListLinesResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListLinesResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ListLinesResponse & railkv.v1.ListLinesResponse.$Shape} ListLinesResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ListLinesResponse & railkv.v1.ListLinesResponse.$Shape;
+        }
+
+        namespace ListLinesResponse {
+
+            /** Properties of a ListLinesResponse. */
+            interface $Properties {
+
+                /** ListLinesResponse revision */
+                revision?: (number|null);
+
+                /** ListLinesResponse lines */
+                lines?: (railkv.v1.Line.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ListLinesResponse. */
+            type $Shape = railkv.v1.ListLinesResponse.$Properties;
+        }
+
+        /**
+         * Properties of a PlacementCommand.
+         * @deprecated Use railkv.v1.PlacementCommand.$Properties instead.
+         */
+        interface IPlacementCommand extends railkv.v1.PlacementCommand.$Properties {
+        }
+
+        /** Represents a PlacementCommand. */
+        class PlacementCommand {
+
+            /**
+             * Constructs a new PlacementCommand.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.PlacementCommand.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** PlacementCommand bootstrap. */
+            bootstrap?: (railkv.v1.BootstrapCluster|null);
+
+            /** PlacementCommand registerLines. */
+            registerLines?: (railkv.v1.RegisterLinesRequest|null);
+
+            /** PlacementCommand reportGroups. */
+            reportGroups?: (railkv.v1.ReportGroups|null);
+
+            /** PlacementCommand joinNode. */
+            joinNode?: (railkv.v1.JoinNode|null);
+
+            /** PlacementCommand setNodeLabels. */
+            setNodeLabels?: (railkv.v1.SetNodeLabelsRequest|null);
+
+            /** PlacementCommand setNodeState. */
+            setNodeState?: (railkv.v1.SetNodeState|null);
+
+            /** PlacementCommand removeNode. */
+            removeNode?: (railkv.v1.RemoveNode|null);
+
+            /** PlacementCommand markNodes. */
+            markNodes?: (railkv.v1.MarkNodes|null);
+
+            /** PlacementCommand setSettings. */
+            setSettings?: (railkv.v1.SetSettingsRequest|null);
+
+            /** PlacementCommand startOperators. */
+            startOperators?: (railkv.v1.StartOperators|null);
+
+            /** PlacementCommand updateOperators. */
+            updateOperators?: (railkv.v1.UpdateOperators|null);
+
+            /** PlacementCommand endOperators. */
+            endOperators?: (railkv.v1.EndOperators|null);
+
+            /** PlacementCommand raiseLevel. */
+            raiseLevel?: (railkv.v1.RaiseLevel|null);
+
+            /** PlacementCommand noteRecoveries. */
+            noteRecoveries?: (railkv.v1.NoteRecoveries|null);
+
+            /** PlacementCommand recordFares. */
+            recordFares?: (railkv.v1.RecordFaresRequest|null);
+
+            /** PlacementCommand changeRoom. */
+            changeRoom?: (railkv.v1.ChangeRoomRequest|null);
+
+            /** PlacementCommand setLeaderZone. */
+            setLeaderZone?: (railkv.v1.SetLeaderZoneRequest|null);
+
+            /** PlacementCommand liftSalesStop. */
+            liftSalesStop?: (railkv.v1.LiftSalesStopRequest|null);
+
+            /** PlacementCommand changeGroup. */
+            changeGroup?: (railkv.v1.GroupRequest|null);
+
+            /** PlacementCommand setReplication. */
+            setReplication?: (railkv.v1.SetReplicationRequest|null);
+
+            /** PlacementCommand body. */
+            body?: ("bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|"recordFares"|"changeRoom"|"setLeaderZone"|"liftSalesStop"|"changeGroup"|"setReplication");
+
+            /**
+             * Creates a new PlacementCommand instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns PlacementCommand instance
+             */
+            static create(properties: railkv.v1.PlacementCommand.$Shape): railkv.v1.PlacementCommand & railkv.v1.PlacementCommand.$Shape;
+            static create(properties?: railkv.v1.PlacementCommand.$Properties): railkv.v1.PlacementCommand;
+
+            /**
+             * Encodes the specified PlacementCommand message. Does not implicitly {@link railkv.v1.PlacementCommand.verify|verify} messages.
+             * @param message PlacementCommand message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.PlacementCommand.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a PlacementCommand message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.PlacementCommand & railkv.v1.PlacementCommand.$Shape} PlacementCommand
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.PlacementCommand & railkv.v1.PlacementCommand.$Shape;
+        }
+
+        namespace PlacementCommand {
+
+            /** Properties of a PlacementCommand. */
+            interface $Properties {
+
+                /** PlacementCommand bootstrap */
+                bootstrap?: (railkv.v1.BootstrapCluster.$Properties|null);
+
+                /** PlacementCommand registerLines */
+                registerLines?: (railkv.v1.RegisterLinesRequest.$Properties|null);
+
+                /** PlacementCommand reportGroups */
+                reportGroups?: (railkv.v1.ReportGroups.$Properties|null);
+
+                /** PlacementCommand joinNode */
+                joinNode?: (railkv.v1.JoinNode.$Properties|null);
+
+                /** PlacementCommand setNodeLabels */
+                setNodeLabels?: (railkv.v1.SetNodeLabelsRequest.$Properties|null);
+
+                /** PlacementCommand setNodeState */
+                setNodeState?: (railkv.v1.SetNodeState.$Properties|null);
+
+                /** PlacementCommand removeNode */
+                removeNode?: (railkv.v1.RemoveNode.$Properties|null);
+
+                /** PlacementCommand markNodes */
+                markNodes?: (railkv.v1.MarkNodes.$Properties|null);
+
+                /** PlacementCommand setSettings */
+                setSettings?: (railkv.v1.SetSettingsRequest.$Properties|null);
+
+                /** PlacementCommand startOperators */
+                startOperators?: (railkv.v1.StartOperators.$Properties|null);
+
+                /** PlacementCommand updateOperators */
+                updateOperators?: (railkv.v1.UpdateOperators.$Properties|null);
+
+                /** PlacementCommand endOperators */
+                endOperators?: (railkv.v1.EndOperators.$Properties|null);
+
+                /** PlacementCommand raiseLevel */
+                raiseLevel?: (railkv.v1.RaiseLevel.$Properties|null);
+
+                /** PlacementCommand noteRecoveries */
+                noteRecoveries?: (railkv.v1.NoteRecoveries.$Properties|null);
+
+                /** PlacementCommand recordFares */
+                recordFares?: (railkv.v1.RecordFaresRequest.$Properties|null);
+
+                /** PlacementCommand changeRoom */
+                changeRoom?: (railkv.v1.ChangeRoomRequest.$Properties|null);
+
+                /** PlacementCommand setLeaderZone */
+                setLeaderZone?: (railkv.v1.SetLeaderZoneRequest.$Properties|null);
+
+                /** PlacementCommand liftSalesStop */
+                liftSalesStop?: (railkv.v1.LiftSalesStopRequest.$Properties|null);
+
+                /** PlacementCommand changeGroup */
+                changeGroup?: (railkv.v1.GroupRequest.$Properties|null);
+
+                /** PlacementCommand setReplication */
+                setReplication?: (railkv.v1.SetReplicationRequest.$Properties|null);
+
+                /** PlacementCommand body */
+                body?: ("bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|"recordFares"|"changeRoom"|"setLeaderZone"|"liftSalesStop"|"changeGroup"|"setReplication");
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Narrowed shape of a PlacementCommand. */
+            type $Shape = {
+              bootstrap?: railkv.v1.BootstrapCluster.$Shape|null;
+              registerLines?: railkv.v1.RegisterLinesRequest.$Shape|null;
+              reportGroups?: railkv.v1.ReportGroups.$Shape|null;
+              joinNode?: railkv.v1.JoinNode.$Shape|null;
+              setNodeLabels?: railkv.v1.SetNodeLabelsRequest.$Shape|null;
+              setNodeState?: railkv.v1.SetNodeState.$Shape|null;
+              removeNode?: railkv.v1.RemoveNode.$Shape|null;
+              markNodes?: railkv.v1.MarkNodes.$Shape|null;
+              setSettings?: railkv.v1.SetSettingsRequest.$Shape|null;
+              startOperators?: railkv.v1.StartOperators.$Shape|null;
+              updateOperators?: railkv.v1.UpdateOperators.$Shape|null;
+              endOperators?: railkv.v1.EndOperators.$Shape|null;
+              raiseLevel?: railkv.v1.RaiseLevel.$Shape|null;
+              noteRecoveries?: railkv.v1.NoteRecoveries.$Shape|null;
+              recordFares?: railkv.v1.RecordFaresRequest.$Shape|null;
+              changeRoom?: railkv.v1.ChangeRoomRequest.$Shape|null;
+              setLeaderZone?: railkv.v1.SetLeaderZoneRequest.$Shape|null;
+              liftSalesStop?: railkv.v1.LiftSalesStopRequest.$Shape|null;
+              changeGroup?: railkv.v1.GroupRequest.$Shape|null;
+              setReplication?: railkv.v1.SetReplicationRequest.$Shape|null;
+              $unknowns?: Uint8Array[];
+            } & (
+              ({ body?: undefined; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "bootstrap"; bootstrap: railkv.v1.BootstrapCluster.$Shape; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "registerLines"; bootstrap?: null; registerLines: railkv.v1.RegisterLinesRequest.$Shape; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "reportGroups"; bootstrap?: null; registerLines?: null; reportGroups: railkv.v1.ReportGroups.$Shape; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "joinNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode: railkv.v1.JoinNode.$Shape; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "setNodeLabels"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels: railkv.v1.SetNodeLabelsRequest.$Shape; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "setNodeState"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState: railkv.v1.SetNodeState.$Shape; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "removeNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode: railkv.v1.RemoveNode.$Shape; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "markNodes"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes: railkv.v1.MarkNodes.$Shape; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "setSettings"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings: railkv.v1.SetSettingsRequest.$Shape; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "startOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators: railkv.v1.StartOperators.$Shape; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "updateOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators: railkv.v1.UpdateOperators.$Shape; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "endOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators: railkv.v1.EndOperators.$Shape; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "raiseLevel"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel: railkv.v1.RaiseLevel.$Shape; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "noteRecoveries"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries: railkv.v1.NoteRecoveries.$Shape; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "recordFares"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares: railkv.v1.RecordFaresRequest.$Shape; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "changeRoom"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom: railkv.v1.ChangeRoomRequest.$Shape; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "setLeaderZone"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone: railkv.v1.SetLeaderZoneRequest.$Shape; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "liftSalesStop"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop: railkv.v1.LiftSalesStopRequest.$Shape; changeGroup?: null; setReplication?: null }|{ body?: "changeGroup"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup: railkv.v1.GroupRequest.$Shape; setReplication?: null }|{ body?: "setReplication"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication: railkv.v1.SetReplicationRequest.$Shape })
+            );
+        }
+
+        /**
+         * Properties of a JoinNode.
+         * @deprecated Use railkv.v1.JoinNode.$Properties instead.
+         */
+        interface IJoinNode extends railkv.v1.JoinNode.$Properties {
+        }
+
+        /** Represents a JoinNode. */
+        class JoinNode {
+
+            /**
+             * Constructs a new JoinNode.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.JoinNode.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** JoinNode clusterId. */
+            clusterId: string;
+
+            /** JoinNode node. */
+            node?: (railkv.v1.NodeDescriptor|null);
+
+            /** JoinNode inPlace. */
+            inPlace: boolean;
+
+            /**
+             * Creates a new JoinNode instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns JoinNode instance
+             */
+            static create(properties: railkv.v1.JoinNode.$Shape): railkv.v1.JoinNode & railkv.v1.JoinNode.$Shape;
+            static create(properties?: railkv.v1.JoinNode.$Properties): railkv.v1.JoinNode;
+
+            /**
+             * Encodes the specified JoinNode message. Does not implicitly {@link railkv.v1.JoinNode.verify|verify} messages.
+             * @param message JoinNode message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.JoinNode.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a JoinNode message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.JoinNode & railkv.v1.JoinNode.$Shape} JoinNode
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.JoinNode & railkv.v1.JoinNode.$Shape;
+        }
+
+        namespace JoinNode {
+
+            /** Properties of a JoinNode. */
+            interface $Properties {
+
+                /** JoinNode clusterId */
+                clusterId?: (string|null);
+
+                /** JoinNode node */
+                node?: (railkv.v1.NodeDescriptor.$Properties|null);
+
+                /** JoinNode inPlace */
+                inPlace?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a JoinNode. */
+            type $Shape = railkv.v1.JoinNode.$Properties;
+        }
+
+        /**
+         * Properties of a RecoveryRecord.
+         * @deprecated Use railkv.v1.RecoveryRecord.$Properties instead.
+         */
+        interface IRecoveryRecord extends railkv.v1.RecoveryRecord.$Properties {
+        }
+
+        /** Represents a RecoveryRecord. */
+        class RecoveryRecord {
+
+            /**
+             * Constructs a new RecoveryRecord.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.RecoveryRecord.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RecoveryRecord recoveryEpoch. */
+            recoveryEpoch: number;
+
+            /** RecoveryRecord recoveryId. */
+            recoveryId: string;
+
+            /** RecoveryRecord lostNodes. */
+            lostNodes: string[];
+
+            /**
+             * Creates a new RecoveryRecord instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RecoveryRecord instance
+             */
+            static create(properties: railkv.v1.RecoveryRecord.$Shape): railkv.v1.RecoveryRecord & railkv.v1.RecoveryRecord.$Shape;
+            static create(properties?: railkv.v1.RecoveryRecord.$Properties): railkv.v1.RecoveryRecord;
+
+            /**
+             * Encodes the specified RecoveryRecord message. Does not implicitly {@link railkv.v1.RecoveryRecord.verify|verify} messages.
+             * @param message RecoveryRecord message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.RecoveryRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RecoveryRecord message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.RecoveryRecord & railkv.v1.RecoveryRecord.$Shape} RecoveryRecord
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RecoveryRecord & railkv.v1.RecoveryRecord.$Shape;
+        }
+
+        namespace RecoveryRecord {
+
+            /** Properties of a RecoveryRecord. */
+            interface $Properties {
+
+                /** RecoveryRecord recoveryEpoch */
+                recoveryEpoch?: (number|null);
+
+                /** RecoveryRecord recoveryId */
+                recoveryId?: (string|null);
+
+                /** RecoveryRecord lostNodes */
+                lostNodes?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RecoveryRecord. */
+            type $Shape = railkv.v1.RecoveryRecord.$Properties;
+        }
+
+        /**
+         * Properties of a NoteRecoveries.
+         * @deprecated Use railkv.v1.NoteRecoveries.$Properties instead.
+         */
+        interface INoteRecoveries extends railkv.v1.NoteRecoveries.$Properties {
+        }
+
+        /** Represents a NoteRecoveries. */
+        class NoteRecoveries {
+
+            /**
+             * Constructs a new NoteRecoveries.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.NoteRecoveries.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** NoteRecoveries recoveries. */
+            recoveries: railkv.v1.RecoveryRecord[];
+
+            /** NoteRecoveries allHeard. */
+            allHeard: boolean;
+
+            /**
+             * Creates a new NoteRecoveries instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns NoteRecoveries instance
+             */
+            static create(properties: railkv.v1.NoteRecoveries.$Shape): railkv.v1.NoteRecoveries & railkv.v1.NoteRecoveries.$Shape;
+            static create(properties?: railkv.v1.NoteRecoveries.$Properties): railkv.v1.NoteRecoveries;
+
+            /**
+             * Encodes the specified NoteRecoveries message. Does not implicitly {@link railkv.v1.NoteRecoveries.verify|verify} messages.
+             * @param message NoteRecoveries message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.NoteRecoveries.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a NoteRecoveries message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.NoteRecoveries & railkv.v1.NoteRecoveries.$Shape} NoteRecoveries
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.NoteRecoveries & railkv.v1.NoteRecoveries.$Shape;
+        }
+
+        namespace NoteRecoveries {
+
+            /** Properties of a NoteRecoveries. */
+            interface $Properties {
+
+                /** NoteRecoveries recoveries */
+                recoveries?: (railkv.v1.RecoveryRecord.$Properties[]|null);
+
+                /** NoteRecoveries allHeard */
+                allHeard?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a NoteRecoveries. */
+            type $Shape = railkv.v1.NoteRecoveries.$Properties;
+        }
+
+        /**
+         * Properties of a SetNodeState.
+         * @deprecated Use railkv.v1.SetNodeState.$Properties instead.
+         */
+        interface ISetNodeState extends railkv.v1.SetNodeState.$Properties {
+        }
+
+        /** Represents a SetNodeState. */
+        class SetNodeState {
+
+            /**
+             * Constructs a new SetNodeState.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.SetNodeState.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SetNodeState nodeId. */
+            nodeId: string;
+
+            /** SetNodeState state. */
+            state: railkv.v1.NodeState;
+
+            /** SetNodeState reason. */
+            reason: string;
+
+            /** SetNodeState from. */
+            from: railkv.v1.NodeState[];
+
+            /** SetNodeState lost. */
+            lost: boolean;
+
+            /** SetNodeState withoutSpare. */
+            withoutSpare: boolean;
+
+            /**
+             * Creates a new SetNodeState instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SetNodeState instance
+             */
+            static create(properties: railkv.v1.SetNodeState.$Shape): railkv.v1.SetNodeState & railkv.v1.SetNodeState.$Shape;
+            static create(properties?: railkv.v1.SetNodeState.$Properties): railkv.v1.SetNodeState;
+
+            /**
+             * Encodes the specified SetNodeState message. Does not implicitly {@link railkv.v1.SetNodeState.verify|verify} messages.
+             * @param message SetNodeState message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.SetNodeState.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SetNodeState message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.SetNodeState & railkv.v1.SetNodeState.$Shape} SetNodeState
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SetNodeState & railkv.v1.SetNodeState.$Shape;
+        }
+
+        namespace SetNodeState {
+
+            /** Properties of a SetNodeState. */
+            interface $Properties {
+
+                /** SetNodeState nodeId */
+                nodeId?: (string|null);
+
+                /** SetNodeState state */
+                state?: (railkv.v1.NodeState|null);
+
+                /** SetNodeState reason */
+                reason?: (string|null);
+
+                /** SetNodeState from */
+                from?: (railkv.v1.NodeState[]|null);
+
+                /** SetNodeState lost */
+                lost?: (boolean|null);
+
+                /** SetNodeState withoutSpare */
+                withoutSpare?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SetNodeState. */
+            type $Shape = railkv.v1.SetNodeState.$Properties;
+        }
+
+        /**
+         * Properties of a NodeLevel.
+         * @deprecated Use railkv.v1.NodeLevel.$Properties instead.
+         */
+        interface INodeLevel extends railkv.v1.NodeLevel.$Properties {
+        }
+
+        /** Represents a NodeLevel. */
+        class NodeLevel {
+
+            /**
+             * Constructs a new NodeLevel.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.NodeLevel.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** NodeLevel nodeId. */
+            nodeId: string;
+
+            /** NodeLevel level. */
+            level: number;
+
+            /** NodeLevel version. */
+            version: string;
+
+            /**
+             * Creates a new NodeLevel instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns NodeLevel instance
+             */
+            static create(properties: railkv.v1.NodeLevel.$Shape): railkv.v1.NodeLevel & railkv.v1.NodeLevel.$Shape;
+            static create(properties?: railkv.v1.NodeLevel.$Properties): railkv.v1.NodeLevel;
+
+            /**
+             * Encodes the specified NodeLevel message. Does not implicitly {@link railkv.v1.NodeLevel.verify|verify} messages.
+             * @param message NodeLevel message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.NodeLevel.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a NodeLevel message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.NodeLevel & railkv.v1.NodeLevel.$Shape} NodeLevel
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.NodeLevel & railkv.v1.NodeLevel.$Shape;
+        }
+
+        namespace NodeLevel {
+
+            /** Properties of a NodeLevel. */
+            interface $Properties {
+
+                /** NodeLevel nodeId */
+                nodeId?: (string|null);
+
+                /** NodeLevel level */
+                level?: (number|null);
+
+                /** NodeLevel version */
+                version?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a NodeLevel. */
+            type $Shape = railkv.v1.NodeLevel.$Properties;
+        }
+
+        /**
+         * Properties of a RaiseLevel.
+         * @deprecated Use railkv.v1.RaiseLevel.$Properties instead.
+         */
+        interface IRaiseLevel extends railkv.v1.RaiseLevel.$Properties {
+        }
+
+        /** Represents a RaiseLevel. */
+        class RaiseLevel {
+
+            /**
+             * Constructs a new RaiseLevel.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.RaiseLevel.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RaiseLevel level. */
+            level: number;
+
+            /** RaiseLevel nodes. */
+            nodes: railkv.v1.NodeLevel[];
+
+            /**
+             * Creates a new RaiseLevel instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RaiseLevel instance
+             */
+            static create(properties: railkv.v1.RaiseLevel.$Shape): railkv.v1.RaiseLevel & railkv.v1.RaiseLevel.$Shape;
+            static create(properties?: railkv.v1.RaiseLevel.$Properties): railkv.v1.RaiseLevel;
+
+            /**
+             * Encodes the specified RaiseLevel message. Does not implicitly {@link railkv.v1.RaiseLevel.verify|verify} messages.
+             * @param message RaiseLevel message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.RaiseLevel.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RaiseLevel message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.RaiseLevel & railkv.v1.RaiseLevel.$Shape} RaiseLevel
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RaiseLevel & railkv.v1.RaiseLevel.$Shape;
+        }
+
+        namespace RaiseLevel {
+
+            /** Properties of a RaiseLevel. */
+            interface $Properties {
+
+                /** RaiseLevel level */
+                level?: (number|null);
+
+                /** RaiseLevel nodes */
+                nodes?: (railkv.v1.NodeLevel.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RaiseLevel. */
+            type $Shape = railkv.v1.RaiseLevel.$Properties;
+        }
+
+        /**
+         * Properties of a RemoveNode.
+         * @deprecated Use railkv.v1.RemoveNode.$Properties instead.
+         */
+        interface IRemoveNode extends railkv.v1.RemoveNode.$Properties {
+        }
+
+        /** Represents a RemoveNode. */
+        class RemoveNode {
+
+            /**
+             * Constructs a new RemoveNode.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.RemoveNode.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RemoveNode nodeId. */
+            nodeId: string;
+
+            /**
+             * Creates a new RemoveNode instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RemoveNode instance
+             */
+            static create(properties: railkv.v1.RemoveNode.$Shape): railkv.v1.RemoveNode & railkv.v1.RemoveNode.$Shape;
+            static create(properties?: railkv.v1.RemoveNode.$Properties): railkv.v1.RemoveNode;
+
+            /**
+             * Encodes the specified RemoveNode message. Does not implicitly {@link railkv.v1.RemoveNode.verify|verify} messages.
+             * @param message RemoveNode message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.RemoveNode.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RemoveNode message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.RemoveNode & railkv.v1.RemoveNode.$Shape} RemoveNode
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RemoveNode & railkv.v1.RemoveNode.$Shape;
+        }
+
+        namespace RemoveNode {
+
+            /** Properties of a RemoveNode. */
+            interface $Properties {
+
+                /** RemoveNode nodeId */
+                nodeId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RemoveNode. */
+            type $Shape = railkv.v1.RemoveNode.$Properties;
+        }
+
+        /**
+         * Properties of a NodeMark.
+         * @deprecated Use railkv.v1.NodeMark.$Properties instead.
+         */
+        interface INodeMark extends railkv.v1.NodeMark.$Properties {
+        }
+
+        /** Represents a NodeMark. */
+        class NodeMark {
+
+            /**
+             * Constructs a new NodeMark.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.NodeMark.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** NodeMark nodeId. */
+            nodeId: string;
+
+            /** NodeMark health. */
+            health: railkv.v1.NodeHealth;
+
+            /** NodeMark version. */
+            version: string;
+
+            /** NodeMark peerAddress. */
+            peerAddress: string;
+
+            /** NodeMark clientAddress. */
+            clientAddress: string;
+
+            /**
+             * Creates a new NodeMark instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns NodeMark instance
+             */
+            static create(properties: railkv.v1.NodeMark.$Shape): railkv.v1.NodeMark & railkv.v1.NodeMark.$Shape;
+            static create(properties?: railkv.v1.NodeMark.$Properties): railkv.v1.NodeMark;
+
+            /**
+             * Encodes the specified NodeMark message. Does not implicitly {@link railkv.v1.NodeMark.verify|verify} messages.
+             * @param message NodeMark message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.NodeMark.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a NodeMark message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.NodeMark & railkv.v1.NodeMark.$Shape} NodeMark
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.NodeMark & railkv.v1.NodeMark.$Shape;
+        }
+
+        namespace NodeMark {
+
+            /** Properties of a NodeMark. */
+            interface $Properties {
+
+                /** NodeMark nodeId */
+                nodeId?: (string|null);
+
+                /** NodeMark health */
+                health?: (railkv.v1.NodeHealth|null);
+
+                /** NodeMark version */
+                version?: (string|null);
+
+                /** NodeMark peerAddress */
+                peerAddress?: (string|null);
+
+                /** NodeMark clientAddress */
+                clientAddress?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a NodeMark. */
+            type $Shape = railkv.v1.NodeMark.$Properties;
+        }
+
+        /**
+         * Properties of a MarkNodes.
+         * @deprecated Use railkv.v1.MarkNodes.$Properties instead.
+         */
+        interface IMarkNodes extends railkv.v1.MarkNodes.$Properties {
+        }
+
+        /** Represents a MarkNodes. */
+        class MarkNodes {
+
+            /**
+             * Constructs a new MarkNodes.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.MarkNodes.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** MarkNodes marks. */
+            marks: railkv.v1.NodeMark[];
+
+            /**
+             * Creates a new MarkNodes instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns MarkNodes instance
+             */
+            static create(properties: railkv.v1.MarkNodes.$Shape): railkv.v1.MarkNodes & railkv.v1.MarkNodes.$Shape;
+            static create(properties?: railkv.v1.MarkNodes.$Properties): railkv.v1.MarkNodes;
+
+            /**
+             * Encodes the specified MarkNodes message. Does not implicitly {@link railkv.v1.MarkNodes.verify|verify} messages.
+             * @param message MarkNodes message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.MarkNodes.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a MarkNodes message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.MarkNodes & railkv.v1.MarkNodes.$Shape} MarkNodes
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.MarkNodes & railkv.v1.MarkNodes.$Shape;
+        }
+
+        namespace MarkNodes {
+
+            /** Properties of a MarkNodes. */
+            interface $Properties {
+
+                /** MarkNodes marks */
+                marks?: (railkv.v1.NodeMark.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a MarkNodes. */
+            type $Shape = railkv.v1.MarkNodes.$Properties;
+        }
+
+        /**
+         * Properties of a StartOperators.
+         * @deprecated Use railkv.v1.StartOperators.$Properties instead.
+         */
+        interface IStartOperators extends railkv.v1.StartOperators.$Properties {
+        }
+
+        /** Represents a StartOperators. */
+        class StartOperators {
+
+            /**
+             * Constructs a new StartOperators.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.StartOperators.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StartOperators plans. */
+            plans: railkv.v1.OperatorPlan[];
+
+            /**
+             * Creates a new StartOperators instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StartOperators instance
+             */
+            static create(properties: railkv.v1.StartOperators.$Shape): railkv.v1.StartOperators & railkv.v1.StartOperators.$Shape;
+            static create(properties?: railkv.v1.StartOperators.$Properties): railkv.v1.StartOperators;
+
+            /**
+             * Encodes the specified StartOperators message. Does not implicitly {@link railkv.v1.StartOperators.verify|verify} messages.
+             * @param message StartOperators message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.StartOperators.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StartOperators message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.StartOperators & railkv.v1.StartOperators.$Shape} StartOperators
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StartOperators & railkv.v1.StartOperators.$Shape;
+        }
+
+        namespace StartOperators {
+
+            /** Properties of a StartOperators. */
+            interface $Properties {
+
+                /** StartOperators plans */
+                plans?: (railkv.v1.OperatorPlan.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StartOperators. */
+            type $Shape = {
+              plans?: railkv.v1.OperatorPlan.$Shape[]|null;
+              $unknowns?: Uint8Array[];
+            };
+        }
+
+        /**
+         * Properties of an OperatorPlan.
+         * @deprecated Use railkv.v1.OperatorPlan.$Properties instead.
+         */
+        interface IOperatorPlan extends railkv.v1.OperatorPlan.$Properties {
+        }
+
+        /** Represents an OperatorPlan. */
+        class OperatorPlan {
+
+            /**
+             * Constructs a new OperatorPlan.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.OperatorPlan.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** OperatorPlan group. */
+            group: number;
+
+            /** OperatorPlan confVersion. */
+            confVersion: number;
+
+            /** OperatorPlan kind. */
+            kind: railkv.v1.OperatorKind;
+
+            /** OperatorPlan steps. */
+            steps: railkv.v1.OperatorStep[];
+
+            /** OperatorPlan reason. */
+            reason: string;
+
+            /** OperatorPlan deadlineMs. */
+            deadlineMs: number;
+
+            /**
+             * Creates a new OperatorPlan instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns OperatorPlan instance
+             */
+            static create(properties: railkv.v1.OperatorPlan.$Shape): railkv.v1.OperatorPlan & railkv.v1.OperatorPlan.$Shape;
+            static create(properties?: railkv.v1.OperatorPlan.$Properties): railkv.v1.OperatorPlan;
+
+            /**
+             * Encodes the specified OperatorPlan message. Does not implicitly {@link railkv.v1.OperatorPlan.verify|verify} messages.
+             * @param message OperatorPlan message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.OperatorPlan.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an OperatorPlan message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.OperatorPlan & railkv.v1.OperatorPlan.$Shape} OperatorPlan
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.OperatorPlan & railkv.v1.OperatorPlan.$Shape;
+        }
+
+        namespace OperatorPlan {
+
+            /** Properties of an OperatorPlan. */
+            interface $Properties {
+
+                /** OperatorPlan group */
+                group?: (number|null);
+
+                /** OperatorPlan confVersion */
+                confVersion?: (number|null);
+
+                /** OperatorPlan kind */
+                kind?: (railkv.v1.OperatorKind|null);
+
+                /** OperatorPlan steps */
+                steps?: (railkv.v1.OperatorStep.$Properties[]|null);
+
+                /** OperatorPlan reason */
+                reason?: (string|null);
+
+                /** OperatorPlan deadlineMs */
+                deadlineMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an OperatorPlan. */
+            type $Shape = {
+              group?: number|null;
+              confVersion?: number|null;
+              kind?: railkv.v1.OperatorKind|null;
+              steps?: railkv.v1.OperatorStep.$Shape[]|null;
+              reason?: string|null;
+              deadlineMs?: number|null;
+              $unknowns?: Uint8Array[];
+            };
+        }
+
+        /**
+         * Properties of an OperatorUpdate.
+         * @deprecated Use railkv.v1.OperatorUpdate.$Properties instead.
+         */
+        interface IOperatorUpdate extends railkv.v1.OperatorUpdate.$Properties {
+        }
+
+        /** Represents an OperatorUpdate. */
+        class OperatorUpdate {
+
+            /**
+             * Constructs a new OperatorUpdate.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.OperatorUpdate.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** OperatorUpdate operatorId. */
+            operatorId: number;
+
+            /** OperatorUpdate step. */
+            step: number;
+
+            /** OperatorUpdate doing. */
+            doing: string;
+
+            /** OperatorUpdate waitsFor. */
+            waitsFor: string;
+
+            /**
+             * Creates a new OperatorUpdate instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns OperatorUpdate instance
+             */
+            static create(properties: railkv.v1.OperatorUpdate.$Shape): railkv.v1.OperatorUpdate & railkv.v1.OperatorUpdate.$Shape;
+            static create(properties?: railkv.v1.OperatorUpdate.$Properties): railkv.v1.OperatorUpdate;
+
+            /**
+             * Encodes the specified OperatorUpdate message. Does not implicitly {@link railkv.v1.OperatorUpdate.verify|verify} messages.
+             * @param message OperatorUpdate message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.OperatorUpdate.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an OperatorUpdate message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.OperatorUpdate & railkv.v1.OperatorUpdate.$Shape} OperatorUpdate
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.OperatorUpdate & railkv.v1.OperatorUpdate.$Shape;
+        }
+
+        namespace OperatorUpdate {
+
+            /** Properties of an OperatorUpdate. */
+            interface $Properties {
+
+                /** OperatorUpdate operatorId */
+                operatorId?: (number|null);
+
+                /** OperatorUpdate step */
+                step?: (number|null);
+
+                /** OperatorUpdate doing */
+                doing?: (string|null);
+
+                /** OperatorUpdate waitsFor */
+                waitsFor?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an OperatorUpdate. */
+            type $Shape = railkv.v1.OperatorUpdate.$Properties;
+        }
+
+        /**
+         * Properties of an UpdateOperators.
+         * @deprecated Use railkv.v1.UpdateOperators.$Properties instead.
+         */
+        interface IUpdateOperators extends railkv.v1.UpdateOperators.$Properties {
+        }
+
+        /** Represents an UpdateOperators. */
+        class UpdateOperators {
+
+            /**
+             * Constructs a new UpdateOperators.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.UpdateOperators.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** UpdateOperators updates. */
+            updates: railkv.v1.OperatorUpdate[];
+
+            /**
+             * Creates a new UpdateOperators instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns UpdateOperators instance
+             */
+            static create(properties: railkv.v1.UpdateOperators.$Shape): railkv.v1.UpdateOperators & railkv.v1.UpdateOperators.$Shape;
+            static create(properties?: railkv.v1.UpdateOperators.$Properties): railkv.v1.UpdateOperators;
+
+            /**
+             * Encodes the specified UpdateOperators message. Does not implicitly {@link railkv.v1.UpdateOperators.verify|verify} messages.
+             * @param message UpdateOperators message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.UpdateOperators.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an UpdateOperators message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.UpdateOperators & railkv.v1.UpdateOperators.$Shape} UpdateOperators
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.UpdateOperators & railkv.v1.UpdateOperators.$Shape;
+        }
+
+        namespace UpdateOperators {
+
+            /** Properties of an UpdateOperators. */
+            interface $Properties {
+
+                /** UpdateOperators updates */
+                updates?: (railkv.v1.OperatorUpdate.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an UpdateOperators. */
+            type $Shape = railkv.v1.UpdateOperators.$Properties;
+        }
+
+        /**
+         * Properties of an OperatorEnd.
+         * @deprecated Use railkv.v1.OperatorEnd.$Properties instead.
+         */
+        interface IOperatorEnd extends railkv.v1.OperatorEnd.$Properties {
+        }
+
+        /** Represents an OperatorEnd. */
+        class OperatorEnd {
+
+            /**
+             * Constructs a new OperatorEnd.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.OperatorEnd.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** OperatorEnd operatorId. */
+            operatorId: number;
+
+            /** OperatorEnd result. */
+            result: railkv.v1.OperatorResult;
+
+            /** OperatorEnd message. */
+            message: string;
+
+            /**
+             * Creates a new OperatorEnd instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns OperatorEnd instance
+             */
+            static create(properties: railkv.v1.OperatorEnd.$Shape): railkv.v1.OperatorEnd & railkv.v1.OperatorEnd.$Shape;
+            static create(properties?: railkv.v1.OperatorEnd.$Properties): railkv.v1.OperatorEnd;
+
+            /**
+             * Encodes the specified OperatorEnd message. Does not implicitly {@link railkv.v1.OperatorEnd.verify|verify} messages.
+             * @param message OperatorEnd message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.OperatorEnd.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an OperatorEnd message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.OperatorEnd & railkv.v1.OperatorEnd.$Shape} OperatorEnd
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.OperatorEnd & railkv.v1.OperatorEnd.$Shape;
+        }
+
+        namespace OperatorEnd {
+
+            /** Properties of an OperatorEnd. */
+            interface $Properties {
+
+                /** OperatorEnd operatorId */
+                operatorId?: (number|null);
+
+                /** OperatorEnd result */
+                result?: (railkv.v1.OperatorResult|null);
+
+                /** OperatorEnd message */
+                message?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an OperatorEnd. */
+            type $Shape = railkv.v1.OperatorEnd.$Properties;
+        }
+
+        /**
+         * Properties of an EndOperators.
+         * @deprecated Use railkv.v1.EndOperators.$Properties instead.
+         */
+        interface IEndOperators extends railkv.v1.EndOperators.$Properties {
+        }
+
+        /** Represents an EndOperators. */
+        class EndOperators {
+
+            /**
+             * Constructs a new EndOperators.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.EndOperators.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** EndOperators ends. */
+            ends: railkv.v1.OperatorEnd[];
+
+            /**
+             * Creates a new EndOperators instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns EndOperators instance
+             */
+            static create(properties: railkv.v1.EndOperators.$Shape): railkv.v1.EndOperators & railkv.v1.EndOperators.$Shape;
+            static create(properties?: railkv.v1.EndOperators.$Properties): railkv.v1.EndOperators;
+
+            /**
+             * Encodes the specified EndOperators message. Does not implicitly {@link railkv.v1.EndOperators.verify|verify} messages.
+             * @param message EndOperators message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.EndOperators.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an EndOperators message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.EndOperators & railkv.v1.EndOperators.$Shape} EndOperators
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.EndOperators & railkv.v1.EndOperators.$Shape;
+        }
+
+        namespace EndOperators {
+
+            /** Properties of an EndOperators. */
+            interface $Properties {
+
+                /** EndOperators ends */
+                ends?: (railkv.v1.OperatorEnd.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an EndOperators. */
+            type $Shape = railkv.v1.EndOperators.$Properties;
+        }
+
+        /**
+         * Properties of a BootstrapCluster.
+         * @deprecated Use railkv.v1.BootstrapCluster.$Properties instead.
+         */
+        interface IBootstrapCluster extends railkv.v1.BootstrapCluster.$Properties {
+        }
+
+        /** Represents a BootstrapCluster. */
+        class BootstrapCluster {
+
+            /**
+             * Constructs a new BootstrapCluster.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.BootstrapCluster.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BootstrapCluster clusterId. */
+            clusterId: string;
+
+            /** BootstrapCluster nodes. */
+            nodes: railkv.v1.NodeDescriptor[];
+
+            /** BootstrapCluster defaultReplicas. */
+            defaultReplicas: number;
+
+            /** BootstrapCluster defaultAckQuorum. */
+            defaultAckQuorum: number;
+
+            /** BootstrapCluster level. */
+            level: number;
+
+            /** BootstrapCluster sales. */
+            sales: railkv.v1.SalesMode;
+
+            /**
+             * Creates a new BootstrapCluster instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BootstrapCluster instance
+             */
+            static create(properties: railkv.v1.BootstrapCluster.$Shape): railkv.v1.BootstrapCluster & railkv.v1.BootstrapCluster.$Shape;
+            static create(properties?: railkv.v1.BootstrapCluster.$Properties): railkv.v1.BootstrapCluster;
+
+            /**
+             * Encodes the specified BootstrapCluster message. Does not implicitly {@link railkv.v1.BootstrapCluster.verify|verify} messages.
+             * @param message BootstrapCluster message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.BootstrapCluster.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BootstrapCluster message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.BootstrapCluster & railkv.v1.BootstrapCluster.$Shape} BootstrapCluster
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.BootstrapCluster & railkv.v1.BootstrapCluster.$Shape;
+        }
+
+        namespace BootstrapCluster {
+
+            /** Properties of a BootstrapCluster. */
+            interface $Properties {
+
+                /** BootstrapCluster clusterId */
+                clusterId?: (string|null);
+
+                /** BootstrapCluster nodes */
+                nodes?: (railkv.v1.NodeDescriptor.$Properties[]|null);
+
+                /** BootstrapCluster defaultReplicas */
+                defaultReplicas?: (number|null);
+
+                /** BootstrapCluster defaultAckQuorum */
+                defaultAckQuorum?: (number|null);
+
+                /** BootstrapCluster level */
+                level?: (number|null);
+
+                /** BootstrapCluster sales */
+                sales?: (railkv.v1.SalesMode|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BootstrapCluster. */
+            type $Shape = railkv.v1.BootstrapCluster.$Properties;
+        }
+
+        /**
+         * Properties of a PlacementEntry.
+         * @deprecated Use railkv.v1.PlacementEntry.$Properties instead.
+         */
+        interface IPlacementEntry extends railkv.v1.PlacementEntry.$Properties {
+        }
+
+        /** Represents a PlacementEntry. */
+        class PlacementEntry {
+
+            /**
+             * Constructs a new PlacementEntry.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.PlacementEntry.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** PlacementEntry format. */
+            format: number;
+
+            /** PlacementEntry timeMs. */
+            timeMs: number;
+
+            /** PlacementEntry caller. */
+            caller: string;
+
+            /** PlacementEntry command. */
+            command?: (railkv.v1.PlacementCommand|null);
+
+            /** PlacementEntry nameDigest. */
+            nameDigest: boolean;
+
+            /** PlacementEntry recoveryEpoch. */
+            recoveryEpoch: number;
+
+            /**
+             * Creates a new PlacementEntry instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns PlacementEntry instance
+             */
+            static create(properties: railkv.v1.PlacementEntry.$Shape): railkv.v1.PlacementEntry & railkv.v1.PlacementEntry.$Shape;
+            static create(properties?: railkv.v1.PlacementEntry.$Properties): railkv.v1.PlacementEntry;
+
+            /**
+             * Encodes the specified PlacementEntry message. Does not implicitly {@link railkv.v1.PlacementEntry.verify|verify} messages.
+             * @param message PlacementEntry message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.PlacementEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a PlacementEntry message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.PlacementEntry & railkv.v1.PlacementEntry.$Shape} PlacementEntry
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.PlacementEntry & railkv.v1.PlacementEntry.$Shape;
+        }
+
+        namespace PlacementEntry {
+
+            /** Properties of a PlacementEntry. */
+            interface $Properties {
+
+                /** PlacementEntry format */
+                format?: (number|null);
+
+                /** PlacementEntry timeMs */
+                timeMs?: (number|null);
+
+                /** PlacementEntry caller */
+                caller?: (string|null);
+
+                /** PlacementEntry command */
+                command?: (railkv.v1.PlacementCommand.$Properties|null);
+
+                /** PlacementEntry nameDigest */
+                nameDigest?: (boolean|null);
+
+                /** PlacementEntry recoveryEpoch */
+                recoveryEpoch?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a PlacementEntry. */
+            type $Shape = {
+              format?: number|null;
+              timeMs?: number|null;
+              caller?: string|null;
+              command?: railkv.v1.PlacementCommand.$Shape|null;
+              nameDigest?: boolean|null;
+              recoveryEpoch?: number|null;
+              $unknowns?: Uint8Array[];
+            };
+        }
+
+        /**
+         * Properties of a PlacementHead.
+         * @deprecated Use railkv.v1.PlacementHead.$Properties instead.
+         */
+        interface IPlacementHead extends railkv.v1.PlacementHead.$Properties {
+        }
+
+        /** Represents a PlacementHead. */
+        class PlacementHead {
+
+            /**
+             * Constructs a new PlacementHead.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.PlacementHead.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** PlacementHead clusterId. */
+            clusterId: string;
+
+            /** PlacementHead revision. */
+            revision: number;
+
+            /** PlacementHead defaultReplicas. */
+            defaultReplicas: number;
+
+            /** PlacementHead defaultAckQuorum. */
+            defaultAckQuorum: number;
+
+            /** PlacementHead nextGroup. */
+            nextGroup: number;
+
+            /** PlacementHead level. */
+            level: number;
+
+            /** PlacementHead recoveries. */
+            recoveries: railkv.v1.RecoveryRecord[];
+
+            /** PlacementHead reconciledEpoch. */
+            reconciledEpoch: number;
+
+            /** PlacementHead salesStopped. */
+            salesStopped: boolean;
+
+            /**
+             * Creates a new PlacementHead instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns PlacementHead instance
+             */
+            static create(properties: railkv.v1.PlacementHead.$Shape): railkv.v1.PlacementHead & railkv.v1.PlacementHead.$Shape;
+            static create(properties?: railkv.v1.PlacementHead.$Properties): railkv.v1.PlacementHead;
+
+            /**
+             * Encodes the specified PlacementHead message. Does not implicitly {@link railkv.v1.PlacementHead.verify|verify} messages.
+             * @param message PlacementHead message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.PlacementHead.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a PlacementHead message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.PlacementHead & railkv.v1.PlacementHead.$Shape} PlacementHead
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.PlacementHead & railkv.v1.PlacementHead.$Shape;
+        }
+
+        namespace PlacementHead {
+
+            /** Properties of a PlacementHead. */
+            interface $Properties {
+
+                /** PlacementHead clusterId */
+                clusterId?: (string|null);
+
+                /** PlacementHead revision */
+                revision?: (number|null);
+
+                /** PlacementHead defaultReplicas */
+                defaultReplicas?: (number|null);
+
+                /** PlacementHead defaultAckQuorum */
+                defaultAckQuorum?: (number|null);
+
+                /** PlacementHead nextGroup */
+                nextGroup?: (number|null);
+
+                /** PlacementHead level */
+                level?: (number|null);
+
+                /** PlacementHead recoveries */
+                recoveries?: (railkv.v1.RecoveryRecord.$Properties[]|null);
+
+                /** PlacementHead reconciledEpoch */
+                reconciledEpoch?: (number|null);
+
+                /** PlacementHead salesStopped */
+                salesStopped?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a PlacementHead. */
+            type $Shape = railkv.v1.PlacementHead.$Properties;
+        }
+
+        /**
+         * Properties of an OperatorCounters.
+         * @deprecated Use railkv.v1.OperatorCounters.$Properties instead.
+         */
+        interface IOperatorCounters extends railkv.v1.OperatorCounters.$Properties {
+        }
+
+        /** Represents an OperatorCounters. */
+        class OperatorCounters {
+
+            /**
+             * Constructs a new OperatorCounters.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.OperatorCounters.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** OperatorCounters nextOperator. */
+            nextOperator: number;
+
+            /** OperatorCounters ended. */
+            ended: number;
+
+            /**
+             * Creates a new OperatorCounters instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns OperatorCounters instance
+             */
+            static create(properties: railkv.v1.OperatorCounters.$Shape): railkv.v1.OperatorCounters & railkv.v1.OperatorCounters.$Shape;
+            static create(properties?: railkv.v1.OperatorCounters.$Properties): railkv.v1.OperatorCounters;
+
+            /**
+             * Encodes the specified OperatorCounters message. Does not implicitly {@link railkv.v1.OperatorCounters.verify|verify} messages.
+             * @param message OperatorCounters message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.OperatorCounters.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an OperatorCounters message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.OperatorCounters & railkv.v1.OperatorCounters.$Shape} OperatorCounters
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.OperatorCounters & railkv.v1.OperatorCounters.$Shape;
+        }
+
+        namespace OperatorCounters {
+
+            /** Properties of an OperatorCounters. */
+            interface $Properties {
+
+                /** OperatorCounters nextOperator */
+                nextOperator?: (number|null);
+
+                /** OperatorCounters ended */
+                ended?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an OperatorCounters. */
+            type $Shape = railkv.v1.OperatorCounters.$Properties;
+        }
+
+        /**
+         * Properties of a LineRow.
+         * @deprecated Use railkv.v1.LineRow.$Properties instead.
+         */
+        interface ILineRow extends railkv.v1.LineRow.$Properties {
+        }
+
+        /** Represents a LineRow. */
+        class LineRow {
+
+            /**
+             * Constructs a new LineRow.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.LineRow.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LineRow line. */
+            line: string;
+
+            /** LineRow name. */
+            name: string;
+
+            /** LineRow stations. */
+            stations: string[];
+
+            /**
+             * Creates a new LineRow instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns LineRow instance
+             */
+            static create(properties: railkv.v1.LineRow.$Shape): railkv.v1.LineRow & railkv.v1.LineRow.$Shape;
+            static create(properties?: railkv.v1.LineRow.$Properties): railkv.v1.LineRow;
+
+            /**
+             * Encodes the specified LineRow message. Does not implicitly {@link railkv.v1.LineRow.verify|verify} messages.
+             * @param message LineRow message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.LineRow.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LineRow message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.LineRow & railkv.v1.LineRow.$Shape} LineRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.LineRow & railkv.v1.LineRow.$Shape;
+        }
+
+        namespace LineRow {
+
+            /** Properties of a LineRow. */
+            interface $Properties {
+
+                /** LineRow line */
+                line?: (string|null);
+
+                /** LineRow name */
+                name?: (string|null);
+
+                /** LineRow stations */
+                stations?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LineRow. */
+            type $Shape = railkv.v1.LineRow.$Properties;
+        }
+
+        /**
+         * Properties of a NodePicture.
+         * @deprecated Use railkv.v1.NodePicture.$Properties instead.
+         */
+        interface INodePicture extends railkv.v1.NodePicture.$Properties {
+        }
+
+        /** Represents a NodePicture. */
+        class NodePicture {
+
+            /**
+             * Constructs a new NodePicture.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.NodePicture.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** NodePicture node. */
+            node?: (railkv.v1.NodeDescriptor|null);
+
+            /** NodePicture replicas. */
+            replicas: number;
+
+            /** NodePicture leaders. */
+            leaders: number;
+
+            /** NodePicture heard. */
+            heard: boolean;
+
+            /** NodePicture silentMs. */
+            silentMs: number;
+
+            /** NodePicture diskFreeBytes. */
+            diskFreeBytes: number;
+
+            /** NodePicture diskTotalBytes. */
+            diskTotalBytes: number;
+
+            /** NodePicture lowOnDisk. */
+            lowOnDisk: boolean;
+
+            /** NodePicture leftToMove. */
+            leftToMove: number;
+
+            /** NodePicture operatorId. */
+            operatorId: number;
+
+            /** NodePicture notes. */
+            notes: string[];
+
+            /** NodePicture copiesArriving. */
+            copiesArriving: number;
+
+            /** NodePicture copiesLeaving. */
+            copiesLeaving: number;
+
+            /** NodePicture commandsPerSecond. */
+            commandsPerSecond: number;
+
+            /** NodePicture oversizedGroups. */
+            oversizedGroups: number[];
+
+            /**
+             * Creates a new NodePicture instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns NodePicture instance
+             */
+            static create(properties: railkv.v1.NodePicture.$Shape): railkv.v1.NodePicture & railkv.v1.NodePicture.$Shape;
+            static create(properties?: railkv.v1.NodePicture.$Properties): railkv.v1.NodePicture;
+
+            /**
+             * Encodes the specified NodePicture message. Does not implicitly {@link railkv.v1.NodePicture.verify|verify} messages.
+             * @param message NodePicture message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.NodePicture.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a NodePicture message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.NodePicture & railkv.v1.NodePicture.$Shape} NodePicture
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.NodePicture & railkv.v1.NodePicture.$Shape;
+        }
+
+        namespace NodePicture {
+
+            /** Properties of a NodePicture. */
+            interface $Properties {
+
+                /** NodePicture node */
+                node?: (railkv.v1.NodeDescriptor.$Properties|null);
+
+                /** NodePicture replicas */
+                replicas?: (number|null);
+
+                /** NodePicture leaders */
+                leaders?: (number|null);
+
+                /** NodePicture heard */
+                heard?: (boolean|null);
+
+                /** NodePicture silentMs */
+                silentMs?: (number|null);
+
+                /** NodePicture diskFreeBytes */
+                diskFreeBytes?: (number|null);
+
+                /** NodePicture diskTotalBytes */
+                diskTotalBytes?: (number|null);
+
+                /** NodePicture lowOnDisk */
+                lowOnDisk?: (boolean|null);
+
+                /** NodePicture leftToMove */
+                leftToMove?: (number|null);
+
+                /** NodePicture operatorId */
+                operatorId?: (number|null);
+
+                /** NodePicture notes */
+                notes?: (string[]|null);
+
+                /** NodePicture copiesArriving */
+                copiesArriving?: (number|null);
+
+                /** NodePicture copiesLeaving */
+                copiesLeaving?: (number|null);
+
+                /** NodePicture commandsPerSecond */
+                commandsPerSecond?: (number|null);
+
+                /** NodePicture oversizedGroups */
+                oversizedGroups?: (number[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a NodePicture. */
+            type $Shape = railkv.v1.NodePicture.$Properties;
+        }
+
+        /**
+         * Properties of a ListNodesRequest.
+         * @deprecated Use railkv.v1.ListNodesRequest.$Properties instead.
+         */
+        interface IListNodesRequest extends railkv.v1.ListNodesRequest.$Properties {
+        }
+
+        /** Represents a ListNodesRequest. */
+        class ListNodesRequest {
+
+            /**
+             * Constructs a new ListNodesRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ListNodesRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ListNodesRequest removed. */
+            removed: boolean;
+
+            /**
+             * Creates a new ListNodesRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ListNodesRequest instance
+             */
+            static create(properties: railkv.v1.ListNodesRequest.$Shape): railkv.v1.ListNodesRequest & railkv.v1.ListNodesRequest.$Shape;
+            static create(properties?: railkv.v1.ListNodesRequest.$Properties): railkv.v1.ListNodesRequest;
+
+            /**
+             * Encodes the specified ListNodesRequest message. Does not implicitly {@link railkv.v1.ListNodesRequest.verify|verify} messages.
+             * @param message ListNodesRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ListNodesRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListNodesRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ListNodesRequest & railkv.v1.ListNodesRequest.$Shape} ListNodesRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ListNodesRequest & railkv.v1.ListNodesRequest.$Shape;
+        }
+
+        namespace ListNodesRequest {
+
+            /** Properties of a ListNodesRequest. */
+            interface $Properties {
+
+                /** ListNodesRequest removed */
+                removed?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ListNodesRequest. */
+            type $Shape = railkv.v1.ListNodesRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ListNodesResponse.
+         * @deprecated Use railkv.v1.ListNodesResponse.$Properties instead.
+         */
+        interface IListNodesResponse extends railkv.v1.ListNodesResponse.$Properties {
+        }
+
+        /** Represents a ListNodesResponse. */
+        class ListNodesResponse {
+
+            /**
+             * Constructs a new ListNodesResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ListNodesResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ListNodesResponse revision. */
+            revision: number;
+
+            /** ListNodesResponse nodes. */
+            nodes: railkv.v1.NodePicture[];
+
+            /** ListNodesResponse settings. */
+            settings?: (railkv.v1.PlacementSettings|null);
+
+            /** ListNodesResponse hearing. */
+            hearing?: (railkv.v1.Hearing|null);
+
+            /** ListNodesResponse replication. */
+            replication?: (railkv.v1.Replication|null);
+
+            /**
+             * Creates a new ListNodesResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ListNodesResponse instance
+             */
+            static create(properties: railkv.v1.ListNodesResponse.$Shape): railkv.v1.ListNodesResponse & railkv.v1.ListNodesResponse.$Shape;
+            static create(properties?: railkv.v1.ListNodesResponse.$Properties): railkv.v1.ListNodesResponse;
+
+            /**
+             * Encodes the specified ListNodesResponse message. Does not implicitly {@link railkv.v1.ListNodesResponse.verify|verify} messages.
+             * @param message ListNodesResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ListNodesResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListNodesResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ListNodesResponse & railkv.v1.ListNodesResponse.$Shape} ListNodesResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ListNodesResponse & railkv.v1.ListNodesResponse.$Shape;
+        }
+
+        namespace ListNodesResponse {
+
+            /** Properties of a ListNodesResponse. */
+            interface $Properties {
+
+                /** ListNodesResponse revision */
+                revision?: (number|null);
+
+                /** ListNodesResponse nodes */
+                nodes?: (railkv.v1.NodePicture.$Properties[]|null);
+
+                /** ListNodesResponse settings */
+                settings?: (railkv.v1.PlacementSettings.$Properties|null);
+
+                /** ListNodesResponse hearing */
+                hearing?: (railkv.v1.Hearing.$Properties|null);
+
+                /** ListNodesResponse replication */
+                replication?: (railkv.v1.Replication.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ListNodesResponse. */
+            type $Shape = railkv.v1.ListNodesResponse.$Properties;
+        }
+
+        /**
+         * Properties of a Replication.
+         * @deprecated Use railkv.v1.Replication.$Properties instead.
+         */
+        interface IReplication extends railkv.v1.Replication.$Properties {
+        }
+
+        /** Represents a Replication. */
+        class Replication {
+
+            /**
+             * Constructs a new Replication.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.Replication.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Replication defaultReplicas. */
+            defaultReplicas: number;
+
+            /** Replication defaultAckQuorum. */
+            defaultAckQuorum: number;
+
+            /** Replication shapes. */
+            shapes: railkv.v1.ReplicationShape[];
+
+            /** Replication stalled. */
+            stalled: railkv.v1.StalledGroup[];
+
+            /** Replication stalledCount. */
+            stalledCount: number;
+
+            /** Replication unexplainedLearners. */
+            unexplainedLearners: railkv.v1.GroupLearner[];
+
+            /** Replication unexplainedCount. */
+            unexplainedCount: number;
+
+            /**
+             * Creates a new Replication instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Replication instance
+             */
+            static create(properties: railkv.v1.Replication.$Shape): railkv.v1.Replication & railkv.v1.Replication.$Shape;
+            static create(properties?: railkv.v1.Replication.$Properties): railkv.v1.Replication;
+
+            /**
+             * Encodes the specified Replication message. Does not implicitly {@link railkv.v1.Replication.verify|verify} messages.
+             * @param message Replication message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.Replication.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Replication message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.Replication & railkv.v1.Replication.$Shape} Replication
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Replication & railkv.v1.Replication.$Shape;
+        }
+
+        namespace Replication {
+
+            /** Properties of a Replication. */
+            interface $Properties {
+
+                /** Replication defaultReplicas */
+                defaultReplicas?: (number|null);
+
+                /** Replication defaultAckQuorum */
+                defaultAckQuorum?: (number|null);
+
+                /** Replication shapes */
+                shapes?: (railkv.v1.ReplicationShape.$Properties[]|null);
+
+                /** Replication stalled */
+                stalled?: (railkv.v1.StalledGroup.$Properties[]|null);
+
+                /** Replication stalledCount */
+                stalledCount?: (number|null);
+
+                /** Replication unexplainedLearners */
+                unexplainedLearners?: (railkv.v1.GroupLearner.$Properties[]|null);
+
+                /** Replication unexplainedCount */
+                unexplainedCount?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Replication. */
+            type $Shape = railkv.v1.Replication.$Properties;
+        }
+
+        /**
+         * Properties of a ReplicationShape.
+         * @deprecated Use railkv.v1.ReplicationShape.$Properties instead.
+         */
+        interface IReplicationShape extends railkv.v1.ReplicationShape.$Properties {
+        }
+
+        /** Represents a ReplicationShape. */
+        class ReplicationShape {
+
+            /**
+             * Constructs a new ReplicationShape.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ReplicationShape.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ReplicationShape voters. */
+            voters: number;
+
+            /** ReplicationShape ackQuorum. */
+            ackQuorum: number;
+
+            /** ReplicationShape wantedVoters. */
+            wantedVoters: number;
+
+            /** ReplicationShape wantedAckQuorum. */
+            wantedAckQuorum: number;
+
+            /** ReplicationShape count. */
+            count: number;
+
+            /** ReplicationShape groups. */
+            groups: number[];
+
+            /** ReplicationShape keepsAckQuorum. */
+            keepsAckQuorum: boolean;
+
+            /**
+             * Creates a new ReplicationShape instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ReplicationShape instance
+             */
+            static create(properties: railkv.v1.ReplicationShape.$Shape): railkv.v1.ReplicationShape & railkv.v1.ReplicationShape.$Shape;
+            static create(properties?: railkv.v1.ReplicationShape.$Properties): railkv.v1.ReplicationShape;
+
+            /**
+             * Encodes the specified ReplicationShape message. Does not implicitly {@link railkv.v1.ReplicationShape.verify|verify} messages.
+             * @param message ReplicationShape message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ReplicationShape.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReplicationShape message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ReplicationShape & railkv.v1.ReplicationShape.$Shape} ReplicationShape
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ReplicationShape & railkv.v1.ReplicationShape.$Shape;
+        }
+
+        namespace ReplicationShape {
+
+            /** Properties of a ReplicationShape. */
+            interface $Properties {
+
+                /** ReplicationShape voters */
+                voters?: (number|null);
+
+                /** ReplicationShape ackQuorum */
+                ackQuorum?: (number|null);
+
+                /** ReplicationShape wantedVoters */
+                wantedVoters?: (number|null);
+
+                /** ReplicationShape wantedAckQuorum */
+                wantedAckQuorum?: (number|null);
+
+                /** ReplicationShape count */
+                count?: (number|null);
+
+                /** ReplicationShape groups */
+                groups?: (number[]|null);
+
+                /** ReplicationShape keepsAckQuorum */
+                keepsAckQuorum?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ReplicationShape. */
+            type $Shape = railkv.v1.ReplicationShape.$Properties;
+        }
+
+        /**
+         * Properties of a StalledGroup.
+         * @deprecated Use railkv.v1.StalledGroup.$Properties instead.
+         */
+        interface IStalledGroup extends railkv.v1.StalledGroup.$Properties {
+        }
+
+        /** Represents a StalledGroup. */
+        class StalledGroup {
+
+            /**
+             * Constructs a new StalledGroup.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.StalledGroup.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StalledGroup group. */
+            group: number;
+
+            /** StalledGroup text. */
+            text: string;
+
+            /**
+             * Creates a new StalledGroup instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StalledGroup instance
+             */
+            static create(properties: railkv.v1.StalledGroup.$Shape): railkv.v1.StalledGroup & railkv.v1.StalledGroup.$Shape;
+            static create(properties?: railkv.v1.StalledGroup.$Properties): railkv.v1.StalledGroup;
+
+            /**
+             * Encodes the specified StalledGroup message. Does not implicitly {@link railkv.v1.StalledGroup.verify|verify} messages.
+             * @param message StalledGroup message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.StalledGroup.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StalledGroup message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.StalledGroup & railkv.v1.StalledGroup.$Shape} StalledGroup
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StalledGroup & railkv.v1.StalledGroup.$Shape;
+        }
+
+        namespace StalledGroup {
+
+            /** Properties of a StalledGroup. */
+            interface $Properties {
+
+                /** StalledGroup group */
+                group?: (number|null);
+
+                /** StalledGroup text */
+                text?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StalledGroup. */
+            type $Shape = railkv.v1.StalledGroup.$Properties;
+        }
+
+        /**
+         * Properties of a GroupLearner.
+         * @deprecated Use railkv.v1.GroupLearner.$Properties instead.
+         */
+        interface IGroupLearner extends railkv.v1.GroupLearner.$Properties {
+        }
+
+        /** Represents a GroupLearner. */
+        class GroupLearner {
+
+            /**
+             * Constructs a new GroupLearner.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GroupLearner.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GroupLearner group. */
+            group: number;
+
+            /** GroupLearner nodeId. */
+            nodeId: string;
+
+            /**
+             * Creates a new GroupLearner instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GroupLearner instance
+             */
+            static create(properties: railkv.v1.GroupLearner.$Shape): railkv.v1.GroupLearner & railkv.v1.GroupLearner.$Shape;
+            static create(properties?: railkv.v1.GroupLearner.$Properties): railkv.v1.GroupLearner;
+
+            /**
+             * Encodes the specified GroupLearner message. Does not implicitly {@link railkv.v1.GroupLearner.verify|verify} messages.
+             * @param message GroupLearner message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GroupLearner.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GroupLearner message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GroupLearner & railkv.v1.GroupLearner.$Shape} GroupLearner
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GroupLearner & railkv.v1.GroupLearner.$Shape;
+        }
+
+        namespace GroupLearner {
+
+            /** Properties of a GroupLearner. */
+            interface $Properties {
+
+                /** GroupLearner group */
+                group?: (number|null);
+
+                /** GroupLearner nodeId */
+                nodeId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GroupLearner. */
+            type $Shape = railkv.v1.GroupLearner.$Properties;
+        }
+
+        /**
+         * Properties of a SetReplicationRequest.
+         * @deprecated Use railkv.v1.SetReplicationRequest.$Properties instead.
+         */
+        interface ISetReplicationRequest extends railkv.v1.SetReplicationRequest.$Properties {
+        }
+
+        /** Represents a SetReplicationRequest. */
+        class SetReplicationRequest {
+
+            /**
+             * Constructs a new SetReplicationRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.SetReplicationRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SetReplicationRequest replicas. */
+            replicas: number;
+
+            /** SetReplicationRequest ackQuorum. */
+            ackQuorum: number;
+
+            /** SetReplicationRequest all. */
+            all: boolean;
+
+            /** SetReplicationRequest dryRun. */
+            dryRun: boolean;
+
+            /**
+             * Creates a new SetReplicationRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SetReplicationRequest instance
+             */
+            static create(properties: railkv.v1.SetReplicationRequest.$Shape): railkv.v1.SetReplicationRequest & railkv.v1.SetReplicationRequest.$Shape;
+            static create(properties?: railkv.v1.SetReplicationRequest.$Properties): railkv.v1.SetReplicationRequest;
+
+            /**
+             * Encodes the specified SetReplicationRequest message. Does not implicitly {@link railkv.v1.SetReplicationRequest.verify|verify} messages.
+             * @param message SetReplicationRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.SetReplicationRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SetReplicationRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.SetReplicationRequest & railkv.v1.SetReplicationRequest.$Shape} SetReplicationRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SetReplicationRequest & railkv.v1.SetReplicationRequest.$Shape;
+        }
+
+        namespace SetReplicationRequest {
+
+            /** Properties of a SetReplicationRequest. */
+            interface $Properties {
+
+                /** SetReplicationRequest replicas */
+                replicas?: (number|null);
+
+                /** SetReplicationRequest ackQuorum */
+                ackQuorum?: (number|null);
+
+                /** SetReplicationRequest all */
+                all?: (boolean|null);
+
+                /** SetReplicationRequest dryRun */
+                dryRun?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SetReplicationRequest. */
+            type $Shape = railkv.v1.SetReplicationRequest.$Properties;
+        }
+
+        /**
+         * Properties of a SetReplicationResponse.
+         * @deprecated Use railkv.v1.SetReplicationResponse.$Properties instead.
+         */
+        interface ISetReplicationResponse extends railkv.v1.SetReplicationResponse.$Properties {
+        }
+
+        /** Represents a SetReplicationResponse. */
+        class SetReplicationResponse {
+
+            /**
+             * Constructs a new SetReplicationResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.SetReplicationResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SetReplicationResponse replicas. */
+            replicas: number;
+
+            /** SetReplicationResponse ackQuorum. */
+            ackQuorum: number;
+
+            /** SetReplicationResponse changed. */
+            changed: boolean;
+
+            /** SetReplicationResponse groups. */
+            groups: number;
+
+            /**
+             * Creates a new SetReplicationResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SetReplicationResponse instance
+             */
+            static create(properties: railkv.v1.SetReplicationResponse.$Shape): railkv.v1.SetReplicationResponse & railkv.v1.SetReplicationResponse.$Shape;
+            static create(properties?: railkv.v1.SetReplicationResponse.$Properties): railkv.v1.SetReplicationResponse;
+
+            /**
+             * Encodes the specified SetReplicationResponse message. Does not implicitly {@link railkv.v1.SetReplicationResponse.verify|verify} messages.
+             * @param message SetReplicationResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.SetReplicationResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SetReplicationResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.SetReplicationResponse & railkv.v1.SetReplicationResponse.$Shape} SetReplicationResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SetReplicationResponse & railkv.v1.SetReplicationResponse.$Shape;
+        }
+
+        namespace SetReplicationResponse {
+
+            /** Properties of a SetReplicationResponse. */
+            interface $Properties {
+
+                /** SetReplicationResponse replicas */
+                replicas?: (number|null);
+
+                /** SetReplicationResponse ackQuorum */
+                ackQuorum?: (number|null);
+
+                /** SetReplicationResponse changed */
+                changed?: (boolean|null);
+
+                /** SetReplicationResponse groups */
+                groups?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SetReplicationResponse. */
+            type $Shape = railkv.v1.SetReplicationResponse.$Properties;
+        }
+
+        /**
+         * Properties of a Hearing.
+         * @deprecated Use railkv.v1.Hearing.$Properties instead.
+         */
+        interface IHearing extends railkv.v1.Hearing.$Properties {
+        }
+
+        /** Represents a Hearing. */
+        class Hearing {
+
+            /**
+             * Constructs a new Hearing.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.Hearing.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Hearing enough. */
+            enough: boolean;
+
+            /** Hearing groupsHeard. */
+            groupsHeard: number;
+
+            /** Hearing groups. */
+            groups: number;
+
+            /** Hearing waitsFor. */
+            waitsFor: string;
+
+            /**
+             * Creates a new Hearing instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Hearing instance
+             */
+            static create(properties: railkv.v1.Hearing.$Shape): railkv.v1.Hearing & railkv.v1.Hearing.$Shape;
+            static create(properties?: railkv.v1.Hearing.$Properties): railkv.v1.Hearing;
+
+            /**
+             * Encodes the specified Hearing message. Does not implicitly {@link railkv.v1.Hearing.verify|verify} messages.
+             * @param message Hearing message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.Hearing.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Hearing message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.Hearing & railkv.v1.Hearing.$Shape} Hearing
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Hearing & railkv.v1.Hearing.$Shape;
+        }
+
+        namespace Hearing {
+
+            /** Properties of a Hearing. */
+            interface $Properties {
+
+                /** Hearing enough */
+                enough?: (boolean|null);
+
+                /** Hearing groupsHeard */
+                groupsHeard?: (number|null);
+
+                /** Hearing groups */
+                groups?: (number|null);
+
+                /** Hearing waitsFor */
+                waitsFor?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Hearing. */
+            type $Shape = railkv.v1.Hearing.$Properties;
+        }
+
+        /**
+         * Properties of a GetNodeRequest.
+         * @deprecated Use railkv.v1.GetNodeRequest.$Properties instead.
+         */
+        interface IGetNodeRequest extends railkv.v1.GetNodeRequest.$Properties {
+        }
+
+        /** Represents a GetNodeRequest. */
+        class GetNodeRequest {
+
+            /**
+             * Constructs a new GetNodeRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GetNodeRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GetNodeRequest nodeId. */
+            nodeId: string;
+
+            /**
+             * Creates a new GetNodeRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GetNodeRequest instance
+             */
+            static create(properties: railkv.v1.GetNodeRequest.$Shape): railkv.v1.GetNodeRequest & railkv.v1.GetNodeRequest.$Shape;
+            static create(properties?: railkv.v1.GetNodeRequest.$Properties): railkv.v1.GetNodeRequest;
+
+            /**
+             * Encodes the specified GetNodeRequest message. Does not implicitly {@link railkv.v1.GetNodeRequest.verify|verify} messages.
+             * @param message GetNodeRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GetNodeRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GetNodeRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GetNodeRequest & railkv.v1.GetNodeRequest.$Shape} GetNodeRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GetNodeRequest & railkv.v1.GetNodeRequest.$Shape;
+        }
+
+        namespace GetNodeRequest {
+
+            /** Properties of a GetNodeRequest. */
+            interface $Properties {
+
+                /** GetNodeRequest nodeId */
+                nodeId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GetNodeRequest. */
+            type $Shape = railkv.v1.GetNodeRequest.$Properties;
+        }
+
+        /**
+         * Properties of a GetNodeResponse.
+         * @deprecated Use railkv.v1.GetNodeResponse.$Properties instead.
+         */
+        interface IGetNodeResponse extends railkv.v1.GetNodeResponse.$Properties {
+        }
+
+        /** Represents a GetNodeResponse. */
+        class GetNodeResponse {
+
+            /**
+             * Constructs a new GetNodeResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GetNodeResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GetNodeResponse node. */
+            node?: (railkv.v1.NodePicture|null);
+
+            /** GetNodeResponse operators. */
+            operators: railkv.v1.Operator[];
+
+            /** GetNodeResponse leaving. */
+            leaving: railkv.v1.GroupArithmetic[];
+
+            /**
+             * Creates a new GetNodeResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GetNodeResponse instance
+             */
+            static create(properties: railkv.v1.GetNodeResponse.$Shape): railkv.v1.GetNodeResponse & railkv.v1.GetNodeResponse.$Shape;
+            static create(properties?: railkv.v1.GetNodeResponse.$Properties): railkv.v1.GetNodeResponse;
+
+            /**
+             * Encodes the specified GetNodeResponse message. Does not implicitly {@link railkv.v1.GetNodeResponse.verify|verify} messages.
+             * @param message GetNodeResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GetNodeResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GetNodeResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GetNodeResponse & railkv.v1.GetNodeResponse.$Shape} GetNodeResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GetNodeResponse & railkv.v1.GetNodeResponse.$Shape;
+        }
+
+        namespace GetNodeResponse {
+
+            /** Properties of a GetNodeResponse. */
+            interface $Properties {
+
+                /** GetNodeResponse node */
+                node?: (railkv.v1.NodePicture.$Properties|null);
+
+                /** GetNodeResponse operators */
+                operators?: (railkv.v1.Operator.$Properties[]|null);
+
+                /** GetNodeResponse leaving */
+                leaving?: (railkv.v1.GroupArithmetic.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GetNodeResponse. */
+            type $Shape = {
+              node?: railkv.v1.NodePicture.$Shape|null;
+              operators?: railkv.v1.Operator.$Shape[]|null;
+              leaving?: railkv.v1.GroupArithmetic.$Shape[]|null;
+              $unknowns?: Uint8Array[];
+            };
+        }
+
+        /**
+         * Properties of a JoinClusterRequest.
+         * @deprecated Use railkv.v1.JoinClusterRequest.$Properties instead.
+         */
+        interface IJoinClusterRequest extends railkv.v1.JoinClusterRequest.$Properties {
+        }
+
+        /** Represents a JoinClusterRequest. */
+        class JoinClusterRequest {
+
+            /**
+             * Constructs a new JoinClusterRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.JoinClusterRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** JoinClusterRequest clusterId. */
+            clusterId: string;
+
+            /** JoinClusterRequest node. */
+            node?: (railkv.v1.NodeDescriptor|null);
+
+            /**
+             * Creates a new JoinClusterRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns JoinClusterRequest instance
+             */
+            static create(properties: railkv.v1.JoinClusterRequest.$Shape): railkv.v1.JoinClusterRequest & railkv.v1.JoinClusterRequest.$Shape;
+            static create(properties?: railkv.v1.JoinClusterRequest.$Properties): railkv.v1.JoinClusterRequest;
+
+            /**
+             * Encodes the specified JoinClusterRequest message. Does not implicitly {@link railkv.v1.JoinClusterRequest.verify|verify} messages.
+             * @param message JoinClusterRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.JoinClusterRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a JoinClusterRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.JoinClusterRequest & railkv.v1.JoinClusterRequest.$Shape} JoinClusterRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.JoinClusterRequest & railkv.v1.JoinClusterRequest.$Shape;
+        }
+
+        namespace JoinClusterRequest {
+
+            /** Properties of a JoinClusterRequest. */
+            interface $Properties {
+
+                /** JoinClusterRequest clusterId */
+                clusterId?: (string|null);
+
+                /** JoinClusterRequest node */
+                node?: (railkv.v1.NodeDescriptor.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a JoinClusterRequest. */
+            type $Shape = railkv.v1.JoinClusterRequest.$Properties;
+        }
+
+        /**
+         * Properties of a JoinClusterResponse.
+         * @deprecated Use railkv.v1.JoinClusterResponse.$Properties instead.
+         */
+        interface IJoinClusterResponse extends railkv.v1.JoinClusterResponse.$Properties {
+        }
+
+        /** Represents a JoinClusterResponse. */
+        class JoinClusterResponse {
+
+            /**
+             * Constructs a new JoinClusterResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.JoinClusterResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** JoinClusterResponse clusterId. */
+            clusterId: string;
+
+            /** JoinClusterResponse revision. */
+            revision: number;
+
+            /** JoinClusterResponse nodes. */
+            nodes: railkv.v1.NodeDescriptor[];
+
+            /** JoinClusterResponse defaultReplicas. */
+            defaultReplicas: number;
+
+            /** JoinClusterResponse defaultAckQuorum. */
+            defaultAckQuorum: number;
+
+            /**
+             * Creates a new JoinClusterResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns JoinClusterResponse instance
+             */
+            static create(properties: railkv.v1.JoinClusterResponse.$Shape): railkv.v1.JoinClusterResponse & railkv.v1.JoinClusterResponse.$Shape;
+            static create(properties?: railkv.v1.JoinClusterResponse.$Properties): railkv.v1.JoinClusterResponse;
+
+            /**
+             * Encodes the specified JoinClusterResponse message. Does not implicitly {@link railkv.v1.JoinClusterResponse.verify|verify} messages.
+             * @param message JoinClusterResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.JoinClusterResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a JoinClusterResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.JoinClusterResponse & railkv.v1.JoinClusterResponse.$Shape} JoinClusterResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.JoinClusterResponse & railkv.v1.JoinClusterResponse.$Shape;
+        }
+
+        namespace JoinClusterResponse {
+
+            /** Properties of a JoinClusterResponse. */
+            interface $Properties {
+
+                /** JoinClusterResponse clusterId */
+                clusterId?: (string|null);
+
+                /** JoinClusterResponse revision */
+                revision?: (number|null);
+
+                /** JoinClusterResponse nodes */
+                nodes?: (railkv.v1.NodeDescriptor.$Properties[]|null);
+
+                /** JoinClusterResponse defaultReplicas */
+                defaultReplicas?: (number|null);
+
+                /** JoinClusterResponse defaultAckQuorum */
+                defaultAckQuorum?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a JoinClusterResponse. */
+            type $Shape = railkv.v1.JoinClusterResponse.$Properties;
+        }
+
+        /**
+         * Properties of a SetNodeLabelsRequest.
+         * @deprecated Use railkv.v1.SetNodeLabelsRequest.$Properties instead.
+         */
+        interface ISetNodeLabelsRequest extends railkv.v1.SetNodeLabelsRequest.$Properties {
+        }
+
+        /** Represents a SetNodeLabelsRequest. */
+        class SetNodeLabelsRequest {
+
+            /**
+             * Constructs a new SetNodeLabelsRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.SetNodeLabelsRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SetNodeLabelsRequest nodeId. */
+            nodeId: string;
+
+            /** SetNodeLabelsRequest labels. */
+            labels: { [k: string]: string };
+
+            /** SetNodeLabelsRequest remove. */
+            remove: string[];
+
+            /**
+             * Creates a new SetNodeLabelsRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SetNodeLabelsRequest instance
+             */
+            static create(properties: railkv.v1.SetNodeLabelsRequest.$Shape): railkv.v1.SetNodeLabelsRequest & railkv.v1.SetNodeLabelsRequest.$Shape;
+            static create(properties?: railkv.v1.SetNodeLabelsRequest.$Properties): railkv.v1.SetNodeLabelsRequest;
+
+            /**
+             * Encodes the specified SetNodeLabelsRequest message. Does not implicitly {@link railkv.v1.SetNodeLabelsRequest.verify|verify} messages.
+             * @param message SetNodeLabelsRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.SetNodeLabelsRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SetNodeLabelsRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.SetNodeLabelsRequest & railkv.v1.SetNodeLabelsRequest.$Shape} SetNodeLabelsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SetNodeLabelsRequest & railkv.v1.SetNodeLabelsRequest.$Shape;
+        }
+
+        namespace SetNodeLabelsRequest {
+
+            /** Properties of a SetNodeLabelsRequest. */
+            interface $Properties {
+
+                /** SetNodeLabelsRequest nodeId */
+                nodeId?: (string|null);
+
+                /** SetNodeLabelsRequest labels */
+                labels?: ({ [k: string]: string }|null);
+
+                /** SetNodeLabelsRequest remove */
+                remove?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SetNodeLabelsRequest. */
+            type $Shape = railkv.v1.SetNodeLabelsRequest.$Properties;
+        }
+
+        /**
+         * Properties of a SetNodeLabelsResponse.
+         * @deprecated Use railkv.v1.SetNodeLabelsResponse.$Properties instead.
+         */
+        interface ISetNodeLabelsResponse extends railkv.v1.SetNodeLabelsResponse.$Properties {
+        }
+
+        /** Represents a SetNodeLabelsResponse. */
+        class SetNodeLabelsResponse {
+
+            /**
+             * Constructs a new SetNodeLabelsResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.SetNodeLabelsResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SetNodeLabelsResponse node. */
+            node?: (railkv.v1.NodeDescriptor|null);
+
+            /** SetNodeLabelsResponse revision. */
+            revision: number;
+
+            /**
+             * Creates a new SetNodeLabelsResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SetNodeLabelsResponse instance
+             */
+            static create(properties: railkv.v1.SetNodeLabelsResponse.$Shape): railkv.v1.SetNodeLabelsResponse & railkv.v1.SetNodeLabelsResponse.$Shape;
+            static create(properties?: railkv.v1.SetNodeLabelsResponse.$Properties): railkv.v1.SetNodeLabelsResponse;
+
+            /**
+             * Encodes the specified SetNodeLabelsResponse message. Does not implicitly {@link railkv.v1.SetNodeLabelsResponse.verify|verify} messages.
+             * @param message SetNodeLabelsResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.SetNodeLabelsResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SetNodeLabelsResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.SetNodeLabelsResponse & railkv.v1.SetNodeLabelsResponse.$Shape} SetNodeLabelsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SetNodeLabelsResponse & railkv.v1.SetNodeLabelsResponse.$Shape;
+        }
+
+        namespace SetNodeLabelsResponse {
+
+            /** Properties of a SetNodeLabelsResponse. */
+            interface $Properties {
+
+                /** SetNodeLabelsResponse node */
+                node?: (railkv.v1.NodeDescriptor.$Properties|null);
+
+                /** SetNodeLabelsResponse revision */
+                revision?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SetNodeLabelsResponse. */
+            type $Shape = railkv.v1.SetNodeLabelsResponse.$Properties;
+        }
+
+        /**
+         * Properties of a ChangeNodeRequest.
+         * @deprecated Use railkv.v1.ChangeNodeRequest.$Properties instead.
+         */
+        interface IChangeNodeRequest extends railkv.v1.ChangeNodeRequest.$Properties {
+        }
+
+        /** Represents a ChangeNodeRequest. */
+        class ChangeNodeRequest {
+
+            /**
+             * Constructs a new ChangeNodeRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ChangeNodeRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ChangeNodeRequest nodeId. */
+            nodeId: string;
+
+            /** ChangeNodeRequest dryRun. */
+            dryRun: boolean;
+
+            /** ChangeNodeRequest reason. */
+            reason: string;
+
+            /** ChangeNodeRequest lost. */
+            lost: boolean;
+
+            /** ChangeNodeRequest allowOutage. */
+            allowOutage: boolean;
+
+            /**
+             * Creates a new ChangeNodeRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ChangeNodeRequest instance
+             */
+            static create(properties: railkv.v1.ChangeNodeRequest.$Shape): railkv.v1.ChangeNodeRequest & railkv.v1.ChangeNodeRequest.$Shape;
+            static create(properties?: railkv.v1.ChangeNodeRequest.$Properties): railkv.v1.ChangeNodeRequest;
+
+            /**
+             * Encodes the specified ChangeNodeRequest message. Does not implicitly {@link railkv.v1.ChangeNodeRequest.verify|verify} messages.
+             * @param message ChangeNodeRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ChangeNodeRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ChangeNodeRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ChangeNodeRequest & railkv.v1.ChangeNodeRequest.$Shape} ChangeNodeRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ChangeNodeRequest & railkv.v1.ChangeNodeRequest.$Shape;
+        }
+
+        namespace ChangeNodeRequest {
+
+            /** Properties of a ChangeNodeRequest. */
+            interface $Properties {
+
+                /** ChangeNodeRequest nodeId */
+                nodeId?: (string|null);
+
+                /** ChangeNodeRequest dryRun */
+                dryRun?: (boolean|null);
+
+                /** ChangeNodeRequest reason */
+                reason?: (string|null);
+
+                /** ChangeNodeRequest lost */
+                lost?: (boolean|null);
+
+                /** ChangeNodeRequest allowOutage */
+                allowOutage?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ChangeNodeRequest. */
+            type $Shape = railkv.v1.ChangeNodeRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ChangeNodeResponse.
+         * @deprecated Use railkv.v1.ChangeNodeResponse.$Properties instead.
+         */
+        interface IChangeNodeResponse extends railkv.v1.ChangeNodeResponse.$Properties {
+        }
+
+        /** Represents a ChangeNodeResponse. */
+        class ChangeNodeResponse {
+
+            /**
+             * Constructs a new ChangeNodeResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ChangeNodeResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ChangeNodeResponse node. */
+            node?: (railkv.v1.NodeDescriptor|null);
+
+            /** ChangeNodeResponse operatorId. */
+            operatorId: number;
+
+            /** ChangeNodeResponse arithmetic. */
+            arithmetic?: (railkv.v1.QuorumArithmetic|null);
+
+            /** ChangeNodeResponse changed. */
+            changed: boolean;
+
+            /**
+             * Creates a new ChangeNodeResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ChangeNodeResponse instance
+             */
+            static create(properties: railkv.v1.ChangeNodeResponse.$Shape): railkv.v1.ChangeNodeResponse & railkv.v1.ChangeNodeResponse.$Shape;
+            static create(properties?: railkv.v1.ChangeNodeResponse.$Properties): railkv.v1.ChangeNodeResponse;
+
+            /**
+             * Encodes the specified ChangeNodeResponse message. Does not implicitly {@link railkv.v1.ChangeNodeResponse.verify|verify} messages.
+             * @param message ChangeNodeResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ChangeNodeResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ChangeNodeResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ChangeNodeResponse & railkv.v1.ChangeNodeResponse.$Shape} ChangeNodeResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ChangeNodeResponse & railkv.v1.ChangeNodeResponse.$Shape;
+        }
+
+        namespace ChangeNodeResponse {
+
+            /** Properties of a ChangeNodeResponse. */
+            interface $Properties {
+
+                /** ChangeNodeResponse node */
+                node?: (railkv.v1.NodeDescriptor.$Properties|null);
+
+                /** ChangeNodeResponse operatorId */
+                operatorId?: (number|null);
+
+                /** ChangeNodeResponse arithmetic */
+                arithmetic?: (railkv.v1.QuorumArithmetic.$Properties|null);
+
+                /** ChangeNodeResponse changed */
+                changed?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ChangeNodeResponse. */
+            type $Shape = railkv.v1.ChangeNodeResponse.$Properties;
+        }
+
+        /**
+         * Properties of a QuorumArithmetic.
+         * @deprecated Use railkv.v1.QuorumArithmetic.$Properties instead.
+         */
+        interface IQuorumArithmetic extends railkv.v1.QuorumArithmetic.$Properties {
+        }
+
+        /** Represents a QuorumArithmetic. */
+        class QuorumArithmetic {
+
+            /**
+             * Constructs a new QuorumArithmetic.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.QuorumArithmetic.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** QuorumArithmetic leaders. */
+            leaders: number;
+
+            /** QuorumArithmetic copies. */
+            copies: number;
+
+            /** QuorumArithmetic blocked. */
+            blocked: number;
+
+            /** QuorumArithmetic groups. */
+            groups: railkv.v1.GroupArithmetic[];
+
+            /** QuorumArithmetic text. */
+            text: string[];
+
+            /** QuorumArithmetic outage. */
+            outage: string;
+
+            /**
+             * Creates a new QuorumArithmetic instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns QuorumArithmetic instance
+             */
+            static create(properties: railkv.v1.QuorumArithmetic.$Shape): railkv.v1.QuorumArithmetic & railkv.v1.QuorumArithmetic.$Shape;
+            static create(properties?: railkv.v1.QuorumArithmetic.$Properties): railkv.v1.QuorumArithmetic;
+
+            /**
+             * Encodes the specified QuorumArithmetic message. Does not implicitly {@link railkv.v1.QuorumArithmetic.verify|verify} messages.
+             * @param message QuorumArithmetic message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.QuorumArithmetic.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a QuorumArithmetic message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.QuorumArithmetic & railkv.v1.QuorumArithmetic.$Shape} QuorumArithmetic
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.QuorumArithmetic & railkv.v1.QuorumArithmetic.$Shape;
+        }
+
+        namespace QuorumArithmetic {
+
+            /** Properties of a QuorumArithmetic. */
+            interface $Properties {
+
+                /** QuorumArithmetic leaders */
+                leaders?: (number|null);
+
+                /** QuorumArithmetic copies */
+                copies?: (number|null);
+
+                /** QuorumArithmetic blocked */
+                blocked?: (number|null);
+
+                /** QuorumArithmetic groups */
+                groups?: (railkv.v1.GroupArithmetic.$Properties[]|null);
+
+                /** QuorumArithmetic text */
+                text?: (string[]|null);
+
+                /** QuorumArithmetic outage */
+                outage?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a QuorumArithmetic. */
+            type $Shape = railkv.v1.QuorumArithmetic.$Properties;
+        }
+
+        /**
+         * Properties of a GroupArithmetic.
+         * @deprecated Use railkv.v1.GroupArithmetic.$Properties instead.
+         */
+        interface IGroupArithmetic extends railkv.v1.GroupArithmetic.$Properties {
+        }
+
+        /** Represents a GroupArithmetic. */
+        class GroupArithmetic {
+
+            /**
+             * Constructs a new GroupArithmetic.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GroupArithmetic.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GroupArithmetic group. */
+            group: number;
+
+            /** GroupArithmetic voters. */
+            voters: number;
+
+            /** GroupArithmetic votersAlive. */
+            votersAlive: number;
+
+            /** GroupArithmetic ackQuorum. */
+            ackQuorum: number;
+
+            /** GroupArithmetic needed. */
+            needed: number;
+
+            /** GroupArithmetic goesOn. */
+            goesOn: boolean;
+
+            /** GroupArithmetic targetNodeId. */
+            targetNodeId: string;
+
+            /** GroupArithmetic text. */
+            text: string;
+
+            /** GroupArithmetic wantedAfter. */
+            wantedAfter: number;
+
+            /**
+             * Creates a new GroupArithmetic instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GroupArithmetic instance
+             */
+            static create(properties: railkv.v1.GroupArithmetic.$Shape): railkv.v1.GroupArithmetic & railkv.v1.GroupArithmetic.$Shape;
+            static create(properties?: railkv.v1.GroupArithmetic.$Properties): railkv.v1.GroupArithmetic;
+
+            /**
+             * Encodes the specified GroupArithmetic message. Does not implicitly {@link railkv.v1.GroupArithmetic.verify|verify} messages.
+             * @param message GroupArithmetic message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GroupArithmetic.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GroupArithmetic message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GroupArithmetic & railkv.v1.GroupArithmetic.$Shape} GroupArithmetic
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GroupArithmetic & railkv.v1.GroupArithmetic.$Shape;
+        }
+
+        namespace GroupArithmetic {
+
+            /** Properties of a GroupArithmetic. */
+            interface $Properties {
+
+                /** GroupArithmetic group */
+                group?: (number|null);
+
+                /** GroupArithmetic voters */
+                voters?: (number|null);
+
+                /** GroupArithmetic votersAlive */
+                votersAlive?: (number|null);
+
+                /** GroupArithmetic ackQuorum */
+                ackQuorum?: (number|null);
+
+                /** GroupArithmetic needed */
+                needed?: (number|null);
+
+                /** GroupArithmetic goesOn */
+                goesOn?: (boolean|null);
+
+                /** GroupArithmetic targetNodeId */
+                targetNodeId?: (string|null);
+
+                /** GroupArithmetic text */
+                text?: (string|null);
+
+                /** GroupArithmetic wantedAfter */
+                wantedAfter?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GroupArithmetic. */
+            type $Shape = railkv.v1.GroupArithmetic.$Properties;
+        }
+
+        /** OperatorKind enum. */
+        enum OperatorKind {
+
+            /** OPERATOR_KIND_UNSPECIFIED value */
+            OPERATOR_KIND_UNSPECIFIED = 0,
+
+            /** OPERATOR_KIND_REPAIR value */
+            OPERATOR_KIND_REPAIR = 1,
+
+            /** OPERATOR_KIND_ZONE value */
+            OPERATOR_KIND_ZONE = 2,
+
+            /** OPERATOR_KIND_BALANCE_REPLICA value */
+            OPERATOR_KIND_BALANCE_REPLICA = 3,
+
+            /** OPERATOR_KIND_BALANCE_LEADER value */
+            OPERATOR_KIND_BALANCE_LEADER = 4,
+
+            /** OPERATOR_KIND_DRAIN value */
+            OPERATOR_KIND_DRAIN = 5,
+
+            /** OPERATOR_KIND_SPLIT value */
+            OPERATOR_KIND_SPLIT = 6,
+
+            /** OPERATOR_KIND_ADMIN value */
+            OPERATOR_KIND_ADMIN = 7,
+
+            /** OPERATOR_KIND_NODE_DRAIN value */
+            OPERATOR_KIND_NODE_DRAIN = 8,
+
+            /** OPERATOR_KIND_NODE_DECOMMISSION value */
+            OPERATOR_KIND_NODE_DECOMMISSION = 9
+        }
+
+        /** OperatorResult enum. */
+        enum OperatorResult {
+
+            /** OPERATOR_RESULT_RUNNING value */
+            OPERATOR_RESULT_RUNNING = 0,
+
+            /** OPERATOR_RESULT_DONE value */
+            OPERATOR_RESULT_DONE = 1,
+
+            /** OPERATOR_RESULT_CANCELLED value */
+            OPERATOR_RESULT_CANCELLED = 2,
+
+            /** OPERATOR_RESULT_REPLACED value */
+            OPERATOR_RESULT_REPLACED = 3,
+
+            /** OPERATOR_RESULT_TIMED_OUT value */
+            OPERATOR_RESULT_TIMED_OUT = 4,
+
+            /** OPERATOR_RESULT_FAILED value */
+            OPERATOR_RESULT_FAILED = 5,
+
+            /** OPERATOR_RESULT_OBSOLETE value */
+            OPERATOR_RESULT_OBSOLETE = 6
+        }
+
+        /**
+         * Properties of an OperatorStep.
+         * @deprecated Use railkv.v1.OperatorStep.$Properties instead.
+         */
+        interface IOperatorStep extends railkv.v1.OperatorStep.$Properties {
+        }
+
+        /** Represents an OperatorStep. */
+        class OperatorStep {
+
+            /**
+             * Constructs a new OperatorStep.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.OperatorStep.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** OperatorStep addLearner. */
+            addLearner?: (railkv.v1.StepAddLearner|null);
+
+            /** OperatorStep catchUp. */
+            catchUp?: (railkv.v1.StepCatchUp|null);
+
+            /** OperatorStep joint. */
+            joint?: (railkv.v1.StepJoint|null);
+
+            /** OperatorStep transferLeader. */
+            transferLeader?: (railkv.v1.StepTransferLeader|null);
+
+            /** OperatorStep remove. */
+            remove?: (railkv.v1.StepRemove|null);
+
+            /** OperatorStep split. */
+            split?: (railkv.v1.StepSplit|null);
+
+            /** OperatorStep setAckQuorum. */
+            setAckQuorum?: (railkv.v1.StepSetAckQuorum|null);
+
+            /** OperatorStep step. */
+            step?: ("addLearner"|"catchUp"|"joint"|"transferLeader"|"remove"|"split"|"setAckQuorum");
+
+            /**
+             * Creates a new OperatorStep instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns OperatorStep instance
+             */
+            static create(properties: railkv.v1.OperatorStep.$Shape): railkv.v1.OperatorStep & railkv.v1.OperatorStep.$Shape;
+            static create(properties?: railkv.v1.OperatorStep.$Properties): railkv.v1.OperatorStep;
+
+            /**
+             * Encodes the specified OperatorStep message. Does not implicitly {@link railkv.v1.OperatorStep.verify|verify} messages.
+             * @param message OperatorStep message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.OperatorStep.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an OperatorStep message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.OperatorStep & railkv.v1.OperatorStep.$Shape} OperatorStep
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.OperatorStep & railkv.v1.OperatorStep.$Shape;
+        }
+
+        namespace OperatorStep {
+
+            /** Properties of an OperatorStep. */
+            interface $Properties {
+
+                /** OperatorStep addLearner */
+                addLearner?: (railkv.v1.StepAddLearner.$Properties|null);
+
+                /** OperatorStep catchUp */
+                catchUp?: (railkv.v1.StepCatchUp.$Properties|null);
+
+                /** OperatorStep joint */
+                joint?: (railkv.v1.StepJoint.$Properties|null);
+
+                /** OperatorStep transferLeader */
+                transferLeader?: (railkv.v1.StepTransferLeader.$Properties|null);
+
+                /** OperatorStep remove */
+                remove?: (railkv.v1.StepRemove.$Properties|null);
+
+                /** OperatorStep split */
+                split?: (railkv.v1.StepSplit.$Properties|null);
+
+                /** OperatorStep setAckQuorum */
+                setAckQuorum?: (railkv.v1.StepSetAckQuorum.$Properties|null);
+
+                /** OperatorStep step */
+                step?: ("addLearner"|"catchUp"|"joint"|"transferLeader"|"remove"|"split"|"setAckQuorum");
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Narrowed shape of an OperatorStep. */
+            type $Shape = {
+              addLearner?: railkv.v1.StepAddLearner.$Shape|null;
+              catchUp?: railkv.v1.StepCatchUp.$Shape|null;
+              joint?: railkv.v1.StepJoint.$Shape|null;
+              transferLeader?: railkv.v1.StepTransferLeader.$Shape|null;
+              remove?: railkv.v1.StepRemove.$Shape|null;
+              split?: railkv.v1.StepSplit.$Shape|null;
+              setAckQuorum?: railkv.v1.StepSetAckQuorum.$Shape|null;
+              $unknowns?: Uint8Array[];
+            } & (
+              ({ step?: undefined; addLearner?: null; catchUp?: null; joint?: null; transferLeader?: null; remove?: null; split?: null; setAckQuorum?: null }|{ step?: "addLearner"; addLearner: railkv.v1.StepAddLearner.$Shape; catchUp?: null; joint?: null; transferLeader?: null; remove?: null; split?: null; setAckQuorum?: null }|{ step?: "catchUp"; addLearner?: null; catchUp: railkv.v1.StepCatchUp.$Shape; joint?: null; transferLeader?: null; remove?: null; split?: null; setAckQuorum?: null }|{ step?: "joint"; addLearner?: null; catchUp?: null; joint: railkv.v1.StepJoint.$Shape; transferLeader?: null; remove?: null; split?: null; setAckQuorum?: null }|{ step?: "transferLeader"; addLearner?: null; catchUp?: null; joint?: null; transferLeader: railkv.v1.StepTransferLeader.$Shape; remove?: null; split?: null; setAckQuorum?: null }|{ step?: "remove"; addLearner?: null; catchUp?: null; joint?: null; transferLeader?: null; remove: railkv.v1.StepRemove.$Shape; split?: null; setAckQuorum?: null }|{ step?: "split"; addLearner?: null; catchUp?: null; joint?: null; transferLeader?: null; remove?: null; split: railkv.v1.StepSplit.$Shape; setAckQuorum?: null }|{ step?: "setAckQuorum"; addLearner?: null; catchUp?: null; joint?: null; transferLeader?: null; remove?: null; split?: null; setAckQuorum: railkv.v1.StepSetAckQuorum.$Shape })
+            );
+        }
+
+        /**
+         * Properties of a StepAddLearner.
+         * @deprecated Use railkv.v1.StepAddLearner.$Properties instead.
+         */
+        interface IStepAddLearner extends railkv.v1.StepAddLearner.$Properties {
+        }
+
+        /** Represents a StepAddLearner. */
+        class StepAddLearner {
+
+            /**
+             * Constructs a new StepAddLearner.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.StepAddLearner.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StepAddLearner nodeId. */
+            nodeId: string;
+
+            /**
+             * Creates a new StepAddLearner instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StepAddLearner instance
+             */
+            static create(properties: railkv.v1.StepAddLearner.$Shape): railkv.v1.StepAddLearner & railkv.v1.StepAddLearner.$Shape;
+            static create(properties?: railkv.v1.StepAddLearner.$Properties): railkv.v1.StepAddLearner;
+
+            /**
+             * Encodes the specified StepAddLearner message. Does not implicitly {@link railkv.v1.StepAddLearner.verify|verify} messages.
+             * @param message StepAddLearner message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.StepAddLearner.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StepAddLearner message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.StepAddLearner & railkv.v1.StepAddLearner.$Shape} StepAddLearner
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StepAddLearner & railkv.v1.StepAddLearner.$Shape;
+        }
+
+        namespace StepAddLearner {
+
+            /** Properties of a StepAddLearner. */
+            interface $Properties {
+
+                /** StepAddLearner nodeId */
+                nodeId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StepAddLearner. */
+            type $Shape = railkv.v1.StepAddLearner.$Properties;
+        }
+
+        /**
+         * Properties of a StepCatchUp.
+         * @deprecated Use railkv.v1.StepCatchUp.$Properties instead.
+         */
+        interface IStepCatchUp extends railkv.v1.StepCatchUp.$Properties {
+        }
+
+        /** Represents a StepCatchUp. */
+        class StepCatchUp {
+
+            /**
+             * Constructs a new StepCatchUp.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.StepCatchUp.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StepCatchUp nodeId. */
+            nodeId: string;
+
+            /**
+             * Creates a new StepCatchUp instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StepCatchUp instance
+             */
+            static create(properties: railkv.v1.StepCatchUp.$Shape): railkv.v1.StepCatchUp & railkv.v1.StepCatchUp.$Shape;
+            static create(properties?: railkv.v1.StepCatchUp.$Properties): railkv.v1.StepCatchUp;
+
+            /**
+             * Encodes the specified StepCatchUp message. Does not implicitly {@link railkv.v1.StepCatchUp.verify|verify} messages.
+             * @param message StepCatchUp message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.StepCatchUp.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StepCatchUp message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.StepCatchUp & railkv.v1.StepCatchUp.$Shape} StepCatchUp
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StepCatchUp & railkv.v1.StepCatchUp.$Shape;
+        }
+
+        namespace StepCatchUp {
+
+            /** Properties of a StepCatchUp. */
+            interface $Properties {
+
+                /** StepCatchUp nodeId */
+                nodeId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StepCatchUp. */
+            type $Shape = railkv.v1.StepCatchUp.$Properties;
+        }
+
+        /**
+         * Properties of a StepJoint.
+         * @deprecated Use railkv.v1.StepJoint.$Properties instead.
+         */
+        interface IStepJoint extends railkv.v1.StepJoint.$Properties {
+        }
+
+        /** Represents a StepJoint. */
+        class StepJoint {
+
+            /**
+             * Constructs a new StepJoint.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.StepJoint.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StepJoint addNodeId. */
+            addNodeId: string;
+
+            /** StepJoint removeNodeId. */
+            removeNodeId: string;
+
+            /** StepJoint ackQuorum. */
+            ackQuorum: number;
+
+            /**
+             * Creates a new StepJoint instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StepJoint instance
+             */
+            static create(properties: railkv.v1.StepJoint.$Shape): railkv.v1.StepJoint & railkv.v1.StepJoint.$Shape;
+            static create(properties?: railkv.v1.StepJoint.$Properties): railkv.v1.StepJoint;
+
+            /**
+             * Encodes the specified StepJoint message. Does not implicitly {@link railkv.v1.StepJoint.verify|verify} messages.
+             * @param message StepJoint message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.StepJoint.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StepJoint message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.StepJoint & railkv.v1.StepJoint.$Shape} StepJoint
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StepJoint & railkv.v1.StepJoint.$Shape;
+        }
+
+        namespace StepJoint {
+
+            /** Properties of a StepJoint. */
+            interface $Properties {
+
+                /** StepJoint addNodeId */
+                addNodeId?: (string|null);
+
+                /** StepJoint removeNodeId */
+                removeNodeId?: (string|null);
+
+                /** StepJoint ackQuorum */
+                ackQuorum?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StepJoint. */
+            type $Shape = railkv.v1.StepJoint.$Properties;
+        }
+
+        /**
+         * Properties of a StepTransferLeader.
+         * @deprecated Use railkv.v1.StepTransferLeader.$Properties instead.
+         */
+        interface IStepTransferLeader extends railkv.v1.StepTransferLeader.$Properties {
+        }
+
+        /** Represents a StepTransferLeader. */
+        class StepTransferLeader {
+
+            /**
+             * Constructs a new StepTransferLeader.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.StepTransferLeader.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StepTransferLeader nodeId. */
+            nodeId: string;
+
+            /**
+             * Creates a new StepTransferLeader instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StepTransferLeader instance
+             */
+            static create(properties: railkv.v1.StepTransferLeader.$Shape): railkv.v1.StepTransferLeader & railkv.v1.StepTransferLeader.$Shape;
+            static create(properties?: railkv.v1.StepTransferLeader.$Properties): railkv.v1.StepTransferLeader;
+
+            /**
+             * Encodes the specified StepTransferLeader message. Does not implicitly {@link railkv.v1.StepTransferLeader.verify|verify} messages.
+             * @param message StepTransferLeader message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.StepTransferLeader.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StepTransferLeader message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.StepTransferLeader & railkv.v1.StepTransferLeader.$Shape} StepTransferLeader
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StepTransferLeader & railkv.v1.StepTransferLeader.$Shape;
+        }
+
+        namespace StepTransferLeader {
+
+            /** Properties of a StepTransferLeader. */
+            interface $Properties {
+
+                /** StepTransferLeader nodeId */
+                nodeId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StepTransferLeader. */
+            type $Shape = railkv.v1.StepTransferLeader.$Properties;
+        }
+
+        /**
+         * Properties of a StepRemove.
+         * @deprecated Use railkv.v1.StepRemove.$Properties instead.
+         */
+        interface IStepRemove extends railkv.v1.StepRemove.$Properties {
+        }
+
+        /** Represents a StepRemove. */
+        class StepRemove {
+
+            /**
+             * Constructs a new StepRemove.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.StepRemove.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StepRemove nodeId. */
+            nodeId: string;
+
+            /**
+             * Creates a new StepRemove instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StepRemove instance
+             */
+            static create(properties: railkv.v1.StepRemove.$Shape): railkv.v1.StepRemove & railkv.v1.StepRemove.$Shape;
+            static create(properties?: railkv.v1.StepRemove.$Properties): railkv.v1.StepRemove;
+
+            /**
+             * Encodes the specified StepRemove message. Does not implicitly {@link railkv.v1.StepRemove.verify|verify} messages.
+             * @param message StepRemove message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.StepRemove.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StepRemove message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.StepRemove & railkv.v1.StepRemove.$Shape} StepRemove
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StepRemove & railkv.v1.StepRemove.$Shape;
+        }
+
+        namespace StepRemove {
+
+            /** Properties of a StepRemove. */
+            interface $Properties {
+
+                /** StepRemove nodeId */
+                nodeId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StepRemove. */
+            type $Shape = railkv.v1.StepRemove.$Properties;
+        }
+
+        /**
+         * Properties of a StepSplit.
+         * @deprecated Use railkv.v1.StepSplit.$Properties instead.
+         */
+        interface IStepSplit extends railkv.v1.StepSplit.$Properties {
+        }
+
+        /** Represents a StepSplit. */
+        class StepSplit {
+
+            /**
+             * Constructs a new StepSplit.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.StepSplit.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StepSplit key. */
+            key: Uint8Array;
+
+            /** StepSplit childGroup. */
+            childGroup: number;
+
+            /**
+             * Creates a new StepSplit instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StepSplit instance
+             */
+            static create(properties: railkv.v1.StepSplit.$Shape): railkv.v1.StepSplit & railkv.v1.StepSplit.$Shape;
+            static create(properties?: railkv.v1.StepSplit.$Properties): railkv.v1.StepSplit;
+
+            /**
+             * Encodes the specified StepSplit message. Does not implicitly {@link railkv.v1.StepSplit.verify|verify} messages.
+             * @param message StepSplit message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.StepSplit.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StepSplit message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.StepSplit & railkv.v1.StepSplit.$Shape} StepSplit
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StepSplit & railkv.v1.StepSplit.$Shape;
+        }
+
+        namespace StepSplit {
+
+            /** Properties of a StepSplit. */
+            interface $Properties {
+
+                /** StepSplit key */
+                key?: (Uint8Array|null);
+
+                /** StepSplit childGroup */
+                childGroup?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StepSplit. */
+            type $Shape = railkv.v1.StepSplit.$Properties;
+        }
+
+        /**
+         * Properties of a StepSetAckQuorum.
+         * @deprecated Use railkv.v1.StepSetAckQuorum.$Properties instead.
+         */
+        interface IStepSetAckQuorum extends railkv.v1.StepSetAckQuorum.$Properties {
+        }
+
+        /** Represents a StepSetAckQuorum. */
+        class StepSetAckQuorum {
+
+            /**
+             * Constructs a new StepSetAckQuorum.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.StepSetAckQuorum.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StepSetAckQuorum ackQuorum. */
+            ackQuorum: number;
+
+            /**
+             * Creates a new StepSetAckQuorum instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StepSetAckQuorum instance
+             */
+            static create(properties: railkv.v1.StepSetAckQuorum.$Shape): railkv.v1.StepSetAckQuorum & railkv.v1.StepSetAckQuorum.$Shape;
+            static create(properties?: railkv.v1.StepSetAckQuorum.$Properties): railkv.v1.StepSetAckQuorum;
+
+            /**
+             * Encodes the specified StepSetAckQuorum message. Does not implicitly {@link railkv.v1.StepSetAckQuorum.verify|verify} messages.
+             * @param message StepSetAckQuorum message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.StepSetAckQuorum.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StepSetAckQuorum message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.StepSetAckQuorum & railkv.v1.StepSetAckQuorum.$Shape} StepSetAckQuorum
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StepSetAckQuorum & railkv.v1.StepSetAckQuorum.$Shape;
+        }
+
+        namespace StepSetAckQuorum {
+
+            /** Properties of a StepSetAckQuorum. */
+            interface $Properties {
+
+                /** StepSetAckQuorum ackQuorum */
+                ackQuorum?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StepSetAckQuorum. */
+            type $Shape = railkv.v1.StepSetAckQuorum.$Properties;
+        }
+
+        /**
+         * Properties of an Operator.
+         * @deprecated Use railkv.v1.Operator.$Properties instead.
+         */
+        interface IOperator extends railkv.v1.Operator.$Properties {
+        }
+
+        /** Represents an Operator. */
+        class Operator {
+
+            /**
+             * Constructs a new Operator.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.Operator.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Operator operatorId. */
+            operatorId: number;
+
+            /** Operator group. */
+            group: number;
+
+            /** Operator nodeId. */
+            nodeId: string;
+
+            /** Operator kind. */
+            kind: railkv.v1.OperatorKind;
+
+            /** Operator steps. */
+            steps: railkv.v1.OperatorStep[];
+
+            /** Operator step. */
+            step: number;
+
+            /** Operator doing. */
+            doing: string;
+
+            /** Operator waitsFor. */
+            waitsFor: string;
+
+            /** Operator reason. */
+            reason: string;
+
+            /** Operator caller. */
+            caller: string;
+
+            /** Operator startedMs. */
+            startedMs: number;
+
+            /** Operator deadlineMs. */
+            deadlineMs: number;
+
+            /** Operator stepSinceMs. */
+            stepSinceMs: number;
+
+            /** Operator result. */
+            result: railkv.v1.OperatorResult;
+
+            /** Operator message. */
+            message: string;
+
+            /** Operator endedMs. */
+            endedMs: number;
+
+            /** Operator endedAt. */
+            endedAt: number;
+
+            /** Operator confVersion. */
+            confVersion: number;
+
+            /** Operator total. */
+            total: number;
+
+            /**
+             * Creates a new Operator instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Operator instance
+             */
+            static create(properties: railkv.v1.Operator.$Shape): railkv.v1.Operator & railkv.v1.Operator.$Shape;
+            static create(properties?: railkv.v1.Operator.$Properties): railkv.v1.Operator;
+
+            /**
+             * Encodes the specified Operator message. Does not implicitly {@link railkv.v1.Operator.verify|verify} messages.
+             * @param message Operator message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.Operator.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an Operator message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.Operator & railkv.v1.Operator.$Shape} Operator
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Operator & railkv.v1.Operator.$Shape;
+        }
+
+        namespace Operator {
+
+            /** Properties of an Operator. */
+            interface $Properties {
+
+                /** Operator operatorId */
+                operatorId?: (number|null);
+
+                /** Operator group */
+                group?: (number|null);
+
+                /** Operator nodeId */
+                nodeId?: (string|null);
+
+                /** Operator kind */
+                kind?: (railkv.v1.OperatorKind|null);
+
+                /** Operator steps */
+                steps?: (railkv.v1.OperatorStep.$Properties[]|null);
+
+                /** Operator step */
+                step?: (number|null);
+
+                /** Operator doing */
+                doing?: (string|null);
+
+                /** Operator waitsFor */
+                waitsFor?: (string|null);
+
+                /** Operator reason */
+                reason?: (string|null);
+
+                /** Operator caller */
+                caller?: (string|null);
+
+                /** Operator startedMs */
+                startedMs?: (number|null);
+
+                /** Operator deadlineMs */
+                deadlineMs?: (number|null);
+
+                /** Operator stepSinceMs */
+                stepSinceMs?: (number|null);
+
+                /** Operator result */
+                result?: (railkv.v1.OperatorResult|null);
+
+                /** Operator message */
+                message?: (string|null);
+
+                /** Operator endedMs */
+                endedMs?: (number|null);
+
+                /** Operator endedAt */
+                endedAt?: (number|null);
+
+                /** Operator confVersion */
+                confVersion?: (number|null);
+
+                /** Operator total */
+                total?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an Operator. */
+            type $Shape = {
+              operatorId?: number|null;
+              group?: number|null;
+              nodeId?: string|null;
+              kind?: railkv.v1.OperatorKind|null;
+              steps?: railkv.v1.OperatorStep.$Shape[]|null;
+              step?: number|null;
+              doing?: string|null;
+              waitsFor?: string|null;
+              reason?: string|null;
+              caller?: string|null;
+              startedMs?: number|null;
+              deadlineMs?: number|null;
+              stepSinceMs?: number|null;
+              result?: railkv.v1.OperatorResult|null;
+              message?: string|null;
+              endedMs?: number|null;
+              endedAt?: number|null;
+              confVersion?: number|null;
+              total?: number|null;
+              $unknowns?: Uint8Array[];
+            };
+        }
+
+        /**
+         * Properties of a ListOperatorsRequest.
+         * @deprecated Use railkv.v1.ListOperatorsRequest.$Properties instead.
+         */
+        interface IListOperatorsRequest extends railkv.v1.ListOperatorsRequest.$Properties {
+        }
+
+        /** Represents a ListOperatorsRequest. */
+        class ListOperatorsRequest {
+
+            /**
+             * Constructs a new ListOperatorsRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ListOperatorsRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ListOperatorsRequest history. */
+            history: boolean;
+
+            /** ListOperatorsRequest group. */
+            group: number;
+
+            /** ListOperatorsRequest byGroup. */
+            byGroup: boolean;
+
+            /** ListOperatorsRequest nodeId. */
+            nodeId: string;
+
+            /** ListOperatorsRequest limit. */
+            limit: number;
+
+            /**
+             * Creates a new ListOperatorsRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ListOperatorsRequest instance
+             */
+            static create(properties: railkv.v1.ListOperatorsRequest.$Shape): railkv.v1.ListOperatorsRequest & railkv.v1.ListOperatorsRequest.$Shape;
+            static create(properties?: railkv.v1.ListOperatorsRequest.$Properties): railkv.v1.ListOperatorsRequest;
+
+            /**
+             * Encodes the specified ListOperatorsRequest message. Does not implicitly {@link railkv.v1.ListOperatorsRequest.verify|verify} messages.
+             * @param message ListOperatorsRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ListOperatorsRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListOperatorsRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ListOperatorsRequest & railkv.v1.ListOperatorsRequest.$Shape} ListOperatorsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ListOperatorsRequest & railkv.v1.ListOperatorsRequest.$Shape;
+        }
+
+        namespace ListOperatorsRequest {
+
+            /** Properties of a ListOperatorsRequest. */
+            interface $Properties {
+
+                /** ListOperatorsRequest history */
+                history?: (boolean|null);
+
+                /** ListOperatorsRequest group */
+                group?: (number|null);
+
+                /** ListOperatorsRequest byGroup */
+                byGroup?: (boolean|null);
+
+                /** ListOperatorsRequest nodeId */
+                nodeId?: (string|null);
+
+                /** ListOperatorsRequest limit */
+                limit?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ListOperatorsRequest. */
+            type $Shape = railkv.v1.ListOperatorsRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ListOperatorsResponse.
+         * @deprecated Use railkv.v1.ListOperatorsResponse.$Properties instead.
+         */
+        interface IListOperatorsResponse extends railkv.v1.ListOperatorsResponse.$Properties {
+        }
+
+        /** Represents a ListOperatorsResponse. */
+        class ListOperatorsResponse {
+
+            /**
+             * Constructs a new ListOperatorsResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ListOperatorsResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ListOperatorsResponse operators. */
+            operators: railkv.v1.Operator[];
+
+            /** ListOperatorsResponse more. */
+            more: boolean;
+
+            /**
+             * Creates a new ListOperatorsResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ListOperatorsResponse instance
+             */
+            static create(properties: railkv.v1.ListOperatorsResponse.$Shape): railkv.v1.ListOperatorsResponse & railkv.v1.ListOperatorsResponse.$Shape;
+            static create(properties?: railkv.v1.ListOperatorsResponse.$Properties): railkv.v1.ListOperatorsResponse;
+
+            /**
+             * Encodes the specified ListOperatorsResponse message. Does not implicitly {@link railkv.v1.ListOperatorsResponse.verify|verify} messages.
+             * @param message ListOperatorsResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ListOperatorsResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListOperatorsResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ListOperatorsResponse & railkv.v1.ListOperatorsResponse.$Shape} ListOperatorsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ListOperatorsResponse & railkv.v1.ListOperatorsResponse.$Shape;
+        }
+
+        namespace ListOperatorsResponse {
+
+            /** Properties of a ListOperatorsResponse. */
+            interface $Properties {
+
+                /** ListOperatorsResponse operators */
+                operators?: (railkv.v1.Operator.$Properties[]|null);
+
+                /** ListOperatorsResponse more */
+                more?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ListOperatorsResponse. */
+            type $Shape = {
+              operators?: railkv.v1.Operator.$Shape[]|null;
+              more?: boolean|null;
+              $unknowns?: Uint8Array[];
+            };
+        }
+
+        /**
+         * Properties of a GetOperatorRequest.
+         * @deprecated Use railkv.v1.GetOperatorRequest.$Properties instead.
+         */
+        interface IGetOperatorRequest extends railkv.v1.GetOperatorRequest.$Properties {
+        }
+
+        /** Represents a GetOperatorRequest. */
+        class GetOperatorRequest {
+
+            /**
+             * Constructs a new GetOperatorRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GetOperatorRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GetOperatorRequest operatorId. */
+            operatorId: number;
+
+            /**
+             * Creates a new GetOperatorRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GetOperatorRequest instance
+             */
+            static create(properties: railkv.v1.GetOperatorRequest.$Shape): railkv.v1.GetOperatorRequest & railkv.v1.GetOperatorRequest.$Shape;
+            static create(properties?: railkv.v1.GetOperatorRequest.$Properties): railkv.v1.GetOperatorRequest;
+
+            /**
+             * Encodes the specified GetOperatorRequest message. Does not implicitly {@link railkv.v1.GetOperatorRequest.verify|verify} messages.
+             * @param message GetOperatorRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GetOperatorRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GetOperatorRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GetOperatorRequest & railkv.v1.GetOperatorRequest.$Shape} GetOperatorRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GetOperatorRequest & railkv.v1.GetOperatorRequest.$Shape;
+        }
+
+        namespace GetOperatorRequest {
+
+            /** Properties of a GetOperatorRequest. */
+            interface $Properties {
+
+                /** GetOperatorRequest operatorId */
+                operatorId?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GetOperatorRequest. */
+            type $Shape = railkv.v1.GetOperatorRequest.$Properties;
+        }
+
+        /**
+         * Properties of a GetOperatorResponse.
+         * @deprecated Use railkv.v1.GetOperatorResponse.$Properties instead.
+         */
+        interface IGetOperatorResponse extends railkv.v1.GetOperatorResponse.$Properties {
+        }
+
+        /** Represents a GetOperatorResponse. */
+        class GetOperatorResponse {
+
+            /**
+             * Constructs a new GetOperatorResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GetOperatorResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GetOperatorResponse operator. */
+            operator?: (railkv.v1.Operator|null);
+
+            /**
+             * Creates a new GetOperatorResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GetOperatorResponse instance
+             */
+            static create(properties: railkv.v1.GetOperatorResponse.$Shape): railkv.v1.GetOperatorResponse & railkv.v1.GetOperatorResponse.$Shape;
+            static create(properties?: railkv.v1.GetOperatorResponse.$Properties): railkv.v1.GetOperatorResponse;
+
+            /**
+             * Encodes the specified GetOperatorResponse message. Does not implicitly {@link railkv.v1.GetOperatorResponse.verify|verify} messages.
+             * @param message GetOperatorResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GetOperatorResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GetOperatorResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GetOperatorResponse & railkv.v1.GetOperatorResponse.$Shape} GetOperatorResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GetOperatorResponse & railkv.v1.GetOperatorResponse.$Shape;
+        }
+
+        namespace GetOperatorResponse {
+
+            /** Properties of a GetOperatorResponse. */
+            interface $Properties {
+
+                /** GetOperatorResponse operator */
+                operator?: (railkv.v1.Operator.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GetOperatorResponse. */
+            type $Shape = {
+              operator?: railkv.v1.Operator.$Shape|null;
+              $unknowns?: Uint8Array[];
+            };
+        }
+
+        /**
+         * Properties of a CancelOperatorRequest.
+         * @deprecated Use railkv.v1.CancelOperatorRequest.$Properties instead.
+         */
+        interface ICancelOperatorRequest extends railkv.v1.CancelOperatorRequest.$Properties {
+        }
+
+        /** Represents a CancelOperatorRequest. */
+        class CancelOperatorRequest {
+
+            /**
+             * Constructs a new CancelOperatorRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.CancelOperatorRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CancelOperatorRequest operatorId. */
+            operatorId: number;
+
+            /**
+             * Creates a new CancelOperatorRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CancelOperatorRequest instance
+             */
+            static create(properties: railkv.v1.CancelOperatorRequest.$Shape): railkv.v1.CancelOperatorRequest & railkv.v1.CancelOperatorRequest.$Shape;
+            static create(properties?: railkv.v1.CancelOperatorRequest.$Properties): railkv.v1.CancelOperatorRequest;
+
+            /**
+             * Encodes the specified CancelOperatorRequest message. Does not implicitly {@link railkv.v1.CancelOperatorRequest.verify|verify} messages.
+             * @param message CancelOperatorRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.CancelOperatorRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CancelOperatorRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.CancelOperatorRequest & railkv.v1.CancelOperatorRequest.$Shape} CancelOperatorRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.CancelOperatorRequest & railkv.v1.CancelOperatorRequest.$Shape;
+        }
+
+        namespace CancelOperatorRequest {
+
+            /** Properties of a CancelOperatorRequest. */
+            interface $Properties {
+
+                /** CancelOperatorRequest operatorId */
+                operatorId?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CancelOperatorRequest. */
+            type $Shape = railkv.v1.CancelOperatorRequest.$Properties;
+        }
+
+        /**
+         * Properties of a CancelOperatorResponse.
+         * @deprecated Use railkv.v1.CancelOperatorResponse.$Properties instead.
+         */
+        interface ICancelOperatorResponse extends railkv.v1.CancelOperatorResponse.$Properties {
+        }
+
+        /** Represents a CancelOperatorResponse. */
+        class CancelOperatorResponse {
+
+            /**
+             * Constructs a new CancelOperatorResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.CancelOperatorResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CancelOperatorResponse operator. */
+            operator?: (railkv.v1.Operator|null);
+
+            /** CancelOperatorResponse changed. */
+            changed: boolean;
+
+            /**
+             * Creates a new CancelOperatorResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CancelOperatorResponse instance
+             */
+            static create(properties: railkv.v1.CancelOperatorResponse.$Shape): railkv.v1.CancelOperatorResponse & railkv.v1.CancelOperatorResponse.$Shape;
+            static create(properties?: railkv.v1.CancelOperatorResponse.$Properties): railkv.v1.CancelOperatorResponse;
+
+            /**
+             * Encodes the specified CancelOperatorResponse message. Does not implicitly {@link railkv.v1.CancelOperatorResponse.verify|verify} messages.
+             * @param message CancelOperatorResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.CancelOperatorResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CancelOperatorResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.CancelOperatorResponse & railkv.v1.CancelOperatorResponse.$Shape} CancelOperatorResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.CancelOperatorResponse & railkv.v1.CancelOperatorResponse.$Shape;
+        }
+
+        namespace CancelOperatorResponse {
+
+            /** Properties of a CancelOperatorResponse. */
+            interface $Properties {
+
+                /** CancelOperatorResponse operator */
+                operator?: (railkv.v1.Operator.$Properties|null);
+
+                /** CancelOperatorResponse changed */
+                changed?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CancelOperatorResponse. */
+            type $Shape = {
+              operator?: railkv.v1.Operator.$Shape|null;
+              changed?: boolean|null;
+              $unknowns?: Uint8Array[];
+            };
+        }
+
+        /**
+         * Properties of a Maintenance.
+         * @deprecated Use railkv.v1.Maintenance.$Properties instead.
+         */
+        interface IMaintenance extends railkv.v1.Maintenance.$Properties {
+        }
+
+        /** Represents a Maintenance. */
+        class Maintenance {
+
+            /**
+             * Constructs a new Maintenance.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.Maintenance.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Maintenance on. */
+            on: boolean;
+
+            /** Maintenance repairs. */
+            repairs: boolean;
+
+            /** Maintenance reason. */
+            reason: string;
+
+            /** Maintenance sinceMs. */
+            sinceMs: number;
+
+            /** Maintenance caller. */
+            caller: string;
+
+            /**
+             * Creates a new Maintenance instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Maintenance instance
+             */
+            static create(properties: railkv.v1.Maintenance.$Shape): railkv.v1.Maintenance & railkv.v1.Maintenance.$Shape;
+            static create(properties?: railkv.v1.Maintenance.$Properties): railkv.v1.Maintenance;
+
+            /**
+             * Encodes the specified Maintenance message. Does not implicitly {@link railkv.v1.Maintenance.verify|verify} messages.
+             * @param message Maintenance message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.Maintenance.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Maintenance message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.Maintenance & railkv.v1.Maintenance.$Shape} Maintenance
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Maintenance & railkv.v1.Maintenance.$Shape;
+        }
+
+        namespace Maintenance {
+
+            /** Properties of a Maintenance. */
+            interface $Properties {
+
+                /** Maintenance on */
+                on?: (boolean|null);
+
+                /** Maintenance repairs */
+                repairs?: (boolean|null);
+
+                /** Maintenance reason */
+                reason?: (string|null);
+
+                /** Maintenance sinceMs */
+                sinceMs?: (number|null);
+
+                /** Maintenance caller */
+                caller?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Maintenance. */
+            type $Shape = railkv.v1.Maintenance.$Properties;
+        }
+
+        /**
+         * Properties of a PlacementSettings.
+         * @deprecated Use railkv.v1.PlacementSettings.$Properties instead.
+         */
+        interface IPlacementSettings extends railkv.v1.PlacementSettings.$Properties {
+        }
+
+        /** Represents a PlacementSettings. */
+        class PlacementSettings {
+
+            /**
+             * Constructs a new PlacementSettings.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.PlacementSettings.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** PlacementSettings maintenance. */
+            maintenance?: (railkv.v1.Maintenance|null);
+
+            /** PlacementSettings disconnectedAfterMs. */
+            disconnectedAfterMs: number;
+
+            /** PlacementSettings downAfterMs. */
+            downAfterMs: number;
+
+            /** PlacementSettings operatorsMax. */
+            operatorsMax: number;
+
+            /** PlacementSettings arrivingMax. */
+            arrivingMax: number;
+
+            /** PlacementSettings leavingMax. */
+            leavingMax: number;
+
+            /** PlacementSettings repairsMax. */
+            repairsMax: number;
+
+            /** PlacementSettings transfersMax. */
+            transfersMax: number;
+
+            /** PlacementSettings splitCommandsPerSecond. */
+            splitCommandsPerSecond: number;
+
+            /** PlacementSettings splitAfterMs. */
+            splitAfterMs: number;
+
+            /** PlacementSettings balancePercent. */
+            balancePercent: number;
+
+            /** PlacementSettings sales. */
+            sales: railkv.v1.SalesMode;
+
+            /** PlacementSettings backup. */
+            backup?: (railkv.v1.BackupSetting|null);
+
+            /**
+             * Creates a new PlacementSettings instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns PlacementSettings instance
+             */
+            static create(properties: railkv.v1.PlacementSettings.$Shape): railkv.v1.PlacementSettings & railkv.v1.PlacementSettings.$Shape;
+            static create(properties?: railkv.v1.PlacementSettings.$Properties): railkv.v1.PlacementSettings;
+
+            /**
+             * Encodes the specified PlacementSettings message. Does not implicitly {@link railkv.v1.PlacementSettings.verify|verify} messages.
+             * @param message PlacementSettings message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.PlacementSettings.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a PlacementSettings message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.PlacementSettings & railkv.v1.PlacementSettings.$Shape} PlacementSettings
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.PlacementSettings & railkv.v1.PlacementSettings.$Shape;
+        }
+
+        namespace PlacementSettings {
+
+            /** Properties of a PlacementSettings. */
+            interface $Properties {
+
+                /** PlacementSettings maintenance */
+                maintenance?: (railkv.v1.Maintenance.$Properties|null);
+
+                /** PlacementSettings disconnectedAfterMs */
+                disconnectedAfterMs?: (number|null);
+
+                /** PlacementSettings downAfterMs */
+                downAfterMs?: (number|null);
+
+                /** PlacementSettings operatorsMax */
+                operatorsMax?: (number|null);
+
+                /** PlacementSettings arrivingMax */
+                arrivingMax?: (number|null);
+
+                /** PlacementSettings leavingMax */
+                leavingMax?: (number|null);
+
+                /** PlacementSettings repairsMax */
+                repairsMax?: (number|null);
+
+                /** PlacementSettings transfersMax */
+                transfersMax?: (number|null);
+
+                /** PlacementSettings splitCommandsPerSecond */
+                splitCommandsPerSecond?: (number|null);
+
+                /** PlacementSettings splitAfterMs */
+                splitAfterMs?: (number|null);
+
+                /** PlacementSettings balancePercent */
+                balancePercent?: (number|null);
+
+                /** PlacementSettings sales */
+                sales?: (railkv.v1.SalesMode|null);
+
+                /** PlacementSettings backup */
+                backup?: (railkv.v1.BackupSetting.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a PlacementSettings. */
+            type $Shape = railkv.v1.PlacementSettings.$Properties;
+        }
+
+        /**
+         * Properties of a BackupSetting.
+         * @deprecated Use railkv.v1.BackupSetting.$Properties instead.
+         */
+        interface IBackupSetting extends railkv.v1.BackupSetting.$Properties {
+        }
+
+        /** Represents a BackupSetting. */
+        class BackupSetting {
+
+            /**
+             * Constructs a new BackupSetting.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.BackupSetting.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BackupSetting expected. */
+            expected: boolean;
+
+            /**
+             * Creates a new BackupSetting instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BackupSetting instance
+             */
+            static create(properties: railkv.v1.BackupSetting.$Shape): railkv.v1.BackupSetting & railkv.v1.BackupSetting.$Shape;
+            static create(properties?: railkv.v1.BackupSetting.$Properties): railkv.v1.BackupSetting;
+
+            /**
+             * Encodes the specified BackupSetting message. Does not implicitly {@link railkv.v1.BackupSetting.verify|verify} messages.
+             * @param message BackupSetting message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.BackupSetting.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BackupSetting message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.BackupSetting & railkv.v1.BackupSetting.$Shape} BackupSetting
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.BackupSetting & railkv.v1.BackupSetting.$Shape;
+        }
+
+        namespace BackupSetting {
+
+            /** Properties of a BackupSetting. */
+            interface $Properties {
+
+                /** BackupSetting expected */
+                expected?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BackupSetting. */
+            type $Shape = railkv.v1.BackupSetting.$Properties;
+        }
+
+        /** SalesMode enum. */
+        enum SalesMode {
+
+            /** SALES_MODE_UNCHANGED value */
+            SALES_MODE_UNCHANGED = 0,
+
+            /** SALES_MODE_OPEN value */
+            SALES_MODE_OPEN = 1,
+
+            /** SALES_MODE_TOLD value */
+            SALES_MODE_TOLD = 2,
+
+            /** SALES_MODE_PAID value */
+            SALES_MODE_PAID = 3
+        }
+
+        /**
+         * Properties of a SetMaintenanceRequest.
+         * @deprecated Use railkv.v1.SetMaintenanceRequest.$Properties instead.
+         */
+        interface ISetMaintenanceRequest extends railkv.v1.SetMaintenanceRequest.$Properties {
+        }
+
+        /** Represents a SetMaintenanceRequest. */
+        class SetMaintenanceRequest {
+
+            /**
+             * Constructs a new SetMaintenanceRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.SetMaintenanceRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SetMaintenanceRequest on. */
+            on: boolean;
+
+            /** SetMaintenanceRequest repairs. */
+            repairs: boolean;
+
+            /** SetMaintenanceRequest reason. */
+            reason: string;
+
+            /**
+             * Creates a new SetMaintenanceRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SetMaintenanceRequest instance
+             */
+            static create(properties: railkv.v1.SetMaintenanceRequest.$Shape): railkv.v1.SetMaintenanceRequest & railkv.v1.SetMaintenanceRequest.$Shape;
+            static create(properties?: railkv.v1.SetMaintenanceRequest.$Properties): railkv.v1.SetMaintenanceRequest;
+
+            /**
+             * Encodes the specified SetMaintenanceRequest message. Does not implicitly {@link railkv.v1.SetMaintenanceRequest.verify|verify} messages.
+             * @param message SetMaintenanceRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.SetMaintenanceRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SetMaintenanceRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.SetMaintenanceRequest & railkv.v1.SetMaintenanceRequest.$Shape} SetMaintenanceRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SetMaintenanceRequest & railkv.v1.SetMaintenanceRequest.$Shape;
+        }
+
+        namespace SetMaintenanceRequest {
+
+            /** Properties of a SetMaintenanceRequest. */
+            interface $Properties {
+
+                /** SetMaintenanceRequest on */
+                on?: (boolean|null);
+
+                /** SetMaintenanceRequest repairs */
+                repairs?: (boolean|null);
+
+                /** SetMaintenanceRequest reason */
+                reason?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SetMaintenanceRequest. */
+            type $Shape = railkv.v1.SetMaintenanceRequest.$Properties;
+        }
+
+        /**
+         * Properties of a SetMaintenanceResponse.
+         * @deprecated Use railkv.v1.SetMaintenanceResponse.$Properties instead.
+         */
+        interface ISetMaintenanceResponse extends railkv.v1.SetMaintenanceResponse.$Properties {
+        }
+
+        /** Represents a SetMaintenanceResponse. */
+        class SetMaintenanceResponse {
+
+            /**
+             * Constructs a new SetMaintenanceResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.SetMaintenanceResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SetMaintenanceResponse settings. */
+            settings?: (railkv.v1.PlacementSettings|null);
+
+            /** SetMaintenanceResponse running. */
+            running: number;
+
+            /**
+             * Creates a new SetMaintenanceResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SetMaintenanceResponse instance
+             */
+            static create(properties: railkv.v1.SetMaintenanceResponse.$Shape): railkv.v1.SetMaintenanceResponse & railkv.v1.SetMaintenanceResponse.$Shape;
+            static create(properties?: railkv.v1.SetMaintenanceResponse.$Properties): railkv.v1.SetMaintenanceResponse;
+
+            /**
+             * Encodes the specified SetMaintenanceResponse message. Does not implicitly {@link railkv.v1.SetMaintenanceResponse.verify|verify} messages.
+             * @param message SetMaintenanceResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.SetMaintenanceResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SetMaintenanceResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.SetMaintenanceResponse & railkv.v1.SetMaintenanceResponse.$Shape} SetMaintenanceResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SetMaintenanceResponse & railkv.v1.SetMaintenanceResponse.$Shape;
+        }
+
+        namespace SetMaintenanceResponse {
+
+            /** Properties of a SetMaintenanceResponse. */
+            interface $Properties {
+
+                /** SetMaintenanceResponse settings */
+                settings?: (railkv.v1.PlacementSettings.$Properties|null);
+
+                /** SetMaintenanceResponse running */
+                running?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SetMaintenanceResponse. */
+            type $Shape = railkv.v1.SetMaintenanceResponse.$Properties;
+        }
+
+        /**
+         * Properties of a LeaderZone.
+         * @deprecated Use railkv.v1.LeaderZone.$Properties instead.
+         */
+        interface ILeaderZone extends railkv.v1.LeaderZone.$Properties {
+        }
+
+        /** Represents a LeaderZone. */
+        class LeaderZone {
+
+            /**
+             * Constructs a new LeaderZone.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.LeaderZone.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LeaderZone line. */
+            line: string;
+
+            /** LeaderZone zone. */
+            zone: string;
+
+            /**
+             * Creates a new LeaderZone instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns LeaderZone instance
+             */
+            static create(properties: railkv.v1.LeaderZone.$Shape): railkv.v1.LeaderZone & railkv.v1.LeaderZone.$Shape;
+            static create(properties?: railkv.v1.LeaderZone.$Properties): railkv.v1.LeaderZone;
+
+            /**
+             * Encodes the specified LeaderZone message. Does not implicitly {@link railkv.v1.LeaderZone.verify|verify} messages.
+             * @param message LeaderZone message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.LeaderZone.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LeaderZone message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.LeaderZone & railkv.v1.LeaderZone.$Shape} LeaderZone
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.LeaderZone & railkv.v1.LeaderZone.$Shape;
+        }
+
+        namespace LeaderZone {
+
+            /** Properties of a LeaderZone. */
+            interface $Properties {
+
+                /** LeaderZone line */
+                line?: (string|null);
+
+                /** LeaderZone zone */
+                zone?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LeaderZone. */
+            type $Shape = railkv.v1.LeaderZone.$Properties;
+        }
+
+        /**
+         * Properties of a LeaderZonesRow.
+         * @deprecated Use railkv.v1.LeaderZonesRow.$Properties instead.
+         */
+        interface ILeaderZonesRow extends railkv.v1.LeaderZonesRow.$Properties {
+        }
+
+        /** Represents a LeaderZonesRow. */
+        class LeaderZonesRow {
+
+            /**
+             * Constructs a new LeaderZonesRow.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.LeaderZonesRow.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LeaderZonesRow zones. */
+            zones: railkv.v1.LeaderZone[];
+
+            /**
+             * Creates a new LeaderZonesRow instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns LeaderZonesRow instance
+             */
+            static create(properties: railkv.v1.LeaderZonesRow.$Shape): railkv.v1.LeaderZonesRow & railkv.v1.LeaderZonesRow.$Shape;
+            static create(properties?: railkv.v1.LeaderZonesRow.$Properties): railkv.v1.LeaderZonesRow;
+
+            /**
+             * Encodes the specified LeaderZonesRow message. Does not implicitly {@link railkv.v1.LeaderZonesRow.verify|verify} messages.
+             * @param message LeaderZonesRow message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.LeaderZonesRow.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LeaderZonesRow message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.LeaderZonesRow & railkv.v1.LeaderZonesRow.$Shape} LeaderZonesRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.LeaderZonesRow & railkv.v1.LeaderZonesRow.$Shape;
+        }
+
+        namespace LeaderZonesRow {
+
+            /** Properties of a LeaderZonesRow. */
+            interface $Properties {
+
+                /** LeaderZonesRow zones */
+                zones?: (railkv.v1.LeaderZone.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LeaderZonesRow. */
+            type $Shape = railkv.v1.LeaderZonesRow.$Properties;
+        }
+
+        /**
+         * Properties of a SetLeaderZoneRequest.
+         * @deprecated Use railkv.v1.SetLeaderZoneRequest.$Properties instead.
+         */
+        interface ISetLeaderZoneRequest extends railkv.v1.SetLeaderZoneRequest.$Properties {
+        }
+
+        /** Represents a SetLeaderZoneRequest. */
+        class SetLeaderZoneRequest {
+
+            /**
+             * Constructs a new SetLeaderZoneRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.SetLeaderZoneRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SetLeaderZoneRequest line. */
+            line: string;
+
+            /** SetLeaderZoneRequest zone. */
+            zone: string;
+
+            /**
+             * Creates a new SetLeaderZoneRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SetLeaderZoneRequest instance
+             */
+            static create(properties: railkv.v1.SetLeaderZoneRequest.$Shape): railkv.v1.SetLeaderZoneRequest & railkv.v1.SetLeaderZoneRequest.$Shape;
+            static create(properties?: railkv.v1.SetLeaderZoneRequest.$Properties): railkv.v1.SetLeaderZoneRequest;
+
+            /**
+             * Encodes the specified SetLeaderZoneRequest message. Does not implicitly {@link railkv.v1.SetLeaderZoneRequest.verify|verify} messages.
+             * @param message SetLeaderZoneRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.SetLeaderZoneRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SetLeaderZoneRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.SetLeaderZoneRequest & railkv.v1.SetLeaderZoneRequest.$Shape} SetLeaderZoneRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SetLeaderZoneRequest & railkv.v1.SetLeaderZoneRequest.$Shape;
+        }
+
+        namespace SetLeaderZoneRequest {
+
+            /** Properties of a SetLeaderZoneRequest. */
+            interface $Properties {
+
+                /** SetLeaderZoneRequest line */
+                line?: (string|null);
+
+                /** SetLeaderZoneRequest zone */
+                zone?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SetLeaderZoneRequest. */
+            type $Shape = railkv.v1.SetLeaderZoneRequest.$Properties;
+        }
+
+        /**
+         * Properties of a SetLeaderZoneResponse.
+         * @deprecated Use railkv.v1.SetLeaderZoneResponse.$Properties instead.
+         */
+        interface ISetLeaderZoneResponse extends railkv.v1.SetLeaderZoneResponse.$Properties {
+        }
+
+        /** Represents a SetLeaderZoneResponse. */
+        class SetLeaderZoneResponse {
+
+            /**
+             * Constructs a new SetLeaderZoneResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.SetLeaderZoneResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SetLeaderZoneResponse revision. */
+            revision: number;
+
+            /**
+             * Creates a new SetLeaderZoneResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SetLeaderZoneResponse instance
+             */
+            static create(properties: railkv.v1.SetLeaderZoneResponse.$Shape): railkv.v1.SetLeaderZoneResponse & railkv.v1.SetLeaderZoneResponse.$Shape;
+            static create(properties?: railkv.v1.SetLeaderZoneResponse.$Properties): railkv.v1.SetLeaderZoneResponse;
+
+            /**
+             * Encodes the specified SetLeaderZoneResponse message. Does not implicitly {@link railkv.v1.SetLeaderZoneResponse.verify|verify} messages.
+             * @param message SetLeaderZoneResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.SetLeaderZoneResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SetLeaderZoneResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.SetLeaderZoneResponse & railkv.v1.SetLeaderZoneResponse.$Shape} SetLeaderZoneResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SetLeaderZoneResponse & railkv.v1.SetLeaderZoneResponse.$Shape;
+        }
+
+        namespace SetLeaderZoneResponse {
+
+            /** Properties of a SetLeaderZoneResponse. */
+            interface $Properties {
+
+                /** SetLeaderZoneResponse revision */
+                revision?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SetLeaderZoneResponse. */
+            type $Shape = railkv.v1.SetLeaderZoneResponse.$Properties;
+        }
+
+        /**
+         * Properties of a GetSettingsRequest.
+         * @deprecated Use railkv.v1.GetSettingsRequest.$Properties instead.
+         */
+        interface IGetSettingsRequest extends railkv.v1.GetSettingsRequest.$Properties {
+        }
+
+        /** Represents a GetSettingsRequest. */
+        class GetSettingsRequest {
+
+            /**
+             * Constructs a new GetSettingsRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GetSettingsRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /**
+             * Creates a new GetSettingsRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GetSettingsRequest instance
+             */
+            static create(properties: railkv.v1.GetSettingsRequest.$Shape): railkv.v1.GetSettingsRequest & railkv.v1.GetSettingsRequest.$Shape;
+            static create(properties?: railkv.v1.GetSettingsRequest.$Properties): railkv.v1.GetSettingsRequest;
+
+            /**
+             * Encodes the specified GetSettingsRequest message. Does not implicitly {@link railkv.v1.GetSettingsRequest.verify|verify} messages.
+             * @param message GetSettingsRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GetSettingsRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GetSettingsRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GetSettingsRequest & railkv.v1.GetSettingsRequest.$Shape} GetSettingsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GetSettingsRequest & railkv.v1.GetSettingsRequest.$Shape;
+        }
+
+        namespace GetSettingsRequest {
+
+            /** Properties of a GetSettingsRequest. */
+            interface $Properties {
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GetSettingsRequest. */
+            type $Shape = railkv.v1.GetSettingsRequest.$Properties;
+        }
+
+        /**
+         * Properties of a GetSettingsResponse.
+         * @deprecated Use railkv.v1.GetSettingsResponse.$Properties instead.
+         */
+        interface IGetSettingsResponse extends railkv.v1.GetSettingsResponse.$Properties {
+        }
+
+        /** Represents a GetSettingsResponse. */
+        class GetSettingsResponse {
+
+            /**
+             * Constructs a new GetSettingsResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GetSettingsResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GetSettingsResponse settings. */
+            settings?: (railkv.v1.PlacementSettings|null);
+
+            /**
+             * Creates a new GetSettingsResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GetSettingsResponse instance
+             */
+            static create(properties: railkv.v1.GetSettingsResponse.$Shape): railkv.v1.GetSettingsResponse & railkv.v1.GetSettingsResponse.$Shape;
+            static create(properties?: railkv.v1.GetSettingsResponse.$Properties): railkv.v1.GetSettingsResponse;
+
+            /**
+             * Encodes the specified GetSettingsResponse message. Does not implicitly {@link railkv.v1.GetSettingsResponse.verify|verify} messages.
+             * @param message GetSettingsResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GetSettingsResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GetSettingsResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GetSettingsResponse & railkv.v1.GetSettingsResponse.$Shape} GetSettingsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GetSettingsResponse & railkv.v1.GetSettingsResponse.$Shape;
+        }
+
+        namespace GetSettingsResponse {
+
+            /** Properties of a GetSettingsResponse. */
+            interface $Properties {
+
+                /** GetSettingsResponse settings */
+                settings?: (railkv.v1.PlacementSettings.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GetSettingsResponse. */
+            type $Shape = railkv.v1.GetSettingsResponse.$Properties;
+        }
+
+        /**
+         * Properties of a SetSettingsRequest.
+         * @deprecated Use railkv.v1.SetSettingsRequest.$Properties instead.
+         */
+        interface ISetSettingsRequest extends railkv.v1.SetSettingsRequest.$Properties {
+        }
+
+        /** Represents a SetSettingsRequest. */
+        class SetSettingsRequest {
+
+            /**
+             * Constructs a new SetSettingsRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.SetSettingsRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SetSettingsRequest settings. */
+            settings?: (railkv.v1.PlacementSettings|null);
+
+            /**
+             * Creates a new SetSettingsRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SetSettingsRequest instance
+             */
+            static create(properties: railkv.v1.SetSettingsRequest.$Shape): railkv.v1.SetSettingsRequest & railkv.v1.SetSettingsRequest.$Shape;
+            static create(properties?: railkv.v1.SetSettingsRequest.$Properties): railkv.v1.SetSettingsRequest;
+
+            /**
+             * Encodes the specified SetSettingsRequest message. Does not implicitly {@link railkv.v1.SetSettingsRequest.verify|verify} messages.
+             * @param message SetSettingsRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.SetSettingsRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SetSettingsRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.SetSettingsRequest & railkv.v1.SetSettingsRequest.$Shape} SetSettingsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SetSettingsRequest & railkv.v1.SetSettingsRequest.$Shape;
+        }
+
+        namespace SetSettingsRequest {
+
+            /** Properties of a SetSettingsRequest. */
+            interface $Properties {
+
+                /** SetSettingsRequest settings */
+                settings?: (railkv.v1.PlacementSettings.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SetSettingsRequest. */
+            type $Shape = railkv.v1.SetSettingsRequest.$Properties;
+        }
+
+        /**
+         * Properties of a SetSettingsResponse.
+         * @deprecated Use railkv.v1.SetSettingsResponse.$Properties instead.
+         */
+        interface ISetSettingsResponse extends railkv.v1.SetSettingsResponse.$Properties {
+        }
+
+        /** Represents a SetSettingsResponse. */
+        class SetSettingsResponse {
+
+            /**
+             * Constructs a new SetSettingsResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.SetSettingsResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SetSettingsResponse settings. */
+            settings?: (railkv.v1.PlacementSettings|null);
+
+            /**
+             * Creates a new SetSettingsResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SetSettingsResponse instance
+             */
+            static create(properties: railkv.v1.SetSettingsResponse.$Shape): railkv.v1.SetSettingsResponse & railkv.v1.SetSettingsResponse.$Shape;
+            static create(properties?: railkv.v1.SetSettingsResponse.$Properties): railkv.v1.SetSettingsResponse;
+
+            /**
+             * Encodes the specified SetSettingsResponse message. Does not implicitly {@link railkv.v1.SetSettingsResponse.verify|verify} messages.
+             * @param message SetSettingsResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.SetSettingsResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SetSettingsResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.SetSettingsResponse & railkv.v1.SetSettingsResponse.$Shape} SetSettingsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SetSettingsResponse & railkv.v1.SetSettingsResponse.$Shape;
+        }
+
+        namespace SetSettingsResponse {
+
+            /** Properties of a SetSettingsResponse. */
+            interface $Properties {
+
+                /** SetSettingsResponse settings */
+                settings?: (railkv.v1.PlacementSettings.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SetSettingsResponse. */
+            type $Shape = railkv.v1.SetSettingsResponse.$Properties;
+        }
+
+        /**
+         * Properties of an ExplainGroupRequest.
+         * @deprecated Use railkv.v1.ExplainGroupRequest.$Properties instead.
+         */
+        interface IExplainGroupRequest extends railkv.v1.ExplainGroupRequest.$Properties {
+        }
+
+        /** Represents an ExplainGroupRequest. */
+        class ExplainGroupRequest {
+
+            /**
+             * Constructs a new ExplainGroupRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ExplainGroupRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ExplainGroupRequest group. */
+            group: number;
+
+            /**
+             * Creates a new ExplainGroupRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ExplainGroupRequest instance
+             */
+            static create(properties: railkv.v1.ExplainGroupRequest.$Shape): railkv.v1.ExplainGroupRequest & railkv.v1.ExplainGroupRequest.$Shape;
+            static create(properties?: railkv.v1.ExplainGroupRequest.$Properties): railkv.v1.ExplainGroupRequest;
+
+            /**
+             * Encodes the specified ExplainGroupRequest message. Does not implicitly {@link railkv.v1.ExplainGroupRequest.verify|verify} messages.
+             * @param message ExplainGroupRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ExplainGroupRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an ExplainGroupRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ExplainGroupRequest & railkv.v1.ExplainGroupRequest.$Shape} ExplainGroupRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ExplainGroupRequest & railkv.v1.ExplainGroupRequest.$Shape;
+        }
+
+        namespace ExplainGroupRequest {
+
+            /** Properties of an ExplainGroupRequest. */
+            interface $Properties {
+
+                /** ExplainGroupRequest group */
+                group?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an ExplainGroupRequest. */
+            type $Shape = railkv.v1.ExplainGroupRequest.$Properties;
+        }
+
+        /** Verdict enum. */
+        enum Verdict {
+
+            /** VERDICT_UNSPECIFIED value */
+            VERDICT_UNSPECIFIED = 0,
+
+            /** VERDICT_FINE value */
+            VERDICT_FINE = 1,
+
+            /** VERDICT_WANTS value */
+            VERDICT_WANTS = 2,
+
+            /** VERDICT_WAITS value */
+            VERDICT_WAITS = 3,
+
+            /** VERDICT_BLOCKED value */
+            VERDICT_BLOCKED = 4
+        }
+
+        /**
+         * Properties of a CheckerWord.
+         * @deprecated Use railkv.v1.CheckerWord.$Properties instead.
+         */
+        interface ICheckerWord extends railkv.v1.CheckerWord.$Properties {
+        }
+
+        /** Represents a CheckerWord. */
+        class CheckerWord {
+
+            /**
+             * Constructs a new CheckerWord.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.CheckerWord.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CheckerWord checker. */
+            checker: string;
+
+            /** CheckerWord verdict. */
+            verdict: railkv.v1.Verdict;
+
+            /** CheckerWord text. */
+            text: string;
+
+            /** CheckerWord plan. */
+            plan?: (railkv.v1.OperatorPlan|null);
+
+            /**
+             * Creates a new CheckerWord instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CheckerWord instance
+             */
+            static create(properties: railkv.v1.CheckerWord.$Shape): railkv.v1.CheckerWord & railkv.v1.CheckerWord.$Shape;
+            static create(properties?: railkv.v1.CheckerWord.$Properties): railkv.v1.CheckerWord;
+
+            /**
+             * Encodes the specified CheckerWord message. Does not implicitly {@link railkv.v1.CheckerWord.verify|verify} messages.
+             * @param message CheckerWord message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.CheckerWord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CheckerWord message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.CheckerWord & railkv.v1.CheckerWord.$Shape} CheckerWord
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.CheckerWord & railkv.v1.CheckerWord.$Shape;
+        }
+
+        namespace CheckerWord {
+
+            /** Properties of a CheckerWord. */
+            interface $Properties {
+
+                /** CheckerWord checker */
+                checker?: (string|null);
+
+                /** CheckerWord verdict */
+                verdict?: (railkv.v1.Verdict|null);
+
+                /** CheckerWord text */
+                text?: (string|null);
+
+                /** CheckerWord plan */
+                plan?: (railkv.v1.OperatorPlan.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CheckerWord. */
+            type $Shape = {
+              checker?: string|null;
+              verdict?: railkv.v1.Verdict|null;
+              text?: string|null;
+              plan?: railkv.v1.OperatorPlan.$Shape|null;
+              $unknowns?: Uint8Array[];
+            };
+        }
+
+        /**
+         * Properties of a NodeWord.
+         * @deprecated Use railkv.v1.NodeWord.$Properties instead.
+         */
+        interface INodeWord extends railkv.v1.NodeWord.$Properties {
+        }
+
+        /** Represents a NodeWord. */
+        class NodeWord {
+
+            /**
+             * Constructs a new NodeWord.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.NodeWord.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** NodeWord nodeId. */
+            nodeId: string;
+
+            /** NodeWord member. */
+            member: boolean;
+
+            /** NodeWord couldTake. */
+            couldTake: boolean;
+
+            /** NodeWord text. */
+            text: string;
+
+            /**
+             * Creates a new NodeWord instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns NodeWord instance
+             */
+            static create(properties: railkv.v1.NodeWord.$Shape): railkv.v1.NodeWord & railkv.v1.NodeWord.$Shape;
+            static create(properties?: railkv.v1.NodeWord.$Properties): railkv.v1.NodeWord;
+
+            /**
+             * Encodes the specified NodeWord message. Does not implicitly {@link railkv.v1.NodeWord.verify|verify} messages.
+             * @param message NodeWord message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.NodeWord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a NodeWord message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.NodeWord & railkv.v1.NodeWord.$Shape} NodeWord
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.NodeWord & railkv.v1.NodeWord.$Shape;
+        }
+
+        namespace NodeWord {
+
+            /** Properties of a NodeWord. */
+            interface $Properties {
+
+                /** NodeWord nodeId */
+                nodeId?: (string|null);
+
+                /** NodeWord member */
+                member?: (boolean|null);
+
+                /** NodeWord couldTake */
+                couldTake?: (boolean|null);
+
+                /** NodeWord text */
+                text?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a NodeWord. */
+            type $Shape = railkv.v1.NodeWord.$Properties;
+        }
+
+        /**
+         * Properties of an ExplainGroupResponse.
+         * @deprecated Use railkv.v1.ExplainGroupResponse.$Properties instead.
+         */
+        interface IExplainGroupResponse extends railkv.v1.ExplainGroupResponse.$Properties {
+        }
+
+        /** Represents an ExplainGroupResponse. */
+        class ExplainGroupResponse {
+
+            /**
+             * Constructs a new ExplainGroupResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ExplainGroupResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ExplainGroupResponse group. */
+            group?: (railkv.v1.GroupDescriptor|null);
+
+            /** ExplainGroupResponse wantedReplicas. */
+            wantedReplicas: number;
+
+            /** ExplainGroupResponse heard. */
+            heard: boolean;
+
+            /** ExplainGroupResponse checkers. */
+            checkers: railkv.v1.CheckerWord[];
+
+            /** ExplainGroupResponse nodes. */
+            nodes: railkv.v1.NodeWord[];
+
+            /** ExplainGroupResponse operator. */
+            operator?: (railkv.v1.Operator|null);
+
+            /** ExplainGroupResponse history. */
+            history: railkv.v1.Operator[];
+
+            /** ExplainGroupResponse hearing. */
+            hearing?: (railkv.v1.Hearing|null);
+
+            /**
+             * Creates a new ExplainGroupResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ExplainGroupResponse instance
+             */
+            static create(properties: railkv.v1.ExplainGroupResponse.$Shape): railkv.v1.ExplainGroupResponse & railkv.v1.ExplainGroupResponse.$Shape;
+            static create(properties?: railkv.v1.ExplainGroupResponse.$Properties): railkv.v1.ExplainGroupResponse;
+
+            /**
+             * Encodes the specified ExplainGroupResponse message. Does not implicitly {@link railkv.v1.ExplainGroupResponse.verify|verify} messages.
+             * @param message ExplainGroupResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ExplainGroupResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an ExplainGroupResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ExplainGroupResponse & railkv.v1.ExplainGroupResponse.$Shape} ExplainGroupResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ExplainGroupResponse & railkv.v1.ExplainGroupResponse.$Shape;
+        }
+
+        namespace ExplainGroupResponse {
+
+            /** Properties of an ExplainGroupResponse. */
+            interface $Properties {
+
+                /** ExplainGroupResponse group */
+                group?: (railkv.v1.GroupDescriptor.$Properties|null);
+
+                /** ExplainGroupResponse wantedReplicas */
+                wantedReplicas?: (number|null);
+
+                /** ExplainGroupResponse heard */
+                heard?: (boolean|null);
+
+                /** ExplainGroupResponse checkers */
+                checkers?: (railkv.v1.CheckerWord.$Properties[]|null);
+
+                /** ExplainGroupResponse nodes */
+                nodes?: (railkv.v1.NodeWord.$Properties[]|null);
+
+                /** ExplainGroupResponse operator */
+                operator?: (railkv.v1.Operator.$Properties|null);
+
+                /** ExplainGroupResponse history */
+                history?: (railkv.v1.Operator.$Properties[]|null);
+
+                /** ExplainGroupResponse hearing */
+                hearing?: (railkv.v1.Hearing.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an ExplainGroupResponse. */
+            type $Shape = {
+              group?: railkv.v1.GroupDescriptor.$Shape|null;
+              wantedReplicas?: number|null;
+              heard?: boolean|null;
+              checkers?: railkv.v1.CheckerWord.$Shape[]|null;
+              nodes?: railkv.v1.NodeWord.$Shape[]|null;
+              operator?: railkv.v1.Operator.$Shape|null;
+              history?: railkv.v1.Operator.$Shape[]|null;
+              hearing?: railkv.v1.Hearing.$Shape|null;
+              $unknowns?: Uint8Array[];
+            };
+        }
+
+        /**
+         * Properties of a NodeReport.
+         * @deprecated Use railkv.v1.NodeReport.$Properties instead.
+         */
+        interface INodeReport extends railkv.v1.NodeReport.$Properties {
+        }
+
+        /** Represents a NodeReport. */
+        class NodeReport {
+
+            /**
+             * Constructs a new NodeReport.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.NodeReport.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** NodeReport version. */
+            version: string;
+
+            /** NodeReport diskFreeBytes. */
+            diskFreeBytes: number;
+
+            /** NodeReport diskTotalBytes. */
+            diskTotalBytes: number;
+
+            /** NodeReport lowOnDisk. */
+            lowOnDisk: boolean;
+
+            /** NodeReport damagedGroups. */
+            damagedGroups: number[];
+
+            /** NodeReport snapshotsReceiving. */
+            snapshotsReceiving: number;
+
+            /** NodeReport placementRevision. */
+            placementRevision: number;
+
+            /** NodeReport unknownGroups. */
+            unknownGroups: number[];
+
+            /** NodeReport recoveries. */
+            recoveries: railkv.v1.RecoveryRecord[];
+
+            /** NodeReport carried. */
+            carried?: (railkv.v1.Carried|null);
+
+            /** NodeReport peerAddress. */
+            peerAddress: string;
+
+            /** NodeReport clientAddress. */
+            clientAddress: string;
+
+            /** NodeReport condition. */
+            condition?: (railkv.v1.NodeCondition|null);
+
+            /** NodeReport oversizedGroups. */
+            oversizedGroups: number[];
+
+            /**
+             * Creates a new NodeReport instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns NodeReport instance
+             */
+            static create(properties: railkv.v1.NodeReport.$Shape): railkv.v1.NodeReport & railkv.v1.NodeReport.$Shape;
+            static create(properties?: railkv.v1.NodeReport.$Properties): railkv.v1.NodeReport;
+
+            /**
+             * Encodes the specified NodeReport message. Does not implicitly {@link railkv.v1.NodeReport.verify|verify} messages.
+             * @param message NodeReport message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.NodeReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a NodeReport message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.NodeReport & railkv.v1.NodeReport.$Shape} NodeReport
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.NodeReport & railkv.v1.NodeReport.$Shape;
+        }
+
+        namespace NodeReport {
+
+            /** Properties of a NodeReport. */
+            interface $Properties {
+
+                /** NodeReport version */
+                version?: (string|null);
+
+                /** NodeReport diskFreeBytes */
+                diskFreeBytes?: (number|null);
+
+                /** NodeReport diskTotalBytes */
+                diskTotalBytes?: (number|null);
+
+                /** NodeReport lowOnDisk */
+                lowOnDisk?: (boolean|null);
+
+                /** NodeReport damagedGroups */
+                damagedGroups?: (number[]|null);
+
+                /** NodeReport snapshotsReceiving */
+                snapshotsReceiving?: (number|null);
+
+                /** NodeReport placementRevision */
+                placementRevision?: (number|null);
+
+                /** NodeReport unknownGroups */
+                unknownGroups?: (number[]|null);
+
+                /** NodeReport recoveries */
+                recoveries?: (railkv.v1.RecoveryRecord.$Properties[]|null);
+
+                /** NodeReport carried */
+                carried?: (railkv.v1.Carried.$Properties|null);
+
+                /** NodeReport peerAddress */
+                peerAddress?: (string|null);
+
+                /** NodeReport clientAddress */
+                clientAddress?: (string|null);
+
+                /** NodeReport condition */
+                condition?: (railkv.v1.NodeCondition.$Properties|null);
+
+                /** NodeReport oversizedGroups */
+                oversizedGroups?: (number[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a NodeReport. */
+            type $Shape = railkv.v1.NodeReport.$Properties;
+        }
+
+        /**
+         * Properties of a Carried.
+         * @deprecated Use railkv.v1.Carried.$Properties instead.
+         */
+        interface ICarried extends railkv.v1.Carried.$Properties {
+        }
+
+        /** Represents a Carried. */
+        class Carried {
+
+            /**
+             * Constructs a new Carried.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.Carried.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Carried groups. */
+            groups: number[];
+
+            /**
+             * Creates a new Carried instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Carried instance
+             */
+            static create(properties: railkv.v1.Carried.$Shape): railkv.v1.Carried & railkv.v1.Carried.$Shape;
+            static create(properties?: railkv.v1.Carried.$Properties): railkv.v1.Carried;
+
+            /**
+             * Encodes the specified Carried message. Does not implicitly {@link railkv.v1.Carried.verify|verify} messages.
+             * @param message Carried message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.Carried.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Carried message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.Carried & railkv.v1.Carried.$Shape} Carried
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Carried & railkv.v1.Carried.$Shape;
+        }
+
+        namespace Carried {
+
+            /** Properties of a Carried. */
+            interface $Properties {
+
+                /** Carried groups */
+                groups?: (number[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Carried. */
+            type $Shape = railkv.v1.Carried.$Properties;
+        }
+
+        /**
+         * Properties of a GroupFigures.
+         * @deprecated Use railkv.v1.GroupFigures.$Properties instead.
+         */
+        interface IGroupFigures extends railkv.v1.GroupFigures.$Properties {
+        }
+
+        /** Represents a GroupFigures. */
+        class GroupFigures {
+
+            /**
+             * Constructs a new GroupFigures.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GroupFigures.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GroupFigures group. */
+            group: number;
+
+            /** GroupFigures leaderReplicaId. */
+            leaderReplicaId: number;
+
+            /** GroupFigures leaderTerm. */
+            leaderTerm: number;
+
+            /** GroupFigures confVersion. */
+            confVersion: number;
+
+            /** GroupFigures joint. */
+            joint: boolean;
+
+            /** GroupFigures notCaughtUp. */
+            notCaughtUp: number[];
+
+            /** GroupFigures commandsPerSecond. */
+            commandsPerSecond: number;
+
+            /** GroupFigures splitKey. */
+            splitKey: Uint8Array;
+
+            /** GroupFigures step. */
+            step?: (railkv.v1.StepReport|null);
+
+            /** GroupFigures keyReadsPerSecond. */
+            keyReadsPerSecond: number;
+
+            /** GroupFigures unreachable. */
+            unreachable: number[];
+
+            /** GroupFigures lagging. */
+            lagging: string[];
+
+            /**
+             * Creates a new GroupFigures instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GroupFigures instance
+             */
+            static create(properties: railkv.v1.GroupFigures.$Shape): railkv.v1.GroupFigures & railkv.v1.GroupFigures.$Shape;
+            static create(properties?: railkv.v1.GroupFigures.$Properties): railkv.v1.GroupFigures;
+
+            /**
+             * Encodes the specified GroupFigures message. Does not implicitly {@link railkv.v1.GroupFigures.verify|verify} messages.
+             * @param message GroupFigures message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GroupFigures.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GroupFigures message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GroupFigures & railkv.v1.GroupFigures.$Shape} GroupFigures
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GroupFigures & railkv.v1.GroupFigures.$Shape;
+        }
+
+        namespace GroupFigures {
+
+            /** Properties of a GroupFigures. */
+            interface $Properties {
+
+                /** GroupFigures group */
+                group?: (number|null);
+
+                /** GroupFigures leaderReplicaId */
+                leaderReplicaId?: (number|null);
+
+                /** GroupFigures leaderTerm */
+                leaderTerm?: (number|null);
+
+                /** GroupFigures confVersion */
+                confVersion?: (number|null);
+
+                /** GroupFigures joint */
+                joint?: (boolean|null);
+
+                /** GroupFigures notCaughtUp */
+                notCaughtUp?: (number[]|null);
+
+                /** GroupFigures commandsPerSecond */
+                commandsPerSecond?: (number|null);
+
+                /** GroupFigures splitKey */
+                splitKey?: (Uint8Array|null);
+
+                /** GroupFigures step */
+                step?: (railkv.v1.StepReport.$Properties|null);
+
+                /** GroupFigures keyReadsPerSecond */
+                keyReadsPerSecond?: (number|null);
+
+                /** GroupFigures unreachable */
+                unreachable?: (number[]|null);
+
+                /** GroupFigures lagging */
+                lagging?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GroupFigures. */
+            type $Shape = railkv.v1.GroupFigures.$Properties;
+        }
+
+        /**
+         * Properties of a StepOrder.
+         * @deprecated Use railkv.v1.StepOrder.$Properties instead.
+         */
+        interface IStepOrder extends railkv.v1.StepOrder.$Properties {
+        }
+
+        /** Represents a StepOrder. */
+        class StepOrder {
+
+            /**
+             * Constructs a new StepOrder.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.StepOrder.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StepOrder operatorId. */
+            operatorId: number;
+
+            /** StepOrder group. */
+            group: number;
+
+            /** StepOrder step. */
+            step: number;
+
+            /** StepOrder what. */
+            what?: (railkv.v1.OperatorStep|null);
+
+            /** StepOrder cancelled. */
+            cancelled: boolean;
+
+            /** StepOrder confVersion. */
+            confVersion: number;
+
+            /** StepOrder expectedConfVersion. */
+            expectedConfVersion: number;
+
+            /** StepOrder requested. */
+            requested: boolean;
+
+            /**
+             * Creates a new StepOrder instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StepOrder instance
+             */
+            static create(properties: railkv.v1.StepOrder.$Shape): railkv.v1.StepOrder & railkv.v1.StepOrder.$Shape;
+            static create(properties?: railkv.v1.StepOrder.$Properties): railkv.v1.StepOrder;
+
+            /**
+             * Encodes the specified StepOrder message. Does not implicitly {@link railkv.v1.StepOrder.verify|verify} messages.
+             * @param message StepOrder message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.StepOrder.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StepOrder message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.StepOrder & railkv.v1.StepOrder.$Shape} StepOrder
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StepOrder & railkv.v1.StepOrder.$Shape;
+        }
+
+        namespace StepOrder {
+
+            /** Properties of a StepOrder. */
+            interface $Properties {
+
+                /** StepOrder operatorId */
+                operatorId?: (number|null);
+
+                /** StepOrder group */
+                group?: (number|null);
+
+                /** StepOrder step */
+                step?: (number|null);
+
+                /** StepOrder what */
+                what?: (railkv.v1.OperatorStep.$Properties|null);
+
+                /** StepOrder cancelled */
+                cancelled?: (boolean|null);
+
+                /** StepOrder confVersion */
+                confVersion?: (number|null);
+
+                /** StepOrder expectedConfVersion */
+                expectedConfVersion?: (number|null);
+
+                /** StepOrder requested */
+                requested?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StepOrder. */
+            type $Shape = {
+              operatorId?: number|null;
+              group?: number|null;
+              step?: number|null;
+              what?: railkv.v1.OperatorStep.$Shape|null;
+              cancelled?: boolean|null;
+              confVersion?: number|null;
+              expectedConfVersion?: number|null;
+              requested?: boolean|null;
+              $unknowns?: Uint8Array[];
+            };
+        }
+
+        /**
+         * Properties of a StepReport.
+         * @deprecated Use railkv.v1.StepReport.$Properties instead.
+         */
+        interface IStepReport extends railkv.v1.StepReport.$Properties {
+        }
+
+        /** Represents a StepReport. */
+        class StepReport {
+
+            /**
+             * Constructs a new StepReport.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.StepReport.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StepReport operatorId. */
+            operatorId: number;
+
+            /** StepReport step. */
+            step: number;
+
+            /** StepReport done. */
+            done: boolean;
+
+            /** StepReport doing. */
+            doing: string;
+
+            /** StepReport refused. */
+            refused: string;
+
+            /** StepReport refusedReason. */
+            refusedReason: string;
+
+            /**
+             * Creates a new StepReport instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StepReport instance
+             */
+            static create(properties: railkv.v1.StepReport.$Shape): railkv.v1.StepReport & railkv.v1.StepReport.$Shape;
+            static create(properties?: railkv.v1.StepReport.$Properties): railkv.v1.StepReport;
+
+            /**
+             * Encodes the specified StepReport message. Does not implicitly {@link railkv.v1.StepReport.verify|verify} messages.
+             * @param message StepReport message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.StepReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StepReport message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.StepReport & railkv.v1.StepReport.$Shape} StepReport
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StepReport & railkv.v1.StepReport.$Shape;
+        }
+
+        namespace StepReport {
+
+            /** Properties of a StepReport. */
+            interface $Properties {
+
+                /** StepReport operatorId */
+                operatorId?: (number|null);
+
+                /** StepReport step */
+                step?: (number|null);
+
+                /** StepReport done */
+                done?: (boolean|null);
+
+                /** StepReport doing */
+                doing?: (string|null);
+
+                /** StepReport refused */
+                refused?: (string|null);
+
+                /** StepReport refusedReason */
+                refusedReason?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StepReport. */
+            type $Shape = railkv.v1.StepReport.$Properties;
+        }
+
+        /**
+         * Properties of a SplitOrder.
+         * @deprecated Use railkv.v1.SplitOrder.$Properties instead.
+         */
+        interface ISplitOrder extends railkv.v1.SplitOrder.$Properties {
+        }
+
+        /** Represents a SplitOrder. */
+        class SplitOrder {
+
+            /**
+             * Constructs a new SplitOrder.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.SplitOrder.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SplitOrder key. */
+            key: Uint8Array;
+
+            /** SplitOrder child. */
+            child: number;
+
+            /** SplitOrder confVersion. */
+            confVersion: number;
+
+            /** SplitOrder rangeVersion. */
+            rangeVersion: number;
+
+            /** SplitOrder replicas. */
+            replicas: railkv.v1.Replica[];
+
+            /**
+             * Creates a new SplitOrder instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SplitOrder instance
+             */
+            static create(properties: railkv.v1.SplitOrder.$Shape): railkv.v1.SplitOrder & railkv.v1.SplitOrder.$Shape;
+            static create(properties?: railkv.v1.SplitOrder.$Properties): railkv.v1.SplitOrder;
+
+            /**
+             * Encodes the specified SplitOrder message. Does not implicitly {@link railkv.v1.SplitOrder.verify|verify} messages.
+             * @param message SplitOrder message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.SplitOrder.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SplitOrder message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.SplitOrder & railkv.v1.SplitOrder.$Shape} SplitOrder
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SplitOrder & railkv.v1.SplitOrder.$Shape;
+        }
+
+        namespace SplitOrder {
+
+            /** Properties of a SplitOrder. */
+            interface $Properties {
+
+                /** SplitOrder key */
+                key?: (Uint8Array|null);
+
+                /** SplitOrder child */
+                child?: (number|null);
+
+                /** SplitOrder confVersion */
+                confVersion?: (number|null);
+
+                /** SplitOrder rangeVersion */
+                rangeVersion?: (number|null);
+
+                /** SplitOrder replicas */
+                replicas?: (railkv.v1.Replica.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SplitOrder. */
+            type $Shape = railkv.v1.SplitOrder.$Properties;
+        }
+
+        /**
+         * Properties of a SplitBirth.
+         * @deprecated Use railkv.v1.SplitBirth.$Properties instead.
+         */
+        interface ISplitBirth extends railkv.v1.SplitBirth.$Properties {
+        }
+
+        /** Represents a SplitBirth. */
+        class SplitBirth {
+
+            /**
+             * Constructs a new SplitBirth.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.SplitBirth.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SplitBirth child. */
+            child: number;
+
+            /** SplitBirth range. */
+            range?: (railkv.v1.KeyRange|null);
+
+            /** SplitBirth replicas. */
+            replicas: railkv.v1.Replica[];
+
+            /** SplitBirth rangeVersion. */
+            rangeVersion: number;
+
+            /**
+             * Creates a new SplitBirth instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SplitBirth instance
+             */
+            static create(properties: railkv.v1.SplitBirth.$Shape): railkv.v1.SplitBirth & railkv.v1.SplitBirth.$Shape;
+            static create(properties?: railkv.v1.SplitBirth.$Properties): railkv.v1.SplitBirth;
+
+            /**
+             * Encodes the specified SplitBirth message. Does not implicitly {@link railkv.v1.SplitBirth.verify|verify} messages.
+             * @param message SplitBirth message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.SplitBirth.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SplitBirth message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.SplitBirth & railkv.v1.SplitBirth.$Shape} SplitBirth
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SplitBirth & railkv.v1.SplitBirth.$Shape;
+        }
+
+        namespace SplitBirth {
+
+            /** Properties of a SplitBirth. */
+            interface $Properties {
+
+                /** SplitBirth child */
+                child?: (number|null);
+
+                /** SplitBirth range */
+                range?: (railkv.v1.KeyRange.$Properties|null);
+
+                /** SplitBirth replicas */
+                replicas?: (railkv.v1.Replica.$Properties[]|null);
+
+                /** SplitBirth rangeVersion */
+                rangeVersion?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SplitBirth. */
+            type $Shape = railkv.v1.SplitBirth.$Properties;
+        }
+
+        /**
+         * Properties of a SplitReservation.
+         * @deprecated Use railkv.v1.SplitReservation.$Properties instead.
+         */
+        interface ISplitReservation extends railkv.v1.SplitReservation.$Properties {
+        }
+
+        /** Represents a SplitReservation. */
+        class SplitReservation {
+
+            /**
+             * Constructs a new SplitReservation.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.SplitReservation.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SplitReservation key. */
+            key: Uint8Array;
+
+            /** SplitReservation child. */
+            child: number;
+
+            /** SplitReservation rangeVersion. */
+            rangeVersion: number;
+
+            /**
+             * Creates a new SplitReservation instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SplitReservation instance
+             */
+            static create(properties: railkv.v1.SplitReservation.$Shape): railkv.v1.SplitReservation & railkv.v1.SplitReservation.$Shape;
+            static create(properties?: railkv.v1.SplitReservation.$Properties): railkv.v1.SplitReservation;
+
+            /**
+             * Encodes the specified SplitReservation message. Does not implicitly {@link railkv.v1.SplitReservation.verify|verify} messages.
+             * @param message SplitReservation message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.SplitReservation.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SplitReservation message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.SplitReservation & railkv.v1.SplitReservation.$Shape} SplitReservation
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SplitReservation & railkv.v1.SplitReservation.$Shape;
+        }
+
+        namespace SplitReservation {
+
+            /** Properties of a SplitReservation. */
+            interface $Properties {
+
+                /** SplitReservation key */
+                key?: (Uint8Array|null);
+
+                /** SplitReservation child */
+                child?: (number|null);
+
+                /** SplitReservation rangeVersion */
+                rangeVersion?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SplitReservation. */
+            type $Shape = railkv.v1.SplitReservation.$Properties;
+        }
+
+        /**
+         * Properties of a Barcode.
+         * @deprecated Use railkv.v1.Barcode.$Properties instead.
+         */
+        interface IBarcode extends railkv.v1.Barcode.$Properties {
+        }
+
+        /** Represents a Barcode. */
+        class Barcode {
+
+            /**
+             * Constructs a new Barcode.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.Barcode.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Barcode keyId. */
+            keyId: Uint8Array;
+
+            /** Barcode run. */
+            run?: (railkv.v1.RunKey|null);
+
+            /** Barcode buyer. */
+            buyer: string;
+
+            /** Barcode orderId. */
+            orderId: string;
+
+            /** Barcode createdMs. */
+            createdMs: number;
+
+            /** Barcode ticket. */
+            ticket: number;
+
+            /** Barcode fromStation. */
+            fromStation: string;
+
+            /** Barcode toStation. */
+            toStation: string;
+
+            /** Barcode class. */
+            class: string;
+
+            /**
+             * Creates a new Barcode instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Barcode instance
+             */
+            static create(properties: railkv.v1.Barcode.$Shape): railkv.v1.Barcode & railkv.v1.Barcode.$Shape;
+            static create(properties?: railkv.v1.Barcode.$Properties): railkv.v1.Barcode;
+
+            /**
+             * Encodes the specified Barcode message. Does not implicitly {@link railkv.v1.Barcode.verify|verify} messages.
+             * @param message Barcode message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.Barcode.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Barcode message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.Barcode & railkv.v1.Barcode.$Shape} Barcode
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Barcode & railkv.v1.Barcode.$Shape;
+        }
+
+        namespace Barcode {
+
+            /** Properties of a Barcode. */
+            interface $Properties {
+
+                /** Barcode keyId */
+                keyId?: (Uint8Array|null);
+
+                /** Barcode run */
+                run?: (railkv.v1.RunKey.$Properties|null);
+
+                /** Barcode buyer */
+                buyer?: (string|null);
+
+                /** Barcode orderId */
+                orderId?: (string|null);
+
+                /** Barcode createdMs */
+                createdMs?: (number|null);
+
+                /** Barcode ticket */
+                ticket?: (number|null);
+
+                /** Barcode fromStation */
+                fromStation?: (string|null);
+
+                /** Barcode toStation */
+                toStation?: (string|null);
+
+                /** Barcode class */
+                "class"?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Barcode. */
+            type $Shape = railkv.v1.Barcode.$Properties;
         }
 
         /**

@@ -25,13 +25,14 @@ function endOf(room: Shown, timezone: string): string {
 }
 
 export function roomJson(room: Shown, invocation: Invocation): Readonly<Record<string, Json>> {
-  const { id, date, line = null, opensMs, endsMs, rateMax, sellers } = room;
+  const { id, date, line = null, opensMs, endsMs, rateMax, sellers, addedRuns = [] } = room;
   const queue = queueOf(room);
   return {
     id,
     state: stateOf(room, invocation),
     date,
     line,
+    addedRuns: addedRuns.map((run) => ({ ...run })),
     opens: isoIn(invocation.timezone, opensMs),
     ends: isoIn(invocation.timezone, endsMs),
     remainingMs: remainingMsOf(room) ?? null,
@@ -61,6 +62,11 @@ export function roomFacts(room: Shown, invocation: Invocation): string {
     ['sellers', room.sellers.join(', ') || 'none'],
     ['highest rate', `${room.rateMax} buyers a second`],
   ];
+  if (room.addedRuns)
+    facts.push([
+      'added runs',
+      room.addedRuns.map(({ line, train, date }) => `${line}/${train}/${date}`).join(', '),
+    ]);
   const queue = queueOf(room);
   if (queue !== undefined) facts.push(['joined', String(queue.joined)]);
   if (queue?.seed !== undefined)

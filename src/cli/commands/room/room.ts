@@ -1,19 +1,21 @@
-/** `railkv room`: creates, shows, pauses, resumes, extends, postpones and ends waiting rooms. */
+/** `railkv room`: creates, shows, changes and ends waiting rooms. */
 import type { Command } from 'commander';
 import { RailkvError, type Room, type RoomSettings } from '../../../client/index.js';
-import { missedOpenings } from '../../../health/room-openings.js';
 import { plannedEndOf, ROOM_RATE_DEFAULT } from '../../../proto/rooms.js';
 import { LEVEL_OF } from '../../../proto/versions.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { parseDate } from '../../../text/dates.js';
+import { plural } from '../../../text/format.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
 import { confirm } from '../../confirm.js';
-import { parseDurationFlag, parseInstant } from '../../dates.js';
+import { parseDurationFlag, parseInstant, SERVICE_DATE_HELP } from '../../dates.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, parseCount, timezoneOption } from '../../options.js';
+import { withLocalTimes } from '../../output/local-times.js';
 import { repeated } from '../run/run-options.js';
 import { roomFacts, roomJson, roomsTable } from './room-output.js';
+import { compareRoom, confirmOpening, timetableWarnings } from './room-warnings.js';
 
 interface CreateValues {
   readonly date: string;
@@ -27,6 +29,11 @@ interface CreateValues {
 interface ExtendValues {
   readonly by?: string;
   readonly until?: string;
+}
+
+interface PostponeValues {
+  readonly opens: string;
+  readonly yes?: true;
 }
 
 const HOW_IT_WORKS = `While a room exists, its trains are sold only to the buyers that it has admitted, and each buyer gets one order. Buyers who
@@ -50,7 +57,7 @@ export function addRoom(parent: Command, cli: Cli): void {
 
   const create = add(
     'create <id>',
-    'Create a waiting room for the trains of one date.',
+    'Create a waiting room for the trains of one service date.',
     [
       "railkv room create spring --date +14d --opens 'tomorrow 08:00' --for 2h",
       'railkv room create trial --date +14d --line jinghu --opens +2m --rate 50 --seller kiosk-7',
@@ -60,7 +67,7 @@ export function addRoom(parent: Command, cli: Cli): void {
 A room needs the sales mode paid. It closes the sale as soon as it exists, so create it before you publish the trains, and let it
 open when their sale does. Dates and times are in --timezone (default Asia/Shanghai).`,
   )
-    .requiredOption('--date <date>', 'the date on which the trains leave their origin')
+    .requiredOption('--date <date>', SERVICE_DATE_HELP)
     .option('--line <line>', 'only the trains of this line (default: all lines)')
     .requiredOption(
       '--opens <time>',
@@ -102,6 +109,17 @@ open when their sale does. Dates and times are in --timezone (default Asia/Shang
     );
   }
 
+  const cover = common(
+    add(
+      'cover <id>',
+      "Add the runs that leave on a waiting room's date, but have another service date.",
+      ['railkv room cover spring'],
+      `A train at 00:30 may belong to the previous service date. The command adds the runs that are published now, and they stay in the
+room until it ends. It needs cluster level ${LEVEL_OF.roomRuns}. Below that level, create a room for the service date of these runs.`,
+    ),
+  );
+  cover.action((id: string) => cli.run(cover, 'changes', (invocation) => coverRuns(id, invocation)));
+
   const extend = add(
     'extend <id>',
     'Give a waiting room a later end. Buyers keep their places.',
@@ -118,10 +136,13 @@ open when their sale does. Dates and times are in --timezone (default Asia/Shang
     'postpone <id>',
     'Open a waiting room later, and move its end equally. Passes stay valid.',
     ["railkv room postpone spring --opens 'tomorrow 10:00'"],
-    'A room can be postponed until 15 s before its opening, when the places are drawn. After that, use railkv room pause.',
-  ).requiredOption('--opens <time>', "when admission begins: '2026-12-01 10:00', 'tomorrow 10:00' or +2h");
-  common(postpone).action((id: string, { opens }: { readonly opens: string }) =>
-    cli.run(postpone, 'changes', (invocation) => postponeRoom(id, opens, invocation)),
+    `A room can be postponed until 15 s before its opening, when the places are drawn. After that, use railkv room pause.
+An opening cannot be moved back. If it is after the departure of a train, the command asks on a terminal, and warns otherwise.`,
+  )
+    .requiredOption('--opens <time>', "when admission begins: '2026-12-01 10:00', 'tomorrow 10:00' or +2h")
+    .option('--yes', 'do not ask, even if a train leaves before the new opening');
+  common(postpone).action((id: string, values: PostponeValues) =>
+    cli.run(postpone, 'changes', (invocation) => postponeRoom(id, values, invocation)),
   );
 
   const end = add(
@@ -152,7 +173,7 @@ async function createRoom(id: string, values: CreateValues, invocation: Invocati
   );
   if (line !== undefined && !lines.some((each) => each.line === line))
     warnings.push(`there is no line ${line} yet: check the spelling with railkv line list`);
-  warnings.push(...(await openingWarnings(room, invocation)));
+  warnings.push(...(await timetableWarnings(room, invocation)));
   const title = `${invocation.colours.green('done')} created waiting room ${id}`;
   return { ...report(title, room, invocation, warnings), next: `watch the queue: railkv room show ${id}` };
 }
@@ -167,18 +188,54 @@ async function extendRoom(id: string, { by, until }: ExtendValues, invocation: I
   const untilMs = until === undefined ? undefined : timeOf(until, invocation);
   const { rooms } = await invocation.client();
   const endsMs = untilMs ?? plannedEndOf(named(id, (await rooms.settings(invocation.call)).rooms)) + byMs;
-  return await reportTimes('extended', await rooms.extend(id, endsMs, invocation.call), invocation);
+  return await reportChange('extended', rooms.extend(id, endsMs, invocation.call), invocation);
 }
 
-async function postponeRoom(id: string, opens: string, invocation: Invocation): Promise<Result> {
+async function postponeRoom(
+  id: string,
+  { opens, yes }: PostponeValues,
+  invocation: Invocation,
+): Promise<Result> {
+  const { call, terminal, json } = invocation;
   const opensMs = timeOf(opens, invocation);
   const { rooms } = await invocation.client();
-  return await reportTimes('postponed', await rooms.postpone(id, opensMs, invocation.call), invocation);
+  if (!yes && terminal.inIsTty && !json)
+    await confirmOpening({ ...named(id, (await rooms.settings(call)).rooms), opensMs }, invocation);
+  return await reportChange('postponed', rooms.postpone(id, opensMs, call), invocation);
 }
 
-async function reportTimes(verb: string, room: RoomSettings, invocation: Invocation): Promise<Result> {
+async function coverRuns(id: string, invocation: Invocation): Promise<Result> {
+  const { call, terminal } = invocation;
+  const { rooms } = await invocation.client();
+  const room = named(
+    id,
+    (await rooms.settings(call)).rooms.filter(({ endsMs }) => terminal.now() < endsMs),
+  );
+  const missed = (await compareRoom(room, invocation)).runs.missed.map(({ run }) => run);
+  if (missed.length === 0)
+    return report(
+      `nothing to do: waiting room ${id} covers every published run that leaves on ${room.date}`,
+      room,
+      invocation,
+      [],
+    );
+  return await reportChange(
+    `added ${plural(missed.length, 'run')} to`,
+    rooms.cover(id, missed, call),
+    invocation,
+  );
+}
+
+async function reportChange(
+  verb: string,
+  change: Promise<RoomSettings>,
+  invocation: Invocation,
+): Promise<Result> {
+  const room = await change.catch((error: unknown) => {
+    throw withLocalTimes(error, invocation.timezone);
+  });
   const title = `${invocation.colours.green('done')} ${verb} waiting room ${room.id}`;
-  return report(title, room, invocation, await openingWarnings(room, invocation));
+  return report(title, room, invocation, await timetableWarnings(room, invocation));
 }
 
 const report = (
@@ -198,22 +255,6 @@ const pauseWarnings = ({ paused, plannedEndsMs }: RoomSettings): string[] =>
         `below cluster level ${LEVEL_OF.roomTimes} a paused room still ends at its time, and its trains are then sold without a pass`,
       ]
     : [];
-
-/** A failed read is only a warning, because the room has already been changed. */
-async function openingWarnings(room: RoomSettings, invocation: Invocation): Promise<string[]> {
-  const { call, terminal, timezone } = invocation;
-  const client = await invocation.client();
-  try {
-    const lines = await client.tickets.lines(call);
-    const missed = await missedOpenings(client, [room], { lines, nowMs: terminal.now(), timezone, call });
-    return missed.map(({ message, next }) => `${message}; ${next}`);
-  } catch (error) {
-    if (!(error instanceof RailkvError)) throw error;
-    return [
-      `the sale times of the room's trains could not be read (${error.reason}): railkv status compares them with the room`,
-    ];
-  }
-}
 
 function timeOf(text: string, { terminal, timezone }: Invocation): number {
   const nowMs = Math.round(terminal.now());

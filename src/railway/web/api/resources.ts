@@ -278,6 +278,7 @@ export const roomJson = (room: Room): Json<'room'> => ({
   id: room.id,
   date: room.date,
   line: room.line,
+  addedRuns: room.addedRuns,
   state: room.seed === undefined ? 'early' : room.paused ? 'paused' : 'open',
   opensAt: isoIn(UTC, room.opensMs),
   endsAt: isoIn(UTC, room.endsMs),

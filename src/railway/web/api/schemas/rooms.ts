@@ -1,6 +1,6 @@
 /** The schemas of waiting rooms and their passes. */
 import { z } from 'zod';
-import { about, count, named, text, time } from './fields.js';
+import { about, count, list, named, text, time } from './fields.js';
 import { passText, roomId } from './shared-fields.js';
 
 export const room = named(
@@ -8,8 +8,16 @@ export const room = named(
   'A waiting room, which admits buyers to a crowded sale in a fair order.',
   z.object({
     id: roomId,
-    date: text('The room covers the trains that leave their first stop on this date.', '2026-12-02'),
+    date: text('The room covers the trains with this service date.', '2026-12-02'),
     line: text('Present if the room covers only this line.', 'jinghu').optional(),
+    addedRuns: list(
+      z.object({
+        line: text('The id of the line.', 'jinghu'),
+        train: text('The id of the train.', 'D5'),
+        date: text('The service date.', '2026-12-01'),
+      }),
+      'Present if the room also covers these runs of other service dates.',
+    ).optional(),
     state: about(
       z.enum(['early', 'open', 'paused']),
       'Buyers who join a room that is `early` get their places by lot.',

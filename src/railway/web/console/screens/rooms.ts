@@ -36,7 +36,7 @@ function stateOf({ settings, queue }: RoomView): StateWord {
 }
 
 function details({ settings, queue }: RoomView, nowMs: number): Content {
-  const { id, date, line, opensMs, endsMs, paused } = settings;
+  const { id, date, line, addedRuns, opensMs, endsMs, paused } = settings;
   const opening =
     opensMs > nowMs
       ? `opens in ${formatElapsed(opensMs - nowMs)}`
@@ -53,7 +53,7 @@ function details({ settings, queue }: RoomView, nowMs: number): Content {
     `To sell without a queue: railkv room end ${shellWord(id)}`,
   ];
   return [
-    html`<p class="note">Covers the runs of ${line ?? 'all lines'} on ${date}. It ${opening}, and ends ${end}.</p>`,
+    html`<p class="note">Covers the runs of ${line ?? 'all lines'} on ${date}${addedRuns && `, and ${addedRuns.length} of other service dates`}. It ${opening}, and ends ${end}.</p>`,
     queue && progress(queue),
     html`<p class="note actions">${commands.map((text) => html`<span>${withCommands(text)}</span>`)}</p>`,
   ];

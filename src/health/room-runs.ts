@@ -1,0 +1,132 @@
+/** Compares a waiting room with the departures of its day: it may miss runs of other service dates, or last until its runs have left. */
+import type { CallOptions, Line, RailkvClient, RoomSettings, RunSummary } from '../client/index.js';
+import { inParallel } from '../env/in-parallel.js';
+import { compareText } from '../env/sorted.js';
+import { addDays } from '../proto/dates.js';
+import { plannedEndOf, roomOfRun } from '../proto/rooms.js';
+import { plural } from '../text/format.js';
+import { dateIn, timeIn } from '../text/time-zones.js';
+import type { Problem } from './problem.js';
+
+export const READS_IN_FLIGHT = 16;
+const NAMED_MAX = 5;
+
+export interface Comparison {
+  readonly lines: readonly Line[];
+  readonly nowMs: number;
+  /** The zone in which the room's times are shown. By default it is that of the station. */
+  readonly timezone?: string;
+  readonly call: CallOptions;
+}
+
+/** The runs that are not cancelled and have not arrived, by departure. */
+export interface RoomRuns {
+  readonly covered: readonly RunSummary[];
+  /** The runs that leave on the room's date, but that it does not cover, because they have another service date. */
+  readonly missed: readonly RunSummary[];
+}
+
+export const linesOf = (room: RoomSettings, lines: readonly Line[]): Line[] =>
+  lines.filter(({ line }) => line === (room.line ?? line));
+
+export const leavesOn = (date: string, { run, fromTimezone, departureMs }: RunSummary): boolean =>
+  date === (fromTimezone === undefined ? run.date : dateIn(fromTimezone, departureMs));
+
+/**
+ * Lists the runs of the room's date, of the two neighbouring service dates, and of the dates of its added runs.
+ * @param rooms All rooms, because another room may have added a run of this one.
+ * @throws RailkvError if a read fails.
+ */
+export async function readRoomRuns(
+  { tickets }: RailkvClient,
+  room: RoomSettings,
+  rooms: readonly RoomSettings[],
+  { lines, nowMs, call }: Comparison,
+): Promise<RoomRuns> {
+  const dates = new Set([-1, 0, 1].map((days) => addDays(room.date, days)));
+  for (const { date } of room.addedRuns ?? []) dates.add(date);
+  const listings = linesOf(room, lines).flatMap(({ line }) => [...dates].map((date) => ({ line, date })));
+  const runs: RunSummary[] = [];
+  await inParallel(listings, READS_IN_FLIGHT, async ({ line, date }) => {
+    for await (const each of tickets.runs(line, { ...call, date }))
+      if (!each.cancelled && each.arrivalMs > nowMs) runs.push(each);
+  });
+  runs.sort(
+    (a, b) =>
+      a.departureMs - b.departureMs ||
+      compareText(a.run.line, b.run.line) ||
+      compareText(a.run.train, b.run.train),
+  );
+  const rivals = [room, ...rooms.filter(({ id, endsMs }) => id !== room.id && nowMs < endsMs)];
+  // The time 0 lets a room that has ended cover its runs.
+  const isCovered = ({ run }: RunSummary): boolean => roomOfRun(rivals, run, 0) === room;
+  return {
+    covered: runs.filter(isCovered),
+    missed: runs.filter((each) => !isCovered(each) && leavesOn(room.date, each)),
+  };
+}
+
+export const moment = (timezone: string, ms: number): string =>
+  `${dateIn(timezone, ms)} ${timeIn(timezone, ms)} (${timezone})`;
+
+/** Names the first runs, each with its first departure. */
+export function runNames(runs: readonly RunSummary[]): string {
+  const names = runs
+    .slice(0, NAMED_MAX)
+    .map(
+      ({ run, fromName, fromTimezone = 'UTC', departureMs }) =>
+        `${run.train} from ${fromName} at ${moment(fromTimezone, departureMs)}`,
+    );
+  return names.join(', ') + (runs.length > NAMED_MAX ? ` and ${runs.length - NAMED_MAX} more` : '');
+}
+
+export function runProblems(room: RoomSettings, runs: RoomRuns, comparison: Comparison): Problem[] {
+  if (comparison.nowMs >= room.endsMs) return [];
+  const problem = lateOpening(room, runs, comparison) ?? lateEnd(room, runs, comparison);
+  const problems = problem === undefined ? [] : [problem];
+  if (runs.missed.length > 0)
+    problems.push({
+      kind: 'room-misses-runs',
+      subject: 'timetable',
+      message: `waiting room ${room.id} misses ${plural(runs.missed.length, 'run')} leaving on ${room.date} with another service date: ${runNames(runs.missed)}`,
+      next: `to sell them through its queue: railkv room cover ${room.id}`,
+    });
+  return problems;
+}
+
+const leavingBy = (ms: number, { covered }: RoomRuns, nowMs: number): RunSummary[] =>
+  covered.filter(({ departureMs }) => nowMs < departureMs && departureMs <= ms);
+
+/** While a room has no runs, its opening is compared with its date, because a room should be created before they are published. */
+export function lateOpening(
+  { id, date, opensMs }: RoomSettings,
+  runs: RoomRuns,
+  { nowMs, timezone = runs.covered[0]?.fromTimezone ?? 'UTC' }: Comparison,
+): Problem | undefined {
+  const left = leavingBy(opensMs, runs, nowMs);
+  const isLate =
+    runs.covered.length === 0 ? nowMs < opensMs && dateIn(timezone, opensMs) > date : left.length > 0;
+  if (!isLate) return undefined;
+  const effect =
+    left.length === 0
+      ? `after its date ${date}, so its runs cannot be sold before they leave`
+      : `so ${plural(left.length, 'run')} cannot be sold before leaving: ${runNames(left)}`;
+  return {
+    kind: 'room-after-departure',
+    subject: 'timetable',
+    message: `waiting room ${id} opens at ${moment(timezone, opensMs)}, ${effect}`,
+    next: `if that is not intended: railkv room end ${id} --yes, and create the room with an earlier opening`,
+  };
+}
+
+function lateEnd(room: RoomSettings, runs: RoomRuns, { nowMs, timezone }: Comparison): Problem | undefined {
+  const endsMs = plannedEndOf(room);
+  const left = leavingBy(endsMs, runs, nowMs);
+  if (left[0] === undefined) return undefined;
+  return {
+    kind: 'room-after-departure',
+    subject: 'timetable',
+    message: `waiting room ${room.id} ends at ${moment(timezone ?? left[0].fromTimezone ?? 'UTC', endsMs)}, so buyers need a pass until the departure of ${plural(left.length, 'run')}: ${runNames(left)}`,
+    next: `if that is not intended, end the room when its queue is empty: railkv room end ${room.id}`,
+  };
+}
