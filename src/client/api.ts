@@ -243,8 +243,8 @@ export interface TicketsApi {
 
   /**
    * Returns example journeys, for a visitor who knows no station name. A journey is the first and last station of a train that
-   * will run. The call lists the first 1,000 runs of each of the 8 largest lines and returns the most frequent journeys. That is
-   * expensive, so cache the result.
+   * will run. Of the 64 lines with the most stations, the call takes the 8 with the most trains a day, lists the first 1,000 runs
+   * of each, and returns the most frequent journeys. That is expensive, so cache the result.
    * @param options.limit The number of journeys, from 1 to 32. Defaults to 6.
    */
   sampleJourneys(options?: CallOptions & { readonly limit?: number }): Promise<readonly SampleJourney[]>;

@@ -5,9 +5,10 @@
 import { RailkvError } from '../../proto/errors.js';
 import type { TicketsApi } from '../api.js';
 import type { CallOptions } from '../call-options.js';
-import type { RunSummary, SampleJourney, Station } from '../types/ticket-types.js';
+import type { Line, RunSummary, SampleJourney, Station } from '../types/ticket-types.js';
 
 /** These limits bound the cost on a large railway, where the result is a sample. */
+const COMPARED_LINES_MAX = 64;
 const LINES_MAX = 8;
 const RUNS_PER_LINE_MAX = 1_000;
 /** A station lookup takes at most 64 names. */
@@ -28,8 +29,8 @@ export async function sampleJourneys(
 ): Promise<readonly SampleJourney[]> {
   if (!Number.isInteger(limit) || limit < 1 || limit > JOURNEYS_MAX)
     throw new RailkvError('INVALID_REQUEST', `the limit ${limit} is invalid: use 1 to ${JOURNEYS_MAX}`);
-  const lines = (await tickets.lines(call)).toSorted((a, b) => (b.stations ?? 0) - (a.stations ?? 0));
-  const runs = await Promise.all(lines.slice(0, LINES_MAX).map(({ line }) => firstRuns(tickets, line, call)));
+  const lines = await busiestLines(tickets, call);
+  const runs = await Promise.all(lines.map(({ line }) => firstRuns(tickets, line, call)));
   const pairs = new Map<string, Pair>();
   for (const run of runs.flat()) {
     if (run.departureMs <= nowMs || run.cancelled || run.fromName === run.toName) continue;
@@ -48,7 +49,32 @@ export async function sampleJourneys(
   });
 }
 
-async function firstRuns(tickets: Timetable, line: string, call: CallOptions): Promise<RunSummary[]> {
+/** Compares the lines by the trains of their last date, because the lines with the most stations are often rural ones with few trains. */
+async function busiestLines(tickets: Timetable, call: CallOptions): Promise<readonly Line[]> {
+  const lines = (await tickets.lines(call)).toSorted((a, b) => (b.stations ?? 0) - (a.stations ?? 0));
+  if (lines.length <= LINES_MAX) return lines;
+  const counted = await Promise.all(
+    lines.slice(0, COMPARED_LINES_MAX).map(async (line) => {
+      try {
+        return { line, runs: (await firstRuns(tickets, line.line, { ...call, lastDates: 1 })).length };
+      } catch (error) {
+        // A line that does not respond comes last, so that the others still give journeys.
+        if (error instanceof RailkvError) return { line, runs: -1 };
+        throw error;
+      }
+    }),
+  );
+  return counted
+    .sort((a, b) => b.runs - a.runs)
+    .slice(0, LINES_MAX)
+    .map(({ line }) => line);
+}
+
+async function firstRuns(
+  tickets: Timetable,
+  line: string,
+  call: Parameters<Timetable['runs']>[1],
+): Promise<RunSummary[]> {
   const runs: RunSummary[] = [];
   for await (const run of tickets.runs(line, call)) if (runs.push(run) === RUNS_PER_LINE_MAX) break;
   return runs;
