@@ -9,6 +9,7 @@
 import { compareText, partitionPoint } from '../env/sorted.js';
 import type { pb } from './index.js';
 import { nearNames } from './near-names.js';
+import { sharedNamesOf } from './shared-names.js';
 import {
   ALTERNATIVE_NAMES_MAX,
   beginsWith,
@@ -26,6 +27,7 @@ import {
   stationToWire,
   wholeStationToWire,
 } from './stations.js';
+import { mergeTranslations } from './translations.js';
 
 export interface CatalogueLine {
   readonly line: string;
@@ -75,6 +77,8 @@ export class Catalogue {
   readonly #codesBySpelling = new Map<string, Set<string>>();
   /** The sorted keys of `#codesByFolded`, computed on demand. */
   #folded: readonly string[] | undefined;
+  /** The results of `shown` by code, computed on demand, because every gateway looks up all stations again and again. */
+  readonly #shown = new Map<string, CatalogueStation>();
 
   /** Returns all lines, sorted by id. */
   lines(): CatalogueLine[] {
@@ -87,6 +91,19 @@ export class Catalogue {
 
   station(code: string): CatalogueStation | undefined {
     return this.#stations.get(code);
+  }
+
+  /** Adds `sharedNames` to a station of this catalogue. They are never stored, because they depend on all other stations. */
+  shown(station: CatalogueStation): CatalogueStation {
+    let shown = this.#shown.get(station.code);
+    if (shown === undefined) {
+      const called = (folded: string): CatalogueStation[] =>
+        [...(this.#codesByFolded.get(folded) ?? NONE)].flatMap((code) => this.#stations.get(code) ?? []);
+      const sharedNames = station.sharedNames ?? sharedNamesOf(station, called);
+      shown = sharedNames.length > 0 ? { ...station, sharedNames } : station;
+      this.#shown.set(station.code, shown);
+    }
+    return shown;
   }
 
   /**
@@ -161,11 +178,13 @@ export class Catalogue {
   findAll(asked: readonly string[], wider: boolean, withTransfers = false): pb.StationLines.$Properties[] {
     return asked.flatMap((text): pb.StationLines.$Properties[] => {
       const [found = [], ...others] = wider ? this.#places(text) : [this.find(text)];
-      const elsewhere = others.slice(0, OTHER_PLACES_MAX).map((place) => stationToWire(place[0]!.station));
+      const elsewhere = others
+        .slice(0, OTHER_PLACES_MAX)
+        .map((place) => stationToWire(this.shown(place[0]!.station)));
       if (found.length === 0) return [{ asked: text, near: [...this.near(text)] }];
       return found.map(({ station, lines, wider }, at) => ({
         asked: text,
-        station: withTransfers ? wholeStationToWire(station) : stationToWire(station),
+        station: (withTransfers ? wholeStationToWire : stationToWire)(this.shown(station)),
         lines: [...lines],
         wider,
         ...(at === 0 && elsewhere.length > 0 && { elsewhere }),
@@ -175,7 +194,10 @@ export class Catalogue {
 
   suggestAll(asked: readonly string[], limit: number): pb.StationLines.$Properties[] {
     const count = Math.min(limit, SUGGESTIONS_MAX);
-    return asked.map((text) => ({ asked: text, near: this.suggest(text, count).map(stationToWire) }));
+    return asked.map((text) => ({
+      asked: text,
+      near: this.suggest(text, count).map((each) => stationToWire(this.shown(each))),
+    }));
   }
 
   /**
@@ -258,8 +280,11 @@ export class Catalogue {
 
   /** Adds a station as a lookup has returned it, to a copy of the catalogue that serves only lookups. */
   enterStation(station: CatalogueStation, lines: readonly string[]): void {
+    const { code, sharedNames } = station;
     this.#name(station);
-    this.#linesAt.set(station.code, new Set(lines));
+    // The copy may lack the other station of a shared name.
+    if (sharedNames) this.#stations.set(code, { ...this.#stations.get(code)!, sharedNames });
+    this.#linesAt.set(code, new Set(lines));
   }
 
   #name(station: CatalogueStation): boolean {
@@ -271,8 +296,16 @@ export class Catalogue {
     const heldFields = held && searchFieldsOf(held);
     const fields = searchFieldsOf(station) ?? heldFields;
     const { transfers = held?.transfers ?? [] } = station;
+    const language = station.language ?? held?.language;
+    // The translations of a former name no longer apply.
+    const heldTranslations = (held?.translations ?? []).filter(
+      ({ of }) => of !== undefined || held?.name === name,
+    );
+    const translations = mergeTranslations(heldTranslations, station.translations ?? []);
     if (
       held?.name === name &&
+      held.language === language &&
+      translations === heldTranslations &&
       also.length === heldAlso.length &&
       JSON.stringify(fields) === JSON.stringify(heldFields) &&
       (station.transfers === undefined || JSON.stringify(transfers) === JSON.stringify(held.transfers ?? []))
@@ -285,6 +318,8 @@ export class Catalogue {
       ...(also.length > 0 && { also }),
       ...fields,
       ...(transfers.length > 0 && { transfers }),
+      ...(language !== undefined && { language }),
+      ...(translations.length > 0 && { translations }),
     };
     this.#stations.set(code, named);
     this.#index(named, (codes) => codes.add(code));
@@ -304,6 +339,7 @@ export class Catalogue {
     for (const text of spellings.flatMap(foldedSpellings))
       change(setIn(this.#codesBySpelling, unspaced(text)));
     this.#folded = undefined;
+    this.#shown.clear();
   }
 
   #linesOf(code: string): Set<string> {

@@ -3,6 +3,7 @@
 import type { pb } from './index.js';
 import { foldName } from './station-names.js';
 import { type StationTransfer, transfersFromWire, transfersToWire } from './station-transfers.js';
+import type { Translation } from './translations.js';
 
 /** A point on the earth, in degrees (WGS 84). */
 export interface Coordinates {
@@ -32,10 +33,19 @@ export interface Station {
   readonly cityListed?: boolean;
   /** The timetable's changes after an arrival here. A registration that has them replaces them. A lookup returns them only on request. */
   readonly transfers?: readonly StationTransfer[];
+  /** The language of `name` as a BCP 47 tag, if the timetable states it. It is stored from cluster level 30. */
+  readonly language?: string;
+  /**
+   * Up to 128 translations, which are stored from cluster level 30. A registration replaces those of the same text and language, and
+   * keeps the others. Searches find a station only by its `also`.
+   */
+  readonly translations?: readonly Translation[];
+  /** The names under which another station is shown too. Only a lookup sets them, and `stationName` then adds the code. */
+  readonly sharedNames?: readonly string[];
 }
 
 /** The fields that only searches use. A registration that has any of them replaces them all. */
-export type SearchFields = Omit<Station, 'code' | 'name' | 'also' | 'transfers'>;
+export type SearchFields = Pick<Station, 'city' | 'cityNames' | 'cityListed' | 'spellings' | 'coordinates'>;
 
 export const CITY_PREFIX = 'city:';
 /** Stations with different names count as nearby up to this distance. */
@@ -57,12 +67,34 @@ export function searchFieldsOf(station: Station | pb.Station.$Properties): Searc
   return Object.keys(fields).length > 0 ? fields : undefined;
 }
 
+/** Returns the station's language and translations, as far as it has any. */
+export const languageFieldsOf = ({
+  language,
+  translations,
+}: Pick<Station, 'language' | 'translations'> | pb.Station.$Properties): Pick<
+  Station,
+  'language' | 'translations'
+> => ({
+  ...(language ? { language } : {}),
+  ...(translations?.length
+    ? {
+        translations: translations.map((each) => ({
+          language: each.language ?? '',
+          text: each.text ?? '',
+          ...(each.of ? { of: each.of } : {}),
+        })),
+      }
+    : {}),
+});
+
 export const stationFromWire = (station: pb.Station.$Properties): Station => ({
   code: station.code ?? '',
   name: station.name ?? '',
   ...(station.also?.length ? { also: [...station.also] } : {}),
   ...searchFieldsOf(station),
   ...(station.transfers && { transfers: transfersFromWire(station.transfers) }),
+  ...languageFieldsOf(station),
+  ...(station.sharedNames?.length ? { sharedNames: [...station.sharedNames] } : {}),
 });
 
 export const stationToWire = ({
@@ -74,6 +106,9 @@ export const stationToWire = ({
   spellings,
   coordinates,
   cityListed,
+  language,
+  translations,
+  sharedNames,
 }: Station): pb.Station.$Properties => ({
   code,
   name,
@@ -83,6 +118,9 @@ export const stationToWire = ({
   ...(spellings && { spellings: [...spellings] }),
   ...(coordinates && { coordinates }),
   ...(cityListed && { cityListed }),
+  ...(language && { language }),
+  ...(translations && { translations: [...translations] }),
+  ...(sharedNames && { sharedNames: [...sharedNames] }),
 });
 
 /** Includes the transfers, which `stationToWire` omits because they can be a hundred times the size of the rest. */

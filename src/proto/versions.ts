@@ -95,8 +95,10 @@ export const ENTRY_FORMAT_MAX = 21;
  * - 14: a waiting room can be extended and postponed, and a pause moves its end.
  * - 15: a command for all groups always allows the driver to lower their ack quorums, and a recovery of group 0 ends that permission.
  *   A waiting room can cover single runs of other service dates.
+ *   Stations store their language, and the translations of their name, their city and the signs of their trains.
  */
 export const LOWERING_PLACEMENT_FORMAT = 15;
+export const TRANSLATIONS_PLACEMENT_FORMAT = 15;
 export const PLACEMENT_FORMAT = 15;
 
 // --- stored data ---
@@ -267,6 +269,7 @@ export const LEVEL_OF = {
   lastAckQuorumWins: 30,
   parties: 30,
   roomRuns: 30,
+  translations: 30,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

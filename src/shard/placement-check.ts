@@ -11,6 +11,7 @@ import { LINES_PER_GROUP_MAX, NAME_BYTES_MAX, STATIONS_PER_LINE_MAX } from '../p
 import { ALTERNATIVE_NAMES_MAX } from '../proto/station-names.js';
 import { TRANSFER_BYTES_MAX, TRANSFER_S_MAX, transferBytes } from '../proto/station-transfers.js';
 import { isOnEarth, stationFromWire } from '../proto/stations.js';
+import { LANGUAGE_TAG, TRANSLATIONS_MAX, type Translation } from '../proto/translations.js';
 
 export interface PlacementRefusal {
   readonly kind: 'refused';
@@ -123,6 +124,8 @@ export function checkRegisterLines(asked: pb.RegisterLinesRequest.$Properties): 
         spellings = [],
         coordinates,
         transfers,
+        language,
+        translations = [],
       } = stationFromWire(station);
       if ((city !== undefined && !isIdentifier(city)) || (coordinates && !isOnEarth(coordinates)))
         return invalid(
@@ -140,10 +143,21 @@ export function checkRegisterLines(asked: pb.RegisterLinesRequest.$Properties): 
         return invalid(
           `station ${station.code} of line ${line.line} has more than ${ALTERNATIVE_NAMES_MAX} aliases, or one that is empty, too long or not printable`,
         );
+      if (language !== undefined && !LANGUAGE_TAG.test(language))
+        return invalid(
+          `station ${station.code} of line ${line.line} has an invalid language: use a tag such as en`,
+        );
+      if (translations.length > TRANSLATIONS_MAX || !translations.every(isTranslation))
+        return invalid(
+          `station ${station.code} of line ${line.line} has more than ${TRANSLATIONS_MAX} translations, or one with an invalid language or a text that is empty, too long or not printable`,
+        );
     }
   }
   return undefined;
 }
+
+const isTranslation = ({ language, text, of = '' }: Translation): boolean =>
+  LANGUAGE_TAG.test(language) && text !== '' && isText(text, NAME_BYTES_MAX) && isText(of, NAME_BYTES_MAX);
 
 /**
  * Whether the text can be a key component: short, printable, not empty, and without leading or trailing whitespace. It must also

@@ -2,7 +2,12 @@
 
 import { pb } from '../proto/index.js';
 import { searchFieldsOf } from '../proto/stations.js';
-import { FIRST_LEVEL, LEVEL_OF, LOWERING_PLACEMENT_FORMAT } from '../proto/versions.js';
+import {
+  FIRST_LEVEL,
+  LEVEL_OF,
+  LOWERING_PLACEMENT_FORMAT,
+  TRANSLATIONS_PLACEMENT_FORMAT,
+} from '../proto/versions.js';
 
 /**
  * Returns the lowest entry format that can express the command. Older nodes can therefore apply entries during a rolling upgrade,
@@ -20,6 +25,12 @@ export function placementFormatOf(
   if (level >= LEVEL_OF.lastAckQuorumWins && (command.setReplication != null || recoveryEpoch > 0))
     return LOWERING_PLACEMENT_FORMAT;
   if (command.changeRoom?.cover) return 15;
+  if (
+    command.registerLines?.lines?.some(({ stations }) =>
+      stations?.some((each) => each.language || each.translations?.length),
+    )
+  )
+    return TRANSLATIONS_PLACEMENT_FORMAT;
   if (
     command.registerLines?.lines?.some(({ stations }) =>
       stations?.some((each) => each.transfers || each.cityListed),
@@ -57,17 +68,25 @@ export function registrationAt(
   level: number,
   request: pb.RegisterLinesRequest.$Properties,
 ): pb.RegisterLinesRequest.$Properties {
-  if (level >= LEVEL_OF.facts) return request;
   const lines = (request.lines ?? []).map((line) => ({
     ...line,
-    stations: (line.stations ?? []).map(({ code, name, also, transfers, cityListed, ...searchFields }) => ({
-      ...(level >= LEVEL_OF.cities && searchFields),
-      code: code ?? '',
-      name: name ?? '',
-      also: level >= LEVEL_OF.furtherNames ? (also ?? []) : [],
-    })),
+    stations: (line.stations ?? []).map((station) => stationAt(level, station)),
   }));
   return { ...request, lines };
+}
+
+function stationAt(level: number, station: pb.Station.$Properties): pb.Station.$Properties {
+  const { sharedNames, ...stored } = station;
+  if (level >= LEVEL_OF.translations) return stored;
+  const { language, translations, ...untranslated } = stored;
+  if (level >= LEVEL_OF.facts) return untranslated;
+  const { code, name, also, transfers, cityListed, ...searchFields } = untranslated;
+  return {
+    ...(level >= LEVEL_OF.cities && searchFields),
+    code: code ?? '',
+    name: name ?? '',
+    also: level >= LEVEL_OF.furtherNames ? (also ?? []) : [],
+  };
 }
 
 const movesNodes = ({ joinNode, setNodeState, markNodes }: pb.PlacementCommand.$Properties): boolean =>

@@ -142,6 +142,46 @@ describe('registering lines', () => {
     ).toEqual([1, 8]);
   });
 
+  it('keeps translations over a restart, and encodes an entry below their level as if it had none', () => {
+    const plain = { code: 'K', name: 'Köln', also: ['Cologne'], city: 'K', cityListed: true };
+    const translations = [
+      { language: 'en', text: 'Cologne' },
+      { language: 'en', text: 'Airport', of: 'Flughafen' },
+    ];
+    const station = { ...plain, language: 'de', translations };
+    const requestOf = (each: pb.Station.$Properties): pb.RegisterLinesRequest =>
+      pb.RegisterLinesRequest.decode(
+        pb.RegisterLinesRequest.encode({ lines: [{ line: 'a', stations: [each] }] }).finish(),
+      );
+    const commandAt = (level: number): pb.PlacementCommand.$Properties => ({
+      registerLines: registrationAt(level, requestOf({ ...station, sharedNames: ['Köln'] })),
+    });
+    expect(encodePlacementEntry(commandAt(29), ENVELOPE)).toEqual(
+      encodePlacementEntry({ registerLines: requestOf(plain) }, ENVELOPE),
+    );
+    expect(placementFormatOf(commandAt(30))).toBe(15);
+    const bucket = new MemoryBucket();
+    const machine = machineOn(bucket);
+    apply(machine, { bootstrap: BOOTSTRAP });
+    apply(machine, commandAt(30));
+    apply(machine, commandAt(29));
+    machine.flush();
+    const again = machineOn(bucket);
+    again.adopt(PLACEMENT_BUCKET, bucket.rows);
+    expect(again.findStations({ stations: ['K'] }).stations?.[0]?.station).toEqual(station);
+  });
+
+  it.each([
+    { language: 'no tag' },
+    { translations: [{ language: '', text: 'Cologne' }] },
+    { translations: [{ language: 'en', text: '' }] },
+    { translations: [{ language: 'en', text: 'Airport', of: 'a\nb' }] },
+    { translations: Array.from({ length: 129 }, (_, at) => ({ language: 'en', text: 'a', of: `${at}` })) },
+  ])('refuses a station with an invalid language or translation (%#)', (fields) => {
+    const registerLines = { lines: [{ line: 'a', stations: [{ code: 'K', ...fields }] }] };
+    expect(apply(bootstrapped(), { registerLines })).toMatchObject({ reason: 'INVALID_REQUEST' });
+  });
+
   it('is idempotent, including the revision, and creates no group for added stations', () => {
     const machine = bootstrapped();
     const once = { registerLines: { lines: [line('a', 'X')] } };

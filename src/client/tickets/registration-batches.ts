@@ -44,7 +44,11 @@ export function* registrationBatches(
       const sent: pb.Station.$Properties = sentStations.has(code)
         ? { code, name: station.name }
         : wholeStationToWire(station);
-      const names = [sent.also, sent.city, sent.cityNames, sent.spellings].flatMap((each) => each ?? []);
+      const names = [sent.also, sent.city, sent.cityNames, sent.spellings, sent.language].flatMap(
+        (each) => each ?? [],
+      );
+      for (const { language, text, of } of sent.translations ?? [])
+        names.push(language ?? '', text ?? '', of ?? '');
       const size =
         sizeOf(code, station.name, ...names) +
         (sent.coordinates ? COORDINATES_BYTES : 0) +

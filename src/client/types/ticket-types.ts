@@ -3,6 +3,7 @@
 import type { ORDER_STATES } from '../../proto/order-limits.js';
 import type { StationTransfer, TransferTrains } from '../../proto/station-transfers.js';
 import type { Coordinates, Station } from '../../proto/stations.js';
+import type { Translation } from '../../proto/translations.js';
 import type { AsOf, ReadCallOptions } from '../call-options.js';
 import type { AmendmentEffects, AmendmentSummary, SaleTimes, Suspension } from './amendment-types.js';
 import type { JourneyDelay, RunDelays } from './delay-types.js';
@@ -453,7 +454,7 @@ export interface RunSummary {
   readonly suspensionLifted?: true;
 }
 
-export type { Coordinates, Station, StationTransfer, TransferTrains };
+export type { Coordinates, Station, StationTransfer, TransferTrains, Translation };
 
 /** One result of `tickets.stations`. A name that several stations share yields one result for each station. */
 export interface StationLines {

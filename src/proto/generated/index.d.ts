@@ -19519,6 +19519,15 @@ export namespace railkv {
             /** Station transfers. */
             transfers?: (railkv.v1.StationTransfers|null);
 
+            /** Station language. */
+            language: string;
+
+            /** Station translations. */
+            translations: railkv.v1.Translation[];
+
+            /** Station sharedNames. */
+            sharedNames: string[];
+
             /**
              * Creates a new Station instance using the specified properties.
              * @param [properties] Properties to set
@@ -19578,12 +19587,98 @@ export namespace railkv {
                 /** Station transfers */
                 transfers?: (railkv.v1.StationTransfers.$Properties|null);
 
+                /** Station language */
+                language?: (string|null);
+
+                /** Station translations */
+                translations?: (railkv.v1.Translation.$Properties[]|null);
+
+                /** Station sharedNames */
+                sharedNames?: (string[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Station. */
             type $Shape = railkv.v1.Station.$Properties;
+        }
+
+        /**
+         * Properties of a Translation.
+         * @deprecated Use railkv.v1.Translation.$Properties instead.
+         */
+        interface ITranslation extends railkv.v1.Translation.$Properties {
+        }
+
+        /** Represents a Translation. */
+        class Translation {
+
+            /**
+             * Constructs a new Translation.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.Translation.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Translation language. */
+            language: string;
+
+            /** Translation text. */
+            text: string;
+
+            /** Translation of. */
+            of: string;
+
+            /**
+             * Creates a new Translation instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Translation instance
+             */
+            static create(properties: railkv.v1.Translation.$Shape): railkv.v1.Translation & railkv.v1.Translation.$Shape;
+            static create(properties?: railkv.v1.Translation.$Properties): railkv.v1.Translation;
+
+            /**
+             * Encodes the specified Translation message. Does not implicitly {@link railkv.v1.Translation.verify|verify} messages.
+             * @param message Translation message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.Translation.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Translation message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.Translation & railkv.v1.Translation.$Shape} Translation
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Translation & railkv.v1.Translation.$Shape;
+        }
+
+        namespace Translation {
+
+            /** Properties of a Translation. */
+            interface $Properties {
+
+                /** Translation language */
+                language?: (string|null);
+
+                /** Translation text */
+                text?: (string|null);
+
+                /** Translation of */
+                of?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Translation. */
+            type $Shape = railkv.v1.Translation.$Properties;
         }
 
         /**
