@@ -230,6 +230,11 @@ describe('cities', () => {
     ['Mt Alder', 'Mt Birch', []],
     ['GLEN', 'GLEN ROCK', []],
     ['Sports Arena', 'Sports Complex', []],
+    ['Club Alder', 'Club Birch', []],
+    ['Lac Bleu', 'Lac Vert', []],
+    ['Rivière Bleue', 'Rivière Verte', []],
+    ['青葉台', '若松港', []],
+    ['青葉台', '青葉台東', ['青葉台']],
     ['Mt Vernon East', 'Mt Vernon West', ['Mt Vernon']],
     ['Köln Hbf', 'Köln Süd', ['Köln']],
     ['Paris Est', 'Paris Gare du Nord', ['Paris']],
@@ -240,6 +245,19 @@ describe('cities', () => {
       files: stops(`A,${one},50,8`, `B,${other},50.05,8`),
     });
     expect(outlineJson(plan).cities.map(({ name }) => name)).toEqual(names);
+  });
+
+  it('lose a terminus once a train ends at both, and do not regain it on other dates', async () => {
+    const chinese = stops('A,武汉,30,114,', 'B,汉口,30.1,114,', 'C,信阳,32,114,');
+    const apart = [trip('1', 'A 480, C 540'), trip('2', 'C 600, A 660'), trip('3', 'B 700, C 800')];
+    const railway = new RailwayInMemory();
+    const cityAfter = async (all: Trip[], from: string): Promise<string | undefined> => {
+      await railway.import({ trips: all, files: chinese }, { from });
+      return railway.catalogue.station('B')?.city;
+    };
+    expect(await cityAfter(apart, '2026-12-01')).toBe('A');
+    expect(await cityAfter([...apart, trip('4', 'A 900, B 920')], '2026-12-02')).toBe('B');
+    expect(await cityAfter(apart, '2026-12-03')).toBe('B');
   });
 
   it('bear the whole name of a station with two levels', async () => {

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { Catalogue } from '../../proto/station-catalogue.js';
 import { planOf, stopTimes } from './testing/feeds.js';
 
-/** One degree of latitude is 111 km. Trains begin or end at A, B, C and H. */
+/** One degree of latitude is 111 km. Trains begin or end at A, B, C and H, but none runs from A to B. */
 const FEED = {
   'stops.txt': `stop_id,stop_name,stop_lat,stop_lon
 A,武汉,30,114
@@ -14,9 +14,9 @@ F,广宁寺,40,122
 G,广宁北,23.3,112
 H,广宁西,,
 `,
-  'trips.txt': 'route_id,service_id,trip_id\nwest,daily,1\nwest,daily,2\nwest,daily,3\n',
+  'trips.txt': 'route_id,service_id,trip_id\nwest,daily,1\nwest,daily,2\nwest,daily,3\nwest,daily,4\n',
   'stop_times.txt': stopTimes(
-    ...['AB', 'AC', 'ADEFGH'].flatMap((stops, trip) =>
+    ...['HB', 'AC', 'ADEFGH', 'CA'].flatMap((stops, trip) =>
       [...stops].map((stop, at) => `${trip + 1},1${at}:00:00,1${at}:00:00,${stop},${at}`),
     ),
   ),
@@ -64,4 +64,19 @@ it.each([
     'stops.txt': FEED['stops.txt'].replace('武汉', one).replace('花山', other),
   });
   expect(lines[0]!.stations.find(({ code }) => code === 'A')?.cityNames).toEqual([town]);
+});
+
+it.each([
+  ['feed_lang', { 'feed_info.txt': 'feed_lang\nja\n' }],
+  [
+    'agency_lang',
+    {
+      'feed_info.txt': 'feed_lang\nmul\n',
+      'agency.txt': 'agency_id,agency_name,agency_timezone,agency_lang\nA,JR,Asia/Tokyo,ja_JP\n',
+    },
+  ],
+  ['a name in kana', { 'stops.txt': FEED['stops.txt'].replace('花山', 'はなやま') }],
+])('neither spells nor joins names that are Japanese by %s', async (_, files) => {
+  const find = await imported(new Catalogue(), files);
+  expect(['武汉', 'wuhan'].map(find)).toEqual(['A', '']);
 });

@@ -7,7 +7,9 @@ import { compareText } from '../../env/sorted.js';
 import { NAME_LENGTH_MAX } from '../../proto/run-limits.js';
 import { ALTERNATIVE_NAMES_MAX, beginsWith, foldName } from '../../proto/station-names.js';
 import { distanceKm, NEARBY_KM, ONE_STATION_KM, type SearchFields } from '../../proto/stations.js';
+import type { Translation } from '../../proto/translations.js';
 import { isGiven, readTable } from './csv-table.js';
+import { isChinese } from './feed-language.js';
 import type { FeedSource } from './feed-source.js';
 import type { Findings } from './finding.js';
 import { groupBy } from './group-by.js';
@@ -22,14 +24,21 @@ const GENERIC =
   `bad sankt sint sainte? sant[ao]? san são ste? gare estaci[oó]n stazione bahnhof l[aeo]s? el den? du the
   new old great little upper lower north south east west [nsew] central grand high long neu alt groß gross klein ober nieder
   fort ft port pt point mount mt mountain monte? glen lake river valley forest spring cape bay park pont villa castle market
-  sports? stadium airport terminal university college convention civic medical city town downtown union main avenue`
+  sports? stadium airport terminal university college convention civic medical city town downtown union main avenue
+  club camp lac rivi[eè]re baie cap`
     .split(/\s+/)
     .join('|');
 const IS_GENERIC = new RegExp(`^(?:${GENERIC})$`, 'iu');
 /** The first word of a name, with any generic words before it, as in `Bad Ems` and `Mt Vernon`. */
 const FIRST_WORD = new RegExp(String.raw`^(?:(?:${GENERIC})[\s.-]+)*[^\s,(/-]+`, 'iu');
 
-export const isChinese = ({ name }: Pick<FeedStation, 'name'>): boolean => /^\p{Script=Han}/u.test(name);
+/** The codes of the first and the last station of a trip. */
+export type Termini = readonly [string, string];
+
+interface CityFields extends SearchFields {
+  /** The translations of the city's display name. */
+  readonly translations?: readonly Translation[];
+}
 
 interface City {
   readonly main: FeedStation;
@@ -43,26 +52,35 @@ const townOf = (name: string): string =>
 
 /**
  * @param stops The station of each stop_id.
- * @param termini The first and the last station of every trip.
+ * @param termini Those of every trip.
  * @returns The fields of each station, by its code.
  */
 export async function readCities(
   feed: FeedSource,
   findings: Findings,
   stops: ReadonlyMap<string, FeedStation>,
-  termini: readonly FeedStation[],
-): Promise<ReadonlyMap<string, SearchFields>> {
+  termini: readonly Termini[],
+): Promise<ReadonlyMap<string, CityFields>> {
   const stations = [...new Map([...stops.values()].map((each) => [each.code, each])).values()];
   const listed = isGiven(feed, FILE) ? await listedCities(feed, findings, stops) : [];
   const taken = new Set(listed.flatMap((city) => city.stations.map(({ code }) => code)));
   const located = stations.filter(({ code, coordinates }) => coordinates && !taken.has(code));
   const cities = [...listed, ...joinTermini(namesakes(located), termini)];
-  const spell = await speller([...stations.map(({ name }) => name), ...listed.flatMap(({ names }) => names)]);
-  const cityOf = new Map<string, SearchFields>();
+  const spell = await speller(
+    [...stations.map(({ name }) => name), ...listed.flatMap(({ names }) => names)],
+    stations[0]?.language,
+  );
+  const cityOf = new Map<string, CityFields>();
   for (const { main, names, stations: members } of cities) {
     const cityNames = [...new Set([...names, ...names.flatMap(spell)])].slice(0, ALTERNATIVE_NAMES_MAX);
-    for (const { code } of members)
-      cityOf.set(code, { city: main.code, cityNames, ...(taken.has(code) && { cityListed: true }) });
+    const translations = [main, ...members].flatMap((station) => cityTranslations(station, names[0]!));
+    for (const { code, name } of members)
+      cityOf.set(code, {
+        city: main.code,
+        cityNames,
+        ...(taken.has(code) && { cityListed: true }),
+        ...(name !== names[0] && { translations }),
+      });
   }
   return new Map(
     stations.map(({ code, name, coordinates }) => {
@@ -134,6 +152,15 @@ function townNames({ name, also, ids }: FeedStation): string[] {
   ];
 }
 
+/** Derives the translations of a city's name from those of a station, as `townNames` does. */
+function cityTranslations({ name, translations }: FeedStation, of: string): Translation[] {
+  if (name === of) return translations.map((each) => ({ ...each, of }));
+  if (townOf(name) !== of) return [];
+  return translations.flatMap(({ language, text }) =>
+    townOf(text) === text ? [] : { language, text: townOf(text), of },
+  );
+}
+
 /** Groups the nearby stations whose names begin with the same town. The station with the shortest name is the main one. */
 function namesakes(stations: readonly FeedStation[]): City[] {
   const named = stations
@@ -181,10 +208,15 @@ function namedInFull(city: City): City {
 /**
  * Adds a single station at which trains begin or end to a busier city nearby, as 汉口 to 武汉. A station that trains only pass through
  * stays apart, because on a dense network it is usually the next village. The rule applies only to Chinese names, because
- * elsewhere the termini of neighbouring branches are usually separate towns.
+ * elsewhere the termini of neighbouring branches are usually separate towns. The two ends of one train stay apart, because a search
+ * for one of them would otherwise list the trains of both directions.
  */
-function joinTermini(towns: readonly City[], termini: readonly FeedStation[]): City[] {
-  const ends = groupBy(termini.entries(), ([, { code }]) => [code]);
+function joinTermini(towns: readonly City[], termini: readonly Termini[]): City[] {
+  const bothWays = termini.flatMap(([first, last]): Termini[] => [
+    [first, last],
+    [last, first],
+  ]);
+  const ends = groupBy(bothWays, ([code]) => [code]);
   const busiest = towns
     .map((town) => ({
       ...town,
@@ -194,8 +226,14 @@ function joinTermini(towns: readonly City[], termini: readonly FeedStation[]): C
   const cities: typeof busiest = [];
   for (const town of busiest) {
     const mayJoin = town.trips > 0 && town.stations.length === 1 && isChinese(town.main);
+    const otherEnds = new Set(ends.get(town.main.code)?.map(([, code]) => code));
     const city = mayJoin
-      ? cities.find(({ main }) => isChinese(main) && distanceKm(main, town.main) <= NEARBY_KM)
+      ? cities.find(
+          ({ main, stations }) =>
+            isChinese(main) &&
+            distanceKm(main, town.main) <= NEARBY_KM &&
+            !stations.some(({ code }) => otherEnds.has(code)),
+        )
       : undefined;
     if (city === undefined) cities.push(town);
     else {
@@ -208,8 +246,8 @@ function joinTermini(towns: readonly City[], termini: readonly FeedStation[]): C
 }
 
 /** Returns a function that spells 北京南 as `Beijingnan` and `bjn`. The dictionary is large, so it is loaded only if a name needs it. */
-async function speller(names: readonly string[]): Promise<(name: string) => string[]> {
-  if (!names.some((name) => HAN.test(name))) return () => [];
+async function speller(names: readonly string[], language = 'zh'): Promise<(name: string) => string[]> {
+  if (!names.some((name) => HAN.test(name) && isChinese({ name, language }))) return () => [];
   const { pinyin } = await import('pinyin-pro');
   return (name) => {
     if (!HAN.test(name)) return [];

@@ -21,6 +21,7 @@ export type FindingCode =
   | 'IGNORED_TRANSFER'
   | 'DROPPED_LINK'
   | 'SHARED_SECTION'
+  | 'SHARED_NAME'
   | 'NO_SERVICE'
   | 'UNUSED_LAYOUT_RULE'
   | 'OUTSIDE_PERIOD'

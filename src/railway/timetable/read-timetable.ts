@@ -3,16 +3,16 @@
  * dates may be shifted to other dates, and the trains then keep their times of day.
  */
 
-import type { RunKey } from '../../client/index.js';
+import type { RunKey, Station } from '../../client/index.js';
 import { compareText } from '../../env/sorted.js';
 import { addDays, DAY_MS } from '../../proto/dates.js';
-import type { SearchFields } from '../../proto/stations.js';
 import { numbersOf } from '../../proto/train-names.js';
 import { parseDate } from '../../text/dates.js';
 import { dateIn } from '../../text/time-zones.js';
 import { type Calendar, readCalendar } from './calendar.js';
 import type { TripProblem } from './calls.js';
-import { readCities } from './cities.js';
+import { catalogueEntries } from './catalogue-entries.js';
+import type { Termini } from './cities.js';
 import { checkPeriod } from './feed-period.js';
 import { openFeed } from './feed-source.js';
 import { Findings, TimetableError } from './finding.js';
@@ -35,6 +35,7 @@ import type {
 } from './timetable-plan.js';
 import { TrainLines } from './train-lines.js';
 import { rankOf, readTransfers, WAIT_MS_MAX } from './transfers.js';
+import { readTranslations } from './translations.js';
 import type { Mode } from './transport-mode.js';
 import { type FeedParts, type FeedTrip, readTrips } from './trips.js';
 
@@ -59,7 +60,8 @@ export async function readTimetable(path: string, options: TimetableOptions): Pr
     const as = options.as === undefined ? from : parseDate(options.as, today);
     if (as <= '1970-01-01')
       throw new TimetableError(`cannot publish runs on ${as}: the earliest date is 1970-01-02`);
-    const stations = await readStations(feed, findings, options.railway);
+    const translations = await readTranslations(feed, findings);
+    const stations = await readStations(feed, findings, options.railway, translations);
     const { lineBy = 'route', numberBy } = options;
     const trainLines = TrainLines.parse(lineBy);
     const columns = { lineBy: trainLines === undefined ? lineBy : 'route', numberBy };
@@ -74,7 +76,9 @@ export async function readTimetable(path: string, options: TimetableOptions): Pr
     const lines = new Set(
       trainLines?.all() ?? [...routes.values()].filter(({ mode }) => modes.has(mode)).map(({ line }) => line),
     );
-    const termini = trips.flatMap((trip) => [...trip.stations.slice(0, 1), ...trip.stations.slice(-1)]);
+    const termini = trips.flatMap(({ stations: calls }): Termini[] =>
+      calls.length === 0 ? [] : [[calls[0]!.code, calls.at(-1)!.code]],
+    );
     const input: PlannerInput = {
       options,
       lineIds: new Map(),
@@ -82,7 +86,8 @@ export async function readTimetable(path: string, options: TimetableOptions): Pr
       calendar,
       calendarFile: feed.has('calendar.txt') ? 'calendar.txt' : 'calendar_dates.txt',
       stations,
-      searchFields: await readCities(feed, findings, stations, termini),
+      entries: await catalogueEntries(parts, translations, trips, termini),
+      termini,
       trips,
       throughTrains: new ThroughTrains(trips, inSeat),
       transfers: await readTransfers({ feed, findings, stations, routes }),
@@ -162,15 +167,16 @@ function selectLines(
   );
 }
 
-interface PlannerInput extends Pick<TimetablePlan, 'transfers' | 'withNeighbours' | 'ignoredFiles'> {
+interface PlannerInput
+  extends Pick<TimetablePlan, 'termini' | 'transfers' | 'withNeighbours' | 'ignoredFiles'> {
   readonly options: TimetableOptions;
   /** The ids by which the user names a line, if they may differ from its id in the feed. */
   readonly lineIds: ReadonlyMap<string, readonly string[]>;
   readonly findings: Findings;
   readonly calendar: Calendar;
   readonly calendarFile: string;
-  /** By station code. */
-  readonly searchFields: ReadonlyMap<string, SearchFields>;
+  /** The stations as they are to be registered, by code. */
+  readonly entries: ReadonlyMap<string, Station>;
   /** By stop_id. */
   readonly stations: ReadonlyMap<string, FeedStation>;
   readonly trips: readonly FeedTrip[];
@@ -206,7 +212,7 @@ class Planner {
     planned: Planned[];
     runs: readonly Named[];
   }[];
-  readonly #lines = new Map<string, { name: string; stations: Map<string, FeedStation>; runs: number }>();
+  readonly #lines = new Map<string, { name: string; stations: Set<string>; runs: number }>();
 
   constructor(input: PlannerInput) {
     this.#input = input;
@@ -291,6 +297,7 @@ class Planner {
       findings: findings.list(),
       findingCounts: findings.counts(),
       stations: [...new Set(this.#input.stations.values())],
+      termini: this.#input.termini,
       transfers: this.#input.transfers,
       withNeighbours: this.#input.withNeighbours,
       ignoredFiles: this.#input.ignoredFiles,
@@ -375,12 +382,12 @@ class Planner {
     const { line, lineName } = trip.route;
     const held = this.#lines.get(line) ?? {
       name: lineName,
-      stations: new Map<string, FeedStation>(),
+      stations: new Set<string>(),
       runs: 0,
     };
     this.#lines.set(line, held);
     held.runs += 1;
-    for (const station of trip.stations) held.stations.set(station.code, station);
+    for (const { code } of trip.stations) held.stations.add(code);
   }
 
   #plannedLines(published: (id: string) => string): PlannedLine[] {
@@ -389,12 +396,7 @@ class Planner {
       .map(([line, { name, stations, runs }]) => ({
         line: published(line),
         name: displayName(name),
-        stations: [...stations.values()].map(({ code, name: stationName, also }) => ({
-          code,
-          name: stationName,
-          ...(also.length > 0 && { also }),
-          ...this.#input.searchFields.get(code),
-        })),
+        stations: [...stations].map((code) => this.#input.entries.get(code)!),
         runs,
       }));
   }

@@ -10,9 +10,11 @@ import { compareText } from '../../env/sorted.js';
 import { NAME_LENGTH_MAX } from '../../proto/run-limits.js';
 import { ALTERNATIVE_NAMES_MAX, foldName, isAlike } from '../../proto/station-names.js';
 import { type Coordinates, isOnEarth, isOneStation } from '../../proto/stations.js';
+import type { Translation } from '../../proto/translations.js';
 import { checkTimezone } from '../../text/dates.js';
 import type { CsvRow } from '../../text/table.js';
 import { readTable } from './csv-table.js';
+import { readLanguage } from './feed-language.js';
 import type { FeedSource } from './feed-source.js';
 import type { Findings } from './finding.js';
 import { groupBy } from './group-by.js';
@@ -25,6 +27,10 @@ export interface FeedStation {
   readonly timezone: string;
   /** Aliases by which the station can also be found, the most useful first. */
   readonly also: readonly string[];
+  /** The language of the name, if it is known. */
+  readonly language?: string;
+  /** The name in other languages. */
+  readonly translations: readonly Translation[];
   /** The ids and codes of the station and its platforms, with the railway's prefix. */
   readonly ids: readonly string[];
   /** Explains why the station's identity or time zone is ambiguous, which rejects the trips that call there. Otherwise empty. */
@@ -55,12 +61,14 @@ export const publishedId =
 
 /**
  * @param railway The railway's id prefix, if it has one.
+ * @param known The feed's translations, if the caller has read them.
  * @returns the station of each stop_id
  */
 export async function readStations(
   feed: FeedSource,
   findings: Findings,
   railway?: string,
+  known?: Translations,
 ): Promise<ReadonlyMap<string, FeedStation>> {
   const stops = new Map<string, Stop>();
   const unclear = new Map<string, string>();
@@ -85,7 +93,11 @@ export async function readStations(
     } else stops.set(stop.id, stop);
   }
   warnOfCoordinates(misplaced, findings);
-  const translations = await readTranslations(feed, findings);
+  const translations = known ?? (await readTranslations(feed, findings));
+  const language = await readLanguage(
+    feed,
+    Array.from(stops.values(), ({ name }) => name),
+  );
   const platformsOf = new Map<Stop, Stop[]>();
   for (const stop of stops.values()) {
     const station = parentOf(stop, stops, findings);
@@ -114,6 +126,11 @@ export async function readStations(
       code,
       name,
       ...(coordinates && { coordinates }),
+      ...(language && { language }),
+      // A platform with another name, such as `Track 1`, does not translate its station.
+      translations: [stop, ...served]
+        .filter((each) => each.name === stop.name)
+        .flatMap((each) => translations.of('stops.stop_name', each.id, each.name)),
       timezone: timezone ?? '',
       also: also.filter((text) => text !== code && text !== name).slice(0, ALTERNATIVE_NAMES_MAX),
       ids: [...ids, ...served.map(({ id }) => id)].map(published),
@@ -176,7 +193,7 @@ function aliasesOf(
   const all = [station, ...platforms];
   const names = [
     ...ids,
-    ...all.flatMap((stop) => translations.of(stop)),
+    ...all.flatMap(({ id, name }) => translations.of('stops.stop_name', id, name)).map(({ text }) => text),
     ...platforms.map(({ name }) => name),
     ...platforms.map(({ id }) => published(id)),
   ];

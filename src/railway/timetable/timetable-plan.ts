@@ -4,6 +4,7 @@
  */
 
 import type { LineRegistration, RunPlan, RunSummary, Station } from '../../client/index.js';
+import type { Termini } from './cities.js';
 import type { Finding, FindingCode } from './finding.js';
 import type { SeatLayouts } from './layout/seat-layouts.js';
 import type { FeedStation } from './stations.js';
@@ -157,6 +158,8 @@ export interface TimetablePlan {
   readonly findingCounts: ReadonlyMap<FindingCode, number>;
   /** Every station of the feed, including those at which no planned run calls. */
   readonly stations: readonly FeedStation[];
+  /** The ends of every trip that runs on one of the dates, in the feed's own codes. */
+  readonly termini: readonly Termini[];
   /** The transfers in the feed's own ids. Undefined if it has no transfers.txt, or only invalid rows. */
   readonly transfers: readonly FeedTransfer[] | undefined;
   /**

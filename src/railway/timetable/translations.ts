@@ -1,30 +1,55 @@
 /**
- * Reads station names in other languages from translations.txt, keyed by stop id or by the original name. It supports both the
- * format of the GTFS reference and the older one with trans_id and lang. The file is optional, and errors in it are only
- * warnings.
+ * Reads translations.txt: the names of stations, routes and headsigns in other languages, keyed by a record's id or by the original
+ * text. It supports both the format of the GTFS reference and the older one with trans_id and lang. The file is optional, and
+ * errors in it are only warnings.
  */
+import { NAME_LENGTH_MAX } from '../../proto/run-limits.js';
+import type { Translation } from '../../proto/translations.js';
 import { readAdvisoryTable } from './csv-table.js';
+import { languageTagOf } from './feed-language.js';
 import type { FeedSource } from './feed-source.js';
 import type { Findings } from './finding.js';
 
 const FILE = 'translations.txt';
 const CONSEQUENCE = 'stations can still be found by their original names';
 
-export class Translations {
-  readonly #byStop = new Map<string, Set<string>>();
-  readonly #byName = new Map<string, Set<string>>();
+const FIELDS = [
+  'stops.stop_name',
+  'routes.route_short_name',
+  'routes.route_long_name',
+  'trips.trip_headsign',
+  'stop_times.stop_headsign',
+] as const;
+type Field = (typeof FIELDS)[number];
 
-  add(kind: 'stop' | 'name', key: string, translation: string): void {
-    const names = kind === 'stop' ? this.#byStop : this.#byName;
-    const known = names.get(key);
-    if (known === undefined) names.set(key, new Set([translation]));
-    else known.add(translation);
+/** The rows of the file. The language of a row is empty if it is missing or unknown. */
+export class Translations {
+  readonly #rows = new Map<string, Translation[]>();
+  /** False if only the names of stations are translated. */
+  hasSigns = false;
+
+  /** @param field Empty for a row of the older format, which applies to every field. */
+  add(field: Field | '', by: 'record' | 'value', key: string, row: Translation): void {
+    const rows = this.#rows.get(`${field} ${by} ${key}`);
+    if (rows === undefined) this.#rows.set(`${field} ${by} ${key}`, [row]);
+    else rows.push(row);
+    this.hasSigns ||= field !== 'stops.stop_name';
   }
 
-  of(stop: { readonly id: string; readonly name: string }): readonly string[] {
-    return [...(this.#byStop.get(stop.id) ?? []), ...(this.#byName.get(stop.name) ?? [])];
+  /** Returns the rows for the record first, because they take precedence over those for its value. */
+  of(field: Field, record: string, value: string): Translation[] {
+    return [`${field} record ${record}`, `${field} value ${value}`, ` value ${value}`].flatMap(
+      (key) => this.#rows.get(key) ?? [],
+    );
   }
 }
+
+/** Identifies a row of stop_times.txt. */
+export const callRecord = (tripId: string, sequence: number | undefined): string => `${tripId}\n${sequence}`;
+
+/** Whether a node accepts the translation. Others are left out, because they must never keep a train from being sold. */
+export const isStorable = ({ language, text }: Translation): boolean =>
+  language !== '' && [...text].length <= NAME_LENGTH_MAX && !/\p{Cc}/u.test(text);
 
 export async function readTranslations(feed: FeedSource, findings: Findings): Promise<Translations> {
   const translations = new Translations();
@@ -41,13 +66,23 @@ export async function readTranslations(feed: FeedSource, findings: Findings): Pr
   };
   const rows = readAdvisoryTable(feed, FILE, { required: ['translation'], onHeader }, findings, CONSEQUENCE);
   for await (const row of rows) {
-    const translation = row.get('translation');
-    if (translation === '') continue;
-    const isOlder = row.get('trans_id') !== '';
-    if (isOlder) translations.add('name', row.get('trans_id'), translation);
-    else if (row.get('table_name') !== 'stops' || row.get('field_name') !== 'stop_name') continue;
-    else if (row.get('record_id') !== '') translations.add('stop', row.get('record_id'), translation);
-    else if (row.get('field_value') !== '') translations.add('name', row.get('field_value'), translation);
+    const text = row.get('translation');
+    if (text === '') continue;
+    const translation = { language: languageTagOf(row.get('language') || row.get('lang')), text };
+    const field = FIELDS.find((each) => each === `${row.get('table_name')}.${row.get('field_name')}`);
+    const id = row.get('record_id');
+    if (row.get('trans_id') !== '') translations.add('', 'value', row.get('trans_id'), translation);
+    else if (field === undefined) continue;
+    else if (id !== '') {
+      const isCall = field === 'stop_times.stop_headsign';
+      translations.add(
+        field,
+        'record',
+        isCall ? callRecord(id, Number(row.get('record_sub_id'))) : id,
+        translation,
+      );
+    } else if (row.get('field_value') !== '')
+      translations.add(field, 'value', row.get('field_value'), translation);
   }
   return translations;
 }

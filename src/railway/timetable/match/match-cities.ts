@@ -1,6 +1,7 @@
 /** Keeps the published cities and positions that an import cannot judge, and describes those that it removes. */
 import { type Station, searchFieldsOf } from '../../../proto/stations.js';
-import { isChinese } from '../cities.js';
+import type { Termini } from '../cities.js';
+import { isChinese } from '../feed-language.js';
 
 /** The feed's stations as they are to be registered, by their code in the feed. */
 type Registered = ReadonlyMap<string, Station>;
@@ -11,7 +12,12 @@ const factsOf = ({ name, coordinates, cityListed, city }: Station): string =>
   JSON.stringify([name, coordinates, cityListed ? city : '']);
 
 /** @param isWhole False for a supplement, which has only some of a city's stations. */
-export function keepCities(stations: Registered, publishedOf: PublishedOf, isWhole: boolean): Registered {
+export function keepCities(
+  stations: Registered,
+  publishedOf: PublishedOf,
+  termini: readonly Termini[],
+  isWhole: boolean,
+): Registered {
   const pairs = [...stations].map(([own, station]) => ({ own, station, known: publishedOf(own) }));
   const isUnchanged = pairs.every(
     ({ station, known }) =>
@@ -19,13 +25,22 @@ export function keepCities(stations: Registered, publishedOf: PublishedOf, isWho
       (factsOf(known) === factsOf(station) &&
         (station.also ?? []).every((each) => known.also?.includes(each))),
   );
+  // An import of other dates, or by an older version, may have joined the two ends of a train.
+  const disproved = new Set(
+    termini.flatMap(([first, last]) => {
+      const city = publishedOf(first)?.city;
+      const isDivided = stations.get(first)?.city !== stations.get(last)?.city;
+      return isDivided && city === publishedOf(last)?.city ? [city] : [];
+    }),
+  );
   const result = new Map(stations);
   const keptByGuess = new Map<string | undefined, Station>();
   for (const { own, station, known } of pairs) {
     if (known?.city === undefined || station.cityListed) continue;
     const lacksPosition = known.coordinates !== undefined && station.coordinates === undefined;
     // A Chinese city also depends on where trains begin and end, which differs from date to date.
-    if (isWhole && !lacksPosition && !(isUnchanged && isChinese(station))) continue;
+    const mayStay = isUnchanged && isChinese(station) && !disproved.has(known.city);
+    if (isWhole && !lacksPosition && !mayStay) continue;
     result.set(own, {
       ...searchFieldsOf(known),
       ...station,

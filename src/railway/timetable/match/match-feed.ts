@@ -10,7 +10,7 @@ import type { Line, RunSummary, Station } from '../../../client/index.js';
 import { compareText } from '../../../env/sorted.js';
 import { addDays } from '../../../proto/dates.js';
 import { dayNumber, type StationTransfer } from '../../../proto/station-transfers.js';
-import { searchFieldsOf } from '../../../proto/stations.js';
+import { languageFieldsOf, searchFieldsOf } from '../../../proto/stations.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { publishedId } from '../stations.js';
 import type {
@@ -132,6 +132,7 @@ async function matchPlan(
   const registered = keepCities(
     await stations.registrations(),
     (code) => stations.publishedOf(code),
+    plan.termini,
     isWhole,
   );
   // A train may have moved here from a neighbouring service date, as from 00:10 to 24:10 of the day before.
@@ -392,7 +393,13 @@ class Rewriting {
           ...this.catalogue
             .twinsOf(own)
             .filter((twin) => twin.lines.includes(line))
-            .map(({ code, name }) => ({ code, name, also: [station.code], ...searchFieldsOf(station) })),
+            .map(({ code, name }) => ({
+              code,
+              name,
+              also: [station.code],
+              ...searchFieldsOf(station),
+              ...languageFieldsOf(station),
+            })),
         ]),
         runs,
       }));

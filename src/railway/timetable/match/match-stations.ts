@@ -5,7 +5,7 @@
 
 import type { Line, RunDetail, Station } from '../../../client/index.js';
 import { ALTERNATIVE_NAMES_MAX, foldName, isAlike } from '../../../proto/station-names.js';
-import { isOneStation, searchFieldsOf } from '../../../proto/stations.js';
+import { isOneStation, languageFieldsOf, searchFieldsOf } from '../../../proto/stations.js';
 import { groupBy } from '../group-by.js';
 import type { FeedStation } from '../stations.js';
 import type { TimetablePlan } from '../timetable-plan.js';
@@ -252,6 +252,7 @@ export class StationMatcher {
         name: station.name,
         ...(also.length > 0 && { also }),
         ...searchFieldsOf(planned.get(station.code) ?? station),
+        ...languageFieldsOf(planned.get(station.code) ?? {}),
       });
     }
     return registered;
