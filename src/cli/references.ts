@@ -1,6 +1,12 @@
 /** Validates order references on the command line. */
-import { parseOrderReference } from '../client/index.js';
+import { formatOrderReference, parseOrderReference } from '../client/index.js';
 import { UsageError } from '../text/usage-error.js';
+
+/** Turns a reference as a ticket prints it into the form that orders have. Any other text stays as it is. */
+export function canonicalReference(text: string): string {
+  const address = parseOrderReference(text);
+  return address === undefined ? text : formatOrderReference(address);
+}
 
 /**
  * @returns `text` unchanged.

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { formatOrderReference, parseOrderReference } from './order-reference.js';
+import { formatOrderReference, parseOrderReference, printedReference } from './order-reference.js';
 
 const part = fc
   .string({ unit: 'grapheme', minLength: 1, maxLength: 20 })
@@ -12,6 +12,7 @@ describe('an order reference', () => {
       fc.property(part, part, part, (line, train, orderId) => {
         const address = { line, train, date: '2026-12-01', orderId };
         expect(parseOrderReference(formatOrderReference(address))).toEqual(address);
+        expect(parseOrderReference(printedReference(formatOrderReference(address)))).toEqual(address);
       }),
     );
   });
@@ -25,6 +26,16 @@ describe('an order reference', () => {
     });
     expect(reference).not.toMatch(/[\s'"`$\\&|;<>()*?!#~]/);
     expect(reference).toContain('京');
+  });
+
+  it.each([
+    ['Antelope Valley Line', 'Antelope Valley Line'],
+    ["King's Lynn (A&B)", "King's Lynn (A&B)"],
+    ['a/b 5%20', 'a%2Fb 5%2520'],
+    [' a  b\u00a0c', '%20a%20%20b%C2%A0c'],
+  ])('of the line "%s" is printed so that it can be typed', (line, printed) => {
+    const reference = formatOrderReference({ line, train: '232', date: '2026-12-01', orderId: 'x' });
+    expect(printedReference(reference)).toBe(`${printed}/232/2026-12-01/x`);
   });
 
   it('is rejected if it is malformed', () => {

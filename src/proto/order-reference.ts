@@ -39,6 +39,13 @@ export function formatOrderReference(order: OrderAddress): string {
   return runPart(line, train, date) + escapePart(orderId);
 }
 
+/**
+ * Returns a reference as tickets print it, with spaces and punctuation unescaped. It parses to the same address. A space stays escaped
+ * next to another one and at the ends, because a page would not show it there.
+ */
+export const printedReference = (reference: string): string =>
+  reference.replace(/(?<!^|%20)%20(?!%20|$)|%(?:2[1-46-9A]|3[BCEF]|5C|60|7[CE])/g, decodeURIComponent);
+
 /** Splits an order reference into its parts. Returns undefined if `text` is not a valid reference. */
 export function parseOrderReference(text: string): OrderAddress | undefined {
   const parts = text.split('/');

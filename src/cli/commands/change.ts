@@ -32,7 +32,7 @@ import {
   trainChoiceOf,
   viewOf,
 } from '../purchase.js';
-import { checkReference } from '../references.js';
+import { canonicalReference, checkReference } from '../references.js';
 import { settled } from '../settled.js';
 import { cardOption, checkCard, type PayValues, payNewOrder } from './payments/pay.js';
 
@@ -55,7 +55,7 @@ export function addChange(parent: Command, cli: Cli): void {
   const command = parent
     .command('change')
     .description('Move paid tickets to another train or class, after showing the cost.')
-    .argument('<reference>', 'the order reference: LINE/TRAIN/DATE/ID');
+    .argument('<reference>', 'the order reference: LINE/TRAIN/DATE/ID', canonicalReference);
   for (const option of journeyOptions(command).options) option.makeOptionMandatory(option.name() === 'train');
   command
     .option('--class <class>', 'seat class, such as second, first or business')

@@ -13,7 +13,7 @@ import type { Json } from '../output/json.js';
 import { DELIVERY_STATES } from '../output/order-history.js';
 import { startProgress } from '../output/progress.js';
 import { renderTable } from '../output/table.js';
-import { checkReference } from '../references.js';
+import { canonicalReference, checkReference } from '../references.js';
 
 const LIMIT_MAX = 1_000;
 
@@ -36,7 +36,7 @@ function addList(parent: Command, cli: Cli): void {
     .description(
       "List an order's notifications. Without an order, list all that need an operator's attention.",
     )
-    .argument('[reference]', 'the order reference: LINE/TRAIN/DATE/ID')
+    .argument('[reference]', 'the order reference: LINE/TRAIN/DATE/ID', canonicalReference)
     .option('--limit <count>', `maximum number of messages, up to ${LIMIT_MAX}`, '100');
   clusterOptions(timezoneOption(buyerOption(command)))
     .addHelpText(

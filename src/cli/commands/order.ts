@@ -35,7 +35,7 @@ import { adviseOnPrice, type NoPriceValues, noPriceOf, noPriceOption } from '../
 import { orderJson } from '../output/order.js';
 import { renderHistory } from '../output/order-history.js';
 import { explainMissingPassenger, orderResult, viewOf } from '../purchase.js';
-import { checkReference } from '../references.js';
+import { canonicalReference, checkReference } from '../references.js';
 import { settled } from '../settled.js';
 import { payOrder } from './payments/pay.js';
 import { bookingCodeIn, type LookupValues, orderOfAnyBuyer, orderOfCode } from './staff/find-order.js';
@@ -52,7 +52,7 @@ export function addOrder(parent: Command, cli: Cli): void {
   const command = parent
     .command('order')
     .description('Show an order and its tickets, or resolve a purchase whose outcome is unknown (--settle).')
-    .argument('<reference>', `${REFERENCE}; or, for staff, the booking code`)
+    .argument('<reference>', `${REFERENCE}; or, for staff, the booking code`, canonicalReference)
     .addOption(
       new Option('--train <number>', 'for a booking code, the train as on the ticket').conflicts([
         'settle',
@@ -227,7 +227,10 @@ function addStep(
   description: string,
   step: (client: RailkvClient, reference: string, options: StepOptions) => Promise<Order>,
 ): Command {
-  const command = parent.command(name).description(description).argument('<reference>', REFERENCE);
+  const command = parent
+    .command(name)
+    .description(description)
+    .argument('<reference>', REFERENCE, canonicalReference);
   return clusterOptions(timezoneOption(requestIdOption(buyerOption(command))))
     .addHelpText('after', examples([`railkv ${name} jinghu/G1/2026-12-01/4711`]))
     .action((reference: string, values: StepValues) =>

@@ -25,7 +25,7 @@ import {
   timezoneOption,
 } from '../options.js';
 import { explainMissingPassenger, orderResult } from '../purchase.js';
-import { checkReference } from '../references.js';
+import { canonicalReference, checkReference } from '../references.js';
 import { settled } from '../settled.js';
 
 interface RefundValues {
@@ -43,7 +43,7 @@ export function addRefund(parent: Command, cli: Cli): void {
   const command = parent
     .command('refund')
     .description('Refund the tickets of a whole order, or of some of its passengers.')
-    .argument('<reference>', 'the order reference: LINE/TRAIN/DATE/ID')
+    .argument('<reference>', 'the order reference: LINE/TRAIN/DATE/ID', canonicalReference)
     .option('--passenger <id...>', 'only the tickets of these passengers')
     .addOption(documentOption('<number...>', "the numbers of the passengers' identity documents"))
     .option(

@@ -15,7 +15,7 @@ import { requireSold, ticketFile, ticketStyle } from '../../railway/sales/ticket
 import { UsageError } from '../../text/usage-error.js';
 import { type Cli, examples } from '../cli.js';
 import { buyerOf, buyerOption, clusterOptions } from '../options.js';
-import { checkReference } from '../references.js';
+import { canonicalReference, checkReference } from '../references.js';
 import { languageOf } from './contact.js';
 
 interface TicketValues {
@@ -32,7 +32,7 @@ export function addTicket(parent: Command, cli: Cli): void {
     .description(
       "Save an order's tickets as one HTML file with their QR codes, which opens and prints without a connection.",
     )
-    .argument('<reference>', 'the order reference: LINE/TRAIN/DATE/ID')
+    .argument('<reference>', 'the order reference: LINE/TRAIN/DATE/ID', canonicalReference)
     .option(
       '--file <path>',
       'the file to write or replace, or - for standard output (default: ticket-DATE-CODE.html here)',

@@ -20,7 +20,7 @@ import type { Invocation, Result } from '../../invocation.js';
 import { buyerOf, buyerOption, clusterOptions, timezoneOption } from '../../options.js';
 import { errorReportOf } from '../../output/errors.js';
 import { orderResult } from '../../purchase.js';
-import { checkReference } from '../../references.js';
+import { canonicalReference, checkReference } from '../../references.js';
 import { payOnPage } from './bank-page.js';
 
 /** How long to wait for the result of a payment to appear in the order. */
@@ -43,7 +43,7 @@ export function addPay(parent: Command, cli: Cli): void {
   const command = parent
     .command('pay')
     .description("Pay for an order at the sandbox bank, or print the link to the provider's payment page.")
-    .argument('<reference>', 'the order reference: LINE/TRAIN/DATE/ID');
+    .argument('<reference>', 'the order reference: LINE/TRAIN/DATE/ID', canonicalReference);
   clusterOptions(timezoneOption(buyerOption(cardOption(command))))
     .addHelpText(
       'after',

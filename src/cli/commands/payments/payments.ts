@@ -13,7 +13,7 @@ import type { Invocation, Result } from '../../invocation.js';
 import { buyerOf, buyerOption, clusterOptions, parseCount, timezoneOption } from '../../options.js';
 import type { Json } from '../../output/json.js';
 import { renderTable, right } from '../../output/table.js';
-import { checkReference } from '../../references.js';
+import { canonicalReference, checkReference } from '../../references.js';
 import { addClose, addDifferences, addResumeSales } from './differences.js';
 import { addReconcile } from './reconcile.js';
 import { addLedger, addSandbox } from './sandbox.js';
@@ -77,7 +77,7 @@ function addRetry(parent: Command, cli: Cli): void {
   const command = parent
     .command('retry')
     .description('Retry the failed refunds of an order, after you have fixed the cause.')
-    .argument('<reference>', 'the order reference: LINE/TRAIN/DATE/ID');
+    .argument('<reference>', 'the order reference: LINE/TRAIN/DATE/ID', canonicalReference);
   clusterOptions(buyerOption(command))
     .addHelpText('after', examples(['railkv payments retry jinghu/G1/2026-12-01/4711 --buyer alice']))
     .action((reference: string, values: { readonly buyer?: string }) =>
