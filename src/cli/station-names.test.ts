@@ -27,3 +27,19 @@ it("a reader of Chinese, a script and a failed lookup get the timetable's names"
   const fails = () => Promise.reject(new RailkvError('NO_LEADER', 'no leader'));
   expect(await show({}, [], fails)).toContain('北京南 09:00');
 });
+
+it("the locale's own translation wins, and a shared name gets its code", async () => {
+  const translations = [{ language: 'de', text: 'Peking Süd' }];
+  const stations: TicketsApi['stations'] = async () => [
+    { asked: 'VNP', station: { code: 'VNP', name: '北京南', translations }, lines: [], near: [] },
+    {
+      asked: 'AOH',
+      station: { code: 'AOH', name: '上海虹桥', sharedNames: ['上海虹桥'] },
+      lines: [],
+      near: [],
+    },
+  ];
+  expect(await show({ LANG: 'de_DE.UTF-8' }, [], stations)).toContain(
+    'Peking Süd 09:00 - 上海虹桥 (AOH) 13:48',
+  );
+});

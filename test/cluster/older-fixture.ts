@@ -91,8 +91,14 @@ export class OlderFixture {
       await cluster.endAll('SIGKILL');
       rmSync(directory, { recursive: true, force: true });
     });
-    execFileSync('tar', ['-xzf', join(folderOf(commit), 'files.tar.gz'), '-C', directory, ...names]);
-    return new OlderFixture(directory, cluster);
+    const fixture = new OlderFixture(directory, cluster);
+    fixture.add(commit, ...names);
+    return fixture;
+  }
+
+  /** Unpacks further entries of a commit's `files.tar.gz`. */
+  add(commit: string, ...names: string[]): void {
+    execFileSync('tar', ['-xzf', join(folderOf(commit), 'files.tar.gz'), '-C', this.directory, ...names]);
   }
 
   async serve(): Promise<void> {

@@ -1,7 +1,11 @@
 /** Opens what releases 0.6 and 0.7 wrote: three killed nodes that know each other's boot ids, a held cluster level, and a continuous backup. */
+import { copyFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { VERSIONS } from '../../src/proto/versions.js';
+import { railkvInProcess } from './faults/in-process.js';
 import { OlderFixture, PASSING, type Step, scriptOf, setClock, useRealClock } from './older-fixture.js';
+import { projectRoot } from './project-root.js';
 import { START_MS_MAX } from './server-process.js';
 
 type Script = Record<'writes' | 'reads', readonly Step[]> & { readonly endedMs: number };
@@ -53,4 +57,35 @@ describe.each([
     await old.done('backup restore --target ./backup --key-from ./keys/backup.key --config cluster.yaml');
     await expectWhole(old, script, level);
   });
+});
+
+it('an import adds translations to the trains of 0.7 once the level allows it, and changes no run or order', async () => {
+  const script = scriptOf('a74bfaa5') as Script;
+  setClock(script.endedMs);
+  const old = await OlderFixture.unpack('a74bfaa5', 'snapshot');
+  old.add('610e2289', 'feed', 'layout.yaml');
+  copyFileSync(
+    join(projectRoot, 'examples/sample-feed/translations.txt'),
+    join(old.directory, 'feed/translations.txt'),
+  );
+  await old.restoreSnapshot();
+  await old.serve();
+  const importAndShow = async (): Promise<string> => {
+    expect(
+      await old.done('timetable import feed --from 2090-05-01 --days 1 --layout layout.yaml --amend --yes'),
+    ).toMatchObject({ published: 0, removed: [], amend: { changes: [] } });
+    await old.replay(script.reads, [...PASSING, 'nodeId']);
+    const options = { cwd: old.directory, env: { RAILKV_CLUSTER: old.cluster.seeds.join() } };
+    return (await railkvInProcess(['order', 'jinghu/G1/2090-05-01/party'], options)).out;
+  };
+  await expect
+    .poll(async () => (await old.run('status')).json, POLL)
+    .toMatchObject({ level: 29, levelHeld: true });
+  expect(await importAndShow()).toContain('京沪 to Shanghai Hongqiao');
+  await old.done('level release');
+  await expect
+    .poll(async () => (await old.run('status')).json, POLL)
+    .toMatchObject({ level: VERSIONS.level });
+  expect(await importAndShow()).toContain('Beijing-Shanghai line to Shanghai Hongqiao');
+  await old.stopAndAudit();
 });

@@ -10,6 +10,7 @@ import {
 } from '../../client/index.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { departureTime, type Selection } from '../../railway/sales/search/selection.js';
+import type { Names } from '../../railway/sales/texts/names.js';
 import { formatElapsed, formatJourney, plural } from '../../text/format.js';
 import { dateIn, isoIn } from '../../text/time-zones.js';
 import type { Invocation, Result } from '../invocation.js';
@@ -18,7 +19,7 @@ import { describeDelay } from '../output/delay.js';
 import { offerJson, priceText, seatsLeft } from '../output/offer.js';
 import { onRequest, signsOf, timeOfDay } from '../output/order.js';
 import { renderTable, right } from '../output/table.js';
-import { destination, type Translate, translator } from '../station-names.js';
+import { namesFor } from '../station-names.js';
 
 type Asked = Required<Pick<ItinerarySearchRequest, 'from' | 'to' | 'date' | 'changes' | 'read'>>;
 
@@ -46,10 +47,7 @@ export async function queryChanges(
   const { unanswered, ageMs, longestJourneyMs } = answer;
   const itineraries = answer.itineraries.filter((each) => departureTime(each.legs[0]!) >= time);
   const legs = itineraries.flatMap((each) => each.legs);
-  const translate = await translator(
-    legs.flatMap(({ from, to, headsign }) => [from, to, destination(headsign)]),
-    invocation,
-  );
+  const names = await namesFor(legs, invocation);
   const { yellow, dim } = invocation.asideColours;
   const remarks = new Set([
     ...legs.flatMap((leg) =>
@@ -72,7 +70,7 @@ export async function queryChanges(
     ),
   ]);
   return {
-    human: itineraries.length === 0 ? '' : renderItineraries(itineraries, translate, invocation),
+    human: itineraries.length === 0 ? '' : renderItineraries(itineraries, names, invocation),
     aside: `${[...remarks].join('\n')}\n`,
     json: {
       ...asked,
@@ -125,7 +123,7 @@ function itineraryJson(
 /** One table has all legs, so that their columns line up. A summary stands above the legs of each itinerary. */
 function renderItineraries(
   itineraries: readonly Itinerary[],
-  translate: Translate,
+  names: Names,
   { colours, terminal }: Invocation,
 ): string {
   const all = itineraries.flatMap(({ legs }) => legs);
@@ -135,15 +133,15 @@ function renderItineraries(
     const date = dateIn(zoneAt(legs[0]!, 'from'), departureMs);
     return legs.map((leg) => [
       leg.run.train,
-      translate(leg.from).name,
+      names.stop(leg.from),
       timeOfDay(zoneAt(leg, 'from'), date, leg.departureMs),
-      translate(leg.to).name,
+      names.stop(leg.to),
       timeOfDay(zoneAt(leg, 'to'), date, leg.arrivalMs),
       ...classes.flatMap((name) => [
         seatsLeft(leg, name, terminal.now(), colours),
         priceText(leg.fares, name, colours),
       ]),
-      ...(hasSigns ? [signsOf({ ...leg, headsign: translate(destination(leg.headsign)).name })] : []),
+      ...(hasSigns ? [signsOf(names.signs(leg))] : []),
     ]);
   });
   const columns = [

@@ -1,6 +1,7 @@
 /** The places that a typed name may mean. */
 import { type Station, type StationLines, stationName } from '../../../client/index.js';
 import { CITY_PREFIX } from '../../../proto/stations.js';
+import { nameIn } from '../../../proto/translations.js';
 import type { Language } from '../texts/language.js';
 
 export const ENDS = ['from', 'to'] as const;
@@ -34,11 +35,17 @@ export const cityQuery = ({ code, city }: Station): string =>
 
 export function cityName(station: Station, language: Language): string {
   const [name, ...also] = station.cityNames ?? [];
-  return stationName(name === undefined ? station : { code: station.code, name, also }, language);
+  if (name === undefined) return nameIn(station, language);
+  const translations = station.translations?.filter(({ of = station.name }) => of === name) ?? [];
+  return nameIn({ ...station, name, also, translations }, language);
 }
 
-/** Lists the places that fit a name but were not searched, as the CLI and the HTTP API report them. */
+/** Lists the places that fit a name but were not searched, as the CLI and the HTTP API report them, by the timetable's own names. */
 export const otherPlaces = (places: Places): { end: End; name: string; query: string }[] =>
   ENDS.flatMap((end) =>
-    places[end].elsewhere.map((station) => ({ end, name: station.name, query: cityQuery(station) })),
+    places[end].elsewhere.map((station) => ({
+      end,
+      name: stationName(station, 'und'),
+      query: cityQuery(station),
+    })),
   );

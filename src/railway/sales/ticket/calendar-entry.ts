@@ -41,7 +41,7 @@ const STATUSES: Partial<Record<OrderView['order']['state'], ICalEventStatus>> = 
  */
 function eventOf(view: OrderView, style: TicketStyle): ICalEventData {
   const { order, changes } = view;
-  const { language, brand, link, nameOf } = style;
+  const { language, brand, link, names } = style;
   const texts = TICKET_TEXTS_IN[language];
   const seats = view.tickets
     .filter(({ state }) => state === 'sold')
@@ -57,7 +57,7 @@ function eventOf(view: OrderView, style: TicketStyle): ICalEventData {
     end: new Date(order.arrivalMs),
     status: STATUSES[order.state] ?? ICalEventStatus.CANCELLED,
     summary: `${trainNameOf(order)} ${routeOf(view, style)}`,
-    location: `${nameOf(order.from)}${order.from.platform ? `, ${texts.platform(order.from.platform)}` : ''}`,
+    location: `${names.stop(order.from)}${order.from.platform ? `, ${texts.platform(order.from.platform)}` : ''}`,
     description: [...seats, `${texts.bookingCode}: ${bookingCode(order.orderId)}`, brand.name[language]].join(
       '\n',
     ),

@@ -3,8 +3,9 @@
  * e-mail. The layout uses tables and inline styles, because mail programs ignore stylesheets and grids.
  */
 import { html } from 'hono/html';
-import { type OfferStop, type RailkvClient, RailkvError, stationName } from '../../../client/index.js';
+import type { OfferStop, RailkvClient } from '../../../client/index.js';
 import { expectedMs } from '../../../proto/expected-times.js';
+import { printedReference } from '../../../proto/order-reference.js';
 import { trainNameOf } from '../../../proto/train-names.js';
 import { dateIn, timeIn } from '../../../text/time-zones.js';
 import { bookingCode } from '../booking-code.js';
@@ -14,6 +15,7 @@ import type { OrderView, TicketView } from '../order-view.js';
 import { PublicError } from '../public-error.js';
 import { FORMAT_IN } from '../texts/format.js';
 import { type Language, LOCALES } from '../texts/language.js';
+import { lookUpNames, type Names, timedTrainName } from '../texts/names.js';
 import { TICKET_TEXTS_IN } from '../texts/ticket-texts.js';
 import { disruptionOf } from './disruption.js';
 import { type Markup, qrCode } from './qr-code.js';
@@ -23,8 +25,8 @@ export interface TicketStyle {
   readonly brand: Brand;
   /** The address of the order's page in the shop. */
   readonly link?: string | undefined;
-  /** Returns the name of a station in `language`. */
-  readonly nameOf: (stop: OfferStop) => string;
+  /** Translates stations and signs into `language`. */
+  readonly names: Names;
   /** Returns the text that identifies a passenger. */
   readonly passengerOf: (passengerId: string) => string;
 }
@@ -54,9 +56,6 @@ export interface TicketSite {
   readonly shopUrl?: string | undefined;
 }
 
-/** The timeout is short, because a ticket is valid with the timetable's names too. */
-const STATIONS_TIMEOUT_MS = 1_000;
-
 /** @param tickets Looks up the names of the stations in `language`. If it is undefined or fails, the timetable's names are shown. */
 export async function ticketStyle(
   tickets: Pick<RailkvClient['tickets'], 'stations'> | undefined,
@@ -65,21 +64,14 @@ export async function ticketStyle(
   { brand = DEFAULT_BRAND, shopUrl }: TicketSite,
 ): Promise<TicketStyle> {
   const { order } = journey.find((each) => each.order.state === 'sold') ?? journey[0]!;
-  const codes = new Set(journey.flatMap(({ order: { from, to } }) => [from.station, to.station]));
-  const found = await tickets
-    ?.stations([...codes], { timeoutMs: STATIONS_TIMEOUT_MS })
-    .catch((error: unknown) => {
-      if (error instanceof RailkvError) return [];
-      throw error;
-    });
-  const nameOf = ({ station: code, name }: OfferStop): string => {
-    const station = found?.find((each) => each.station?.code === code)?.station;
-    return station === undefined ? name || code : stationName(station, language);
-  };
   return {
     language,
     brand,
-    nameOf,
+    names: await lookUpNames(
+      tickets,
+      journey.map((each) => each.order),
+      language,
+    ),
     passengerOf: (id) => FORMAT_IN[language].passenger(id),
     link: shopUrl && `${shopUrl}/${language}/orders/${orderIdOf(order.reference)}`,
   };
@@ -118,7 +110,7 @@ export function ticketFile(journey: readonly OrderView[], style: TicketStyle, no
     html`<p style="margin:0 0 16px;padding:12px 16px;border-radius:8px;background:#fff4dc;color:#6b4000">${text}</p>`;
   const legs = journey.map((leg) => {
     const { state } = leg.order;
-    if (state === 'held') return warning(texts.ticketsMissing(trainNameOf(leg.order)));
+    if (state === 'held') return warning(texts.ticketsMissing(timedTrainName(leg.order)));
     const disruption = disruptionOf(leg, language, nowMs);
     if (state !== 'sold' && disruption === undefined) return undefined;
     return html`${journey.length > 1 && html`<h2 style="margin:24px 0 8px;font-size:16px;break-after:avoid">${trainNameOf(leg.order)} ${routeOf(leg, style)}</h2>`}
@@ -129,7 +121,7 @@ ${ticketCards(leg, style, (barcode) => qrCode(barcode, texts.qrCode))}`;
 <p style="${MUTED}">${texts.savedAt(format.moment(view.fromZone, nowMs))} ${link && html`<a href="${link}" style="color:inherit">${texts.viewOrder}</a>`}</p>`;
   const title =
     sold.length > 1
-      ? texts.ticketsForTrains(sold.map(({ order }) => trainNameOf(order)).join(', '))
+      ? texts.ticketsForTrains(sold.map(({ order }) => timedTrainName(order)).join(', '))
       : `${trainNameOf(view.order)} ${routeOf(view, style)}`;
   return {
     name: fileNameOf(view, 'html'),
@@ -138,8 +130,8 @@ ${ticketCards(leg, style, (barcode) => qrCode(barcode, texts.qrCode))}`;
   };
 }
 
-export const routeOf = ({ order }: OrderView, { language, nameOf }: TicketStyle): string =>
-  TICKET_TEXTS_IN[language].journey(nameOf(order.from), nameOf(order.to));
+export const routeOf = ({ order }: OrderView, { language, names }: TicketStyle): string =>
+  TICKET_TEXTS_IN[language].journey(names.stop(order.from), names.stop(order.to));
 
 /** @param logo The address of the logo within the document: a `data:` or a `cid:` URL. */
 export function brandedDocument(
@@ -173,13 +165,13 @@ export function ticketCards(
   qrOf: (barcode: string) => Markup,
 ): Markup[] {
   const { order, fromZone, toZone, currency } = view;
-  const { language, brand, nameOf } = style;
+  const { language, brand, names } = style;
   const [texts, format] = [TICKET_TEXTS_IN[language], FORMAT_IN[language]];
   const { primary, accent, tint } = paletteOf(brand);
-  const sign = format.sign(order);
+  const sign = format.sign(names.signs(order));
   const date = dateIn(fromZone, order.departureMs);
   const stop = (at: OfferStop, zone: string, ms: number, delayS: number | undefined, align: string): Markup =>
-    html`<td align="${align}" valign="top" width="38%"><b style="font-size:28px">${timeIn(zone, ms)}</b><br>${format.season(zone, ms) && html`${format.season(zone, ms)}<br>`}<b style="font-size:14px">${nameOf(at)}</b>${at.platform && html`<br><span style="${MUTED}">${texts.platform(at.platform)}</span>`}
+    html`<td align="${align}" valign="top" width="38%"><b style="font-size:28px">${timeIn(zone, ms)}</b><br>${format.season(zone, ms) && html`${format.season(zone, ms)}<br>`}<b style="font-size:14px">${names.stop(at)}</b>${at.platform && html`<br><span style="${MUTED}">${texts.platform(at.platform)}</span>`}
 ${dateIn(zone, ms) !== date && html`<br><span style="${MUTED}">${format.date(dateIn(zone, ms), 'short')}</span>`}
 ${(delayS ?? 0) >= 60 && html`<br><b style="color:#8a5200;font-size:13px">${texts.expected(format.time(zone, expectedMs(ms, delayS)))}</b>`}</td>`;
   const fact = (name: string, value: Markup | string | number, size = 16): Markup =>
@@ -194,7 +186,7 @@ ${barcode && html`<div style="padding:8px;border-bottom:2px dashed #d9e0e8"><div
 ${stop(order.to, toZone, order.arrivalMs, order.delay?.arrivalS, 'right')}</tr></table>
 <table ${TABLE} style="margin-top:16px;border-radius:8px;background:${tint};color:${primary}"><tr>${fact(texts.coach, coach, 20)}${fact(texts.seat, seat, 20)}${fact(texts.seatClass, format.seatClass(order.class), 20)}</tr></table>
 <table ${TABLE}><tr>${fact(texts.passenger, style.passengerOf(passengerId), 15)}${fact(format.fareKind(kind), currency === undefined ? '–' : unbroken(format.money(fare, currency)), 15)}${fact(texts.bookingCode, unbroken(bookingCode(order.orderId)), 15)}</tr></table>
-<p style="margin:4px 0 0;${MUTED}">${barcode ? texts.showTicket : texts.showId}<br><span style="font-size:11px;word-break:break-all">${order.reference}</span></p>
+<p style="margin:4px 0 0;${MUTED}">${barcode ? texts.showTicket : texts.showId}<br><span style="font-size:11px;word-break:break-all">${printedReference(order.reference)}</span></p>
 </div></div>`;
   return view.tickets.filter(({ state }) => state === 'sold').map(card);
 }

@@ -4,6 +4,7 @@ import { formatAmount } from '../../../client/currency.js';
 import { type OfferStop, parseOrderReference, type Ticket } from '../../../client/index.js';
 import { expectedArrivalMs, expectedDepartureMs } from '../../../proto/expected-times.js';
 import { WAIT_CLOSES_BEFORE_MS } from '../../../proto/order-links.js';
+import { printedReference } from '../../../proto/order-reference.js';
 import { trainNameOf } from '../../../proto/train-names.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { owedChangeFees } from '../../sales/booking/change-fees.js';
@@ -102,6 +103,7 @@ export const FIELDS = {
       .map(({ passengerId }) => FORMAT_IN[language].passenger(passengerId))
       .join(BETWEEN[language]),
   platform: ({ order }) => order.from.platform ?? '',
+  printed_reference: ({ order }) => printedReference(order.reference),
   reason: ({ kind, change, order }) => {
     if (kind === 'suspended') return order.suspension?.reason ?? '';
     return (kind === 'delayed' ? order.delay?.reason : change.reason) ?? '';
@@ -143,6 +145,7 @@ export const lossFields = ({
 }: LossMessage): Partial<Record<FieldName, string>> => ({
   amount: formatAmount(amount, currency),
   buyer,
+  printed_reference: printedReference(reference),
   reference,
   train: trainNames?.get(reference) ?? parseOrderReference(reference)?.train ?? '',
 });

@@ -130,8 +130,26 @@ it('names the trains of other orders, by their keys if their runs cannot be read
     return { stops: [{ trainName: 'D6' }] } as unknown as RunDetail;
   };
   const missingLegs = ['up/t1/2026-12-22/o', 'down/t2/2026-12-22/o'];
-  const message = await withTrainNames({ run }, { ...messagesOf(SOLD, 'alice')[0]!, missingLegs });
+  const message = await withTrainNames(
+    { run, order: async () => SOLD },
+    { ...messagesOf(SOLD, 'alice')[0]!, missingLegs },
+  );
   expect((await mailContent(message, TEMPLATES, 'en', SENDER)).text).toContain(
     'D6 (2026-12-22), t2 (2026-12-22)',
+  );
+});
+
+it('adds the departure to a name that two trains of a message share', async () => {
+  const run = async (): Promise<RunDetail> => ({ stops: [{ trainName: 'Coast' }] }) as unknown as RunDetail;
+  const order = async (reference: string): Promise<Order> => ({
+    ...SOLD,
+    trainName: 'Coast',
+    from: { ...SOLD.from, timezone: 'UTC' },
+    departureMs: Date.parse(reference.includes('t1') ? '2026-12-22T08:00Z' : '2026-12-22T17:30Z'),
+  });
+  const missingLegs = ['up/t1/2026-12-22/o', 'up/t2/2026-12-22/o'];
+  const message = await withTrainNames({ run, order }, { ...messagesOf(SOLD, 'alice')[0]!, missingLegs });
+  expect((await mailContent(message, TEMPLATES, 'en', SENDER)).text).toContain(
+    'Coast 08:00 (2026-12-22), Coast 17:30 (2026-12-22)',
   );
 });

@@ -1,12 +1,11 @@
 /** Builds an e-mail: the text of its template, an HTML part with the railway's brand and the tickets, and a calendar entry. */
 
 import { html } from 'hono/html';
-import type { OfferStop } from '../../../client/index.js';
 import type { BarcodeSigner } from '../../../proto/barcode.js';
-import { trainNameOf } from '../../../proto/train-names.js';
 import { DEFAULT_BRAND, linksOf, paletteOf } from '../../sales/brand.js';
 import { viewOrder } from '../../sales/order-view.js';
 import { sum } from '../../sales/rules/refund-quote.js';
+import { timedTrainName } from '../../sales/texts/names.js';
 import { TICKET_TEXTS_IN } from '../../sales/texts/ticket-texts.js';
 import { mailedCalendar } from '../../sales/ticket/calendar-entry.js';
 import { qrImage } from '../../sales/ticket/qr-code.js';
@@ -62,11 +61,7 @@ export async function mailContent(
   const legs = live.length > 0 ? live : all.slice(0, 1);
   const style = legs.length > 0 ? await ticketStyle(sender.tickets, legs, language, sender) : undefined;
   const link = style?.link;
-  const named = (stop: OfferStop): OfferStop => ({ ...stop, name: style?.nameOf(stop) ?? stop.name });
-  const translated = legs.map((leg) => ({
-    ...leg,
-    order: { ...leg.order, from: named(leg.order.from), to: named(leg.order.to) },
-  }));
+  const translated = legs.map((leg) => ({ ...leg, order: style?.names.journey(leg.order) ?? leg.order }));
   const { subject, text: body } =
     translated.length > 1
       ? renderItinerary(translated, templates, language)
@@ -161,7 +156,7 @@ function renderItinerary(
     Array.from({ length }, (_, at) => parts.flatMap((each) => each[at] ?? [])).flat(),
   );
   const first = legs[0]!;
-  const trainName = legs.map(({ order }) => trainNameOf(order)).join(' / ');
+  const trainName = legs.map(({ order }) => timedTrainName(order)).join(' / ');
   const whole = { ...first, change: { ...first.change, amount }, order: { ...first.order, trainName } };
   const total = TICKET_TEXTS_IN[language].journeyTotal(FIELDS.amount(whole));
   return {

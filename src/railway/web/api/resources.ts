@@ -12,6 +12,7 @@ import type {
   SeatMap,
   Station,
 } from '../../../client/index.js';
+import { stationName } from '../../../client/tickets/station-name.js';
 import { expectedMs } from '../../../proto/expected-times.js';
 import { seatName } from '../../../proto/passenger-choices.js';
 import { isoIn } from '../../../text/time-zones.js';
@@ -52,7 +53,11 @@ const timeIfAny = (stop: Pick<OfferStop, 'timezone'>, ms: number | undefined): s
   ms === undefined ? undefined : timeAt(stop, ms);
 
 export const stationListJson = (stations: readonly Station[]): Json<'stationList'> => ({
-  data: stations.map(({ code, name, also = [], city }) => ({ code, name, otherNames: also, city })),
+  data: stations.map((station) => {
+    const { code, name, also = [], city } = station;
+    const displayNames = { en: stationName(station, 'en'), zh: stationName(station, 'zh') };
+    return { code, name, displayNames, otherNames: also, city };
+  }),
 });
 
 function journeyEndJson(stop: OfferStop, timeMs: number, delayS = 0): Json<'journeyEnd'> {

@@ -15,6 +15,7 @@ import { transferMs } from '../../sales/rules/transfer-rules.js';
 import type { NoTrains } from '../../sales/search/no-trains.js';
 import { type Place, placeOf } from '../../sales/search/places.js';
 import { explainNoConnections, ignoreRefusal, type OtherDates } from '../../sales/search/search.js';
+import type { KnownStations } from '../../sales/texts/names.js';
 import type { Gateway } from '../gateway.js';
 import { ConnectionSearch } from '../search/connection-search.js';
 import { DirectReads } from '../search/direct-reads.js';
@@ -37,6 +38,12 @@ export const OFFERS_MS = 1_000;
 const ROOM_AGE_MS_MAX = 10_000;
 
 export class Catalogue {
+  /** The stations that the view has, which cost no read. */
+  readonly known: KnownStations = {
+    withCode: (code) => this.view.timetable?.index.station(code),
+    withName: (name) =>
+      this.view.timetable?.index.place(name).place.stations.find((each) => each.name === name),
+  };
   readonly #connections: ConnectionSearch;
   readonly #direct: DirectReads;
   #hits = 0;
@@ -59,10 +66,7 @@ export class Catalogue {
   }
 
   async station(code: string): Promise<Station | undefined> {
-    return (
-      this.view.timetable?.index.station(code) ??
-      (await this.locate(code)).stations.find((each) => each.code === code)
-    );
+    return this.known.withCode(code) ?? (await this.locate(code)).stations.find((each) => each.code === code);
   }
 
   /**

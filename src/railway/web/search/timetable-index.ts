@@ -33,7 +33,11 @@ export class TimetableIndex {
   readonly #places = new LRUCache<string, NamedPlace>({
     maxSize: PLACES_BYTES_MAX,
     sizeCalculation: ({ matched }) =>
-      matched.reduce((bytes, { lines }) => bytes + STATION_BYTES + LINE_BYTES * lines.length, 0),
+      matched.reduce(
+        (bytes, { lines, station }) =>
+          bytes + STATION_BYTES + LINE_BYTES * (lines.length + (station?.translations?.length ?? 0)),
+        0,
+      ),
     memoMethod: (text) => this.#lookUp(text),
   });
   readonly #suggestions = new LRUCache<string, readonly Station[]>({

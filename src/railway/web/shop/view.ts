@@ -1,9 +1,10 @@
 /** What the shop's handlers and templates know about one request: its language, its visitor, and how to link to other pages. */
 import type { Context } from 'hono';
 import type { html } from 'hono/html';
-import { RailkvError, type SavedPassenger, type Station, stationName } from '../../../client/index.js';
+import { RailkvError, type SavedPassenger, type Station } from '../../../client/index.js';
 import { FORMAT_IN, type Format } from '../../sales/texts/format.js';
 import { acceptedLanguage, isLanguage, type Language } from '../../sales/texts/language.js';
+import { type NamedStop, Names, type Signed } from '../../sales/texts/names.js';
 import type { Buyer, Gateway, Identity } from '../gateway.js';
 import type { LoadHint } from '../http/routes.js';
 import type { Sales } from '../sales/sales.js';
@@ -34,15 +35,9 @@ export async function optional<Value>(read: Promise<Value>): Promise<Value | und
   }
 }
 
-/** A stop of a train, whose name is in the timetable's language. */
-interface NamedStop {
-  readonly station: string;
-  readonly name: string;
-}
-
 /**
- * The maximum number of a train's stops whose names are translated, because each costs one cached lookup. Later stops stay
- * untranslated.
+ * The maximum number of a train's stops that are loaded, because each may cost one cached lookup. Later stops are translated only if
+ * the gateway's view has them.
  */
 const TRANSLATED_STATIONS_MAX = 64;
 
@@ -61,7 +56,8 @@ export class View {
   #saved: readonly SavedPassenger[] = [];
   /** Notices about the visitor's trips, which come before the page's own content. */
   alerts: Html | undefined;
-  #stations: ReadonlyMap<string, Station> = new Map();
+  readonly names: Names;
+  readonly #stations = new Map<string, Station>();
 
   constructor(
     readonly shop: Shop,
@@ -74,6 +70,15 @@ export class View {
       : (acceptedLanguage(context.req.header('accept-language')) ?? 'en');
     this.texts = TEXTS_IN[this.language];
     this.format = FORMAT_IN[this.language];
+    this.names = new Names(
+      {
+        withCode: (code) => this.#stations.get(code) ?? shop.sales.catalogue.known.withCode(code),
+        withName: (name) =>
+          [...this.#stations.values()].find((each) => each.name === name) ??
+          shop.sales.catalogue.known.withName(name),
+      },
+      this.language,
+    );
     this.here = isLanguage(first) ? `${pathname.slice(first.length + 1)}${search}` : '/';
   }
 
@@ -124,8 +129,7 @@ export class View {
   async translate(stops: readonly NamedStop[]): Promise<void> {
     const codes = [...new Set(stops.map(({ station }) => station))].slice(0, TRANSLATED_STATIONS_MAX);
     const found = await Promise.all(codes.map((code) => optional(this.shop.sales.catalogue.station(code))));
-    const stations = found.filter((each) => each !== undefined);
-    this.#stations = new Map(stations.map((station) => [station.code, station]));
+    for (const station of found) if (station !== undefined) this.#stations.set(station.code, station);
   }
 
   /**
@@ -150,8 +154,12 @@ export class View {
     return `${label === undefined ? '' : `${label} `}${this.format.passenger(id)}`;
   }
 
-  nameOf({ station, name }: NamedStop): string {
-    const known = this.#stations.get(station);
-    return known === undefined ? name || station : stationName(known, this.language);
+  nameOf(stop: NamedStop): string {
+    return this.names.stop(stop);
+  }
+
+  /** Returns the text on a train's signs in this language. */
+  sign(train: Signed & Parameters<Format['sign']>[0]): string {
+    return this.format.sign(this.names.signs(train));
   }
 }

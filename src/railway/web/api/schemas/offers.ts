@@ -20,6 +20,11 @@ export const stationList = named(
       z.object({
         code: text('The unique code of the station.', 'VNP'),
         name: text('The name in the timetable.', '北京南'),
+        displayNames: about(
+          z.object({ en: text('In English.', 'Beijing South'), zh: text('In Chinese.', '北京南') }),
+          'The names to show. One that another station has too ends with the code, as in `Boston (BOS)`.',
+          { en: 'Beijing South', zh: '北京南' },
+        ),
         otherNames: list(text('A name.', 'Beijing South'), 'Translations and other names.'),
         city: text('The id of its city. Search all stations of the city as `city:ID`.', 'VNP').optional(),
       }),

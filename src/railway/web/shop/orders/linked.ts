@@ -9,6 +9,7 @@ import { successorsOf } from '../../../sales/booking/links.js';
 import { partyOf, partyWarnings } from '../../../sales/booking/party-status.js';
 import { orderIdOf } from '../../../sales/ids.js';
 import { isChanged, viewOrder } from '../../../sales/order-view.js';
+import { timedTrainName } from '../../../sales/texts/names.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder } from '../../sales/sales.js';
 import { routeOf, timezoneOf, trainsLink } from '../parts/journey.js';
@@ -71,7 +72,7 @@ export async function partyAlerts(
           tone: 'bad',
           isBroken,
           title: texts[title],
-          detail: html`${texts[detail](trainNameOf(at))} ${names} ${link}`,
+          detail: html`${texts[detail](timedTrainName(at))} ${names} ${link}`,
         },
       ];
     },
@@ -130,7 +131,7 @@ export function itineraryCard(view: View, placed: BuyerOrder): Html | false {
   const legs = legsOf(placed);
   const facts = (leg: Order): Html => {
     const link = (page: string, text: string): Html =>
-      html`<a class="link" href="${orderLink(view, leg.reference)}${page}">${text} <span class="unseen">${trainNameOf(leg)}</span></a>`;
+      html`<a class="link" href="${orderLink(view, leg.reference)}${page}">${text} <span class="unseen">${timedTrainName(leg)}</span></a>`;
     if (leg.state !== 'sold')
       return html`<p class="row">${orderBadge(view, leg)} ${leg.reference !== placed.order.reference && link('', texts.viewOrder)} ${replacementLink(view, leg, 'link')}</p>`;
     const isFree = booking?.broken?.free.includes(leg.reference);

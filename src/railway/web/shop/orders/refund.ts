@@ -6,6 +6,7 @@ import { trainNameOf } from '../../../../proto/train-names.js';
 import { byWaiver, refundedTogether } from '../../../sales/booking/journey.js';
 import { checkPayingPassengerStays } from '../../../sales/rules/passenger-rules.js';
 import { sum } from '../../../sales/rules/refund-quote.js';
+import { timedTrainName } from '../../../sales/texts/names.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder } from '../../sales/sales.js';
 import { pageStatusOf } from '../pages/errors.js';
@@ -66,7 +67,7 @@ export const confirmRefund = (view: View): Promise<Response> =>
       const refunds = quoted ?? parts.map((part) => ({ ...part, quote: { back: confirmed(part) } }));
       for (const [at, { leg, quote, passengers }] of refunds.entries()) {
         await sales.refund(buyer, leg.id, quote.back, passengers);
-        if (refunds[at + 1]?.leg !== leg) done.push(trainNameOf(leg.order));
+        if (refunds[at + 1]?.leg !== leg) done.push(timedTrainName(leg.order));
       }
       return redirectToOrder(view, placed);
     } catch (error) {
@@ -116,7 +117,7 @@ async function quoteParts(
       const isUsed = error instanceof RailkvError && ['DEPARTED', 'ALREADY_CHECKED'].includes(error.reason);
       if (!isUsed || used.length + 1 === parts.length) throw error;
       used.push(
-        notice('warn', html`<b>${trainNameOf(part.leg.order)}</b> ${errorText(error, view.language)}`),
+        notice('warn', html`<b>${timedTrainName(part.leg.order)}</b> ${errorText(error, view.language)}`),
       );
     }
   }

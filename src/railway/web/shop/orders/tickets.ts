@@ -4,12 +4,14 @@ import { html } from 'hono/html';
 import type { Order, RailkvError, Ticket } from '../../../../client/index.js';
 import { addDays } from '../../../../proto/dates.js';
 import { hasArrived } from '../../../../proto/expected-times.js';
+import { printedReference } from '../../../../proto/order-reference.js';
 import { trainNameOf } from '../../../../proto/train-names.js';
 import { dateIn } from '../../../../text/time-zones.js';
 import { movedAmount } from '../../../sales/booking/links.js';
 import { bookingCode } from '../../../sales/booking-code.js';
 import { isChanged } from '../../../sales/order-view.js';
 import { sum } from '../../../sales/rules/refund-quote.js';
+import { timedTrainName } from '../../../sales/texts/names.js';
 import { calendarEntry } from '../../../sales/ticket/calendar-entry.js';
 import { type TicketFile, type TicketStyle, ticketFile } from '../../../sales/ticket/ticket-document.js';
 import type { Buyer } from '../../gateway.js';
@@ -178,7 +180,7 @@ function nextTrainList(view: View, { order }: BuyerOrder, offers: readonly Price
     const { class: name = '', price = 0 } = open.find((each) => each.class === order.class) ?? open[0] ?? {};
     return html`<li class="card stack order">${timeline(view, offer)}
 <div class="row spread"><p class="hint">${format.date(departureDate(offer), 'short')}</p>
-<a class="link" href="${view.link(`/book/${offer.id}`, { class: name })}"><span class="unseen">${trainNameOf(offer)}</span> ${format.seatClass(name)} · ${format.money(price, offer.currency)}${icon('arrow')}</a></div></li>`;
+<a class="link" href="${view.link(`/book/${offer.id}`, { class: name })}"><span class="unseen">${timedTrainName(offer)}</span> ${format.seatClass(name)} · ${format.money(price, offer.currency)}${icon('arrow')}</a></div></li>`;
   });
   return html`<section class="stack screen-only"><div class="row spread"><h2>${texts.otherTrainsWithSeats}</h2><a class="link" href="${trainsLink(view, order)}">${texts.allTrains}</a></div>
 <ol class="stack">${rows}</ol></section>`;
@@ -226,7 +228,7 @@ function details(view: View, placed: BuyerOrder, journey: readonly BuyerOrder[] 
 <div class="row spread"><h2>${texts.orderDetails}</h2><span class="lead">${format.date(departureDate(order))}</span></div>
 ${state !== 'sold' && legs.length === 1 && timeline(view, order)}
 <dl class="sums">${rows}${currency && journey && totals}</dl>
-<p class="hint">${texts.bookingCode} <b class="reference">${bookingCode(order.orderId)}</b><br>${texts.reference} <span class="reference">${order.reference}</span></p>
+<p class="hint">${texts.bookingCode} <b class="reference">${bookingCode(order.orderId)}</b><br>${texts.reference} <span class="reference">${printedReference(order.reference)}</span></p>
 ${state !== 'sold' && html`<div class="row actions"><a class="button" href="${trainsLink(view, order)}">${icon('search')}${texts.findTrains}</a></div>`}
 </section>`;
 }
@@ -244,5 +246,5 @@ function history(
     ];
   });
   if (entries.length < 2) return undefined;
-  return html`<section class="card stack screen-only"><h2>${texts.history}${order.links && ` · ${trainNameOf(order)}`}</h2><ol class="history">${entries}</ol></section>`;
+  return html`<section class="card stack screen-only"><h2>${texts.history}${order.links && ` · ${timedTrainName(order)}`}</h2><ol class="history">${entries}</ol></section>`;
 }

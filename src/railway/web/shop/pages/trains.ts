@@ -5,6 +5,7 @@ import { stationName } from '../../../../client/index.js';
 import { addDays } from '../../../../proto/dates.js';
 import { foldName } from '../../../../proto/station-names.js';
 import { trainNameOf } from '../../../../proto/train-names.js';
+import { nameIn } from '../../../../proto/translations.js';
 import { dateIn, timeIn } from '../../../../text/time-zones.js';
 import type { CancelledTrain } from '../../../sales/search/cancelled-trains.js';
 import { cityName, ENDS, type Place } from '../../../sales/search/places.js';
@@ -14,6 +15,7 @@ import {
   selectCancelled,
   selectJourneys,
 } from '../../../sales/search/selection.js';
+import { distinctTrain, timedTrainName } from '../../../sales/texts/names.js';
 import type { OfferQuery, PricedClass, PricedOffer } from '../../sales/sales.js';
 import { bookingLink, hasWaitlist, waitlistLink } from '../parts/booking-link.js';
 import { connectionRow, FEW_SEATS } from '../parts/connections.js';
@@ -97,10 +99,11 @@ async function resolveNames(view: View, query: OfferQuery, errors: SearchErrors)
 /** Returns undefined for stations that have only the beginning of their names in common. */
 function labelOf(
   { language }: View,
-  { stations: [station], isCity }: Place,
+  { stations: [station, other], isCity }: Place,
   asked: string,
 ): string | undefined {
-  if (!isCity) return station && stationName(station, language);
+  // A name without a code means all stations of that name.
+  if (!isCity) return station && (other ? nameIn : stationName)(station, language);
   if (station?.city === undefined) return undefined;
   const city = cityName(station, language);
   // A guessed city may have only the first word of the town that the passenger has typed.
@@ -190,7 +193,7 @@ async function journeyList(
   const shown = page.map((row) => {
     if ('run' in row) return cancelledRow(view, row);
     return row.length === 1
-      ? trainRow(view, row[0]!)
+      ? trainRow(view, distinctTrain(row[0]!, direct.offers))
       : connectionRow(view, row, durationOf(row) === fastestMs);
   });
   return html`${link(earlier, isByDeparture ? texts.earlierTrains : texts.previousTrains)}
@@ -245,13 +248,13 @@ function fare(view: View, offer: PricedOffer, priced: PricedClass): Html {
   // A leg of a return trip cannot wait for seats.
   const isOneWay = !view.context.req.query('return') && !view.context.req.query('out');
   if (obstacle !== undefined && isOneWay && hasWaitlist(view, offer, priced))
-    return html`<a class="fare full" href="${waitlistLink(view, ride, passengers)}"><span class="unseen">${trainNameOf(offer)}</span> ${label} <span>${obstacle}</span> <u>${texts.joinWaitlist}</u></a>`;
+    return html`<a class="fare full" href="${waitlistLink(view, ride, passengers)}"><span class="unseen">${timedTrainName(offer)}</span> ${label} <span>${obstacle}</span> <u>${texts.joinWaitlist}</u></a>`;
   if (obstacle !== undefined) return html`<div class="fare">${label} <span>${obstacle}</span></div>`;
   const seats =
     seatsLeft > FEW_SEATS
       ? html`<span class="plenty">${texts.available}</span>`
       : html`<span class="few">${texts.seatsLeft(seatsLeft)}</span>`;
-  return html`<a class="fare" href="${bookingLink(view, [ride])}"><span class="unseen">${trainNameOf(offer)}</span> ${label} ${seats}</a>`;
+  return html`<a class="fare" href="${bookingLink(view, [ride])}"><span class="unseen">${timedTrainName(offer)}</span> ${label} ${seats}</a>`;
 }
 
 const cancelledRow = (view: View, train: CancelledTrain): Html =>

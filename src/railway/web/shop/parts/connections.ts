@@ -3,6 +3,7 @@
 import { html } from 'hono/html';
 import { trainNameOf } from '../../../../proto/train-names.js';
 import { lowestPrice, type OfferedJourney } from '../../../sales/search/selection.js';
+import { timedTrainName } from '../../../sales/texts/names.js';
 import type { PricedOffer } from '../../sales/sales.js';
 import type { Html, View } from '../view.js';
 import { bookingLink } from './booking-link.js';
@@ -18,7 +19,7 @@ export const FEW_SEATS = 20;
 export function connectionRow(view: View, legs: OfferedJourney, isFastest: boolean): Html {
   const { texts } = view;
   const [first, last] = [legs[0]!, legs.at(-1)!];
-  const trains = legs.map(trainNameOf).join(', ');
+  const trains = legs.map(timedTrainName).join(', ');
   const whole = {
     run: { ...first.run, train: texts.changeCount(legs.length - 1) },
     from: first.from,
@@ -29,7 +30,7 @@ export function connectionRow(view: View, legs: OfferedJourney, isFastest: boole
   };
   const signs = legs
     .map((leg) => {
-      const line = view.format.line(leg);
+      const line = view.format.line(view.names.signs(leg));
       return `${texts.trainNamed(trainNameOf(leg))}${line && ` (${line})`}`;
     })
     .join(' · ');

@@ -53,7 +53,7 @@ export function timeline(view: View, journey: Journey): Html {
 ${days > 0 && html`<small>${texts.daysLater(days)}</small>`}
 ${delayS >= 60 && html`<small>${texts.expected(format.time(timezone, expectedMs(ms, delayS)))}</small>`}</p>`;
   };
-  const sign = format.sign(journey);
+  const sign = view.sign(journey);
   return html`<div class="journey">${sign && html`<p class="hint sign">${sign}</p>`}${stop(texts.departs, from, departureMs, delay?.departureS)}
 <p class="track"><b>${trainNameOf(journey)}</b> <span class="rail"></span> ${format.duration(arrivalMs - departureMs)}</p>
 ${stop(texts.arrives, to, arrivalMs, delay?.arrivalS)}</div>`;

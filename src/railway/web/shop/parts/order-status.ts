@@ -3,9 +3,9 @@
 import { html } from 'hono/html';
 import { type Order, parseOrderReference, RailkvError } from '../../../../client/index.js';
 import { hasArrived } from '../../../../proto/expected-times.js';
-import { trainNameOf } from '../../../../proto/train-names.js';
 import { type OrderStatus, statusOf } from '../../../sales/booking/status.js';
 import { offerIdOf, orderIdOf } from '../../../sales/ids.js';
+import { timedTrainName } from '../../../sales/texts/names.js';
 import { type Disruption, disruptionOf } from '../../../sales/ticket/disruption.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder } from '../../sales/sales.js';
@@ -97,7 +97,7 @@ export function brokenAlert({ texts }: View, { booking }: BuyerOrder): Alert | u
   const { reference } = booking.broken;
   // `booking.orders` follows one passenger, so it lacks a train to which only others have changed.
   const at = booking.orders.find((order) => order.reference === reference);
-  const train = at ? trainNameOf(at) : (parseOrderReference(reference)?.train ?? '');
+  const train = at ? timedTrainName(at) : (parseOrderReference(reference)?.train ?? '');
   return { tone: 'bad', title: texts.titleBroken, detail: texts.brokenDetail(train) };
 }
 
@@ -131,7 +131,7 @@ export async function tripAlerts(view: View, buyer: Buyer | undefined): Promise<
   const notices = affected.map(async (placed) => {
     const { id, order } = placed;
     const alert = await alertOf(view, placed);
-    const trip = `${trainNameOf(order)} · ${routeOf(view, order)} · ${format.date(departureDate(order), 'short')}`;
+    const trip = `${timedTrainName(order)} · ${routeOf(view, order)} · ${format.date(departureDate(order), 'short')}`;
     return (
       alert &&
       notice(

@@ -35,7 +35,7 @@ export async function returnStep(
       : undefined;
   const text = texts.chooseReturn(
     legs
-      .map((leg) => (format.sign(leg) ? `${trainNameOf(leg)} (${format.sign(leg)})` : trainNameOf(leg)))
+      .map((leg) => (view.sign(leg) ? `${trainNameOf(leg)} (${view.sign(leg)})` : trainNameOf(leg)))
       .join(', '),
     format.moment(timezoneOf(last, last.to), last.arrivalMs),
   );

@@ -2,6 +2,7 @@
 
 import { html } from 'hono/html';
 import { type Station, stationName } from '../../../../client/index.js';
+import { nameIn } from '../../../../proto/translations.js';
 import { dateIn } from '../../../../text/time-zones.js';
 import { cityQuery, type End, type Place } from '../../../sales/search/places.js';
 import type { OfferQuery } from '../../sales/sales.js';
@@ -58,7 +59,7 @@ export function unknownStation(
 export function whichPlace(view: View, query: OfferQuery, end: End, { stations, elsewhere }: Place): Html {
   const choices = [...stations.slice(0, 1), ...elsewhere].map((station) => ({
     station,
-    name: [...new Set([stationName(station, view.language), station.name])].join(' '),
+    name: [...new Set([nameIn(station, view.language), station.name])].join(' '),
   }));
   const links = choices.map(({ station, name }) => {
     const isShared = choices.filter((each) => each.name === name).length > 1;

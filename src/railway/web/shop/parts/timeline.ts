@@ -26,7 +26,7 @@ export function legsTimeline<Leg extends Journey>(
         html` <small>${texts.expected(format.time(timezone, expectedMs(ms, delayS)))}</small>`;
       return html`<p class="call"><span class="unseen">${label}</span> <b>${timeIn(timezone, ms)}</b>${seasonOf(view, timezone, ms)} ${view.nameOf(stop)}${platformOf(view, stop)}${daysLater(view, legs[0]!, timezone, ms)}${expected}</p>`;
     };
-    const sign = format.sign(leg);
+    const sign = view.sign(leg);
     const next = legs[at + 1];
     return html`<li>${call(texts.departs, leg.from, leg.departureMs, leg.delay?.departureS)}
 <div class="ride"><p><b>${texts.trainNamed(trainNameOf(leg))}</b> · ${format.duration(leg.arrivalMs - leg.departureMs)}${sign && ` · ${sign}`}</p>${remarks(view, leg)}${extra?.(leg, at)}</div>
