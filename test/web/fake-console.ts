@@ -196,7 +196,8 @@ export class FakeConsole {
       },
       tickets: {
         lines: async () => [{ line: 'jinghu', name: this.text, group: 2 }],
-        runs: (line, options) => (options?.date === '2026-01-01' ? each([]) : timetable().runs(line)),
+        runs: (line, options) =>
+          (options?.date ?? '2026-12-01') === '2026-12-01' ? timetable().runs(line) : each([]),
         run,
         // Seat 1A is taken on both segments, and 1B on the first.
         seats: async (trip) => {
