@@ -1,5 +1,5 @@
 /** The console on a fake cluster of three nodes, whose state a test changes directly. Time passes only when the test advances it. */
-import { each, type FakeApis, fakeClient, runWith } from '../../src/cli/testing/fakes.js';
+import { type FakeApis, fakeClient, runWith } from '../../src/cli/testing/fakes.js';
 import { sampleCluster, sampleGroup, sampleNode, sampleTimetable } from '../../src/cli/testing/samples.js';
 import {
   type GroupStatus,
@@ -196,8 +196,19 @@ export class FakeConsole {
       },
       tickets: {
         lines: async () => [{ line: 'jinghu', name: this.text, group: 2 }],
-        runs: (line, options) =>
-          (options?.date ?? '2026-12-01') === '2026-12-01' ? timetable().runs(line) : each([]),
+        // The train runs on every date but one.
+        async *runs(line, { date = '2026-12-01' } = {}) {
+          if (date === '2026-01-01') return;
+          for await (const { run, departureMs, arrivalMs, ...ends } of timetable().runs(line)) {
+            const laterMs = Date.parse(date) - Date.parse(run.date);
+            yield {
+              ...ends,
+              run: { ...run, date },
+              departureMs: departureMs + laterMs,
+              arrivalMs: arrivalMs + laterMs,
+            };
+          }
+        },
         run,
         // Seat 1A is taken on both segments, and 1B on the first.
         seats: async (trip) => {
