@@ -16,9 +16,9 @@ import type { Gateway, Identity } from '../../src/railway/web/gateway.js';
 import { Catalogue } from '../../src/railway/web/sales/catalogue.js';
 import { Sales } from '../../src/railway/web/sales/sales.js';
 import { SearchView } from '../../src/railway/web/search/view.js';
-import { projectRoot } from '../cluster/project-root.js';
 import type { Cluster, ClusterOptions } from '../sim/cluster.js';
 import { OrderServices } from '../sim/order-services.js';
+import { projectRoot } from '../sim/planted/project-root.js';
 import { ServicesTransport } from '../sim/services-transport.js';
 import { connect, runOf } from '../sim/split-world.js';
 import { TimeDriver } from '../sim/time-driver.js';
@@ -149,7 +149,7 @@ function skippingLongRuns(cluster: Cluster, clock: Clock): Clock {
 /** Publishes one day of the sample timetable. */
 export async function publishSample(sim: SimGateway, date: string): Promise<void> {
   const { railway, gateway } = sim;
-  const path = join(projectRoot, 'examples/sample-feed');
+  const path = join(projectRoot(), 'examples/sample-feed');
   const plan = await readSource({
     path,
     from: date,

@@ -17,6 +17,7 @@ const SEEDS_AT_ONCE = {
   lasting: 8,
   advice: 8,
   interruptions: 2,
+  lookup: 8,
 } as const;
 
 /** Returns the arguments of `try-seeds.ts`: stage, first seed, number of seeds, faults, and kind of cluster. */

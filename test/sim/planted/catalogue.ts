@@ -31,7 +31,7 @@ export type Where = (typeof PLACES)[number];
  * `railway` simulates weeks of feeds, trains and payments. `overload` simulates a flood at one node.
  * `target` simulates backup processes at a target that damages its objects. `reverts` reverts a node to an image of its disk.
  * `lasting` lets faults last, and judges the status. `advice` follows its steps.
- * `interruptions` interrupts the order service between two writes.
+ * `interruptions` interrupts the order service between two writes. `lookup` types what tickets show into every search.
  */
 const STAGES = [
   'nodes',
@@ -43,6 +43,7 @@ const STAGES = [
   'lasting',
   'advice',
   'interruptions',
+  'lookup',
 ] as const;
 export type Stage = (typeof STAGES)[number];
 

@@ -23,8 +23,8 @@ import { applyHunks, type FilePatch, PatchError } from './patch.js';
 /** The script that runs in each copy of the tree. */
 const ENTRY = 'test/sim/planted/try-seeds.js';
 
-/** The simulation of interrupted orders uses a fixture of test/node. */
-const FOLDERS = ['src', 'test/sim', 'test/node'];
+/** The simulation of interrupted orders uses a fixture of test/node, and that of lookups one of test/web. */
+const FOLDERS = ['src', 'test/sim', 'test/node', 'test/web'];
 
 /** The options of tsconfig.json, adapted for compiling single files: the output is an ES module regardless of any package.json. */
 const OPTIONS: ts.CompilerOptions = {
