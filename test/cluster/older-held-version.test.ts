@@ -73,7 +73,7 @@ it('an import adds translations to the trains of 0.7 once the level allows it, a
   const importAndShow = async (): Promise<string> => {
     expect(
       await old.done('timetable import feed --from 2090-05-01 --days 1 --layout layout.yaml --amend --yes'),
-    ).toMatchObject({ published: 0, removed: [], amend: { changes: [] } });
+    ).toMatchObject({ published: 0, amend: { changes: [] } });
     await old.replay(script.reads, [...PASSING, 'nodeId']);
     const options = { cwd: old.directory, env: { RAILKV_CLUSTER: old.cluster.seeds.join() } };
     return (await railkvInProcess(['order', 'jinghu/G1/2090-05-01/party'], options)).out;

@@ -110,7 +110,11 @@ it('stations and trains that would read alike are told apart', async () => {
   const list = await listOf('Boston', 'Portland');
   for (const part of ['Boston to Portland', '08:00 Boston (BOS) Coast (t1)', '09:00 Boston (BBY) Coast (t2)'])
     expect(list).toContain(part);
-  expect(await listOf('BBY', 'POR')).toContain('Boston (BBY) to Portland');
+  for (const typed of ['BBY', 'Boston (BBY)']) {
+    const own = await listOf(typed, 'POR');
+    expect(own).toContain('Boston (BBY) to Portland');
+    expect(own).not.toContain('(BOS)');
+  }
   expect(JSON.parse((await alice.open('/en/stations?q=bost')).markup)).toEqual(
     expect.arrayContaining(['Boston (BOS)', 'Boston (BBY)']),
   );

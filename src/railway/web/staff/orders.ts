@@ -10,6 +10,7 @@ import {
 } from '../../../client/index.js';
 import { expectedMs } from '../../../proto/expected-times.js';
 import { forwarded } from '../../../proto/order-links.js';
+import { printedReference } from '../../../proto/order-reference.js';
 import { trainLabelOf } from '../../../proto/train-names.js';
 import { isCalendarDate } from '../../../text/dates.js';
 import { dateIn } from '../../../text/time-zones.js';
@@ -18,6 +19,7 @@ import { statusOf as orderStatusOf } from '../../sales/booking/status.js';
 import { bookingCode, parseBookingCode } from '../../sales/booking-code.js';
 import { ordersOfReference, searchOrders } from '../../sales/order-lookup.js';
 import { isChanged, type OrderView, type TicketView, viewOrder } from '../../sales/order-view.js';
+import { lookUpNames } from '../../sales/texts/names.js';
 import { ticketFile, ticketStyle } from '../../sales/ticket/ticket-document.js';
 import { downloadResponse } from '../http/download.js';
 import { icon } from '../shop/parts/icons.js';
@@ -138,7 +140,7 @@ export async function showOrder(page: Page, railkv: RailkvClient, failure?: Rail
   const { texts, format } = page;
   const order = await readOrder(page, railkv);
   const view = viewOrder({ order }, page.nowMs);
-  const nameOf = await page.timetable.names([order.from, order.to], page.language);
+  const names = await lookUpNames(railkv.tickets, [order], page.language);
   const title = texts.order(bookingCode(order.orderId));
   const outcome = page.query('outcome');
   const hasRefund = order.tickets.some(({ state }) => state === 'refunded');
@@ -148,13 +150,13 @@ ${hasRefund && outcome === 'refunded' && notice('good', texts.refundDone)}${hasR
 ${successorNotice(page, order)}${outcome === 'none' && notice('bad', texts.chooseTicket)}${order.withdrawn && notice('warn', texts.withdrawn(order.withdrawn))}
 ${failure && page.failure(failure)}${view.freeRefund && notice('plain', view.freeRefund.untilMs ? texts.freeRefundUntil(format.moment(view.fromZone, view.freeRefund.untilMs)) : texts.freeWhileSuspended)}
 <div class="split"><div class="stack">
-<section class="card stack"><div class="row"><h2>${texts.journey(nameOf(order.from), nameOf(order.to))}</h2>${order.suspension ? badge('bad', texts.reportedCancelled) : minutes > 0 && badge('warn', texts.late(minutes))}</div>
-<dl class="facts">${fact(texts.train, html`<a href="${page.link('/trains/run', { ...order.run })}">${trainLabelOf(order)}</a> ${format.sign(order)}`)}${fact(texts.seatClass, format.seatClass(order.class))}
+<section class="card stack"><div class="row"><h2>${texts.journey(names.stop(order.from), names.stop(order.to))}</h2>${order.suspension ? badge('bad', texts.reportedCancelled) : minutes > 0 && badge('warn', texts.late(minutes))}</div>
+<dl class="facts">${fact(texts.train, html`<a href="${page.link('/trains/run', { ...order.run })}">${trainLabelOf(order)}</a> ${format.sign(names.signs(order))}`)}${fact(texts.seatClass, format.seatClass(order.class))}
 ${order.waiting && fact(texts.waitsUntil, format.moment(view.fromZone, order.waiting.untilMs))}
 ${fact(texts.departs, format.moment(view.fromZone, order.departureMs))}${fact(texts.arrives, format.moment(view.toZone, order.arrivalMs))}</dl></section>
 ${ticketForm(page, order, view)}${checkForm(page, order, view)}${waitlistForm(page, view)}${undoForm(page, view)}${await linkedOrders(page, railkv, order)}</div>
 <section class="card stack"><h2>${texts.payment}</h2>${payments(page, view)}
-<dl class="stack hint">${fact(texts.placed, format.moment(view.fromZone, order.createdMs))}${fact(texts.reference, order.reference)}${fact(texts.buyer, order.buyer)}</dl></section>
+<dl class="stack hint">${fact(texts.placed, format.moment(view.fromZone, order.createdMs))}${fact(texts.reference, printedReference(order.reference))}${fact(texts.buyer, order.buyer)}</dl></section>
 </div>`;
   return page.render(title, content, failure ? statusOf(failure) : 200);
 }

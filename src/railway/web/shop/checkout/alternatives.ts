@@ -1,6 +1,8 @@
 /** What the shop offers when the chosen class cannot be ordered: its waitlist, the train's other classes, and the next trains. */
+
 import { html } from 'hono/html';
 import { trainNameOf } from '../../../../proto/train-names.js';
+import { timedTrainName } from '../../../sales/texts/names.js';
 import type { OfferDetail, PricedOffer, Ride } from '../../sales/sales.js';
 import { obstacleOf } from '../pages/trains.js';
 import { draftLink, hasWaitlist, waitlistLink } from '../parts/booking-link.js';
@@ -39,7 +41,7 @@ export function trainList(
       return html`<li class="card hint"><b>${format.time(timezoneOf(train), train.departureMs)} – ${format.time(timezoneOf(train, train.to), train.arrivalMs)}</b> · ${view.texts.trainNamed(trainNameOf(train))}<br>${refusals[at]}</li>`;
     const links = train.classes.map(
       (each) =>
-        html`<li><a class="fare" href="${linkTo({ offer: train.id, class: each.class })}"><span class="unseen">${trainNameOf(train)}</span> <span>${format.seatClass(each.class)}</span> <b>${format.money(each.price ?? 0, train.currency)}</b></a></li>`,
+        html`<li><a class="fare" href="${linkTo({ offer: train.id, class: each.class })}"><span class="unseen">${timedTrainName(train)}</span> <span>${format.seatClass(each.class)}</span> <b>${format.money(each.price ?? 0, train.currency)}</b></a></li>`,
     );
     return html`<li class="card train">${timeline(view, train)}<ul class="fares">${links}</ul></li>`;
   });

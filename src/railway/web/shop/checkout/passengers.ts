@@ -6,6 +6,7 @@ import type { CoachSeats, OrderContact, RailkvError, SavedPassenger } from '../.
 import { PASSENGERS_MAX } from '../../../../proto/passenger-choices.js';
 import { trainNameOf } from '../../../../proto/train-names.js';
 import { LABEL_LENGTH_MAX } from '../../../sales/rules/passenger-rules.js';
+import { timedTrainName } from '../../../sales/texts/names.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder, OfferDetail } from '../../sales/sales.js';
 import { kindOf, outwardOf } from '../booking-form.js';
@@ -159,7 +160,7 @@ export async function passengersPage(
 ${steps(view, 'stepPassengers')}
 ${heading(view, title, trains.slice(0, outwardOf(draft).length))}
 ${kind === 'waitlist' && notice('plain', html`${offer.priced.seatsLeft === 0 && html`<b>${texts.soldOut}</b><br>`}${texts.waitlistIntro}`)}
-${errors || isBadEmail ? notice('bad', texts.correctFields) : failure && errorNotice(view, failure, atFault && trainNameOf(atFault))}
+${errors || isBadEmail ? notice('bad', texts.correctFields) : failure && errorNotice(view, failure, atFault && timedTrainName(atFault))}
 ${draft.replaces && notice('plain', html`${kind === 'single' ? correctionNote : texts.alreadyOrdered} <a href="${view.link(`/orders/${encodeURIComponent(draft.replaces)}`)}">${kind === 'single' ? texts.backToPayment : texts.viewOrder}</a>`)}
 ${draft.replaces && repriced && notice('warn', repriced)}
 ${hasEnded && notice('warn', texts.reservationEnded)}

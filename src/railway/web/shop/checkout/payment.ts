@@ -1,6 +1,8 @@
 /** The pages of an order that holds seats and is not paid yet: its payment, and the question before its cancellation. */
+
 import { html } from 'hono/html';
 import type { Order, OrderContact, RailkvError } from '../../../../client/index.js';
+import { printedReference } from '../../../../proto/order-reference.js';
 import { offerIdOf, orderIdOf } from '../../../sales/ids.js';
 import { sum } from '../../../sales/rules/refund-quote.js';
 import type { Buyer } from '../../gateway.js';
@@ -127,7 +129,7 @@ ${
 <p class="hint">${texts.payHint}${hasTerms && html`<br><a class="link" href="#terms">${texts.readTerms}</a>`}</p>`
 }
 ${mail}
-<div class="apart"><p class="hint">${texts.reference}<br><span class="reference">${order.reference}</span></p>
+<div class="apart"><p class="hint">${texts.reference}<br><span class="reference">${printedReference(order.reference)}</span></p>
 <a class="link" href="${link}/cancel">${texts.cancelOrder}</a></div>
 </section>`;
 }

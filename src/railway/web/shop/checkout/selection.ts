@@ -1,10 +1,12 @@
 /** The trains of a draft with their current fares, and the parts of the form that choose the classes of legs and the waitlist's trains. */
+
 import { html } from 'hono/html';
 import { RailkvError } from '../../../../client/index.js';
 import { CHOICES_MAX, WAIT_CLOSES_BEFORE_MS } from '../../../../proto/order-links.js';
 import { trainNameOf } from '../../../../proto/train-names.js';
 import { isCalendarDate } from '../../../../text/dates.js';
 import { sum } from '../../../sales/rules/refund-quote.js';
+import { timedTrainName } from '../../../sales/texts/names.js';
 import type { OfferDetail, PricedClass, PricedOffer } from '../../sales/sales.js';
 import { formatRide, kindOf, outwardOf, ridesOf } from '../booking-form.js';
 import { obstacleOf } from '../pages/trains.js';
@@ -76,7 +78,7 @@ export function legSection(view: View, draft: Draft, trains: readonly ChosenTrai
       const edit = `ride:${formatRide({ offer: train.id, class: each.class })}`;
       return !fault && editButton(view, draft, 'chip', edit, target, label);
     });
-    return html`<div class="row" id="${target}" tabindex="-1" role="group" aria-label="${trainNameOf(train)} ${texts.seatClass}">${chips}</div>`;
+    return html`<div class="row" id="${target}" tabindex="-1" role="group" aria-label="${timedTrainName(train)} ${texts.seatClass}">${chips}</div>`;
   };
   const needsOtherClass = trains.some(
     (train) => obstacleOf(view, train, train.priced) || train.priced.seatsLeft < draft.travellers.length,
@@ -95,7 +97,7 @@ export async function choiceSection(view: View, draft: Draft, trains: readonly C
   const chosen = trains.map(
     (train, at) =>
       html`<li class="known"><p><b>${label(train, train.priced)}</b><br>${format.date(departureDate(train), 'short')} · ${routeOf(view, train)}</p>
-${at > 0 && editButton(view, draft, 'link', `drop:${train.id}`, 'choices', html`${texts.remove} <span class="unseen">${trainNameOf(train)}</span>`)}</li>`,
+${at > 0 && editButton(view, draft, 'link', `drop:${train.id}`, 'choices', html`${texts.remove} <span class="unseen">${timedTrainName(train)}</span>`)}</li>`,
   );
   const query = { from: first.from.station, to: first.to.station, date };
   const distance = ({ departureMs }: PricedOffer): number => Math.abs(departureMs - first.departureMs);

@@ -1,7 +1,8 @@
 /** The terms that a buyer reads before paying: the refund fees of this journey, and who may use a reduced fare. */
+
 import { html } from 'hono/html';
 import type { RefundTerms, SaleTerms } from '../../../../client/index.js';
-import { trainNameOf } from '../../../../proto/train-names.js';
+import { timedTrainName } from '../../../sales/texts/names.js';
 import { type Journey, timezoneOf } from '../parts/journey.js';
 import type { Html, View } from '../view.js';
 
@@ -41,7 +42,7 @@ function refundFees(
   );
   const hasFee = ahead.some(({ percent }) => percent > 0);
   const waivers = [
-    hasOtherTrains && texts.termsByTrain(trainNameOf(journey)),
+    hasOtherTrains && texts.termsByTrain(timedTrainName(journey)),
     hasFee &&
       free.perDay > 0 &&
       isAhead(free.beforeMs) &&
