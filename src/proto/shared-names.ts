@@ -1,4 +1,4 @@
-/** Decides whether two stations of the catalogue read alike. Use it only for reads, because it folds names. */
+/** Decides whether two stations read alike. Use it only for reads, because it folds names. */
 import { foldName } from './station-names.js';
 import { isOneStation, type Station } from './stations.js';
 import { GUESSED_LANGUAGES, nameIn } from './translations.js';
@@ -28,4 +28,16 @@ export function sharedNamesOf(station: Station, called: (folded: string) => read
       shared.add(name);
   }
   return [...shared];
+}
+
+interface Stop {
+  readonly station: string;
+  readonly name: string;
+}
+
+/** Names a stop within its run without a lookup. The code follows if the run calls at another station of that name. */
+export function stopNameIn(stops: readonly Stop[], { station, name }: Stop): string {
+  const folded = foldName(name);
+  const isShared = stops.some((other) => other.station !== station && foldName(other.name) === folded);
+  return isShared ? `${name} (${station})` : name;
 }

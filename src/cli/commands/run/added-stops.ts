@@ -1,6 +1,7 @@
 /** Turns `railkv run amend --add-stop` into stops, and places them by their times. */
 
 import type { CallOptions, RailkvClient, RunPlan, StopTime } from '../../../client/index.js';
+import { stopNameIn } from '../../../proto/shared-names.js';
 import { timeIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { parseTime } from '../../dates.js';
@@ -60,7 +61,7 @@ export function withAddedStops(
     const at = stops.findLastIndex(({ arrivalS }) => arrivalS <= stop.arrivalS) + 1;
     if ([stops[at - 1]?.station, stops[at]?.station].includes(stop.station))
       throw new UsageError(
-        `the train already calls at ${stop.name}`,
+        `the train already calls at ${stopNameIn(stops, stop)}`,
         'change its times with --arrive and --depart',
       );
     const { timezone, lineName, headsign } = stops[Math.max(0, at - 1)]!;
@@ -71,7 +72,7 @@ export function withAddedStops(
       ...(headsign && { headsign }),
     });
     const clock = (timeS: number): string => clockAt({ ...plan, stops }, at, timeS);
-    return `${stop.name}: added, arrives ${clock(stop.arrivalS)}, departs ${clock(stop.departureS)}`;
+    return `${stopNameIn(stops, stop)}: added, arrives ${clock(stop.arrivalS)}, departs ${clock(stop.departureS)}`;
   });
   alignUnusedTimes(stops);
   checkTimes({ ...plan, stops }, stops);

@@ -1,5 +1,7 @@
 /** Turns the timetable flags of `railkv run amend` into the new list of stops, and describes how it differs from the present one. */
+
 import type { RunPlan, StopTime } from '../../../client/index.js';
+import { stopNameIn } from '../../../proto/shared-names.js';
 import { timeIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { parseDurationFlag, parseTime } from '../../dates.js';
@@ -112,7 +114,7 @@ export function checkTimes(plan: RunPlan, stops: readonly StopTime[]): void {
   const events = stops.flatMap((stop, at) => {
     const event = (verb: string, timeS: number) => ({
       timeS,
-      text: `${verb} ${stop.name} at ${clockAt(plan, at, timeS)}`,
+      text: `${verb} ${stopNameIn(stops, stop)} at ${clockAt(plan, at, timeS)}`,
     });
     return isDropped(stop) ? [] : [event('reach', stop.arrivalS), event('leave', stop.departureS)];
   });
@@ -135,7 +137,7 @@ export function checkTimes(plan: RunPlan, stops: readonly StopTime[]): void {
 export function describeStops(plan: RunPlan, stops: readonly StopTime[]): readonly string[] {
   return stops.flatMap((stop, at) => {
     const present = plan.stops[at]!;
-    if (isDropped(stop)) return isDropped(present) ? [] : [`${stop.name}: dropped`];
+    if (isDropped(stop)) return isDropped(present) ? [] : [`${stopNameIn(stops, stop)}: dropped`];
     const moved = (verb: string, field: 'arrivalS' | 'departureS'): string[] =>
       stop[field] === present[field]
         ? []
@@ -144,6 +146,6 @@ export function describeStops(plan: RunPlan, stops: readonly StopTime[]): readon
       ...(at > 0 ? moved('arrives', 'arrivalS') : []),
       ...(at < stops.length - 1 ? moved('departs', 'departureS') : []),
     ];
-    return times.length === 0 ? [] : [`${stop.name}: ${times.join(', ')}`];
+    return times.length === 0 ? [] : [`${stopNameIn(stops, stop)}: ${times.join(', ')}`];
   });
 }

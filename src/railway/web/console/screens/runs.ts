@@ -1,6 +1,8 @@
 /** The console's screens of the timetable: the runs of one date, and the seats of one run by segment. */
+
 import { html } from 'hono/html';
 import type { ClassInventory, RunDetail, RunSummary } from '../../../../client/index.js';
+import { stopNameIn } from '../../../../proto/shared-names.js';
 import { trainLabelOf } from '../../../../proto/train-names.js';
 import { isCalendarDate } from '../../../../text/dates.js';
 import { dateIn, timeIn } from '../../../../text/time-zones.js';
@@ -173,7 +175,7 @@ function inventory({ stops, inventory: classes }: RunDetail): Content {
   const segments = stops.slice(1).map((to, at) => ({ at, from: stops[at]!, to }));
   return [
     table('Seats by class and segment', segments, ({ at }) => at, [
-      { title: 'Segment', cell: ({ from, to }) => `${from.name} to ${to.name}` },
+      { title: 'Segment', cell: ({ from, to }) => `${stopNameIn(stops, from)} to ${stopNameIn(stops, to)}` },
       ...classes.map((each) => ({
         title: `${each.class} (${count(each.published)})`,
         cell: ({ at }: { at: number }) => occupancy(each, at),
