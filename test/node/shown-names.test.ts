@@ -1,22 +1,16 @@
 /** Tests the names of stations, lines and trains from the list to the ticket and the e-mail. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { projectRoot } from '../../../../test/cluster/project-root.js';
-import {
-  FARE,
-  headerIdentity,
-  publishSample,
-  type SimGateway,
-  simGateway,
-} from '../../../../test/web/sim-gateway.js';
-import { offerIdOf } from '../../sales/ids.js';
-import { readTemplates } from '../../services/main/template-files.js';
-import { mailContent } from '../../services/notifications/mail-content.js';
-import { messagesOf } from '../../services/notifications/message.js';
-import { orderOf } from '../../services/notifications/testing/fake-ledger.js';
-import { apiApp } from '../api/app.js';
-import { shopApp } from './app.js';
-import { Visitor } from './testing/visitor.js';
+import { offerIdOf } from '../../src/railway/sales/ids.js';
+import { readTemplates } from '../../src/railway/services/main/template-files.js';
+import { mailContent } from '../../src/railway/services/notifications/mail-content.js';
+import { messagesOf } from '../../src/railway/services/notifications/message.js';
+import { orderOf } from '../../src/railway/services/notifications/testing/fake-ledger.js';
+import { apiApp } from '../../src/railway/web/api/app.js';
+import { shopApp } from '../../src/railway/web/shop/app.js';
+import { Visitor } from '../../src/railway/web/shop/testing/visitor.js';
+import { projectRoot } from '../cluster/project-root.js';
+import { FARE, headerIdentity, publishSample, type SimGateway, simGateway } from '../web/sim-gateway.js';
 
 const DATE = '2026-12-08';
 const TEMPLATES = readTemplates(join(projectRoot, 'examples/messages'));
