@@ -106,6 +106,12 @@ it('lists the trains that share a display name, and changes none of them', async
   expect((await railkv(`sale close ${advised(err)}`)).out).toContain('Coast (early)');
 });
 
+it('lists the trains that a name with a time may mean', async () => {
+  const { code, err } = await railkv('sale close --train coast_09:00 --date 2026-12-04');
+  expect(code).toBe(EXIT.usage);
+  expect(err).toMatch(/--train early .*\n.*--train late /);
+});
+
 it('finds a stop by any name of its station, and does not choose between stations that share one', async () => {
   const delay = (station: string) => railkv(`run delay --train early --date 2026-12-04 --by ${station}=5m`);
   for (const station of ['montreal', '蒙特利尔', 'Boston_(BBY)'])

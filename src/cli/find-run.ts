@@ -6,7 +6,7 @@
 import type { RailkvClient, RunKey, RunSummary } from '../client/index.js';
 import { inParallel } from '../env/in-parallel.js';
 import { compareText } from '../env/sorted.js';
-import { isCalled, matchingTrains, trainLabelOf } from '../proto/train-names.js';
+import { matchingTrains, mayBeCalled, trainLabelOf } from '../proto/train-names.js';
 import {
   departureDayOf,
   type FirstDeparture,
@@ -87,9 +87,10 @@ export async function selectRun(
     const called: RunSummary[] = [];
     await inParallel(lines, LINE_CONCURRENCY, async (each) => {
       for await (const summary of client.tickets.runs(each, { ...call, date }))
-        if (isCalled(summary, train)) called.push(summary);
+        if (mayBeCalled(summary, train)) called.push(summary);
     });
-    return matchingTrains(called, train);
+    const best = matchingTrains(called, train);
+    return best.length > 0 ? best : called; // The time in `Coast 08:00` may be that of any stop, so it excludes no train.
   };
   const { date, answer: meant } = await onLocalDate(asked.date, invocation, ask, ([first]) =>
     first === undefined ? undefined : (first.fromTimezone ?? invocation.timezone),

@@ -40,7 +40,7 @@ export function isCalled(train: NamedTrain, typed: string): boolean {
 
 /**
  * Like `isCalled`, but also accepts a name with any time, because messages call a train with a shared name `Coast 08:00`. That is
- * the time of boarding, which a run's summary lacks, so use this only for searches that show or read every match.
+ * the time of boarding, which a run's summary lacks, so a caller must show or read every match.
  */
 export const mayBeCalled = (train: NamedTrain, typed: string): boolean =>
   isCalled(train, typed) || isCalled(train, typed.replace(/\s\d\d?:\d\d$/, ''));

@@ -116,6 +116,7 @@ export const renderAmbiguous = ({ ambiguous }: Tally): string =>
 export const renderTally = (tally: Tally): string =>
   renderCounts(tally) + renderDifferences(tally) + renderAmbiguous(tally);
 
+/** The dates are those of the runs' keys, so --other-day cannot select a wrong train. */
 const cancelRuns = (runs: readonly RunKey[]): string =>
   [
     'pass --supplement if the timetable only adds trains. Otherwise cancel the trains that do not run, by importing with --amend or one by one:',
@@ -123,7 +124,7 @@ const cancelRuns = (runs: readonly RunKey[]): string =>
       .slice(0, RUNS_SHOWN)
       .map(
         ({ line, train, date }) =>
-          `railkv run cancel --line ${shellWord(line)} --train ${shellWord(train)} --date ${date} --reason ${shellWord(IMPORT_REASON)}`,
+          `railkv run cancel --line ${shellWord(line)} --train ${shellWord(train)} --date ${date} --other-day --reason ${shellWord(IMPORT_REASON)}`,
       ),
   ].join('\n');
 
