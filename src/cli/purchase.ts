@@ -123,13 +123,14 @@ export async function findOffer(
       `choose one: --line ${shellWord(first.run.line)}`,
     );
   }
-  const named = new Map([first, ...others].map((offer) => [offer.run.train, offer]));
-  if (named.size > 1) {
-    const times = [...named.values()].map(departureTime);
-    const trains = [...named.keys()].map((name, at) => `${name} at ${times[at]}`).join(', ');
+  // One train can leave twice on a day, with two service dates.
+  const runs = [...new Map(offers.map((offer) => [`${offer.run.date} ${offer.run.train}`, offer])).values()];
+  if (runs.length > 1) {
+    const trains = runs.map((offer) => `${offer.run.train} at ${departureTime(offer)}`).join(', ');
+    const hasOwnId = runs.filter(({ run }) => run.train === first.run.train).length === 1;
     throw new UsageError(
-      `${named.size} trains have the number ${train}: ${trains}`,
-      `choose one: --departs ${times[0]}, or --train ${shellWord(first.run.train)}`,
+      `${runs.length} trains have the number ${train}: ${trains}`,
+      `choose one: --departs ${departureTime(runs[0]!)}${hasOwnId ? `, or --train ${shellWord(first.run.train)}` : ''}`,
     );
   }
   const pairs = new Set(

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { type Offer, RailkvError } from '../../client/index.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { FakeTerminal, runWith } from '../testing/fakes.js';
@@ -77,6 +77,22 @@ describe('buy', () => {
     expect((await runWith(['buy', ...G1, '--passenger', 'P1', '--departs', '24:00'], apis)).code).toBe(
       EXIT.usage,
     );
+  });
+
+  it('does not choose between the runs of two service dates that leave on one day', async () => {
+    const [early, late] = ['2026-12-01', '2026-12-02'].map((date, at) =>
+      sampleOffer({
+        run: { line: 'jinghu', train: 'G1', date },
+        departureMs: sampleOffer().departureMs + at * 14 * 3_600_000,
+      }),
+    );
+    const buy = vi.fn((_request: object) => Promise.resolve(sampleOrder()));
+    const apis = { tickets: { search: found([early, late] as Offer[]), buy } };
+    const ran = await runWith(['buy', ...G1, '--passenger', 'P1'], apis);
+    expect(ran.code).toBe(EXIT.usage);
+    expect(ran.stderr).toMatch(/G1 at 09:00, G1 at 23:00.*\n.*choose one: --departs 09:00\n/);
+    await runWith(['buy', ...G1, '--passenger', 'P1', '--departs', '23:00'], apis);
+    expect(buy.mock.calls.map(([request]) => request)).toMatchObject([{ offer: late }]);
   });
 
   it('holds with --hold, for ten minutes by default', async () => {
