@@ -116,3 +116,15 @@ it('stations and trains that would read alike are told apart', async () => {
   for (const [name, text] of Object.entries(texts)) expect(text, name).toContain('Boston (BBY)');
   for (const text of [texts.order, texts.file, texts.text]) expect(text).toContain(`Down East/t1/${DATE}/`);
 });
+
+it('the question for a place tells apart names that differ only in an accent', async () => {
+  const stations = [
+    { code: 'MS', name: 'Münster', city: 'MS' },
+    { code: 'MU', name: 'Munster', city: 'MU' },
+  ];
+  await sim.railway.tickets.registerLines([{ line: 'heath', name: 'Heath', stations }]);
+  await sim.sleep(60_000);
+  const question = await listOf('munster', 'POR');
+  for (const part of ['Which one do you mean?', 'Münster (MS)', 'Munster (MU)'])
+    expect(question).toContain(part);
+});

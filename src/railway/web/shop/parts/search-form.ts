@@ -2,6 +2,7 @@
 
 import { html } from 'hono/html';
 import { type Station, stationName } from '../../../../client/index.js';
+import { foldName } from '../../../../proto/station-names.js';
 import { nameIn } from '../../../../proto/translations.js';
 import { dateIn } from '../../../../text/time-zones.js';
 import { cityQuery, type End, type Place } from '../../../sales/search/places.js';
@@ -55,14 +56,14 @@ export function unknownStation(
   return html`${view.texts.unknownStation(query[end])}${links.length > 0 && html`<p class="near row">${view.texts.didYouMean}${links}</p>`}`;
 }
 
-/** The question for a name that fits distant places. Places of the same name are told apart by a station's code. */
+/** The question for a name that fits distant places. Places whose names read alike are told apart by a station's code. */
 export function whichPlace(view: View, query: OfferQuery, end: End, { stations, elsewhere }: Place): Html {
   const choices = [...stations.slice(0, 1), ...elsewhere].map((station) => ({
     station,
     name: [...new Set([nameIn(station, view.language), station.name])].join(' '),
   }));
   const links = choices.map(({ station, name }) => {
-    const isShared = choices.filter((each) => each.name === name).length > 1;
+    const isShared = choices.filter((each) => foldName(each.name) === foldName(name)).length > 1;
     return html` <a href="${trainsLink(view, { ...query, [end]: cityQuery(station) })}">${name}${isShared && ` (${station.code})`}</a>`;
   });
   return html`${view.texts.whichPlace(query[end])}<p class="near row">${links}</p>`;
