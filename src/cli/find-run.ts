@@ -72,7 +72,7 @@ export function warnOfOtherDay({ otherDay }: FoundRun, { note }: Invocation): vo
 }
 
 /**
- * @throws CommandFailed RUN_NOT_FOUND if no train matches, or RUN_RETIRED if the runs of the date are archived.
+ * @throws CommandFailed RUN_NOT_FOUND with the resolved `date` if no train matches, or RUN_RETIRED if the runs of the date are archived.
  * @throws UsageError if several trains match.
  */
 export async function selectRun(
@@ -109,7 +109,7 @@ export async function selectRun(
     throw new CommandFailed(
       'RUN_NOT_FOUND',
       `no train ${train} has the service date ${date}${line === undefined ? '' : ` on line ${line}`}`,
-      advice === '' ? {} : { next: advice },
+      { metadata: { date }, ...(advice !== '' && { next: advice }) },
     );
   }
   if (meant.length > 1 || (others.length > 0 && !leavesOnOtherDay(first))) {

@@ -51,8 +51,10 @@ function railkv(...args: string[]): Promise<Ran> {
   const terminal = new FakeTerminal();
   terminal.time = shop.clock.wallMs();
   terminal.env = { RAILKV_BARCODE_KEYS: keys };
-  const { tickets, staff } = shop.railkv;
-  return cluster.finish(runWith(args, { tickets: bound(tickets), staff: bound(staff) }, terminal));
+  const { tickets, staff, cluster: admin } = shop.railkv;
+  return cluster.finish(
+    runWith(args, { tickets: bound(tickets), staff: bound(staff), cluster: bound(admin) }, terminal),
+  );
 }
 
 const buy = (passengers: string[], from = 'VNP', to = 'AOH', train = 'G1'): Promise<Order> =>
@@ -220,6 +222,27 @@ describe('railkv check', () => {
     const { staff } = shop.railkv;
     expect(await cluster.finish(staff.check({ ...ticket, createdMs: 1 }))).toEqual({ verdict: 'not-found' });
     await expect(cluster.finish(shop.quote(reference))).rejects.toMatchObject({ reason: 'ALREADY_CHECKED' });
+  });
+
+  it('takes today from the time zone of the train, and names the service date of a night train', async () => {
+    const { codes } = await paid('one', 'ann');
+    const { ticket } = new BarcodeVerifier(readFileSync(keys, 'utf8')).verify(codes[0] ?? '');
+    const run = { ...RUN, train: 'N1' };
+    const stops = ['VNP', 'AOH'].map((station, at) => {
+      const timeS = 3_600 * (24.5 + at);
+      return { station, name: station, arrivalS: timeS, departureS: timeS };
+    });
+    const coaches = [{ number: 1, class: 'second', rows: 1, letters: 'AB' }];
+    await cluster.finish(
+      shop.railkv.tickets.publish({ run, stops, coaches, timezone: 'UTC', dayStartMs: Date.parse(run.date) }),
+    );
+    const signer = new BarcodeSigner(createPrivateKey(readFileSync(ensureBarcodeKey(directory))));
+    const code = signer.sign({ ...ticket!, run });
+    // The run's date has begun in the CLI's default time zone, but not in the train's.
+    shop.clock.offsetMs += Date.parse('2026-12-01T20:00Z') - shop.clock.wallMs();
+    expect((await railkv('check', code, '--train', 'N1')).stdout).toMatch(/^wrong-train.*2026-12-01/);
+    const { stderr } = await railkv('check', code, '--train', 'N1', '--date', '2026-12-03');
+    expect(stderr).toContain('--train N1 --date 2026-12-02');
   });
 
   it('lets only staff refund a checked ticket, also if the order service is bypassed', async () => {

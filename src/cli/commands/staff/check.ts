@@ -156,7 +156,7 @@ function trustedKeys({ keys }: CheckValues, { terminal }: Invocation): string {
 
 const wrongTrain = (signed: SignedTicket, train: string, date: string): Verdict => ({
   verdict: 'wrong-train',
-  why: `the ticket is not for ${train} of ${date}`,
+  why: `the ticket is not for ${train} of the service date ${date}`,
   signed,
 });
 
@@ -170,12 +170,16 @@ async function online(code: string, values: CheckValues, invocation: Invocation)
   const found = await findRun(client, { train, date: values.date, line }, invocation).catch(
     (error: unknown) => {
       const isReported = error instanceof RailkvError || error instanceof CommandFailed;
-      if (isReported && RUN_IS_ABSENT.has(error.reason)) return undefined;
-      throw error;
+      if (!isReported || !RUN_IS_ABSENT.has(error.reason)) throw error;
+      const { metadata, next } = error instanceof CommandFailed ? error.details : {};
+      if (error.reason === 'RUN_NOT_FOUND' && next) invocation.note(`warning: ${error.message}; ${next}\n`);
+      return {
+        run: { train: undefined, date: metadata?.['date'] ?? parseDate(values.date, invocation.today) },
+      };
     },
   );
-  const date = found?.run.date ?? parseDate(values.date, invocation.today);
-  const isItsTrain = found === undefined ? isCalled(signed, train) : found.run.train === signed.run.train;
+  const { date, train: id } = found.run;
+  const isItsTrain = id === undefined ? isCalled(signed, train) : id === signed.run.train;
   if (!isItsTrain || signed.run.date !== date || signed.run.line !== line)
     return wrongTrain(signed, train, date);
   return verdictOf(await client.staff.check(signed, { ...invocation.call, ...requestIdOf(values) }), signed);
