@@ -245,6 +245,18 @@ describe('railkv check', () => {
     expect(stderr).toContain('--train N1 --date 2026-12-02');
   });
 
+  it('names the stations as the ticket does', async () => {
+    const { codes } = await paid('one', 'ann');
+    const stations = [
+      { code: 'VNP', name: '北京南', translations: [{ language: 'en', text: 'Peking South' }] },
+    ];
+    await cluster.finish(shop.railkv.tickets.registerLines([{ line: RUN.line, name: RUN.line, stations }]));
+    await cluster.run(2_000);
+    expect((await railkv('check', codes[0] ?? '', ...G1)).stdout).toMatch(/^valid\n.*Peking South - /);
+    const { stdout } = await railkv('check', codes[0] ?? '', ...G1, '-o', 'json');
+    expect(stdout).not.toContain('Peking South');
+  });
+
   it('lets only staff refund a checked ticket, also if the order service is bypassed', async () => {
     const { reference, codes } = await paid('one', 'ann');
     expect(await verdict(codes[0] ?? '', ...G1)).toBe('valid 0');

@@ -27,6 +27,7 @@ import { checkDate, SERVICE_DATE_HELP } from '../../dates.js';
 import { findRun } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, requestIdOf, requestIdOption, timezoneOption } from '../../options.js';
+import { translated } from '../../station-names.js';
 import { checkOffline, readChecks, readList, saveList } from './saved-list.js';
 import { type UndoValues, undoCheck } from './undo-check.js';
 import { factsOf, NOT_FOUND, type Verdict, verdictResult } from './verdict.js';
@@ -182,7 +183,9 @@ async function online(code: string, values: CheckValues, invocation: Invocation)
   const isItsTrain = id === undefined ? isCalled(signed, train) : id === signed.run.train;
   if (!isItsTrain || signed.run.date !== date || signed.run.line !== line)
     return wrongTrain(signed, train, date);
-  return verdictOf(await client.staff.check(signed, { ...invocation.call, ...requestIdOf(values) }), signed);
+  const result = await client.staff.check(signed, { ...invocation.call, ...requestIdOf(values) });
+  const [order] = await translated(result.order ? [result.order] : [], invocation);
+  return verdictOf({ ...result, ...(order && { order }) }, signed);
 }
 
 function verdictOf({ verdict, order }: CheckResult, signed: SignedTicket): Verdict {
