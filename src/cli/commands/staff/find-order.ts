@@ -43,7 +43,7 @@ export async function orderOfCode(
   // The order is read again by its reference, because the audit record of the search names only the run.
   if (order !== undefined) return await orderOfReference(order.reference, { buyer: order.buyer }, invocation);
   throw new CommandFailed('ORDER_NOT_FOUND', `no order on ${train} of ${date} has the booking code ${code}`, {
-    next: 'compare the code, --train and --date with the ticket',
+    next: 'compare the code, --train and --date with the ticket, or give the reference at its bottom',
   });
 }
 
