@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import type { BuyRequest, RefundOptions } from '../client/index.js';
 import { EXIT } from '../proto/exit-codes.js';
-import { type FakeApis, runWith } from './testing/fakes.js';
-import { sampleOffer, sampleOrder } from './testing/samples.js';
+import { each, type FakeApis, runWith } from './testing/fakes.js';
+import { sampleOffer, sampleOrder, sampleTimetable } from './testing/samples.js';
 
 const BUY = 'buy --train G1 --date 2026-12-01 --from 北京南 --to 上海虹桥 --class second'.split(' ');
 const orders: FakeApis['orders'] = {
@@ -50,7 +50,11 @@ describe('--document', () => {
     const tickets = sold.tickets.map((ticket) => ({ ...ticket, passengerId: 'id of E11111' }));
     const apis: FakeApis = {
       orders,
-      staff: { findTickets: async () => [{ ...sold, tickets, buyer: 'alice' }] },
+      tickets: sampleTimetable(),
+      staff: {
+        orders: (_run, options) =>
+          each(options?.passenger === 'id of E11111' ? [{ ...sold, tickets, buyer: 'alice' }] : []),
+      },
     };
     const find = (flag: string) =>
       runWith(['passengers', flag, 'E11111', '--date', '2026-12-01', '--timezone', 'UTC'], apis);
