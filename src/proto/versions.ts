@@ -267,6 +267,7 @@ export const LEVEL_OF = {
   holdCorrections: 29,
   markedDirectories: 30,
   lastAckQuorumWins: 30,
+  undoneRequestsStay: 30,
   parties: 30,
   roomRuns: 30,
   translations: 30,

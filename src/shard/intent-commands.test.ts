@@ -26,6 +26,34 @@ it('new numbers for all groups win over an unrecorded change that is reported af
   });
 });
 
+it.each([
+  [LEVEL_OF.undoneRequestsStay - 1, ['done', 'done', 'done', 'running']],
+  [LEVEL_OF.undoneRequestsStay, ['replaced', 'done', 'done', 'running']],
+])(
+  'at level %i, lists these results after four direct requests have undone one for all groups: %j',
+  (level, results) => {
+    const machine = bootstrapped();
+    apply(machine, { raiseLevel: { level, nodes: NODES.map(({ nodeId }) => ({ nodeId: nodeId!, level })) } });
+    apply(machine, { setReplication: { replicas: 1, ackQuorum: 1, all: true } });
+    const wanted = { voters: 3, ackQuorum: 2 };
+    const [last, ...earlier] = [5, 2, 3, 4].map((confVersion) => ({
+      id: `r${confVersion}`,
+      epoch: { confVersion, rangeVersion: 1 },
+      steps: [{ setAckQuorum: { ackQuorum: 2 } }],
+      wanted,
+      before: wanted,
+      timeMs: ENVELOPE.timeMs + 1_000,
+      result: OPERATOR_RESULTS.indexOf('done'),
+    }));
+    const replicas = machine.view
+      .group(1)!
+      .replicas.map(({ replica, node }) => ({ replicaId: replica, nodeId: node }));
+    const report = { group: 1, epoch: last!.epoch, replicas, ackQuorum: 1, direct: { ...last, earlier } };
+    apply(machine, { reportGroups: { reports: [report] } });
+    expect(machine.view.group(1)!.intent!.requests.map(({ result }) => result)).toEqual(results);
+  },
+);
+
 describe('the permission to lower an ack quorum', () => {
   const LEVEL = LEVEL_OF.lastAckQuorumWins;
 

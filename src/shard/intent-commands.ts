@@ -20,6 +20,7 @@ import {
   type GroupIntent,
   type GroupRequest,
   isUnadopted,
+  REQUESTS_KEPT,
   requestFromWire,
   runningRequest,
   sameWanted,
@@ -123,18 +124,27 @@ export function adoptFromReport(
   supersede(state, id, isSame ? 'the group continued the request while group 0 had no leader' : why, timeMs);
   const earlier = request.earlier.filter((each) => isValid(each) && isUnadopted(each, held.intent));
   const later = isOrdered(state) ? laterForAll(held.intent, [...earlier, request]) : undefined;
-  changeIntent(state, id, ({ requests }) => ({
-    adoptedConfVersion: request.epoch.confVersion,
-    requests: [
-      ...(later ? requests : overridden(requests, [...earlier, request], why)),
-      ...earlier.map(
+  changeIntent(state, id, ({ requests }) => {
+    const stored = later ? requests : overridden(requests, [...earlier, request], why);
+    // The adopted requests can fill the list. They must not push out the only notice that they have undone an acknowledged request.
+    const undone =
+      state.head.level < LEVEL_OF.undoneRequestsStay
+        ? -1
+        : stored.findLastIndex((each, at) => each !== requests[at]);
+    const room = undone < 0 ? earlier.length : Math.max(0, REQUESTS_KEPT - 1 - (stored.length - undone));
+    const added = earlier
+      .slice(Math.max(0, earlier.length - room))
+      .map(
         (each): GroupRequest =>
           later && contradicts(each, later)
             ? { ...each, timeMs, result: 'replaced', message: supersededBy(later) }
             : { ...each, timeMs },
-      ),
-    ].reduce(withRequest, []),
-  }));
+      );
+    return {
+      adoptedConfVersion: request.epoch.confVersion,
+      requests: [...stored, ...added].reduce(withRequest, []),
+    };
+  });
   for (const { steps, result } of earlier)
     if (result === 'done') for (const step of steps) prefer(state, id, step);
   const group = known(state, id);
