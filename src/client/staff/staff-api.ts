@@ -66,8 +66,8 @@ export interface StaffApi {
   changes(options?: LineFeedOptions): AsyncIterable<ChangeBatch<ChangedOrder>>;
 
   /**
-   * Returns the orders in which a passenger has a held or sold ticket, sorted by departure. It looks the passenger up in every run that
-   * begins its journey on `date`, and fails if any run cannot be read.
+   * Returns the orders in which a passenger has a held or sold ticket, sorted by departure. It looks the passenger up in every run
+   * whose service date is `date`, and fails if any run cannot be read.
    * @throws RailkvError INVALID_REQUEST, LINE_NOT_FOUND or VERSION_TOO_OLD.
    */
   findTickets(

@@ -15,7 +15,7 @@ import { compareText } from '../../env/sorted.js';
 import { mayBeCalled } from '../../proto/train-names.js';
 import { dateIn } from '../../text/time-zones.js';
 import { bookingCode } from './booking-code.js';
-import { runsOn, serviceDatesAround } from './run-days.js';
+import { runsOfDay } from './run-days.js';
 
 const CONCURRENCY = 8;
 
@@ -52,10 +52,8 @@ export async function searchOrders(
   const runs: RunKey[] = [];
   const lines = onlyLine === undefined ? await tickets.lines(call) : [{ line: onlyLine }];
   await inParallel(lines, CONCURRENCY, async ({ line }) => {
-    for (const serviceDate of serviceDatesAround(date))
-      for await (const summary of tickets.runs(line, { ...call, date: serviceDate }))
-        if (runsOn(summary, date) && (train === undefined || mayBeCalled(summary, train)))
-          runs.push(summary.run);
+    for await (const summary of runsOfDay(tickets, line, date, call))
+      if (train === undefined || mayBeCalled(summary, train)) runs.push(summary.run);
   });
   const matches = ({ run, orderId, from, departureMs }: ListedOrder): boolean =>
     ('passenger' in search || bookingCode(orderId) === search.code) &&

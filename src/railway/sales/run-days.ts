@@ -2,8 +2,8 @@
  * Relates the service date in a run's key to the days on which the train travels. They differ for an overnight train, for a first
  * departure that the feed writes as 24:30, and for an evening departure west of the feed's time zone.
  */
-import type { RunPlan, RunSummary } from '../../client/index.js';
-import { addDays } from '../../proto/dates.js';
+import type { ReadCallOptions, RunPlan, RunSummary, TicketsApi } from '../../client/index.js';
+import { addDays, DAY_MS } from '../../proto/dates.js';
 import { dateIn } from '../../text/time-zones.js';
 
 /** When a run leaves its first station. */
@@ -29,7 +29,7 @@ export const departureDayOf = ({ fromTimezone = 'UTC', departureMs }: FirstDepar
 
 export const leavesOnOtherDay = (first: FirstDeparture): boolean => departureDayOf(first) !== first.run.date;
 
-/** Returns the service dates whose runs are searched for a day. They reach two days back, because some journeys take that long. */
+/** Returns the service dates of the runs that can leave their first station on a day. */
 export const serviceDatesAround = (date: string): string[] =>
   [-2, -1, 0, 1].map((days) => addDays(date, days));
 
@@ -37,7 +37,7 @@ export const serviceDatesAround = (date: string): string[] =>
  * Returns true if the date is the run's service date, or a day on which it travels. The time zones of both ends count, because a
  * train that goes west at midnight can reach a station on the day before its departure.
  */
-export function runsOn(summary: RunSummary, date: string): boolean {
+function runsOn(summary: RunSummary, date: string): boolean {
   const { run, departureMs, arrivalMs, fromTimezone = 'UTC', toTimezone = 'UTC' } = summary;
   const zones = [fromTimezone, toTimezone];
   return (
@@ -45,4 +45,22 @@ export function runsOn(summary: RunSummary, date: string): boolean {
     (zones.some((zone) => dateIn(zone, departureMs) <= date) &&
       zones.some((zone) => dateIn(zone, arrivalMs) >= date))
   );
+}
+
+/**
+ * Lists the runs of a line that travel on a day, or have it as their service date. It goes two service dates back, and further as
+ * long as the line's longest run could reach the day. A line without any run so far is read for a week, because its train may be weekly.
+ */
+export async function* runsOfDay(
+  tickets: Pick<TicketsApi, 'runs'>,
+  line: string,
+  date: string,
+  call: ReadCallOptions,
+): AsyncGenerator<RunSummary> {
+  let reachDays: number | undefined;
+  for (let back = -1; back <= Math.max(2, reachDays ?? 7); back += 1)
+    for await (const summary of tickets.runs(line, { ...call, date: addDays(date, -back) })) {
+      reachDays = Math.max(reachDays ?? 0, Math.ceil((summary.arrivalMs - summary.departureMs) / DAY_MS) + 1);
+      if (runsOn(summary, date)) yield summary;
+    }
 }

@@ -10,7 +10,7 @@ import {
 import { inParallel } from '../../../env/in-parallel.js';
 import { foldedSpellings, foldName } from '../../../proto/station-names.js';
 import { beginsTrainName } from '../../../proto/train-names.js';
-import { runsOn, serviceDatesAround } from '../../sales/run-days.js';
+import { runsOfDay } from '../../sales/run-days.js';
 
 export const RUNS_MAX = 2_000;
 const READS_IN_FLIGHT = 8;
@@ -52,11 +52,10 @@ export async function findRuns(
     const found: RunSummary[] = [];
     await inParallel(ids, READS_IN_FLIGHT, async (id) => {
       try {
-        for (const serviceDate of serviceDatesAround(date))
-          for await (const each of tickets.runs(id, { ...call, date: serviceDate })) {
-            if (found.length >= RUNS_MAX) return;
-            if (isWanted(each) && runsOn(each, date)) found.push(each);
-          }
+        for await (const each of runsOfDay(tickets, id, date, call)) {
+          if (found.length >= RUNS_MAX) return;
+          if (isWanted(each)) found.push(each);
+        }
       } catch (error) {
         if (!(error instanceof RailkvError) || line !== '') throw error;
         unanswered.add(id);
