@@ -19,7 +19,17 @@ import { Operator, type Paths } from './operator.js';
 import { Passengers } from './passengers.js';
 import { type Scene, ServiceDay } from './service-day.js';
 import { StaticFeed } from './static-feed.js';
-import { dateOf, Journey, MINUTE_MS, makeNetwork, RETIMING_MINUTES_MAX, timeOf } from './trains.js';
+import {
+  dateOf,
+  isConfusable,
+  Journey,
+  MINUTE_MS,
+  type Move,
+  makeNetwork,
+  RETIMING_MINUTES_MAX,
+  type Train,
+  timeOf,
+} from './trains.js';
 
 /** Trains run on only one day of each week, because such a day costs as much as the other six. */
 const WEEKS = 3;
@@ -85,6 +95,8 @@ class Railway implements Scene {
   readonly #bookings = new Bookings(this);
   readonly paths: Paths;
   readonly #network = makeNetwork();
+  /** The retimings since the feed was last published. */
+  readonly #moves = new Map<Train, Move>();
   readonly #journeys: Journey[] = [];
   readonly #popular: Journey[] = [];
   readonly #unusedNames = [...NEW_NAMES];
@@ -207,6 +219,7 @@ class Railway implements Scene {
     } else if (change === 'times' && journey !== undefined) this.#retime(journey, day);
     else if (change === 'parts' && journey !== undefined) this.#reshape(journey.train.number);
     else if (change === 'withdrawal' && journey !== undefined) {
+      if ([...this.#moves].some(([train, move]) => isConfusable(train, move, journey))) return;
       journey.isWithdrawn = true;
       journey.lastStop = -1;
       diary.count('withdrawn train', journey.name);
@@ -222,13 +235,19 @@ class Railway implements Scene {
   #retime({ train }: Journey, day: number): void {
     const coming = this.#journeys.filter((each) => each.train === train && each.day >= day);
     if (coming.some(({ missingCoach }) => missingCoach !== undefined)) return;
-    train.retimedMinutes = this.random.between(-RETIMING_MINUTES_MAX, RETIMING_MINUTES_MAX);
+    const from = this.#moves.get(train)?.from ?? train.retimedMinutes;
+    const move = { from, to: this.random.between(-RETIMING_MINUTES_MAX, RETIMING_MINUTES_MAX) };
+    if (this.#journeys.some((each) => each.isWithdrawn && each.day >= day && isConfusable(train, move, each)))
+      return;
+    this.#moves.set(train, move);
+    train.retimedMinutes = move.to;
     for (const journey of coming)
       Object.assign(journey, { retimedMinutes: train.retimedMinutes, wasRetimed: true });
     this.diary.count('retimed train', `train ${train.number} by ${train.retimedMinutes} minutes`);
   }
 
   async #publishFeed(): Promise<void> {
+    this.#moves.clear();
     this.feed.write(this.#journeys);
     await this.site.loadFares(this.paths.feed);
   }

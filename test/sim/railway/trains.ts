@@ -30,6 +30,21 @@ export interface Train {
   retimedMinutes: number;
 }
 
+/** A train's `retimedMinutes` before and after a change of the feed. */
+export interface Move {
+  readonly from: number;
+  readonly to: number;
+}
+
+/**
+ * Whether a retimed train could also be a withdrawn one, because that is at most twice as far away as its own earlier time. An import
+ * then asks a person instead of guessing, which the simulated operator cannot answer.
+ */
+export const isConfusable = (train: Train, { from, to }: Move, gone: Journey): boolean =>
+  gone.train !== train &&
+  gone.train.stations === train.stations &&
+  Math.abs(gone.train.startMinute + gone.retimedMinutes - train.startMinute - to) <= 2 * Math.abs(to - from);
+
 /** Days count from the start of the simulation, and all times are UTC. */
 export const timeOf = (day: number, hour: number, minute = 0): number =>
   EPOCH_MS + day * DAY_MS + (60 * hour + minute) * MINUTE_MS;
