@@ -143,6 +143,7 @@ export async function showOrder(page: Page, railkv: RailkvClient, failure?: Rail
   const names = await lookUpNames(railkv.tickets, [order], page.language);
   const title = texts.order(bookingCode(order.orderId));
   const outcome = page.query('outcome');
+  const sign = format.sign(names.signs(order));
   const hasRefund = order.tickets.some(({ state }) => state === 'refunded');
   const minutes = Math.floor(Math.max(order.delay?.departureS ?? 0, order.delay?.arrivalS ?? 0) / 60);
   const content = html`<div class="row"><h1>${title}</h1>${stateBadge(page, order)}</div>
@@ -151,7 +152,8 @@ ${successorNotice(page, order)}${outcome === 'none' && notice('bad', texts.choos
 ${failure && page.failure(failure)}${view.freeRefund && notice('plain', view.freeRefund.untilMs ? texts.freeRefundUntil(format.moment(view.fromZone, view.freeRefund.untilMs)) : texts.freeWhileSuspended)}
 <div class="split"><div class="stack">
 <section class="card stack"><div class="row"><h2>${texts.journey(names.stop(order.from), names.stop(order.to))}</h2>${order.suspension ? badge('bad', texts.reportedCancelled) : minutes > 0 && badge('warn', texts.late(minutes))}</div>
-<dl class="facts">${fact(texts.train, html`<a href="${page.link('/trains/run', { ...order.run })}">${trainLabelOf(order)}</a> ${format.sign(names.signs(order))}`)}${fact(texts.seatClass, format.seatClass(order.class))}
+${sign && html`<p class="hint">${sign}</p>`}
+<dl class="facts">${fact(texts.train, html`<a href="${page.link('/trains/run', { ...order.run })}">${trainLabelOf(order)}</a>`)}${fact(texts.seatClass, format.seatClass(order.class))}
 ${order.waiting && fact(texts.waitsUntil, format.moment(view.fromZone, order.waiting.untilMs))}
 ${fact(texts.departs, format.moment(view.fromZone, order.departureMs))}${fact(texts.arrives, format.moment(view.toZone, order.arrivalMs))}</dl></section>
 ${ticketForm(page, order, view)}${checkForm(page, order, view)}${waitlistForm(page, view)}${undoForm(page, view)}${await linkedOrders(page, railkv, order)}</div>
