@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { RunSummary, TicketsApi } from '../../client/index.js';
+import type { RunSummary } from '../../client/index.js';
 import { DAY_MS } from '../../proto/dates.js';
 import { runsOfDay } from './run-days.js';
 
@@ -9,7 +9,7 @@ const DATE = '2026-12-20';
 async function listed(hours: number, runsOn: (daysAgo: number) => boolean) {
   let reads = 0;
   const daysAgo = (date: string): number => (Date.parse(DATE) - Date.parse(date)) / DAY_MS;
-  async function* runs(line: string, { date }: { date: string }) {
+  async function* runs(line: string, { date = '' }: { date?: string | undefined } = {}) {
     reads += 1;
     const departureMs = Date.parse(`${date}T12:00Z`);
     if (runsOn(daysAgo(date)))
@@ -20,8 +20,7 @@ async function listed(hours: number, runsOn: (daysAgo: number) => boolean) {
       } as RunSummary;
   }
   const found: number[] = [];
-  for await (const { run } of runsOfDay({ runs } as unknown as TicketsApi, 'coast', DATE, {}))
-    found.push(daysAgo(run.date));
+  for await (const { run } of runsOfDay({ runs }, 'coast', DATE, {})) found.push(daysAgo(run.date));
   return { found, reads };
 }
 
