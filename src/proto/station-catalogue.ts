@@ -297,7 +297,7 @@ export class Catalogue {
     const fields = searchFieldsOf(station) ?? heldFields;
     const { transfers = held?.transfers ?? [] } = station;
     const language = station.language ?? held?.language;
-    // The translations of a former name no longer apply.
+    // A renamed station drops the translations of its name, because they translate the old one.
     const heldTranslations = (held?.translations ?? []).filter(
       ({ of }) => of !== undefined || held?.name === name,
     );
