@@ -11,6 +11,7 @@ import { checkTimezone } from '../text/dates.js';
 import { escapeForTerminal } from '../text/escape.js';
 import { dateIn } from '../text/time-zones.js';
 import { UsageError } from '../text/usage-error.js';
+import { addressMapOf } from './address-map.js';
 import { DEFAULT_TIMEZONE } from './dates.js';
 import { withAdviceIfEmpty } from './empty-store.js';
 import type { CliHost } from './host.js';
@@ -161,9 +162,11 @@ async function connect(
   const { env } = host.terminal;
   const seeds = findSeeds({ cluster, config, env });
   const security = findSecurity({ ca, cert, key, token, cluster, config, env });
+  const addressMap = addressMapOf(env);
   return host.connect({
     seeds,
     caller,
+    ...(Object.keys(addressMap).length > 0 && { addressMap }),
     ...security,
     ...(security.files && {
       onReloadError: ({ message }) => host.terminal.err(`warning: ${escapeForTerminal(message)}\n`),

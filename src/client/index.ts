@@ -5,6 +5,7 @@ import { GrpcTransport } from './grpc/grpc-transport.js';
 import { nodeEnv } from './grpc/node-env.js';
 import { traced } from './grpc/tracing.js';
 import type { ConnectOptions, SecurityOptions } from './options.js';
+import { TranslatingTransport } from './routing/translating-transport.js';
 
 export type { CertificateInUse, CredentialFinding, CredentialReport } from '../env/credential-report.js';
 export { BarcodeVerifier, type SignedTicket, type VerifiedBarcode } from '../proto/barcode.js';
@@ -53,5 +54,7 @@ export type * from './types/ticket-types.js';
  *   TLS_REQUIRED; INVALID_REQUEST if the certificates are invalid or a token is given without TLS.
  */
 export async function connect(options: ConnectOptions & SecurityOptions): Promise<RailkvClient> {
-  return traced(await connectOver(new GrpcTransport(options), nodeEnv(), options));
+  const env = nodeEnv();
+  const transport = new TranslatingTransport(new GrpcTransport(options), env.clock, options);
+  return traced(await connectOver(transport, env, options));
 }

@@ -10,6 +10,11 @@ export interface ConnectOptions {
    */
   readonly seeds: readonly string[];
   /**
+   * The addresses to dial in place of those that the cluster announces, such as `{ 'services:7401': 'localhost:7401' }` behind the
+   * published ports of containers. A node needs no entry if one of the seeds leads to it, but a service process does.
+   */
+  readonly addressMap?: Readonly<Record<string, string>>;
+  /**
    * The caller's id (1 to 64 printable ASCII characters). Orders belong to their caller, and request ids need to be unique only
    * per caller. The identity in a client certificate or token overrides this id.
    */

@@ -40,6 +40,8 @@ export function findSeeds(source: SeedSource): string[] {
   return seedsOfFile(path);
 }
 
+export const isHostAndPort = (text: string): boolean => /^(\[[0-9a-fA-F:]+\]|[^\s:[\]]+):\d{1,5}$/.test(text);
+
 /**
  * @param where The option or variable that `text` came from, for the error message.
  * @throws UsageError if an address is not host:port.
@@ -49,7 +51,7 @@ export function splitSeeds(text: string, where: string): string[] {
     .split(',')
     .map((part) => part.trim())
     .filter((part) => part !== '');
-  const bad = seeds.find((seed) => !/^(\[[0-9a-fA-F:]+\]|[^\s:[\]]+):\d{1,5}$/.test(seed));
+  const bad = seeds.find((seed) => !isHostAndPort(seed));
   if (seeds.length === 0 || bad !== undefined) {
     throw new UsageError(
       `'${bad ?? text}' in ${where} is not a valid host:port`,

@@ -15,6 +15,7 @@ import { paymentOutcomeOf } from '../../../railway/sales/payment.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
+import { addressMapOf, mappedUrl } from '../../address-map.js';
 import { type Cli, examples } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { buyerOf, buyerOption, clusterOptions, timezoneOption } from '../../options.js';
@@ -86,7 +87,9 @@ export async function payOrder(
   if (state === 'paid') invocation.note('the order is already paid: nothing was charged\n');
   if (state === 'open') {
     // Only the sandbox bank's page is fetched. A real provider's page is meant for the buyer's browser.
-    const paid = isSandboxPayment(payment) ? await payOnPage(url, card ?? 'good') : undefined;
+    const paid = isSandboxPayment(payment)
+      ? await payOnPage(mappedUrl(url, addressMapOf(invocation.terminal.env)), card ?? 'good')
+      : undefined;
     if (paid?.outcome === 'declined')
       throw new CommandFailed('DECLINED', `${paid.why}: nothing was paid`, {
         next: `pay with another card: railkv pay ${which}`,
