@@ -40,6 +40,11 @@ export const mailServerProblem = (text: string): string | undefined =>
 export const senderProblem = (text: string): string | undefined =>
   text.includes('@') ? undefined : 'must be the sender of e-mails, with an e-mail address';
 
+export const BANK_URL_RULE = 'must be an http or https URL without a path, such as http://localhost:7600';
+
+export const isBankUrl = (text: string): boolean =>
+  /^https?:\/\/[\w.:[\]-]+\/?$/.test(text) && URL.canParse(text);
+
 const CONNECTIONS = 'must be a number of connections from 1 to 100';
 
 /**

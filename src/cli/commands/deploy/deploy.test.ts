@@ -59,6 +59,18 @@ describe('railkv deploy', () => {
     expect(site.read('site/machines/m1/etc/certs/withdrawn.txt')).toBe('');
   });
 
+  it('serves clients that reach the cluster through other addresses', async () => {
+    const site = new TrialSite(FILE);
+    await site.deploy();
+    site.edit("7600' }", "7600', publicUrl: 'http://localhost:7600' }\n  certificateHosts: [localhost]");
+    await site.deploy();
+    for (const path of ['m1/etc/certs/n1.client.crt', 's1/etc/certs/services-s1.crt'])
+      expect(new X509Certificate(site.read(`site/machines/${path}`)).checkHost('localhost')).toBeDefined();
+    expect(site.read('site/machines/b1/etc/bank.env')).toContain('--public-url http://localhost:7600 ');
+    site.edit('[localhost]', '[localhost:7201]');
+    await expect(site.deploy()).rejects.toThrow('without a port');
+  });
+
   it('gives each machine only the secrets of its roles, and a certificate for its own address', async () => {
     const site = new TrialSite(FILE);
     const report = await site.deploy();

@@ -28,6 +28,7 @@ ${Object.entries(CARDS)
 interface SandboxValues {
   readonly directory: string;
   readonly listen: string;
+  readonly publicUrl?: string;
   readonly secret?: string;
   readonly faultRate: string;
   readonly seed: string;
@@ -39,6 +40,7 @@ export function addSandbox(payments: Command, cli: Cli): void {
     .description('Run a test bank that takes no real money, until it is stopped.')
     .option('--directory <dir>', "directory of the bank's ledger", BANK_DIRECTORY)
     .option('--listen <host:port>', 'listen address; port 0 picks a free port', '127.0.0.1:0')
+    .option('--public-url <url>', 'URL at which payers reach the bank (default: the listen address)')
     .option(
       '--secret <file>',
       'file with the secret that merchants authenticate with (default: secret in --directory, created if missing)',

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { delimiter, dirname, join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { listenForStop } from '../../../env/stop-signals.js';
 import {
   operatorCertificate,
@@ -37,6 +37,7 @@ interface StartValues extends TimetableValues, FileValues {
   readonly web: boolean;
   readonly wait: string;
   readonly secure?: true;
+  readonly host?: string;
   readonly ca?: string;
   readonly cert?: string;
   readonly key?: string;
@@ -73,6 +74,12 @@ export function addStart(parent: Command, cli: Cli): void {
     .option('--no-services', 'run only the nodes, without the services and the web gateway')
     .option('--no-web', 'run no web gateway')
     .option('--secure', 'create certificates for this machine, and run the cluster with TLS')
+    .addOption(
+      new Option(
+        '--host <name>',
+        'let other machines or containers reach the nodes under this name; implies --secure and --no-services',
+      ).implies({ secure: true, services: false }),
+    )
     .option('--wait <duration>', 'how long to wait for the cluster to become ready', '2m');
   addTimetableOptions(command);
   for (const option of securityOptions()) command.addOption(option);
@@ -86,6 +93,7 @@ export function addStart(parent: Command, cli: Cli): void {
           'railkv start --feed gtfs.zip',
           'railkv start --feed gtfs.zip --trial-fares',
           'railkv start --secure',
+          'railkv start --single --host n1',
           'railkv start --config big.yaml --no-sample',
         ],
         NOTES,
@@ -96,7 +104,7 @@ export function addStart(parent: Command, cli: Cli): void {
         requireNodePlatform();
         const template = join(packageRoot(host.main), DEFAULT_CONFIG);
         const given = clusterFileToStart(values, template, (text) => terminal.out(text));
-        const file = values.secure === true ? secureCluster(given, terminal.now()) : given;
+        const file = values.secure === true ? secureCluster(given, terminal.now(), values.host) : given;
         const security = operatorSecurity(file, values, terminal.env);
         const samples = join(packageRoot(host.main), 'examples');
         if (values.feed !== undefined) terminal.out(`reading ${values.feed}\n`);

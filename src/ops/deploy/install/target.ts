@@ -43,14 +43,16 @@ export class Target {
         `a unit cannot name the directory ${root}`,
         'use a path of letters, digits, ".", "_", "+" and "-"',
       );
-    if (this.#root === '' && process.getuid?.() !== 0)
+    const hasSystemd = existsSync('/run/systemd/system');
+    // In the container image, the user railkv owns every place that an installation writes to.
+    const isInImage = (): boolean => !hasSystemd && outputOf('id', ['-un']).trim() === USER;
+    if (this.#root === '' && process.getuid?.() !== 0 && !isInImage())
       throw new UsageError(
         'only root can install railkv',
         'use sudo, or install under another directory with --root',
       );
     // The machine's own systemd does not read the units under another root directory.
-    this.#systemctl =
-      systemctl ?? (this.#root === '' && existsSync('/run/systemd/system') ? 'systemctl' : undefined);
+    this.#systemctl = systemctl ?? (this.#root === '' && hasSystemd ? 'systemctl' : undefined);
   }
 
   get hasSystemd(): boolean {

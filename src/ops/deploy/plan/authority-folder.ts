@@ -11,7 +11,8 @@ import { type CallerRole, principalOfNames } from '../../../proto/principal.js';
 import { coversHost, hostsOf } from '../../../server/main/certificate-hosts.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { BARCODE_PUBLIC_FILE, publicPemOf } from '../../local-cluster/barcode-key.js';
-import { makeAuthorities, makeCaller, makeNode, makeToken, type Validity } from '../pki/authority.js';
+import { makeCaller, makeNode, makeToken, type Validity } from '../pki/authority.js';
+import { hasUnfinishedAuthorities, writeFirstAuthorities } from '../pki/first-authorities.js';
 import { certificateIn, isKeyOf } from '../pki/replacing.js';
 import { type NewFile, writeNewFiles } from '../pki/secret-files.js';
 import { certificateOf, withdrawalsIn } from '../pki/withdraw.js';
@@ -58,10 +59,10 @@ export class AuthorityFolder {
    */
   open(cluster: string, expected: readonly string[] | undefined): void {
     const { directory, validity } = this.options;
-    if (expected === undefined && !AUTHORITY_FILES.some((name) => this.#has(name))) {
-      this.#write(AUTHORITY_FILES, () =>
-        makeAuthorities(directory, cluster, { ...validity, lengthMs: AUTHORITY_DAYS * DAY_MS }),
-      );
+    const isEmpty = hasUnfinishedAuthorities(directory) || !AUTHORITY_FILES.some((name) => this.#has(name));
+    if (expected === undefined && isEmpty) {
+      if (this.options.isDryRun) for (const name of AUTHORITY_FILES) this.#unwritten.add(name);
+      else writeFirstAuthorities(directory, cluster, { ...validity, lengthMs: AUTHORITY_DAYS * DAY_MS });
       this.changes.push(
         ...['peer-ca', 'client-ca', 'token.key'].map((name) => ({ name, change: 'created' as const })),
       );
@@ -102,14 +103,14 @@ export class AuthorityFolder {
   }
 
   /** Issues a node's certificates if they are due. @returns the names of its files, each key before its certificate */
-  node(id: string, host: string): string[] {
+  node(id: string, hosts: readonly string[]): string[] {
     const { directory, validity } = this.options;
     const names = [...pairOf(`${id}.peer`), ...pairOf(`${id}.client`)];
     const why = () =>
-      this.#whyRenew(`${id}.client`, 'client-ca', `node ${id}`, [host]) ??
+      this.#whyRenew(`${id}.client`, 'client-ca', `node ${id}`, hosts) ??
       this.#whyRenew(`${id}.peer`, 'peer-ca', `node ${id}`, []);
     return this.#certify(id, names, why, () =>
-      makeNode(directory, id, this.#hostsFor(`${id}.client`, [host]), validity),
+      makeNode(directory, id, this.#hostsFor(`${id}.client`, hosts), validity),
     );
   }
 

@@ -1,5 +1,8 @@
 /** The schema of the `deploy` section of a cluster file, which assigns every process other than a node to a machine. */
+import { isIP } from 'node:net';
 import { z } from 'zod';
+import { parseAddress } from '../../../edge/address.js';
+import { BANK_URL_RULE, isBankUrl } from '../../../railway/config/services-section.js';
 import { address, file } from '../../../server/config/field-schemas.js';
 
 /** A machine's name is a part of its callers' names, which have at most 64 characters. */
@@ -19,6 +22,9 @@ const DAYS = 'must be the number of days that are on sale, from 1 to 365';
 /** systemd splits OPTIONS at white space, and gives quotes and backslashes a meaning. */
 const WORD = 'must be one word of a command line in quotes, without spaces, quotes, "$" or "\\"';
 
+const HOST = 'must be a host name or an IP address, without a port';
+const isHost = (text: string): boolean => isIP(text) !== 0 || parseAddress(`${text}:1`)?.host === text;
+
 const deploySection = z.strictObject({
   services: z
     .array(entry({ client: address, http: address }), 'must be a list of service processes')
@@ -34,7 +40,10 @@ const deploySection = z.strictObject({
       'must be a list of gateways',
     )
     .default([]),
-  bank: entry({ listen: address }).optional(),
+  bank: entry({
+    listen: address,
+    publicUrl: z.string(BANK_URL_RULE).refine(isBankUrl, BANK_URL_RULE).optional(),
+  }).optional(),
   timetable: entry({
     feed: file('a GTFS feed'),
     days: z.int(DAYS).min(1, DAYS).max(365, DAYS),
@@ -44,6 +53,7 @@ const deploySection = z.strictObject({
   backup: entry({}).optional(),
   snapshots: entry({}).optional(),
   archive: entry({}).optional(),
+  certificateHosts: z.array(z.string(HOST).refine(isHost, HOST), 'must be a list of host names').default([]),
   acceptDataLoss: z.boolean('must be true or false').default(false),
 });
 

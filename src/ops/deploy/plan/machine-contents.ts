@@ -65,7 +65,7 @@ export class MachineContents {
     this.#clusterFile('');
     this.nodes = deployment.config.nodes.filter((node) => machineOf(node) === name);
     for (const node of this.nodes) this.#addNode(node);
-    if (bank?.host === name) this.#addBank(bank.listen);
+    if (bank?.host === name) this.#addBank(bank);
     for (const [at, each] of services.entries())
       if (each.host === name) this.#addServices(each, suffixOf(services, at));
     for (const [at, each] of gateways.entries())
@@ -98,15 +98,21 @@ export class MachineContents {
       'client-ca.crt',
       'token.pub',
       ...this.sources.authority.withdrawals(),
-      ...this.sources.authority.node(id, hostOf(client)),
+      ...this.sources.authority.node(id, this.#hostsOf(client)),
     ]);
     this.directories.add(PLACES.data);
     this.#addUnit(`node ${id}`, `railkv@${id}.service`, ['railkv@.service']);
   }
 
-  #addBank(listen: string): void {
+  /** Returns the names for which the certificate of a gRPC listener must be valid. */
+  #hostsOf(address: string): string[] {
+    return [...new Set([hostOf(address), ...this.sources.deployment.processes.certificateHosts])];
+  }
+
+  #addBank({ listen, publicUrl }: NonNullable<DeploySection['bank']>): void {
     this.#add('etc/secrets/bank.secret', this.sources.authority.secret(SECRETS.bank), true);
-    this.#addOptions('bank', ['--listen', listen, '--secret', 'secrets/bank.secret']);
+    const url = publicUrl === undefined ? [] : ['--public-url', publicUrl];
+    this.#addOptions('bank', ['--listen', listen, ...url, '--secret', 'secrets/bank.secret']);
     this.directories.add(PLACES.bank);
     this.dialled.add(hostOf(listen));
     this.probes['railkv-bank.service'] = `http://${listen}/`;
@@ -116,7 +122,7 @@ export class MachineContents {
   #addServices({ client, http }: DeploySection['services'][number], suffix: string): void {
     const { deployment, record } = this.sources;
     const formerly = [...new Set([...(deployment.config.services?.formerly ?? []), ...record.formerly])];
-    const cert = this.#addCaller(`services${suffix.slice(1)}`, 'service', [hostOf(client)]);
+    const cert = this.#addCaller(`services${suffix.slice(1)}`, 'service', this.#hostsOf(client));
     // E-mails link to the shop, and this machine's cluster file may have no web section.
     const shopUrl = deployment.config.services?.shopUrl ?? deployment.config.web?.publicUrl;
     this.#addSection(

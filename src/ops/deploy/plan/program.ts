@@ -13,7 +13,7 @@ import { filesIn } from '../folder-files.js';
 
 const OWN_FOLDERS = ['dist/src', 'proto', 'examples', 'deploy', 'docs'];
 const OWN_FILES = ['package.json', 'cluster.yaml', 'LICENSE'];
-/** The files of a checkout that the package omits. deploy/site holds the keys of a trial with compose.yaml. */
+/** The files of a checkout that the package omits. deploy/site may hold the keys of a trial with an older release. */
 const OMITTED = /\.test\.|\.map$|\/testing\/|^deploy\/(site\/|\.env$)/;
 
 const names = z.record(z.string(), z.string()).default({});

@@ -1,4 +1,5 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { X509Certificate } from 'node:crypto';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -33,4 +34,23 @@ it('keeps the meaning of relative paths in the derived cluster file', () => {
     join(directory, 'barcode.pub'),
     join(directory, 'logo.svg'),
   ]);
+});
+
+it('announces the nodes under a host name, with a certificate for it', () => {
+  const directory = mkdtempSync(join(tmpdir(), 'railkv-secure-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const path = join(directory, 'cluster.yaml');
+  const node = '{ id: n1, peer: 127.0.0.1:1, client: 127.0.0.1:2, http: 127.0.0.1:3 }';
+  writeFileSync(
+    path,
+    `{ cluster: { name: test, replicas: 1 }, insecure: true, dataDirectory: data, nodes: [${node}] }`,
+  );
+  const secure = (host?: string) => secureCluster(readClusterFile(path), Date.now(), host).config;
+  secure();
+  expect(secure('first').nodes).toMatchObject([
+    { peer: 'first:1', client: 'first:2', http: '127.0.0.1:3', listen: '0.0.0.0' },
+  ]);
+  const certificate = new X509Certificate(readFileSync(join(directory, 'certs/n1.client.crt')));
+  expect(['first', 'localhost'].map((name) => certificate.checkHost(name))).toEqual(['first', 'localhost']);
+  for (const host of ['0.0.0.0', 'first:7201', '']) expect(() => secure(host)).toThrow('is not a host name');
 });

@@ -6,12 +6,14 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { type Document, isMap, isScalar, parseDocument, visit } from 'yaml';
 import type { SecurityOptions } from '../../../client/index.js';
-import { parseAddress } from '../../../edge/address.js';
+import { isWildcardHost, parseAddress } from '../../../edge/address.js';
 import { DAY_MS } from '../../../proto/dates.js';
 import { ROLES } from '../../../proto/principal.js';
+import { coversHost } from '../../../server/main/certificate-hosts.js';
 import { readTextFile } from '../../../text/text-file.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { makeAuthorities, makeCaller, makeNode, type Validity } from '../../deploy/pki/authority.js';
+import { makeCaller, makeNode, type Validity } from '../../deploy/pki/authority.js';
+import { hasUnfinishedAuthorities, writeFirstAuthorities } from '../../deploy/pki/first-authorities.js';
 import { writeNewFiles } from '../../deploy/pki/secret-files.js';
 import { type ClusterFile, readClusterFile } from '../../local-cluster/cluster-file.js';
 import { findSecurity, type SecuritySource } from '../security.js';
@@ -21,25 +23,33 @@ const CERTIFICATE_DAYS = 365;
 const LOOPBACK = ['127.0.0.1', '::1', 'localhost'];
 
 /**
+ * @param host The name or IP address at which other machines reach the nodes. With it, the nodes listen on all interfaces.
  * @returns the derived cluster file
  * @throws UsageError if the given file already has a security section
  */
-export function secureCluster(file: ClusterFile, nowMs: number): ClusterFile {
+export function secureCluster(file: ClusterFile, nowMs: number, host?: string): ClusterFile {
   const { config, places, path } = file;
   if (config.security !== undefined)
     throw new UsageError(
       `${config.file} has a security section, so it is secure already`,
       'start it without --secure',
     );
+  if (host !== undefined && (isWildcardHost(host) || parseAddress(`${host}:1`)?.host !== host))
+    throw new UsageError(
+      `--host '${host}' is not a host name or an IPv4 address that other machines can dial`,
+      'give it without a port, such as the name of this container',
+    );
   const base = dirname(places.data);
   const certs = join(base, 'certs');
   const valid = (days: number): Validity => ({ nowMs, lengthMs: days * DAY_MS });
   const missing = (name: string): boolean => !existsSync(join(certs, `${name}.crt`));
-  if (missing('client-ca'))
-    writeNewFiles(makeAuthorities(certs, config.cluster.name, valid(AUTHORITY_DAYS)), false);
+  if (missing('client-ca') || hasUnfinishedAuthorities(certs))
+    writeFirstAuthorities(certs, config.cluster.name, valid(AUTHORITY_DAYS));
   for (const { id, client } of config.nodes) {
-    const hosts = new Set([parseAddress(client)?.host ?? 'localhost', ...LOOPBACK]);
-    if (missing(`${id}.client`))
+    const hosts = new Set([host ?? parseAddress(client)?.host ?? 'localhost', ...LOOPBACK]);
+    const isNewHost = (name: string): boolean =>
+      !coversHost(readTextFile(join(certs, `${id}.client.crt`)), name);
+    if (missing(`${id}.client`) || (host !== undefined && isNewHost(host)))
       writeNewFiles(makeNode(certs, id, [...hosts], valid(CERTIFICATE_DAYS)), true);
   }
   for (const role of ROLES)
@@ -52,6 +62,7 @@ export function secureCluster(file: ClusterFile, nowMs: number): ClusterFile {
   document.commentBefore = ` Generated from ${path} by every railkv start --secure. Edit that file instead of this one.`;
   resolvePaths(document, dirname(path));
   document.delete('insecure');
+  if (host !== undefined) announce(document, config.nodes, host);
   document.set('dataDirectory', places.data);
   document.set('security', {
     peer: tls(certs, 'peer'),
@@ -62,6 +73,14 @@ export function secureCluster(file: ClusterFile, nowMs: number): ClusterFile {
   const secure = join(base, 'secure.yaml');
   writeFileSync(secure, String(document));
   return readClusterFile(secure);
+}
+
+function announce(document: Document, nodes: ClusterFile['config']['nodes'], host: string): void {
+  for (const [at, node] of nodes.entries()) {
+    document.setIn(['nodes', at, 'listen'], '0.0.0.0');
+    for (const use of ['peer', 'client'] as const)
+      document.setIn(['nodes', at, use], `${host}:${parseAddress(node[use])?.port}`);
+  }
 }
 
 /** The keys of the sections `services`, `web` and `brand` whose value is a path, or else `env:NAME`. */

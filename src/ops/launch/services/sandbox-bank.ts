@@ -7,6 +7,7 @@ import { parseAddress } from '../../../edge/address.js';
 import { listenError } from '../../../edge/grpc/listener.js';
 import { exitCodeOfSignal, listenForStop } from '../../../env/stop-signals.js';
 import { EXIT } from '../../../proto/exit-codes.js';
+import { BANK_URL_RULE, isBankUrl } from '../../../railway/config/services-section.js';
 import { providerOf } from '../../../railway/services/payments/provider.js';
 import type { Account } from '../../../railway/services/payments/sandbox/book.js';
 import { readLedgerFile } from '../../../railway/services/payments/sandbox/main/ledger-file.js';
@@ -29,6 +30,7 @@ export const isSandboxPayment = (payment: string): boolean => providerOf(payment
 interface BankValues {
   readonly directory: string;
   readonly listen: string;
+  readonly publicUrl?: string;
   /** The file with the merchants' secret. By default it is in `directory`, and is created if it is missing. */
   readonly secret?: string;
   /** The share of calls that fail, from 0 to 1. */
@@ -45,15 +47,19 @@ export async function serveBank(
   const address = parseAddress(listen);
   if (address === undefined)
     throw new UsageError(`--listen ${listen} is not a valid address`, 'write it as 127.0.0.1:7600');
+  if (values.publicUrl !== undefined && !isBankUrl(values.publicUrl))
+    throw new UsageError(`--public-url ${BANK_URL_RULE}`, 'see railkv payments sandbox --help');
+  const publicUrl = values.publicUrl?.replace(/\/$/, '');
   const secretFile = values.secret ?? join(directory, 'secret');
   const secret = bankSecret(secretFile, values.secret === undefined);
   tuneGarbageCollector();
   const signals = listenForStop();
-  const bank = await runBank({ directory, ...address, secret, trouble, seed }, realEnv('info', 'bank')).catch(
-    (error: NodeJS.ErrnoException) => {
-      throw error.syscall === 'listen' ? listenError(listen, 'shops', error) : error;
-    },
-  );
+  const bank = await runBank(
+    { directory, ...address, publicUrl, secret, trouble, seed },
+    realEnv('info', 'bank'),
+  ).catch((error: NodeJS.ErrnoException) => {
+    throw error.syscall === 'listen' ? listenError(listen, 'shops', error) : error;
+  });
   ready(bank.address, secretFile);
   const parentGone = new Promise<void>((resolve) => onParentGone(resolve));
   void signals.insisted.then((signal) => process.exit(exitCodeOfSignal(signal)));

@@ -52,6 +52,18 @@ describe('a sandbox bank that runs', () => {
     ]);
   });
 
+  it('links to its public URL', async () => {
+    const publicUrl = 'http://localhost:7600';
+    bank = await runBank({ directory, host: '127.0.0.1', port: 0, secret: SECRET, publicUrl }, env);
+    const provider = new SandboxProvider(
+      { address: bank.address, secret: SECRET, notify: [] },
+      httpSend,
+      env.clock,
+    );
+    const { id, url } = await provider.create(termsOf(order), 'k1');
+    expect(url).toBe(`${publicUrl}/pay/${id}`);
+  });
+
   it('discards a torn last line after a crash, and continues', async () => {
     const { id } = await (await start()).create(termsOf(order), 'k1');
     await appendFile(join(directory, 'ledger'), '0badc0de {"n":2,"atMs"');

@@ -17,6 +17,8 @@ export interface BankOptions {
   readonly host: string;
   /** With port 0 the system picks a free port. */
   readonly port: number;
+  /** The base URL of the payment pages, if payers cannot reach the listen address. */
+  readonly publicUrl?: string | undefined;
   /** `whsec_` followed by base64. Merchants send it as a bearer token, and the bank signs webhooks with it. */
   readonly secret: string;
   /** The fault rate: the fraction of calls, cards and webhooks that fail, from 0 to 1. */
@@ -69,7 +71,7 @@ export async function runBank(options: BankOptions, env: Omit<Env, 'log'>): Prom
   const bank = new Bank(book, journal, env);
   const mood = trouble > 0 ? seededFaults(seededRandom(seed), trouble) : noFaults;
   let address = '';
-  const api = new BankApi(bank, secret, mood, env.clock, () => address);
+  const api = new BankApi(bank, secret, mood, env.clock, () => options.publicUrl ?? address);
   const { server, port } = await listen(host, options.port, (request) => api.answer(request));
   address = `http://${host.includes(':') ? `[${host}]` : host}:${port}`;
   const sender = new WebhookSender(httpSend, secret, env.clock, mood, (line) => bank.webhookDelivered(line));
