@@ -174,6 +174,19 @@ describe('the console of a secure cluster', () => {
     expect(after).toEqual([401, null]);
   });
 
+  it.each([
+    ['https://localhost:7501', 303],
+    ['https://[::1]:7501', 303],
+    ['https://console.example', 200],
+  ])('at %s, responds to a link that has a token with %d', async (publicUrl, status) => {
+    const gateway = { ...testGateway().gateway, publicUrl, basePath: '' };
+    const guarded = guardConsole(inner, gateway, { verifyToken, isRevoked }, [KEY]);
+    const open = (role: string) => guarded.auth.request(`/auth/sign-in?token=${tokenOf('ana', role)}`);
+    const response = await open('reader');
+    expect([response.status, response.headers.has('set-cookie')]).toEqual([status, status === 303]);
+    expect((await open('buyer')).headers.has('set-cookie')).toBe(false);
+  });
+
   it('accepts a token in the header', async () => {
     expect((await app.request('/', { headers: bearer('grafana', 'reader') })).status).toBe(200);
     expect((await app.request('/', { headers: bearer('web-1', 'shop') })).status).toBe(401);

@@ -12,6 +12,7 @@ import type { CallerRole } from '../../../proto/principal.js';
 import type { Buyer, Gateway } from '../gateway.js';
 import { type RoutedApp, routedApp } from '../http/routes.js';
 import { safeReturnPath } from './return-path.js';
+import { linkedToken } from './sign-in-link.js';
 import { signInPage } from './sign-in-page.js';
 import { clearVisitorCookies, SESSION_MS, type SignedCookie } from './signed-cookie.js';
 
@@ -70,9 +71,17 @@ export class TokenSignIn {
       clearVisitorCookies(context);
       return context.redirect(`${this.gateway.basePath}/`, 303);
     };
+    const opened = (context: Context): Response | Promise<Response> => {
+      const [token, returnTo] = [linkedToken(context, this.gateway), context.req.query('returnTo')];
+      return token === undefined ? this.form(context, 200, returnTo) : this.#signIn(context, token, returnTo);
+    };
+    const posted = async (context: Context): Promise<Response> => {
+      const form = new URLSearchParams(await context.req.text());
+      return await this.#signIn(context, form.get('token') ?? '', form.get('returnTo'));
+    };
     return routedApp([
-      ['GET', '/auth/sign-in', 'read', (context) => this.form(context, 200, context.req.query('returnTo'))],
-      ['POST', '/auth/sign-in', 'sale', (context) => this.#signIn(context)],
+      ['GET', '/auth/sign-in', 'read', opened],
+      ['POST', '/auth/sign-in', 'sale', posted],
       ['POST', '/auth/sign-out', 'sale', signOut],
     ]);
   }
@@ -92,14 +101,12 @@ ${fault && html`<p role="alert">The sign-in failed, because ${fault}.</p>`}
     return context.html(signInPage(this.gateway, 'en', 'Sign in', content), status);
   }
 
-  async #signIn(context: Context): Promise<Response> {
+  async #signIn(context: Context, token: string, wanted: unknown): Promise<Response> {
     const { basePath, clock, log } = this.gateway;
-    const form = new URLSearchParams(await context.req.text());
-    const returnTo = safeReturnPath(form.get('returnTo'), this.gateway);
+    const returnTo = safeReturnPath(wanted, this.gateway);
     try {
-      const token = form.get('token')?.trim() ?? '';
       const { caller, role, expiresMs, issuedMs, keyId } = claimsOf(
-        token,
+        token.trim(),
         this.checks.verifyToken,
         this.roles,
       );

@@ -9,6 +9,7 @@ import { describe } from '../../../env/describe.js';
 import { LANGUAGES } from '../../sales/texts/language.js';
 import { type Route, type RoutedApp, type RouteWork, routedApp } from '../http/routes.js';
 import { safeReturnPath } from '../identity/return-path.js';
+import { linkedToken } from '../identity/sign-in-link.js';
 import { field, message, notice } from '../shop/parts/layout.js';
 import { showCheck } from './check.js';
 import { cancelTrain, liftSuspension, previewCancellation, reportDelay, showTrain } from './dispatch.js';
@@ -94,7 +95,7 @@ export function staffApp(site: StaffSite): RoutedApp {
 
 function signIn(page: Page): Response {
   const { texts, site } = page;
-  const token = page.posted('token');
+  const token = page.posted('token') ?? linkedToken(page.context, site.gateway);
   if (token === undefined) return signInPage(page);
   try {
     site.sessions.signIn(page.context, token);
