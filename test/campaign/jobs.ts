@@ -1,6 +1,7 @@
 /** The jobs of the release campaign, in their order. */
 import { shellWord } from '../../src/text/shell-word.js';
 import { ALL_SCENARIOS } from '../cluster/operations/scenarios/all.js';
+import { BASE_IMAGE, missingForContainers } from '../containers/requirements.js';
 
 export interface Job {
   readonly name: string;
@@ -8,7 +9,7 @@ export interface Job {
   readonly command: string;
   /** A control run passes only if it exits with 1 and prints this, because a crash would prove nothing about the checker. */
   readonly mustReport?: RegExp;
-  /** The option without which the job cannot run, if it was not given. */
+  /** The option or program without which the job cannot run, if that is missing. */
   readonly lacks?: string;
 }
 
@@ -16,6 +17,7 @@ export interface JobOptions {
   readonly older?: string;
   readonly feed?: string;
   readonly from?: string;
+  readonly baseImage?: string;
 }
 
 const SIM = 'node dist/test/sim/main.js';
@@ -57,13 +59,14 @@ const job = (name: string, command: string, more: Partial<Job> = {}): Job => ({
 });
 
 /** The seeds follow from the commit, so that each commit gets new ones and a repeated job gets the same. */
-export function jobsOf(commit: string, { older, feed, from }: JobOptions): Job[] {
+export function jobsOf(commit: string, { older, feed, from, baseImage = BASE_IMAGE }: JobOptions): Job[] {
   const first = Number.parseInt(commit.slice(0, 7), 16);
   const seeds = (count: number, offset = 0): string =>
     `--keep-going --first ${first + offset} --seeds ${count}`;
   const needsOlder = older === undefined ? { lacks: '--older' } : {};
   const olderPath = shellWord(older ?? '');
   const timetable = `${feed ? `--feed ${shellWord(feed)}` : ''}${from ? ` --from ${shellWord(from)}` : ''}`;
+  const lacksEngine = missingForContainers(baseImage);
   return [
     // The folder is readable for all, because the deployed nodes run as their own user.
     job(
@@ -91,6 +94,11 @@ export function jobsOf(commit: string, { older, feed, from }: JobOptions): Job[]
     job('upgrade', `${DEMO} upgrade --from ${olderPath}`, needsOlder),
     job('downgrade', `${DEMO} downgrade --from ${olderPath}`, needsOlder),
     job('hosts', `node dist/test/hosts/main.js --older ${olderPath}`, needsOlder),
+    job(
+      'containers',
+      `node dist/test/containers/main.js --base-image ${shellWord(baseImage)}`,
+      lacksEngine === undefined ? {} : { lacks: lacksEngine },
+    ),
     job('history/keys', HISTORY),
     job('history/stale-control', `${HISTORY} --stale-read --operations 5000`, {
       mustReport: /keys are not linearizable/,

@@ -57,6 +57,10 @@ const program = developmentCommand('npm run campaign --')
   )
   .option('--feed <path>', 'a national GTFS feed for the benchmarks (default: a generated one)')
   .option('--from <date>', 'the first service date in that feed')
+  .option(
+    '--base-image <image>',
+    'the base of the container image, which Podman must have (default: node:24-slim)',
+  )
   .option('--again', 'also repeat the jobs that have passed')
   .option(
     '--accept-earlier',

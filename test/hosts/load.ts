@@ -7,8 +7,9 @@ import type { IncomingMessage } from 'node:http';
 import { Agent, type RequestOptions, request } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { connect, type Offer, type RailkvClient } from '../../src/client/index.js';
+import { eventually } from '../eventually.js';
 import { type Host, ipOf } from './hosts.js';
-import { BANK, clientCa, connectAs, eventually, tokenOf } from './site.js';
+import { BANK, clientCa, connectAs, tokenOf } from './site.js';
 
 /** The lines of the sample timetable. */
 export const LINES = ['jinghu', 'huning'] as const;

@@ -1,11 +1,11 @@
 /** The cases that break the network during a sale, with the targets of docs/network.md. */
 import { RailkvError } from '../../src/proto/errors.js';
 import { EXIT, exitCodeOfReason } from '../../src/proto/exit-codes.js';
+import { eventually } from '../eventually.js';
 import { drop, forgetConnections, type Host, heal, losePackets, pidOf, sever, vanish } from './hosts.js';
 import { LINES, type Load } from './load.js';
 import {
   awaitHealth,
-  eventually,
   groupOf,
   leaderOf,
   type Node,

@@ -5,6 +5,7 @@ import { readFileSync, readlinkSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from 'node:tls';
 import { sdkOf } from '../cluster/sdk-of-build.js';
+import { eventually } from '../eventually.js';
 import {
   bind,
   CHECKOUT,
@@ -26,7 +27,6 @@ import {
   adminFile,
   awaitHealth,
   clientCa,
-  eventually,
   follow,
   groupOf,
   isDeployed,

@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { eventually } from '../eventually.js';
 import { HOSTS, type Host, ipOf, pathOn, runOn } from './hosts.js';
 import { askGateway, type OrderEntry } from './load.js';
 import { renewing } from './procedure-cases.js';
@@ -9,7 +10,6 @@ import {
   AUTHORITY,
   adminFile,
   awaitHealth,
-  eventually,
   railkv,
   readiness,
   redeploy,

@@ -1,39 +1,19 @@
 /** The deployment on the test hosts, as its operator sees it on `admin`: the manual's procedures, the railkv command and the SDK. */
 import { existsSync, readFileSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { runCli } from '../../src/cli/program.js';
 import { processTerminal } from '../../src/cli/terminal.js';
 import { connect, type RailkvClient } from '../../src/client/index.js';
 import { RAILKV, type Said } from '../cluster/faults/command-line.js';
+import { eventually } from '../eventually.js';
 import { codeBlocks, readPage } from '../markdown.js';
 import { HOSTS, type Host, hostAt, ipOf, pathOn, runOn } from './hosts.js';
 
 export const BANK = `http://${ipOf('s1')}:7600`;
 export const AUTHORITY = 'site/authority';
-/** A condition that has not come true after this long has failed, however busy the machine is. */
-const PATIENCE_MS = 120_000;
 
 export const adminFile = (path: string): string => readFileSync(pathOn('admin', 'home', path), 'utf8');
 export const clientCa = (): string => adminFile('site/operator/certs/client-ca.crt');
 export const isDeployed = (host: Host): boolean => existsSync(pathOn('admin', 'home/site/machines', host));
-
-/** Polls until `read` returns something other than false or undefined. An error counts as "not yet". */
-export async function eventually<T>(
-  what: string,
-  read: () => Promise<T | false | undefined> | T | false | undefined,
-  pauseMs = 250,
-): Promise<T> {
-  let last = '';
-  for (const endMs = Date.now() + PATIENCE_MS; Date.now() < endMs; await sleep(pauseMs)) {
-    try {
-      const found = await read();
-      if (found !== false && found !== undefined) return found;
-    } catch (error) {
-      last = `: ${String(error)}`;
-    }
-  }
-  throw new Error(`waited ${PATIENCE_MS / 1_000} s in vain for ${what}${last}`);
-}
 
 export interface Step {
   readonly hosts: readonly Host[];

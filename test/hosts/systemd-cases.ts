@@ -1,9 +1,10 @@
 /** The cases that run under a real systemd, with the units' sandboxing, restarts and journal. */
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { eventually } from '../eventually.js';
 import { boot } from './containers.js';
 import { containers, OLDER_CHECKOUT, pathOn, runOn } from './hosts.js';
 import { followUpgrade } from './procedure-cases.js';
-import { adminFile, awaitHealth, eventually, follow, railkv, redeploy, status, stepsOf } from './site.js';
+import { adminFile, awaitHealth, follow, railkv, redeploy, status, stepsOf } from './site.js';
 import type { Case, Trial } from './trial.js';
 
 const MACHINES = ['m1', 'm2', 'm3', 's1', 's2', 'w1'] as const;

@@ -7,9 +7,10 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { connect } from 'node:net';
 import type { Offer, RailkvClient } from '../../src/client/index.js';
+import { eventually } from '../eventually.js';
 import { type Host, heal, ip, ipOf, vanish } from './hosts.js';
 import { LINES, payAtBank } from './load.js';
-import { eventually, railkv, tokenOf, tryRailkv, withClient } from './site.js';
+import { railkv, tokenOf, tryRailkv, withClient } from './site.js';
 import type { Case, Trial } from './trial.js';
 
 interface Site {

@@ -1,11 +1,13 @@
 /** The context of one case: its loads, its figures, the targets that it has missed, and the check of the guarantees at its end. */
 import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ListedOrder, RailkvClient } from '../../src/client/index.js';
+import type { RailkvClient } from '../../src/client/index.js';
+import { eventually } from '../eventually.js';
+import { booksOf } from './books.js';
 import { type Books, faultsOf, isLinearizable } from './checker.js';
 import { pathOn } from './hosts.js';
 import { type Entry, LINES, Load, type LoadOptions, type OrderEntry } from './load.js';
-import { AUTHORITY, adminFile, BANK, eventually, withClient } from './site.js';
+import { AUTHORITY, adminFile, BANK, withClient } from './site.js';
 
 export interface Case {
   readonly name: string;
@@ -23,8 +25,6 @@ export interface Session {
   /** The orders of all loads so far, which the cluster must keep. */
   orders: OrderEntry[];
 }
-
-const BANK_PAGE = 1_000;
 
 export const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;
 
@@ -137,29 +137,5 @@ export class Trial {
   }
 }
 
-export async function readBooks(client: RailkvClient, seen: Books['seen']): Promise<Books> {
-  const payments = await bankPayments();
-  const read = 'linearizable';
-  const orders: ListedOrder[] = [];
-  for (const line of LINES)
-    for await (const { run } of client.tickets.runs(line, { read }))
-      for await (const order of client.staff.orders(run, { read })) orders.push(order);
-  const listed = new Set<string>();
-  for await (const { key } of client.kv.scan({ from: 'railkv/orders/', to: 'railkv/orders0', read }))
-    listed.add(decodeURIComponent(key.split('/')[2] ?? ''));
-  return { seen, orders, payments, listed };
-}
-
-async function bankPayments(): Promise<Books['payments']> {
-  const headers = { authorization: `Bearer ${adminFile(`${AUTHORITY}/bank.secret`).trim()}` };
-  const all: (Books['payments'][number] & { readonly id: string })[] = [];
-  for (let after = ''; ; after = `&after=${all.at(-1)?.id}`) {
-    const response = await fetch(`${BANK}/payments?since=0${after}`, {
-      headers,
-      signal: AbortSignal.timeout(30_000),
-    });
-    const { payments } = (await response.json()) as { payments: typeof all };
-    all.push(...payments);
-    if (payments.length < BANK_PAGE) return all;
-  }
-}
+export const readBooks = (client: RailkvClient, seen: Books['seen']): Promise<Books> =>
+  booksOf(client, LINES, { url: BANK, secret: adminFile(`${AUTHORITY}/bank.secret`) }, seen);
