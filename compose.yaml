@@ -15,28 +15,18 @@ x-container: &container
   stop_grace_period: 60s
   cap_drop: [ALL]
   security_opt: ['no-new-privileges:true']
+  healthcheck: { test: [CMD, railkv-trial, health], interval: 10s, timeout: 10s, start_period: 5m }
 
-# Some builders drop the image's own health check.
-x-health: &health
-  test: [CMD, railkv-trial, health]
-  interval: 10s
-  timeout: 10s
-  start_period: 5m
-
+# The tmpfs keeps the image's VOLUME from leaving an anonymous volume behind.
 x-stateless: &stateless
   <<: *container
-  healthcheck: *health
   tmpfs: [/var/lib/railkv]
   volumes: ['site:/site']
-
-x-node: &node
-  <<: *container
-  healthcheck: *health
 
 services:
   # This container runs `railkv deploy`, prints the links, and stays for your commands. Only it has the CAs' keys.
   admin:
-    <<: *stateless
+    <<: *container
     build:
       context: .
       dockerfile: deploy/Containerfile
@@ -54,21 +44,21 @@ services:
       # Payment links lead to the published port, which this container cannot reach.
       RAILKV_ADDRESS_MAP: localhost:7600=bank:7600
       no_proxy: '*'
-    volumes: ['site:/site', 'authority:/site/authority', 'operator:/site/operator']
+    volumes: ['site:/site', 'authority:/site/authority', 'operator:/site/operator', 'admin:/var/lib/railkv']
   n1:
-    <<: *node
+    <<: *container
     hostname: n1
     command: [run, n1, '${N1:-n1}']
     volumes: ['site:/site', 'n1:/var/lib/railkv']
     ports: ['127.0.0.1:7201:7201']
   n2:
-    <<: *node
+    <<: *container
     hostname: n2
     command: [run, n2, '${N2:-n2}']
     volumes: ['site:/site', 'n2:/var/lib/railkv']
     ports: ['127.0.0.1:7202:7201']
   n3:
-    <<: *node
+    <<: *container
     hostname: n3
     command: [run, n3, '${N3:-n3}']
     volumes: ['site:/site', 'n3:/var/lib/railkv']
@@ -99,6 +89,8 @@ volumes:
   site:
   authority:
   operator:
+  # The files that your commands write, and the data of the nodes and the bank.
+  admin:
   n1:
   n2:
   n3:

@@ -6,10 +6,19 @@ set -eu
 trap 'exit 0' TERM INT
 export no_proxy='*'
 
+DELETE='docker compose -f compose.yaml -f deploy/trial/compose.n4.yaml down --volumes'
+
 # The shell handles a signal during `wait`, but not during a command in the foreground.
 pause() {
   sleep "$1" &
   wait $!
+}
+
+# Exits with the error in $output. Its next step is replaced, because railkv writes that for machines.
+fail() {
+  printf '%s\n' "$output" | sed '/^ *next:/,$d' >&2
+  echo " next: $2" >&2
+  exit "$1"
 }
 
 responds() {
@@ -32,11 +41,14 @@ admin() {
   cluster_file > /tmp/cluster.yaml
   # The lock keeps the other containers from installing a folder that is half written.
   output=$(flock /site railkv deploy --config /tmp/cluster.yaml --out /site --no-program 2>&1) || {
-    printf '%s\n' "$output" 'To delete the trial with all its sales and start again, run: docker compose down --volumes' >&2
-    exit 1
+    case $output in
+      *USAGE*) fail 2 'correct the ids of the nodes in the file .env, and run docker compose up -d' ;;
+      *) fail 1 "delete the trial with all its sales, and start again: $DELETE" ;;
+    esac
   }
   echo 'The containers are starting. The first start also publishes the sample timetable, which takes about a minute.'
-  links
+  links &
+  wait $!
   touch /tmp/ready
   while :; do pause 3600; done
 }
@@ -79,17 +91,14 @@ setting() {
   sed -n "s/^$1=//p" /etc/systemd/system/railkv*.service
 }
 
-# This replaces the next step of `railkv install`, which is written for machines.
-explain_lost_node() {
-  variable=$(echo "$machine" | tr n N)
-  printf '%s\n' "$output" | sed '/^ *next:/,$d'
+ways_to_replace() {
   cat << END
- next: choose one of these
+choose one of these
   - replace $node with a node whose id was never used, in place of NEW_ID:
       docker compose exec admin railkv node decommission $node --lost --yes
-      echo $variable=NEW_ID >> .env
+      echo $(echo "$machine" | tr n N)=NEW_ID >> .env
       docker compose up -d
-  - delete the trial with all its sales, and start again: docker compose down --volumes
+  - delete the trial with all its sales, and start again: $DELETE
 END
 }
 
@@ -106,9 +115,10 @@ run() {
   output=$(flock --shared /site railkv install "$folder" 2>&1) || {
     code=$?
     case $output in
-      *NODE_DIRECTORY_MISSING* | *NODE_EXISTS* | *NODE_REMOVED*) explain_lost_node >&2 ;;
-      *) printf '%s\n' "$output" >&2 ;;
+      *NODE_DIRECTORY_MISSING* | *NODE_EXISTS* | *NODE_REMOVED*) fail "$code" "$(ways_to_replace)" ;;
+      *WRONG_CLUSTER*) fail "$code" "the volumes are from different trials: delete them all, and start again: $DELETE" ;;
     esac
+    printf '%s\n' "$output" >&2
     exit "$code"
   }
   cd "$(setting WorkingDirectory)"

@@ -68,6 +68,7 @@ async function compose(reader: Reader, step: Step): Promise<void> {
     await reader.follow('Use the SDK from the host');
     writeFileSync(join(reader.folder, 'order.mjs'), blocksOf('Use the SDK from the host', 'js')[0]!);
     assert.match(await reader.run('node order.mjs'), /^pay CNY .* at http:\/\/localhost:7600\/pay\//);
+    assert.match(await reader.follow('Use the SDK from the host', 1), /^sold +CNY/);
     const client = await connectFromHost(reader, ['localhost:7202']);
     try {
       await client.kv.put('through', 'one seed');
@@ -122,7 +123,15 @@ async function compose(reader: Reader, step: Step): Promise<void> {
     await hasReplicas('n5');
     return await healthy();
   });
-  await step('deleting the trial', () => reader.follow('Delete the trial').then(() => {}));
+  await step('a split, a snapshot and a restart', async () => {
+    await reader.run(`${ADMIN} kv put m 1; ${ADMIN} group split 1 --key m; ${ADMIN} snapshot save backup
+      docker compose restart; docker compose cp admin:/var/lib/railkv/backup .; test -n "$(ls backup)"`);
+    return await healthy();
+  });
+  await step('deleting the trial', async () => {
+    await reader.follow('Delete the trial');
+    assert.doesNotMatch(await reader.run('podman volume ls --quiet'), /railkv_/);
+  });
 }
 
 async function podmanCompose(reader: Reader, step: Step): Promise<void> {
@@ -143,7 +152,7 @@ async function oneNode(reader: Reader, step: Step): Promise<void> {
     await reader.follow('One node');
     await eventually('the ready line', async () => (await starts()) === 1);
     await reader.follow('One node', 1);
-    await reader.run('docker restart n1; docker cp n1:/var/lib/railkv/.railkv/certs trial-certs');
+    await reader.run('docker restart n1');
     await eventually('the ready line', async () => (await starts()) === 2);
     const client = await connectFromHost(reader, ['localhost:7201']);
     await client.kv.put('from', 'the host').finally(() => client.close());
@@ -159,6 +168,7 @@ async function oneNode(reader: Reader, step: Step): Promise<void> {
     await reader.run('docker kill n1');
     const get = 'railkv kv get greeting --cluster n2:7201 --ca certs/client-ca.crt --cert certs/operator.crt';
     assert.match(await reader.run(`docker exec n2 ${get} --read linearizable --timeout 60s`), /^hello/);
+    await reader.follow('One node', 3);
   });
 }
 
