@@ -124,7 +124,7 @@ async function compose(reader: Reader, step: Step): Promise<void> {
     return await healthy();
   });
   await step('a split, a snapshot and a restart', async () => {
-    await reader.run(`${ADMIN} kv put m 1; ${ADMIN} group split 1 --key m; ${ADMIN} snapshot save backup
+    await reader.run(`${ADMIN} kv put m 1; ${ADMIN} group split 1 --plain-key m; ${ADMIN} snapshot save backup
       docker compose restart; docker compose cp admin:/var/lib/railkv/backup .; test -n "$(ls backup)"`);
     return await healthy();
   });

@@ -78,7 +78,7 @@ function hole(routes: readonly Route[], wanted: KeyRange, what: string): Finding
     {
       kind: 'range-hole',
       subject: what,
-      message: `${what} is on sale, but no group holds ${compareKeys(covered, wanted.start) === 0 ? 'it' : 'all of it'}`,
+      message: `no group holds ${compareKeys(covered, wanted.start) === 0 ? '' : 'all of '}${what}`,
       next: 'check again in a few seconds; if it persists, publish the line again (railkv timetable import is safe to repeat) and keep all directories',
     },
   ];
