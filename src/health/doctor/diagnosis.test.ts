@@ -204,7 +204,7 @@ describe('railkv doctor', () => {
   it('exits 5 with each finding and its next step', async () => {
     const ran = await runWith(['doctor', '--recheck', '0'], apisOf({ lines: ['huning'] }));
     expect(ran.code).toBe(EXIT.attention);
-    expect(ran.stdout).toContain('line huning is on sale, but no group holds it');
+    expect(ran.stdout).toContain('no group holds line huning');
     expect(ran.stdout).toContain('next: ');
     const json = await runWith(['doctor', '--again', '0', '-o', 'json'], apisOf({ lines: ['huning'] }));
     expect(JSON.parse(json.stdout)).toMatchObject({ findings: [{ kind: 'range-hole' }] });
