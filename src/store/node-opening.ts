@@ -73,9 +73,9 @@ export async function openParts(disk: Disk, options: OpenOptions, limits: StoreL
     files.push(peerBootIds);
     const probe = disk.openProbe && (await disk.openProbe());
     if (probe !== undefined) files.push(probe);
-    const life = 1 + Math.floor(options.env.random.next() * 2 ** 32);
+    const bootId = 1 + Math.floor(options.env.random.next() * 2 ** 32);
     const records = await recoverRecords(logEngine, slots.payload, limits.chunkBytes);
-    const booted = await raiseIncarnation(file, identity, life, records.head.seq);
+    const booted = await raiseIncarnation(file, identity, bootId, records.head.seq);
     const raised = new OpenIdentity(file, booted, options.env);
     const recovery = new Recovery(logEngine, withFormatUpgrade(stateEngine, raised), slots, options, limits);
     const recovered = await recovery.run(records);

@@ -34,6 +34,17 @@ describe('the identity of a directory', () => {
     expect(await NodeStore.identityOf(disk)).toMatchObject({ ...IDENTITY, incarnation: 3 });
   });
 
+  test('the boot ids are stored under the key "lives"', async () => {
+    const disk = await newDisk();
+    const { identity } = await openNode(disk);
+    disk.crash();
+    const { payload } = await SlotFile.open(disk, 'identity');
+    expect(Buffer.from(payload).toString()).toBe(
+      `{"cluster":"c1","node":"n1","format":1,"incarnation":1,"lives":[${identity.bootIds[0]}],"starts":[${identity.starts[0]}]}`,
+    );
+    expect(await NodeStore.identityOf(disk)).toStrictEqual(identity);
+  });
+
   test('a directory of another cluster or node is refused, and so is none at all', async () => {
     const open = (identity: { cluster: string; node: string }, disk: MemoryDisk) =>
       NodeStore.open(disk, { ...identity, env: testEnv(), limits: TEST_LIMITS });

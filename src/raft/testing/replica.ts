@@ -38,7 +38,7 @@ export class TestReplica {
   toApply: Entry[] = [];
   readonly answeredReads = new Map<number, LogIndex>();
   readonly droppedReads: number[] = [];
-  #lives = 0;
+  #boots = 0;
 
   constructor(id: ReplicaId, configuration: Configuration, options: ReplicaOptions, events: ReplicaEvents) {
     this.id = id;
@@ -49,7 +49,7 @@ export class TestReplica {
   }
 
   #start(): RawNode {
-    this.#lives++;
+    this.#boots++;
     return new RawNode({
       electionTick: 10,
       heartbeatTick: 1,
@@ -63,7 +63,7 @@ export class TestReplica {
       maxApplyBytes: 64 << 20,
       stepDownOnRemoval: true,
       encodeConfChange,
-      firstReadPosition: this.#lives * 2 ** 32,
+      firstReadPosition: this.#boots * 2 ** 32,
       ...this.#options,
       id: this.id,
       storage: this.storage,

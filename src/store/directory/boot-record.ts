@@ -10,8 +10,8 @@ export interface BootRecord {
   /** The number of the latest boot. */
   readonly incarnation: number;
   /** The ids of the latest boot and of those before it, newest first. 0 means unknown. */
-  readonly lives: readonly number[];
-  /** For each of those boots, the batch at which the boot before it had ended. The list may be shorter than `lives`. */
+  readonly bootIds: readonly number[];
+  /** For each of those boots, the batch at which the boot before it had ended. The list may be shorter than `bootIds`. */
   readonly starts: readonly number[];
   /** The highest batch that is known to be synced in the latest boot. */
   readonly batch: number;
@@ -19,8 +19,8 @@ export interface BootRecord {
   readonly joined: number;
 }
 
-export const lifeAt = ({ incarnation, lives }: BootRecord, boot: number): number =>
-  lives[incarnation - boot] ?? 0;
+export const bootIdAt = ({ incarnation, bootIds }: BootRecord, boot: number): number =>
+  bootIds[incarnation - boot] ?? 0;
 
 /** Returns the batch that a boot is known to have reached. */
 const reached = ({ incarnation, starts, batch }: BootRecord, boot: number): number =>
@@ -36,7 +36,7 @@ const end = ({ incarnation, starts }: BootRecord, boot: number): number =>
     : (starts[incarnation - boot - 1] ?? starts.at(-1) ?? Number.POSITIVE_INFINITY);
 
 function idsDiffer(a: BootRecord, b: BootRecord, boot: number): boolean {
-  const [one, other] = [lifeAt(a, boot), lifeAt(b, boot)];
+  const [one, other] = [bootIdAt(a, boot), bootIdAt(b, boot)];
   return one !== 0 && other !== 0 && one !== other;
 }
 

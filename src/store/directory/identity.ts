@@ -21,16 +21,24 @@ export interface NodeIdentity {
   /** The number of starts so far. It is 0 if the directory was never opened. */
   readonly incarnation: number;
   /** The random boot ids of the most recent starts, newest first. */
-  readonly lives: readonly number[];
+  readonly bootIds: readonly number[];
   /** For each of those starts, the number of the log's last batch at that time. */
   readonly starts: readonly number[];
 }
 
 /** How many boot ids are kept. */
-const LIVES_MAX = 64;
+const BOOT_IDS_MAX = 64;
+
+/** The identity as it is stored and printed. The key of the boot ids is `lives`. */
+export const identityJson = ({ bootIds, starts, ...rest }: NodeIdentity) => ({
+  ...rest,
+  lives: bootIds,
+  starts,
+});
 
 /** The identity is stored as JSON, so that a person and an older binary can read it. */
-const encode = (identity: NodeIdentity): Uint8Array => Buffer.from(JSON.stringify(identity), 'utf8');
+const encode = (identity: NodeIdentity): Uint8Array =>
+  Buffer.from(JSON.stringify(identityJson(identity)), 'utf8');
 
 function decode(payload: Uint8Array): NodeIdentity {
   const read: unknown = JSON.parse(Buffer.from(payload).toString('utf8'));
@@ -38,7 +46,7 @@ function decode(payload: Uint8Array): NodeIdentity {
   const { cluster, node, format, incarnation, lives, starts } = read as Record<string, unknown>;
   if (typeof cluster !== 'string' || typeof node !== 'string') throw unreadable();
   if (typeof format !== 'number' || typeof incarnation !== 'number') throw unreadable();
-  return { cluster, node, format, incarnation, lives: numbersOf(lives), starts: numbersOf(starts) };
+  return { cluster, node, format, incarnation, bootIds: numbersOf(lives), starts: numbersOf(starts) };
 }
 
 /** An older binary drops the lists that it does not know when it rewrites the file, so a list may be missing. */
@@ -59,7 +67,7 @@ export async function createIdentity(disk: Disk, cluster: string, node: string):
     node,
     format: FIRST_DIRECTORY_FORMAT,
     incarnation: 0,
-    lives: [],
+    bootIds: [],
     starts: [],
   });
   const file = await SlotFile.create(disk, IDENTITY_FILE, payload);
@@ -111,18 +119,18 @@ export function checkIdentity(
 
 /**
  * Increments the start counter and records the boot id. Await it before this process writes anything else.
- * @param life the new boot id: a random number above 0
+ * @param bootId the new boot id: a random number above 0
  * @param batch the number of the log's last batch, at which the previous boot ended
  */
 export async function raiseIncarnation(
   file: SlotFile,
   identity: NodeIdentity,
-  life: number,
+  bootId: number,
   batch: number,
 ): Promise<NodeIdentity> {
-  const lives = [life, ...identity.lives].slice(0, LIVES_MAX);
-  const starts = [batch, ...identity.starts].slice(0, LIVES_MAX);
-  const raised = { ...identity, incarnation: identity.incarnation + 1, lives, starts };
+  const bootIds = [bootId, ...identity.bootIds].slice(0, BOOT_IDS_MAX);
+  const starts = [batch, ...identity.starts].slice(0, BOOT_IDS_MAX);
+  const raised = { ...identity, incarnation: identity.incarnation + 1, bootIds, starts };
   await file.write(encode(raised));
   return raised;
 }

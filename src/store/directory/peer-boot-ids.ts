@@ -11,7 +11,7 @@ import type { Env } from '../../env/env.js';
 import type { Disk } from '../engine.js';
 import { SlotFile } from '../log/slot-file.js';
 import { StoreError } from '../store-error.js';
-import { type BootRecord, lifeAt } from './boot-record.js';
+import { type BootRecord, bootIdAt } from './boot-record.js';
 
 export const PEERS_FILE = 'peers';
 
@@ -30,11 +30,18 @@ export interface StoredBoot extends BootRecord {
 /** The record of each node, ordered by last handshake, oldest first. */
 type Table = Map<string, StoredBoot>;
 
+/** The fourth column of a row. The stored key of the boot ids is `lives`. */
+type Details = Partial<Omit<StoredBoot, 'incarnation' | 'bootIds'>> & { readonly lives?: readonly number[] };
+
 /** The table is stored as JSON so that a person can read it. Releases up to 0.6 read and keep only the first three columns. */
 function encode(table: Table, bootsMax = Number.POSITIVE_INFINITY): Uint8Array {
-  const rows = [...table].map(([node, { incarnation, ...more }]) => {
-    const boots = { lives: more.lives.slice(0, bootsMax), starts: more.starts.slice(0, bootsMax) };
-    return [node, incarnation, more.lives[0] ?? 0, { ...more, ...boots }];
+  const rows = [...table].map(([node, { incarnation, bootIds, starts, ...more }]) => {
+    const details: Details = {
+      lives: bootIds.slice(0, bootsMax),
+      starts: starts.slice(0, bootsMax),
+      ...more,
+    };
+    return [node, incarnation, bootIds[0] ?? 0, details];
   });
   return Buffer.from(JSON.stringify(rows));
 }
@@ -42,7 +49,7 @@ function encode(table: Table, bootsMax = Number.POSITIVE_INFINITY): Uint8Array {
 /** The record of a node that has started a million times and has synced 1,000 batches a second for 30 years. */
 const LARGEST_RECORD: BootRecord = {
   incarnation: 999_999,
-  lives: Array<number>(BOOTS_MIN).fill(2 ** 32),
+  bootIds: Array<number>(BOOTS_MIN).fill(2 ** 32),
   starts: Array<number>(BOOTS_MIN).fill(999_999_999_999),
   batch: 999_999_999_999,
   joined: 999_999,
@@ -60,11 +67,11 @@ function decode(payload: Uint8Array): Table {
   const table: Table = new Map();
   for (const row of read as readonly unknown[]) {
     if (!Array.isArray(row)) throw unreadable();
-    const [node, incarnation, life, more] = row as readonly unknown[];
-    if (typeof node !== 'string' || typeof incarnation !== 'number' || typeof life !== 'number')
+    const [node, incarnation, bootId, details] = row as readonly unknown[];
+    if (typeof node !== 'string' || typeof incarnation !== 'number' || typeof bootId !== 'number')
       throw unreadable();
-    const short: BootRecord = { incarnation, lives: [life], starts: [], batch: 0, joined: incarnation };
-    table.set(node, { ...short, ...(more as Partial<StoredBoot> | undefined) });
+    const { lives: bootIds = [bootId], ...more } = (details ?? {}) as Details;
+    table.set(node, { incarnation, bootIds, starts: [], batch: 0, joined: incarnation, ...more });
   }
   return table;
 }
@@ -119,7 +126,7 @@ export class PeerBootIds {
   record(node: string, heard: StoredBoot): void {
     const known = this.#heard.get(node);
     this.#heard.set(node, heard);
-    if (known?.lives !== heard.lives || known.joined !== heard.joined) void this.flush();
+    if (known?.bootIds !== heard.bootIds || known.joined !== heard.joined) void this.flush();
   }
 
   /** Notes a handshake with the node, which makes its record the last one to be dropped from a full file. */
@@ -135,7 +142,7 @@ export class PeerBootIds {
   isDurable(node: string, incarnation: number): boolean {
     const durable = this.#durable.get(node);
     if (durable === undefined || durable.incarnation < incarnation) return false;
-    return lifeAt(durable, incarnation) === lifeAt(this.#heard.get(node) ?? durable, incarnation);
+    return bootIdAt(durable, incarnation) === bootIdAt(this.#heard.get(node) ?? durable, incarnation);
   }
 
   /** Resolves once every record that was known at the call is durable. It writes nothing if no record has changed. */

@@ -154,7 +154,7 @@ export class MemoryEngine implements Engine {
   constructor(
     private readonly target: string,
     private readonly data: EngineData,
-    private readonly life: Perform,
+    private readonly owner: Perform,
     private readonly onClose: () => void,
   ) {}
 
@@ -175,11 +175,11 @@ export class MemoryEngine implements Engine {
       (sum, op) => sum + op.key.length + (op.type === 'put' ? op.value.length : 0),
       0,
     );
-    const done = this.life.perform(this.#operation('write', bytes, options.sync), () => {
+    const done = this.owner.perform(this.#operation('write', bytes, options.sync), () => {
       this.#forgetUnderWay(copied);
       this.data.apply(this.data.misdirected(copied), options.sync);
     });
-    if (this.life.isAlive()) this.data.underWay.push(copied);
+    if (this.owner.isAlive()) this.data.underWay.push(copied);
     return done.catch((error: unknown) => {
       this.#forgetUnderWay(copied);
       throw error;
@@ -198,14 +198,14 @@ export class MemoryEngine implements Engine {
   }
 
   getSync(key: Uint8Array): Uint8Array | undefined {
-    this.life.check(this.#operation('read', 0, false));
+    this.owner.check(this.#operation('read', 0, false));
     return this.#get(key);
   }
 
   getMany(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> {
     // Read the values now, so that writes that complete before this read does are not visible.
     const found = keys.map((key) => this.#get(key));
-    return this.life.perform(this.#operation('read', 0, false), () => found);
+    return this.owner.perform(this.#operation('read', 0, false), () => found);
   }
 
   scan(range: Range, limit: number, bytesMax: number): Promise<Pair[]> {
@@ -214,11 +214,11 @@ export class MemoryEngine implements Engine {
       if (stale === undefined) return [pair];
       return stale.value === undefined ? [] : [{ key: pair.key, value: stale.value.slice() }];
     });
-    return this.life.perform(this.#operation('read', 0, false), () => found);
+    return this.owner.perform(this.#operation('read', 0, false), () => found);
   }
 
   clear(range: Range): Promise<void> {
-    return this.life.perform(this.#operation('clear', 0, true), () => {
+    return this.owner.perform(this.#operation('clear', 0, true), () => {
       const found = collect(this.data.table, range, Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY);
       this.data.apply(
         found.map(({ key }) => ({ type: 'del', key }) as const),
@@ -230,7 +230,7 @@ export class MemoryEngine implements Engine {
   snapshot(): EngineSnapshot {
     const table = this.data.table.copy();
     const read = <T>(found: T): Promise<T> =>
-      this.life.perform(this.#operation('read', 0, false), () => found);
+      this.owner.perform(this.#operation('read', 0, false), () => found);
     return {
       scan: (range, limit, bytesMax) => read(collect(table, range, limit, bytesMax)),
       keys: (range, limit) =>
@@ -248,7 +248,7 @@ export class MemoryEngine implements Engine {
   async compact(): Promise<void> {}
 
   close(): Promise<void> {
-    const closing = this.life.perform(this.#operation('close', 0, false), () => this.onClose());
+    const closing = this.owner.perform(this.#operation('close', 0, false), () => this.onClose());
     this.#closed = true;
     return closing;
   }

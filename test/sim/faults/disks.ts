@@ -393,15 +393,15 @@ export const oldCopy: Begin = (context) => {
   if (node === undefined) return undefined;
   node.kill();
   const image = node.disk.image();
-  let lives: readonly number[] | undefined;
-  void livesOf(image).then((found) => {
-    lives = found;
+  let bootIds: readonly number[] | undefined;
+  void bootIdsOf(image).then((found) => {
+    bootIds = found;
   });
   keeper.startIn(node, 100);
   const putBack = (): void => {
     if (keeper.over) return;
     const heardBy = cluster.nodes.filter((other) => other !== node && !other.lost && !keeper.rests(other));
-    if (!heardBy.every((other) => heard(other, node.id, lives))) {
+    if (!heardBy.every((other) => heard(other, node.id, bootIds))) {
       // Another fault may have stopped the node, and the keeper does not restart a node whose disk counts as lost.
       if (!node.up) keeper.startIn(node, 100);
       cluster.time.at(cluster.time.nowMs + HEARD_AGAIN_MS, putBack);
@@ -428,19 +428,21 @@ export const oldCopy: Begin = (context) => {
 const HEARD_AGAIN_MS = 200;
 const ANEW_MS = 1_000;
 
-async function livesOf(image: ReturnType<SimNode['disk']['image']>): Promise<readonly number[]> {
+async function bootIdsOf(image: ReturnType<SimNode['disk']['image']>): Promise<readonly number[]> {
   const disk = new MemoryDisk();
   disk.restore(image);
-  return (await NodeStore.identityOf(disk)).lives;
+  return (await NodeStore.identityOf(disk)).bootIds;
 }
 
-/** Whether the node `by` has durably stored a boot id of the node `of` that is not in `lives`. */
-function heard(by: SimNode, of: string, lives: readonly number[] | undefined): boolean {
-  if (lives === undefined || by.transport?.live !== true) return false;
-  const { peerBootIds: peerLives } = by.running.core.store;
-  const known = peerLives.of(of);
+/** Whether the node `by` has durably stored a boot id of the node `of` that is not in `bootIds`. */
+function heard(by: SimNode, of: string, bootIds: readonly number[] | undefined): boolean {
+  if (bootIds === undefined || by.transport?.live !== true) return false;
+  const { peerBootIds } = by.running.core.store;
+  const known = peerBootIds.of(of);
   return (
-    known !== undefined && !lives.includes(known.lives[0] ?? 0) && peerLives.isDurable(of, known.incarnation)
+    known !== undefined &&
+    !bootIds.includes(known.bootIds[0] ?? 0) &&
+    peerBootIds.isDurable(of, known.incarnation)
   );
 }
 

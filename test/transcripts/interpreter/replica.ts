@@ -57,7 +57,7 @@ export class Replica {
   readonly appliedEntries = new Map<LogIndex, Entry>();
   #hardState: HardState;
   #answerable: LogIndex = 0;
-  #lives = 0;
+  #boots = 0;
 
   constructor(id: ReplicaId, storage: MemoryStorage, settings: Settings, trace: (event: TraceEvent) => void) {
     this.id = id;
@@ -69,7 +69,7 @@ export class Replica {
   }
 
   #start(): RawNode {
-    this.#lives++;
+    this.#boots++;
     const { settings } = this;
     return new RawNode({
       id: this.id,
@@ -87,7 +87,7 @@ export class Replica {
       priority: settings.priority,
       stepDownOnRemoval: settings.stepDownOnRemoval,
       encodeConfChange: encodeChange,
-      firstReadPosition: this.#lives * 1000,
+      firstReadPosition: this.#boots * 1000,
       storageOrder: 'strict',
       appliesUnstable: !settings.asyncWrites,
       trace: this.#trace,

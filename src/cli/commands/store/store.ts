@@ -12,6 +12,7 @@ import {
 } from '../../../ops/recovery/stopped-node.js';
 import { storeDirectories, storeDirectory } from '../../../ops/recovery/store-directories.js';
 import { EXIT } from '../../../proto/exit-codes.js';
+import { identityJson } from '../../../store/directory/identity.js';
 import { plural } from '../../../text/format.js';
 import { type Cli, examples } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
@@ -82,7 +83,9 @@ function present(
 const problemsOf = ({ findings }: AuditedNode) => findings.filter((finding) => finding.kind === 'problem');
 
 function findingJson(finding: AuditFinding) {
-  return finding.kind === 'identity' ? { kind: finding.kind, ...finding.identity } : { ...finding };
+  return finding.kind === 'identity'
+    ? { kind: finding.kind, ...identityJson(finding.identity) }
+    : { ...finding };
 }
 
 function renderNode({ directory, findings }: AuditedNode, colours: Colours): string {

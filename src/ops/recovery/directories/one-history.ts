@@ -66,10 +66,10 @@ function whyApart(one: NodeStore, other: NodeStore): string | undefined {
 
 /** Returns the records that the node would present in a handshake. Those of release 0.6 have no batch, and prove nothing. */
 function bootRecordsOf({ identity, log, peerBootIds }: NodeStore): ReadonlyMap<string, BootRecord> {
-  const { node, incarnation, lives, starts } = identity;
+  const { node, incarnation, bootIds, starts } = identity;
   const own = {
     incarnation,
-    lives,
+    bootIds,
     starts,
     batch: log.syncedBatch,
     joined: peerBootIds.of(node)?.joined ?? 0,

@@ -13,7 +13,7 @@ async function witness(disk = new MemoryDisk()) {
   const reachable = new Set<string>();
   const incarnations = new Map<string, number>();
   const closed: string[] = [];
-  const identity = { cluster: 'c', node: 'n1', format: 1, incarnation: 3, lives: [30], starts: [90] };
+  const identity = { cluster: 'c', node: 'n1', format: 1, incarnation: 3, bootIds: [30], starts: [90] };
   const copies = new OldCopies(
     {
       env,
@@ -30,11 +30,11 @@ async function witness(disk = new MemoryDisk()) {
   return { copies, env, reachable, incarnations, closed, disk, flush: () => peerBootIds.flush() };
 }
 
-const hello = (incarnation: number, [life, ...pastLives]: number[], more: pb.Hello.$Properties = {}) => ({
+const hello = (incarnation: number, [bootId, ...pastBootIds]: number[], more: pb.Hello.$Properties = {}) => ({
   nodeId: 'n2',
   incarnation,
-  life: life ?? 0,
-  pastLives,
+  life: bootId ?? 0,
+  pastLives: pastBootIds,
   ...more,
 });
 
@@ -119,8 +119,8 @@ describe('a node that has seen the log of a peer advance', () => {
 
   it('refuses an image whose list of boots no longer has the one that it saw', async () => {
     const { copies } = await sawBatch40();
-    const lives = Array.from({ length: 64 }, (_, at) => 1_000 + at);
-    const endedAt = (batch: number) => hello(105, lives, { starts: lives.map(() => batch), joined: 5 });
+    const bootIds = Array.from({ length: 64 }, (_, at) => 1_000 + at);
+    const endedAt = (batch: number) => hello(105, bootIds, { starts: bootIds.map(() => batch), joined: 5 });
     expect(copies.greet(endedAt(30))?.reason).toBe('OLD_COPY');
     expect(copies.greet(endedAt(40))).toBeUndefined();
   });
@@ -179,9 +179,9 @@ describe('an old copy that has already voted', () => {
 });
 
 it('stays with a peer that saw another process of a former node while both ran release 0.6', async () => {
-  const upgraded = async (life: number) => {
+  const upgraded = async (bootId: number) => {
     const disk = new MemoryDisk();
-    await SlotFile.create(disk, PEERS_FILE, Buffer.from(JSON.stringify([['n9', 5, life]])), 64 * 1024);
+    await SlotFile.create(disk, PEERS_FILE, Buffer.from(JSON.stringify([['n9', 5, bootId]])), 64 * 1024);
     return (await witness(disk)).copies;
   };
   const [one, other] = [await upgraded(77), await upgraded(78)];
@@ -235,8 +235,8 @@ it('notes the refusal that a peer reports, without adopting or spreading its rec
 
 it('keeps the Hello of a large cluster within the headers of a call', async () => {
   const { copies } = await witness();
-  const lives = Array.from({ length: 64 }, (_, at) => 2 ** 32 - at);
+  const bootIds = Array.from({ length: 64 }, (_, at) => 2 ** 32 - at);
   for (let at = 2; at < 200; at += 1)
-    copies.greet({ ...hello(99, lives, { starts: lives, batch: 2 ** 32 }), nodeId: `node-${at}` });
+    copies.greet({ ...hello(99, bootIds, { starts: bootIds, batch: 2 ** 32 }), nodeId: `node-${at}` });
   expect(pb.Hello.encode(copies.helloFields()).finish().length).toBeLessThan(16_384);
 });

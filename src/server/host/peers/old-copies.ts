@@ -61,8 +61,8 @@ export class OldCopies {
 
   get #own(): BootRecord {
     const { identity, log } = this.node.store;
-    const { incarnation, lives, starts } = identity;
-    return { incarnation, lives, starts, batch: log.syncedBatch, joined: this.#joined };
+    const { incarnation, bootIds, starts } = identity;
+    return { incarnation, bootIds, starts, batch: log.syncedBatch, joined: this.#joined };
   }
 
   /** Why a peer has refused this directory at an earlier start, if one has. The refusal stands, because that peer may be absent now. */
@@ -84,7 +84,7 @@ export class OldCopies {
   }
 
   helloFields(): pb.Hello.$Properties {
-    const { incarnation, lives, starts, batch, joined } = this.#own;
+    const { incarnation, bootIds, starts, batch, joined } = this.#own;
     // Release 0.6 recorded neither batches nor whether a boot had worked. Its records of a node that was replaced long ago may
     // differ, and must not keep the upgraded nodes apart.
     const others = [...this.#records.all()]
@@ -92,8 +92,8 @@ export class OldCopies {
       .slice(-WITNESSED_MAX);
     return {
       incarnation,
-      life: lives[0] ?? 0,
-      pastLives: lives.slice(1),
+      life: bootIds[0] ?? 0,
+      pastLives: bootIds.slice(1),
       starts: [...starts],
       batch,
       joined,
@@ -112,7 +112,7 @@ export class OldCopies {
     const presented = fromWire({ ...hello, lives: [hello.life ?? 0, ...(hello.pastLives ?? [])] });
     const witnessed = new Map((hello.witnessed ?? []).map((wire) => [wire.nodeId ?? '', fromWire(wire)]));
     const ofSelf = witnessed.get(this.#self);
-    if (ofSelf !== undefined) this.#checkEcho(peer, ofSelf.lives[0] ?? 0, ofSelf.batch);
+    if (ofSelf !== undefined) this.#checkEcho(peer, ofSelf.bootIds[0] ?? 0, ofSelf.batch);
     const refusal = this.#checkSender(peer, presented) ?? this.#checkWitnessed(peer, witnessed);
     if (refusal !== undefined) return refusal;
     witnessed.delete(this.#self);
@@ -211,7 +211,7 @@ export class OldCopies {
       batch: this.node.store.log.syncedBatch,
       joined: this.#joined,
       heardBatch: known?.batch ?? 0,
-      heardLife: known?.lives[0] ?? 0,
+      heardLife: known?.bootIds[0] ?? 0,
       refused: refused.flatMap((node) => {
         const record = this.#records.of(node);
         return record === undefined ? [] : [toWire(node, record)];
@@ -237,9 +237,9 @@ export class OldCopies {
   }
 
   /** A snapshot of a virtual machine that includes its memory keeps the boot id, so only the number of the batch shows the revert. */
-  #checkEcho(peer: string, life: number, batch: number): void {
+  #checkEcho(peer: string, bootId: number, batch: number): void {
     const { identity, log } = this.node.store;
-    if (life !== identity.lives[0] || batch <= log.syncedBatch) return;
+    if (bootId !== identity.bootIds[0] || batch <= log.syncedBatch) return;
     this.stop(
       `node ${peer} has seen this process sync batch ${batch} of its log, which now ends at batch ${log.syncedBatch}: the machine was reverted to a snapshot, so its data directory is an old copy and has forgotten votes and sales. ${REMEDY}`,
     );
@@ -273,17 +273,17 @@ export class OldCopies {
 
 const shortened = (record: BootRecord): BootRecord => ({
   ...record,
-  lives: record.lives.slice(0, BOOTS_MAX),
+  bootIds: record.bootIds.slice(0, BOOTS_MAX),
   starts: record.starts.slice(0, BOOTS_MAX),
 });
 
 const toWire = (
   nodeId: string,
-  { incarnation, lives, starts, batch, joined }: BootRecord,
+  { incarnation, bootIds, starts, batch, joined }: BootRecord,
 ): pb.BootRecord.$Properties => ({
   nodeId,
   incarnation,
-  lives: [...lives],
+  lives: [...bootIds],
   starts: [...starts],
   batch,
   joined,
@@ -291,7 +291,7 @@ const toWire = (
 
 const fromWire = ({ incarnation, lives, starts, batch, joined }: pb.BootRecord.$Properties): BootRecord => ({
   incarnation: incarnation ?? 0,
-  lives: lives ?? [],
+  bootIds: lives ?? [],
   starts: starts ?? [],
   batch: batch ?? 0,
   joined: joined ?? 0,
