@@ -18,6 +18,7 @@ import { SETTLING } from '../settling.js';
 import {
   decodePage,
   EMPTY_PAGE,
+  encodeArchivedPage,
   encodePage,
   FREE_KEPT_MS,
   type FreeRefund,
@@ -102,7 +103,7 @@ export class BuyerOrders {
     call: CallOptions,
   ): Promise<void> {
     const others = linked.map(
-      (reference): ListedOrder => ({ reference, placedMs: order.placedMs, end: 'bought' }),
+      (reference): ListedOrder => ({ reference, placedMs: order.placedMs, end: 'exempt' }),
     );
     // A listing starts with the newest entry, so it shows the legs in order of travel.
     const added = [order, ...others].reverse();
@@ -118,7 +119,7 @@ export class BuyerOrders {
         const orders = [...present.orders, ...added];
         const full = present.full + 1;
         const older = orders.splice(0, PAGE_ORDERS);
-        await this.kv.put(pageKey(buyer, full), JSON.stringify({ orders: older }), call);
+        await this.kv.put(pageKey(buyer, full), encodeArchivedPage(older), call);
         const placed = older.map((each, at) => ({ ...each, position: present.full * PAGE_ORDERS + at }));
         const open = [...present.open, ...placed.filter(({ end }) => end === undefined)];
         const dropped = older.filter(({ end }) => end === 'dropped').map(({ placedMs }) => placedMs);
@@ -154,12 +155,12 @@ export class BuyerOrders {
   /** Stops counting an order that the service itself has cancelled. It writes nothing unless the order is listed. */
   async exempt(buyer: string, reference: string, call: CallOptions): Promise<void> {
     const newest = (): Promise<Page> => this.newest(buyer, call);
-    const counts = (order: ListedOrder): boolean => order.reference === reference && order.end !== 'bought';
+    const counts = (order: ListedOrder): boolean => order.reference === reference && order.end !== 'exempt';
     const exempted = async (page: Page): Promise<Page | undefined> =>
       page.orders.some(counts)
         ? {
             ...page,
-            orders: page.orders.map((order) => (counts(order) ? { ...order, end: 'bought' } : order)),
+            orders: page.orders.map((order) => (counts(order) ? { ...order, end: 'exempt' } : order)),
           }
         : undefined;
     await this.#change(buyer, await newest(), exempted, newest, call);

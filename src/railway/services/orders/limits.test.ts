@@ -28,9 +28,9 @@ describe('a buyer', () => {
   it('may order more while every other order is bought, gone or cannot be read', async () => {
     const { orders } = await check(['sold', 'refunded', 'gone', 'away', 'expired', 'cancelled']);
     expect(orders.map(({ end }) => end)).toEqual([
-      'bought',
-      'bought',
-      'bought',
+      'exempt',
+      'exempt',
+      'exempt',
       undefined,
       'dropped',
       'dropped',
@@ -59,7 +59,7 @@ describe('a buyer', () => {
     await expect(checkWith('held')).rejects.toMatchObject({
       metadata: { limit: 'unpaid', reference: 'new' },
     });
-    expect((await checkWith('sold')).orders[0]?.end).toBe('bought');
+    expect((await checkWith('sold')).orders[0]?.end).toBe('exempt');
     expect((await checkWith('expired')).orders[0]?.end).toBe('dropped');
   });
 

@@ -67,7 +67,7 @@ export async function checkLimits(
         !changes.some(({ kind }) => kind === 'withdrawn') &&
         !isPrepaid &&
         !(await hasLostTrain(links));
-      if (state !== 'held') return { ...listed, end: isDropped ? 'dropped' : 'bought' };
+      if (state !== 'held') return { ...listed, end: isDropped ? 'dropped' : 'exempt' };
       if (waiting !== undefined) waiters.push(listed);
       if (!isPrepaid) unpaid.push({ ...listed, reference });
     } catch (error) {

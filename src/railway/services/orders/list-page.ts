@@ -22,6 +22,8 @@ const SINGLE_EVENTS_MAX = 16;
 /** The highest limit on unpaid orders that the rules accept. */
 const OPEN_MAX = 1_000;
 const QUARTER_MS = 15 * 60_000;
+/** The stored word for the outcome `exempt`. Older order services accept no other. */
+const STORED_EXEMPT = 'bought';
 
 /** Pairs of a quarter of an hour since the epoch and the number of events in it. */
 const counts = z.array(z.tuple([z.int(), z.int().min(1).max(10_000)])).default([]);
@@ -37,10 +39,13 @@ const pageSchema = z.object({
       placedMs: z.number(),
       /**
        * The outcome of the order's seat hold, cached so that limit checks need not read the order again. `dropped` means cancelled
-       * or expired. An order that a correction has replaced is stored as `bought`, because it counts towards no limit. So is an
-       * order that is paid through a linked one.
+       * or expired. `exempt` means that the order counts towards no limit, for example because it was sold, was replaced by a
+       * correction, or is paid through a linked order.
        */
-      end: z.enum(['bought', 'dropped']).optional(),
+      end: z
+        .enum([STORED_EXEMPT, 'dropped'])
+        .transform((end) => (end === STORED_EXEMPT ? 'exempt' : end))
+        .optional(),
       /** When the order leaves the waitlist at the latest. */
       waitUntilMs: z.number().optional(),
     }),
@@ -73,13 +78,19 @@ export function decodePage(value: Uint8Array): PageContent | undefined {
   };
 }
 
+const toStored = (order: ListedOrder): object =>
+  order.end === 'exempt' ? { ...order, end: STORED_EXEMPT } : order;
+
+export const encodeArchivedPage = (orders: readonly ListedOrder[]): string =>
+  JSON.stringify({ orders: orders.map(toStored) });
+
 /** Encodes page 0. */
 export function encodePage({ full, deleted, orders, open, droppedMs, free }: PageContent): string {
   const droppedCounts = countsOf(droppedMs.slice(0, -SINGLE_EVENTS_MAX));
   const freeCounts = countsOf(free.slice(0, -SINGLE_EVENTS_MAX).map(({ atMs }) => atMs));
   return JSON.stringify({
     full,
-    orders,
+    orders: orders.map(toStored),
     open: open.slice(-OPEN_MAX),
     droppedMs: droppedMs.slice(-SINGLE_EVENTS_MAX),
     free: free.slice(-SINGLE_EVENTS_MAX),

@@ -64,7 +64,7 @@ export const furtherSeats = (order: Order, { from, to, passengers, class: asked 
 /** Marks a corrected order as counting towards no limit, because a service of 0.6 would take it for a cancelled one. */
 export const withCorrected = (page: Page, reference: string): Page => ({
   ...page,
-  orders: page.orders.map((each) => (each.reference === reference ? { ...each, end: 'bought' } : each)),
+  orders: page.orders.map((each) => (each.reference === reference ? { ...each, end: 'exempt' } : each)),
   open: page.open.filter((each) => each.reference !== reference),
 });
 

@@ -121,7 +121,7 @@ export class TicketChanges {
       await listed.add(
         buyer,
         await newest(),
-        { reference: intent.reference, placedMs: clock.wallMs(), end: 'bought' },
+        { reference: intent.reference, placedMs: clock.wallMs(), end: 'exempt' },
         newest,
         call,
       );
