@@ -4,6 +4,14 @@
  * Voters and the ack quorum change only through a joint configuration (thesis 4.3), in which every decision needs a quorum of
  * both the outgoing and the incoming voters. Learners can be added and removed directly, because they count in no quorum. Every
  * result is validated: its lists are sorted, no replica is both voter and learner, and 1 <= ack quorum <= voters.
+ *
+ * Suppose that the voters A, B and C could lower their ack quorum from 2 to 1 in a single step:
+ * 1. A leads term 1, and commits that change as entry 5 with B's acknowledgement. B has not learned of the commit.
+ * 2. A applies the change, stores a sale as entry 6, and acknowledges it alone. Then it is cut off.
+ * 3. B still needs only two votes, wins term 2 with C's, and overwrites entry 6.
+ * With a joint configuration, A commits alone only after a second entry has left that configuration. B or C must have stored
+ * the second entry, and has learned with it that the first is committed. That replica needs all three votes, and does not vote
+ * for one that lacks the second entry.
  */
 
 import { fail } from '../env/invariant.js';

@@ -45,9 +45,17 @@ export function campaign(raft: Raft, election: Election): void {
 }
 
 /**
- * Returns the reason why this replica must not campaign, if there is one. The checks apply to every kind of campaign, including a
- * leadership transfer. In particular, a replica with a committed but unapplied configuration change would count the votes of an
- * outdated set of voters, and could win the same term as another candidate.
+ * Returns the reason why this replica must not campaign, if there is one. The checks apply to every kind of campaign, including
+ * a leadership transfer.
+ *
+ * A replica with a committed but unapplied configuration change would count the votes of an outdated set of voters. Suppose
+ * that the ack quorum is 2, and that C leads term 2:
+ * 1. Entries 5 and 6 enter and leave a joint configuration that replaces the voters A, B and C with C, D and E. All five store
+ *    both entries, but A is slow and applies neither.
+ * 2. C stops. D has applied both entries, and wins term 3 with E's vote.
+ * 3. A still counts A, B and C as the voters, and also wins term 3, with B's vote.
+ * The append of entry 6 has told A that entry 5 is committed, so A must apply that entry first. It then needs two of C, D and E
+ * too, and D and E have already voted.
  */
 function campaignRefusal(raft: Raft): CampaignRefusal | undefined {
   if (raft.role === 'leader') return 'alreadyLeader';
@@ -125,7 +133,9 @@ export function handleVoteRequest(raft: Raft, message: Message): void {
     raft.vote === message.from ||
     (raft.vote === NO_REPLICA && raft.leader === NO_REPLICA) ||
     (pre && message.term > raft.term);
-  // A learner must vote too, because it may have been promoted by a change that it has not applied yet.
+  // A learner must vote too, because it may have been promoted by a change that it has not applied yet. Suppose that the voters
+  // A and B have applied the promotion of C, with an ack quorum of 2, and that A fails before C has learned of it. B needs two
+  // votes of the three, so the group would have no leader for as long as C refused to vote.
   const granted = mayVote && raft.log.isUpToDate(message.logTerm, message.index);
   if (raft.config.trace !== undefined) {
     raft.trace({ kind: 'voteCast', for: message.from, pre, granted, term: message.term });
@@ -157,8 +167,11 @@ export function handleVoteRequest(raft: Raft, message: Message): void {
 
 /**
  * Rejects a pre-vote request from a lower term, so that its sender learns our term. Dropping the request could block elections
- * forever: a replica with a longer log and a lower term, and one with a shorter log and a higher term, would never elect each
- * other.
+ * forever. Suppose that C is down, so that A and B need each other's votes:
+ * 1. A is in term 2, and its log ends at entry 7. B has reached term 4 in failed elections, and its log ends at entry 5.
+ * 2. B asks for a pre-vote for term 5. A rejects it because B's log is shorter, and a pre-vote request does not raise A's term.
+ * 3. A asks for a pre-vote for term 3. If B dropped that request, both steps would repeat forever.
+ * B's rejection moves A to term 4, so A next asks for term 5, and wins.
  */
 export function refuseStalePreVote(raft: Raft, message: Message): void {
   raft.sendWhenDurable(
@@ -231,8 +244,11 @@ export function handleVoteResponse(raft: Raft, message: Message): void {
       if (raft.role === 'preCandidate') {
         campaign(raft, 'vote');
       } else if (votes.has(raft.id)) {
-        // The candidate waits until its own vote is durable, even if the other votes are enough. Otherwise it could forget the
-        // term in a crash, win the same term again, and write different entries with the same term and index.
+        // The candidate waits until its own vote is durable, even if the other votes are enough. Otherwise this could happen:
+        // 1. B and C vote for A in term 2. A leads before that term is on its disk, and sends B a sale as entry 7.
+        // 2. A loses power, and restarts in term 1. It campaigns for term 2 again, and C repeats its vote.
+        // 3. A writes another sale as entry 7 of term 2. B takes its own entry 7 for the same one, because the term and the
+        //    index match, so the two replicas apply different sales.
         becomeLeader(raft);
         broadcastAppend(raft);
       }

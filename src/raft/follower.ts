@@ -14,7 +14,9 @@ export function handleAppend(raft: Raft, message: Message): void {
   }
   const last = log.maybeAppend(message.index, message.logTerm, message.entries, message.commit);
   if (last !== undefined) {
-    // Acknowledge only up to the end of this message, because later entries in this log may differ from the leader's.
+    // Acknowledge only up to the end of this message, because later entries in this log may differ from the leader's. Suppose
+    // that B has entries 5 and 6 of term 1, and that A leads term 2 with the same entry 5 but its own entry 6. An append that
+    // ends at entry 5 matches. If B acknowledged its last index, A would count B for an entry 6 that only A has.
     raft.sendWhenDurable(outgoing.appResp(message.from, raft.id, raft.term, last));
     return;
   }

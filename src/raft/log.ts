@@ -155,7 +155,9 @@ export class RaftLog {
         fail(`entry ${conflict} conflicts with a committed one (commit ${this.committed})`);
       this.append(conflict === previous + 1 ? entries : entries.slice(conflict - previous - 1));
     }
-    // Do not commit beyond the last new entry, because later entries in this log may differ from the leader's.
+    // Do not commit beyond the last new entry, because later entries in this log may differ from the leader's. If this log
+    // still has an entry 6 of a deposed leader, an append that ends at entry 5 with the commit index 6 would make it apply that
+    // entry.
     this.commitTo(Math.min(leaderCommit, last));
     return last;
   }
@@ -200,8 +202,13 @@ export class RaftLog {
   }
 
   /**
-   * Commits up to `index` if that entry is from `term`. A leader commits only entries of its own term by counting replicas (Raft
-   * 5.4.2).
+   * Commits up to `index` if that entry is from `term`. A leader commits only entries of its own term by counting replicas
+   * (Raft 5.4.2), because an older entry can be overwritten even if a commit quorum has it. Take A, B and C with an ack quorum
+   * of 2:
+   * 1. A leads term 1, and stores entry 5 alone. C wins term 2 with B's vote, and stores another entry 5 alone.
+   * 2. A wins term 3 with B's vote, and copies its entry 5 to B. Two voters have that entry, but it is not committed.
+   * 3. A stops. C wins term 4 with B's vote, because its last entry has a higher term than B's, and overwrites entry 5.
+   * Once B also has A's entry 6 of term 3, it refuses C its vote. Committing entry 6 therefore commits entry 5 safely.
    */
   maybeCommit(index: LogIndex, term: Term): boolean {
     if (index <= this.committed || !this.matches(index, term)) return false;

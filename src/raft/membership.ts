@@ -6,6 +6,11 @@
  * etcd-io/raft, a leader leaves a joint configuration only when the log entry that started it is durable on an ack quorum of the
  * incoming voters. This ensures that all earlier entries are also on as many disks as the new ack quorum promises. Only
  * `leaveJointWithout` skips this wait.
+ *
+ * For example, A, B and C raise their ack quorum from 2 to 3 while C lags. A sale at entry 5 is only on A and B. Those two can
+ * commit entry 6, which enters the joint configuration, and could commit the entry that leaves it, because a commit never needs
+ * more than a majority. The group would then promise to survive two lost disks, although losing those of A and B loses the
+ * sale. The leader therefore waits until C has entry 6, and with it entry 5.
  */
 
 import { fail } from '../env/invariant.js';
@@ -110,6 +115,10 @@ export function maybeLeaveJoint(raft: Raft): void {
  * This function waits instead until every survivor has the log entry that started the joint configuration. That is safe because any
  * later leader, and any replica that survives further losses, then has every entry that was acknowledged to a client. New entries
  * are still acknowledged only by a full ack quorum.
+ *
+ * For example, C is lost while A, B and C raise their ack quorum to 3 with entry 6. That entry can never reach three voters,
+ * and C cannot be replaced, because a joint configuration allows no other change. The leader leaves it once A and B have entry
+ * 6.
  */
 export function leaveJointWithout(raft: Raft, isGone: (id: ReplicaId) => boolean): void {
   const { voters, ackQuorum } = raft.tracker.configuration;

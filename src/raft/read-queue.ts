@@ -25,7 +25,12 @@ export interface ConfirmedRead extends WaitingRead {
 
 /** The leader's queue of reads. It is emptied whenever the term or role changes. */
 export class ReadQueue {
-  /** Reads that wait until the leader has committed an entry of its term, because until then its commit index may be out of date. */
+  /**
+   * Reads that wait until the leader has committed an entry of its term, because until then its commit index may be out of
+   * date. Suppose that A commits a sale as entry 5 with B's copy, acknowledges it, and stops before B learns of the commit. B
+   * wins term 2 with the commit index 4, and a read at that index would miss the sale. B's first entry, 6, commits entry 5 with
+   * it.
+   */
   #held: WaitingRead[] = [];
   #waiting: ConfirmedRead[] = [];
   #confirmed = 0;

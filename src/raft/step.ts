@@ -56,7 +56,9 @@ function stepRole(raft: Raft, message: Message): void {
  */
 function stepHigherTerm(raft: Raft, message: Message): boolean {
   const { type } = message;
-  // A leader that campaigns has stepped down. Its lease could otherwise last for a minute on a slow process, which skips ticks.
+  // A leader that campaigns has stepped down, so its lease ends here. Suppose that A steps down in term 2 and asks for
+  // pre-votes for term 3, and that it cannot win without its follower B. B counts the lease in ticks, and a slow process skips
+  // ticks. B could therefore ignore A for a minute, to protect a leader that does not exist.
   if (type === 'preVote' && message.from === raft.leader) {
     raft.leader = NO_REPLICA;
     raft.dropReads();
@@ -79,8 +81,9 @@ function stepLowerTerm(raft: Raft, message: Message): void {
   const { type } = message;
   if ((raft.config.checkQuorum || raft.config.preVote) && fromLeader(message)) {
     // Send our term to the leader of an older term, so that it steps down. With CheckQuorum or PreVote, it has no other way to
-    // learn our term, because our vote requests do not raise its term. Without this response, a replica that returns with a
-    // higher term would ignore the leader's messages forever, and could not win an election either.
+    // learn our term. Suppose that C becomes a candidate in term 3 and is cut off, while A goes on leading term 2 with B. When
+    // C returns, it ignores A's appends because their term is lower, and A and B ignore its vote requests because they have a
+    // leader. C would never catch up. This response moves A to term 3, and C can follow the winner of the next election.
     raft.sendWhenDurable(outgoing.appResp(message.from, raft.id, raft.term, 0));
   } else if (type === 'preVote') {
     refuseStalePreVote(raft, message);

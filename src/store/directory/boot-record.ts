@@ -40,7 +40,15 @@ function idsDiffer(a: BootRecord, b: BootRecord, boot: number): boolean {
   return one !== 0 && other !== 0 && one !== other;
 }
 
-/** Returns why no single directory can have had both records, or undefined if one record may continue the other. */
+/**
+ * Returns why no single directory can have had both records, or undefined if one record may continue the other. Each kind of
+ * image needs its own check:
+ * - The image is taken while the node is stopped after boot 2. The node runs boot 3, is reverted, and runs another boot 3. A
+ *   peer that knew the first sees two ids for one boot.
+ * - The image is taken during boot 2, at batch 12. The node continues to batch 41, is reverted, and starts boot 3. All ids
+ *   agree, because the image has that of boot 2. But boot 3 starts from batch 12, and a peer knows that boot 2 reached batch
+ *   41.
+ */
 export function forkOf(a: BootRecord, b: BootRecord): string | undefined {
   const [older, newer] = a.incarnation <= b.incarnation ? [a, b] : [b, a];
   const boot = older.incarnation;

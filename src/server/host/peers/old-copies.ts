@@ -8,6 +8,13 @@
  * - If the old copy has already voted or stored entries, the nodes on each side may hold sales that the other side lacks. The two
  *   sides then refuse each other, which acts like a network partition: the side with a quorum sells, and no log is overwritten.
  *   Witnesses that are a majority of the nodes stop the old copy all the same.
+ *
+ * The examples in this file use a group on n1, n2 and n3 with an ack quorum of 2:
+ * 1. An image of n2's disk is taken when the group's log ends at entry 10, and n3 stops.
+ * 2. n1 and n2 store a sale as entry 11 of term 1, and acknowledge it. n1 is then a witness for n2.
+ * 3. n2 is reverted to the image. If it meets n1 first, n1 refuses it, and the sale is safe.
+ * 4. If n1 is down and n3 is back, n2 and n3 elect a leader for term 2, and can sell the same seat again. Raft would overwrite
+ *    n1's entry 11 when n1 returns, and with it the only record of the first sale. n1 stays apart instead.
  */
 import { endProcess } from '../../../env/end-process.js';
 import type { pb } from '../../../proto/index.js';
@@ -65,7 +72,11 @@ export class OldCopies {
     return { incarnation, bootIds, starts, batch: log.syncedBatch, joined: this.#joined };
   }
 
-  /** Why a peer has refused this directory at an earlier start, if one has. The refusal stands, because that peer may be absent now. */
+  /**
+   * Why a peer has refused this directory at an earlier start, if one has. The refusal stands, because that peer may be absent.
+   * Otherwise n2 could be refused by n1, be restarted while n1 is down, and form a quorum with n3, which knows nothing of the
+   * revert.
+   */
   get earlierRefusal(): string | undefined {
     return this.#records.of(this.#self)?.refusal;
   }
@@ -131,7 +142,9 @@ export class OldCopies {
     const isBehind = presented.incarnation < known.incarnation;
     if (fork === undefined && !isBehind) return undefined;
     if (fork !== undefined && hasOwnWork(presented, known)) {
-      // The copy that this node saw did nothing, as when an image was started by mistake and the newest directory is back.
+      // The sender's copy has work that the known copy lacks. If the known copy has none of its own, the sender is accepted.
+      // For example, n2's image is started by mistake and greets n3, but exchanges no vote or entry. The newest directory is
+      // then put back. n3 must accept it although its boot ids differ, because it has entry 11 and has forgotten nothing.
       if (!hasOwnWork(known, presented)) return undefined;
       if (!this.#reachesMajorityWithout(peer)) return this.#keepApart(peer, peer, fork);
     }
@@ -143,7 +156,13 @@ export class OldCopies {
     };
   }
 
-  /** The sender's record of this node counts too, because only the called node checks a Hello when a peer pulls data. */
+  /**
+   * Refuses a sender that has worked with another copy of any node's directory than this node has. In step 4 of the example,
+   * n3's own directory is intact, so `#checkSender` accepts it. But n3 has the log of term 2, and as a leader it would
+   * overwrite n1's entry 11. n1 detects that because n3's record of n2 does not continue its own.
+   *
+   * The sender's record of this node counts too, because only the called node checks a Hello when a peer pulls data.
+   */
   #checkWitnessed(peer: string, witnessed: ReadonlyMap<string, BootRecord>): HelloRefusal | undefined {
     for (const [node, theirs] of witnessed) {
       const ours = node === this.#self ? this.#own : this.#records.of(node);
@@ -191,9 +210,12 @@ export class OldCopies {
   }
 
   /**
-   * Decides whether to accept a frame. It is rejected if a newer process of the same peer has already sent one. It is also rejected
-   * until the sender's boot id is on our disk. Otherwise we could forget that boot in a restart and then accept an old image of the
-   * peer's disk, which lacks the votes and acknowledgements in this frame.
+   * Decides whether to accept a frame. It is rejected if a newer process of the same peer has already sent one. It is also
+   * rejected until the sender's boot id is on our disk, because this could happen otherwise:
+   * 1. An image of n2 is taken after its boot 3. In boot 4, n2 acknowledges entry 11 to the leader n1, which confirms the sale.
+   * 2. n1 loses power before it has stored the id of boot 4, and restarts with its record of boot 3.
+   * 3. n2 is reverted, and starts another boot 4. That continues n1's record, so n1 accepts a voter that lacks entry 11.
+   * With the id on its disk, n1 sees two different ids for boot 4, and refuses the second.
    */
   admits(peer: string, incarnation: number): boolean {
     return (
@@ -236,7 +258,12 @@ export class OldCopies {
     return !this.#stopping;
   }
 
-  /** A snapshot of a virtual machine that includes its memory keeps the boot id, so only the number of the batch shows the revert. */
+  /**
+   * Stops this node if a peer has seen it sync more batches than it has. A snapshot of a virtual machine that includes its
+   * memory keeps the boot id, so only the number of the batch shows the revert. For example, n2 is saved at batch 12, reports
+   * batch 41 to n1, and is then resumed from the snapshot. n1 echoes 41 in its next heartbeat or Hello, but n2's log ends
+   * at batch 12. The check misses the revert if n2 has synced 41 batches again by then.
+   */
   #checkEcho(peer: string, bootId: number, batch: number): void {
     const { identity, log } = this.node.store;
     if (bootId !== identity.bootIds[0] || batch <= log.syncedBatch) return;
