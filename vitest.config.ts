@@ -60,7 +60,7 @@ const SLOW = [
   'src/raft/random-schedules.test.ts',
   'src/store/{power-cut,log/log-model,tickets/reference-model}.test.ts',
   'src/store/tickets/commands/links/random-{histories,exchanges}.test.ts',
-  'test/{campaign,compatibility}/*.test.ts',
+  'test/{campaign,compatibility,suggested}/*.test.ts',
   'test/portability.test.ts',
   'test/cluster/*.test.ts',
   'test/security/**/*.test.ts',

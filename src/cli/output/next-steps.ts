@@ -130,7 +130,7 @@ export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
   BELOW_FLOOR: 'read the current value: railkv kv get KEY; subtract less, or lower --floor',
   ABOVE_CEILING: 'read the current value: railkv kv get KEY; add less, or raise the ceiling',
   RESULT_TOO_LARGE: 'read fewer keys in one transaction, or read large values separately: railkv kv get KEY',
-  TAG_DIVIDED: 'copy the keys to another tag, and use that one; the splits are listed by: railkv groups',
+  TAG_DIVIDED: 'copy the keys to another tag, and use that one; the splits are listed by: railkv group list',
   CURSOR_EXPIRED: 'discard the cursor, and start again from the beginning',
   LOCK_HELD: 'raise --wait, or omit it to wait without a limit',
   LOCK_LOST: 'check how much of the work was done, and whether the cluster was available: railkv status',

@@ -51,7 +51,7 @@ export async function restore(invocation: Invocation, values: PointValues): Prom
     const elsewhere =
       others.length === 0
         ? ''
-        : `if ${others.join(' or ')} was restored from this cluster, repeat its erasures too; railkv backup list --changes shows them\n`;
+        : `if ${others.join(' or ')} was restored from this cluster, repeat its erasures too; list them: railkv backup list --changes 30d\n`;
     const pendingErasures = values.skipErasures ? [] : [...erased];
     if (snapshot !== undefined) mkdirSync(snapshot, { recursive: true, mode: FOLDER_MODE });
     const result = await inWorkFolder(parent, async (work) => {
