@@ -40,10 +40,12 @@ function slotOf(bytes: Uint8Array, start: number, end: number): number {
   return (hash ^ (hash >>> 10)) & (SLOTS - 1);
 }
 
-/** The native function behind Buffer's toString. It works on any Uint8Array, and protobufjs uses it too. */
-const { utf8Slice } = Buffer.prototype as unknown as {
-  utf8Slice(this: Uint8Array, start: number, end: number): string;
-};
+function publicSlice(this: Uint8Array, start: number, end: number): string {
+  return Buffer.from(this.buffer, this.byteOffset, this.byteLength).toString('utf8', start, end);
+}
+
+/** The undocumented native function behind Buffer's toString. It works on any Uint8Array, and protobufjs uses it too. */
+const { utf8Slice = publicSlice } = Buffer.prototype as { utf8Slice?: typeof publicSlice };
 
 function decodeUtf8(bytes: Uint8Array, start: number, end: number): string {
   const text = utf8Slice.call(bytes, start, end);

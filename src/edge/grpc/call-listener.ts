@@ -76,7 +76,7 @@ export class CallListener {
     private readonly sweep: () => void = () => {},
   ) {
     const { env, limits, clusterId, admission } = parts;
-    allowLongDeadlines();
+    allowLongDeadlines(env.log);
     this.#reading = new RequestTimeout(limits.requestRead, env.clock.monotonicMs);
     this.#listener = new GrpcListener(
       {

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { type AddressInfo, connect, createServer } from 'node:net';
+import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { ACCEPTORS, addAcceptors } from './acceptors.js';
@@ -20,3 +20,10 @@ it('accepts many waiting connections in one turn of the event loop', async () =>
   }
   expect(most).toBeGreaterThan(ACCEPTORS);
 });
+
+it.each([undefined, { of: 'another kind' }])(
+  'adds no listener if the private handle is %j',
+  async (_handle) => {
+    expect(await addAcceptors({ _handle } as unknown as Server, 511)).toEqual([]);
+  },
+);

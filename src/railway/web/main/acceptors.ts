@@ -17,7 +17,10 @@ export const ACCEPTORS = 128;
 const TIMEOUT_MS = 10_000;
 const ECHO = `process.on('message', (count, handle) => { while (count-- > 0) process.send(0, handle); })`;
 
-/** Returns the further listeners, which must be closed with the server. There are fewer than ACCEPTORS if the child process fails. */
+/**
+ * Returns the further listeners, which must be closed with the server. There are fewer than ACCEPTORS if the child process fails, or if
+ * this version of Node.js does not pass the server's private handle. The server itself works in either case.
+ */
 export function addAcceptors(server: Server, backlog: number): Promise<Server[]> {
   const acceptors: Server[] = [];
   const child = spawn(process.execPath, ['-e', ECHO], {
@@ -25,14 +28,31 @@ export function addAcceptors(server: Server, backlog: number): Promise<Server[]>
     env: {},
     timeout: TIMEOUT_MS,
   });
+  /** Ends the child unless `step` returns true. */
+  const continueIf = (step: () => boolean): void => {
+    try {
+      if (step()) return;
+    } catch {
+      // Node.js has rejected the handle.
+    }
+    child.kill();
+  };
   // The bare handle is sent, because a child that receives a `Server` would accept connections itself.
-  child.on('spawn', () => child.send(ACCEPTORS, Reflect.get(server, '_handle') as Server));
-  child.on('message', (_, handle) => {
-    const acceptor = createServer({ allowHalfOpen: !(server instanceof TlsServer), noDelay: true })
-      .on('connection', (socket) => server.emit('connection', socket))
-      .on('error', (error) => server.emit('error', error));
-    if (acceptors.push(acceptor.listen(handle, backlog)) === ACCEPTORS) child.kill();
-  });
+  child.on('spawn', () =>
+    continueIf(() => {
+      child.send(ACCEPTORS, Reflect.get(server, '_handle') as Server);
+      return true;
+    }),
+  );
+  child.on('message', (_, handle) =>
+    continueIf(() => {
+      if (handle === undefined) return false; // `listen` would open a new port on all interfaces.
+      const acceptor = createServer({ allowHalfOpen: !(server instanceof TlsServer), noDelay: true })
+        .on('connection', (socket) => server.emit('connection', socket))
+        .on('error', (error) => server.emit('error', error));
+      return acceptors.push(acceptor.listen(handle, backlog)) < ACCEPTORS;
+    }),
+  );
   return new Promise((resolve) => {
     for (const event of ['exit', 'error']) child.on(event, () => resolve(acceptors));
   });

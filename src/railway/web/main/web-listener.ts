@@ -223,7 +223,7 @@ export class WebListener {
     if (this.#acceptors.length < ACCEPTORS)
       this.#warn(
         { acceptors: this.#acceptors.length },
-        'child process failed: connections will be accepted slowly under load',
+        'duplicating the listening socket failed: connections will be accepted slowly under load',
       );
   }
 
