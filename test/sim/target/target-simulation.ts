@@ -176,8 +176,11 @@ class TargetSimulation implements TargetOutcome {
     const after = this.#storage.restorable({ ignoresRecentDamage: true });
     this.figures.deleted += 1;
     const sinceMs = after.size === 0 ? 0 : this.#clock.wallMs() - this.#keepMs;
+    // A process may take back its own last segment, if it wrote that in place of a lost one. The backup is then as if the process had
+    // never run. No other process may delete that segment, because its point can be the newest one that restores.
+    const isOwnLast = writer.target.created.findLast((each) => each.includes('/log/')) === path;
     const isWithdrawn = ({ number }: Point): boolean =>
-      path.endsWith(segmentName(number)) && this.#storage.isDeadEnd(number);
+      isOwnLast && path.endsWith(segmentName(number)) && this.#storage.isDeadEnd(number);
     const lost = [...before].findLast(
       (point) => !after.has(point) && point.endedMs > sinceMs && !isWithdrawn(point),
     );
