@@ -8,8 +8,9 @@ import {
   withLastUsable,
 } from '../../../ops/backup/continuous/backup-contents.js';
 import { asFault, type BackupStore } from '../../../ops/backup/continuous/backup-store.js';
+import type { ListedChange } from '../../../ops/backup/continuous/change-list.js';
 import type { UnreadableObject } from '../../../ops/backup/continuous/encryption.js';
-import { changesSince, type ListedChange } from '../../../ops/backup/continuous/later-changes.js';
+import { changesSince } from '../../../ops/backup/continuous/later-changes.js';
 import { type Verified, verifyBackup } from '../../../ops/backup/continuous/point-snapshot.js';
 import { choosePoint, type Usable } from '../../../ops/backup/continuous/restore-point.js';
 import { pruneCluster } from '../../../ops/backup/continuous/retention.js';

@@ -2,22 +2,12 @@
 import { type Contents, type Progressing, segmentsFrom } from './backup-contents.js';
 import { asFault, type BackupStore } from './backup-store.js';
 import { withoutBackdated } from './bases.js';
+import { ChangeList, type ListedChange } from './change-list.js';
 import { UnreadableObject } from './encryption.js';
 import { readErasures } from './erasure-index.js';
 import type { Usable } from './restore-point.js';
 import { addChanges, type Changes, noChanges } from './segment-changes.js';
 import { blockStart, type Point, readSegment, readSegments, type Segment, type Totals } from './segments.js';
-
-/** Changes that follow each other within this time are listed as one, because an import spans many segments. */
-const SAME_CHANGE_MS = 3_000;
-/** A segment that deletes this many keys is listed. */
-const DELETED_MIN = 10;
-
-export interface ListedChange extends Changes {
-  readonly atMs: number;
-  /** The last restorable exact point that does not contain the change. */
-  readonly before: Point | undefined;
-}
 
 /** Lists the imports, amendments, cancellations, large deletions and erasures since a time. It continues after a fault. */
 export async function changesSince(
@@ -29,38 +19,19 @@ export async function changesSince(
   const start =
     withoutBackdated(contents.bases, Infinity).findLast(({ first }) => first.endedMs <= sinceMs)?.number ??
     contents.first;
-  const listed: ListedChange[] = [];
+  const list = new ChangeList();
   let before: Point | undefined;
-  let latest = { kinds: '', atMs: 0 };
-  /** The previous segment's deletions if they were too few to list, because a large deletion may have begun there. */
-  let few: ListedChange | undefined;
   for await (const segment of segmentsFrom(job, contents, start)) {
     if (segment instanceof UnreadableObject) {
       onFault?.(segment);
       continue;
     }
     const { writtenMs: atMs, point } = segment.header;
-    const found = { ...(atMs >= sinceMs ? addChanges(noChanges(), segment) : noChanges()), atMs, before };
-    const isLarge = found.deleted >= DELETED_MIN;
-    const present = [
-      found.published,
-      found.amended.size,
-      found.cancelled.size,
-      found.erased.size,
-      isLarge,
-    ].map(Boolean);
-    if (present.includes(true)) {
-      if (present.join() === latest.kinds && atMs - latest.atMs <= SAME_CHANGE_MS)
-        addChanges(listed.at(-1)!, segment);
-      else if (isLarge && few && atMs - few.atMs <= SAME_CHANGE_MS)
-        listed.push({ ...few, ...addChanges(few, segment) });
-      else listed.push(found);
-      latest = { kinds: present.join(), atMs };
-    }
-    few = found.deleted > 0 && !present.includes(true) ? found : undefined;
+    // A segment from before the time adds no change, but it still separates its neighbours.
+    list.add({ logs: atMs >= sinceMs ? segment.logs : [] }, atMs, before);
     if (point?.exact && segment.base !== undefined) before = point;
   }
-  return listed;
+  return list.changes;
 }
 
 export interface Discarded extends Pick<Changes, 'writes' | 'purchases' | 'erased'> {
