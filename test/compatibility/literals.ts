@@ -110,3 +110,28 @@ export function errorSurface(table: Readonly<Record<string, ErrorRow>>, sources:
     ]),
   ]);
 }
+
+/** Records the exit codes by their names, and those with which each reason ends a command. */
+export function exitSurface(
+  reasons: readonly string[],
+  codeOf: (reason: string, changes: boolean) => number,
+  codes: Readonly<Record<string, number>>,
+  sources: readonly string[],
+): Surface {
+  const found = new Map<string, Set<number>>();
+  const add = (name: string, code: number): void =>
+    void found.set(name, (found.get(name) ?? new Set()).add(code));
+  for (const [name, code] of Object.entries(codes)) add(name, code);
+  for (const reason of reasons)
+    for (const changes of [false, true])
+      add(`${reason} in a ${changes ? 'change' : 'read'}`, codeOf(reason, changes));
+  for (const file of sources.filter((code) => code.includes('new CommandFailed(')).map(parse))
+    for (const { expression, arguments: [first, , details] = [] } of file.filter(ts.isNewExpression)) {
+      const [reason] = expression.getText() === 'CommandFailed' ? textsOf(first, new Map()) : [];
+      const stated = [...(details?.getText().matchAll(/\bEXIT\.(\w+)/g) ?? [])].map(([, name]) => name!);
+      if (reason === undefined) continue;
+      for (const name of stated.length > 0 || reasons.includes(reason) ? stated : ['refused'])
+        add(reason, codes[name]!);
+    }
+  return Object.fromEntries([...found].map(([name, set]) => [name, { type: 'code', enum: [...set].sort() }]));
+}

@@ -3,12 +3,14 @@
  * `releases/VERSION` beside this file, where releases.test.ts finds it. Record each release once, and never edit its files.
  */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import protobuf from 'protobufjs';
 import { projectRoot } from '../cluster/project-root.js';
+import { outputSurface, recordActions } from './cli-output.js';
 import { sdkSurface } from './declarations.js';
-import { errorSurface, metricSurface } from './literals.js';
+import { errorSurface, exitSurface, metricSurface } from './literals.js';
 import { cliSurface, configSurface, httpSurface, protoSurface } from './schemas.js';
 import type { Surface } from './surface.js';
 
@@ -31,10 +33,12 @@ function filesIn(path: string, ending: string): string[] {
 
 const protos = new protobuf.Root();
 for (const text of filesIn('proto/railkv', '.proto')) protobuf.parse(text, protos, { keepCase: true });
+const actions = recordActions(createRequire(join(tree, 'package.json'))('commander').Command.prototype);
 const { buildProgram } = await import(built('cli/program.js'));
 const { openApiDocument } = await import(built('railway/web/api/openapi.js'));
 const { clusterSchema } = await import(built('ops/config/schema.js'));
 const { ERRORS } = await import(built('proto/errors.js'));
+const { EXIT, exitCodeOfReason } = await import(built('proto/exit-codes.js'));
 const sources = filesIn('dist/src', '.js');
 const ignore = (): void => {};
 
@@ -44,6 +48,8 @@ const surfaces: Record<string, Surface> = {
   cli: cliSurface(
     await buildProgram({ terminal: { out: ignore, err: ignore }, env: {}, version: '' }, ignore),
   ),
+  output: outputSurface(actions, EXIT, join(tree, 'src/cli/output/errors.ts')),
+  exits: exitSurface(Object.keys(ERRORS), exitCodeOfReason, EXIT, sources),
   http: httpSurface(openApiDocument()),
   config: configSurface(clusterSchema),
   errors: errorSurface(ERRORS, sources),

@@ -25,7 +25,7 @@ afterAll(() => rmSync(current, { recursive: true, force: true }));
 describe.each(readdirSync(RELEASES).filter((name) => /^\d/.test(name)))(
   'a program for release %s',
   (release) => {
-    it.each(['proto', 'sdk', 'cli', 'http', 'config', 'errors', 'metrics'])(
+    it.each(['proto', 'sdk', 'cli', 'output', 'exits', 'http', 'config', 'errors', 'metrics'])(
       'finds all that %s.json records',
       (kind) => {
         const released = read(RELEASES, release, `${kind}.json`);
