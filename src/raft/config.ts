@@ -55,10 +55,10 @@ export interface RaftConfig {
   readonly encodeConfChange: (change: ConfChange) => Uint8Array;
   /**
    * The starting value for "read positions", which are the sequence numbers of the reads that this replica forwards to its
-   * leader. It must exceed every position that was used before a restart, so that a delayed response to an old read cannot
-   * confirm a new one. For example, use the number of restarts * 2^32. The default is random.
+   * leader. The positions that follow it must differ from all that were used before a restart, so that a delayed response to an old
+   * read cannot confirm a new one. For example, use the number of restarts * 2^32. The default is random.
    */
-  readonly firstReadPosition?: number;
+  readonly firstReadPosition?: number | undefined;
   /**
    * How eagerly the core asks for writes.
    * - `lean` (the default): a change of the commit index alone causes no write and is stored with the next append. A response

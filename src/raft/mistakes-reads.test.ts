@@ -60,19 +60,28 @@ describe('a stale acknowledgement does not confirm a later read with the same re
     expect(solo.replica.answeredReads.has(7)).toBe(true);
   });
 
-  test('a response to a follower’s earlier process confirms nothing', () => {
-    const solo = new Solo();
-    solo.step('heartbeat', 2);
-    solo.node.readIndex(7);
-    const position = solo.sent('readIndex')[0]?.readPosition ?? 0;
-    solo.replica.crash();
-    solo.replica.restart();
-    solo.step('heartbeat', 2);
-    solo.node.readIndex(7);
-    solo.replica.pump();
-    solo.step('readIndexResp', 2, { index: 1, readPosition: position });
-    expect(solo.replica.answeredReads.size).toBe(0);
-  });
+  test.each([
+    ['higher', 0.1, 0.9],
+    ['lower', 0.9, 0.1],
+  ])(
+    'a response to a follower’s earlier process confirms nothing if the new positions are %s',
+    (_, first, second) => {
+      let drawn = first;
+      // A node passes no first position, so each start draws one.
+      const solo = new Solo(undefined, { random: () => drawn, firstReadPosition: undefined });
+      solo.step('heartbeat', 2);
+      solo.node.readIndex(7);
+      const position = solo.sent('readIndex')[0]?.readPosition ?? 0;
+      solo.replica.crash();
+      drawn = second;
+      solo.replica.restart();
+      solo.step('heartbeat', 2);
+      solo.node.readIndex(7);
+      solo.replica.pump();
+      solo.step('readIndexResp', 2, { index: 1, readPosition: position });
+      expect(solo.replica.answeredReads.size).toBe(0);
+    },
+  );
 
   test('an acknowledgement from an earlier term of the same leader confirms nothing', () => {
     const solo = new Solo();

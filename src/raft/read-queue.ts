@@ -100,8 +100,8 @@ export class ReadQueue {
 }
 
 /**
- * The reads that a follower forwards to its leader. One message can stand for several reads. Positions are never reused, even
- * after a restart, so that a delayed response to an earlier process cannot confirm a new read.
+ * The reads that a follower forwards to its leader. One message can stand for several reads. Each start uses its own range of
+ * positions, which may lie above or below that of the previous start.
  */
 export class ForwardedReads {
   #waiting: { readonly position: number; readonly requestId: number }[] = [];
@@ -109,7 +109,7 @@ export class ForwardedReads {
   #sent: number;
   #heardSinceSent = 0;
 
-  /** @param first must exceed every position that this replica has used before */
+  /** @param first must be far from every position that this replica has used before */
   constructor(first: number) {
     this.#position = first;
     this.#sent = first;
@@ -146,8 +146,15 @@ export class ForwardedReads {
     if (this.#heardSinceSent >= 3) this.#sent = (this.#waiting[0]?.position ?? 1) - 1;
   }
 
-  /** Removes the reads up to the `position` that the leader has confirmed, and returns their request ids. */
+  /**
+   * Removes the reads up to the `position` that the leader has confirmed, and returns their request ids.
+   *
+   * A position that this process has not reached belongs to an earlier one. Suppose that B forwards read 901, and crashes while the
+   * leader's response, with index 5, is delayed. The leader acknowledges a write at index 6. B restarts with positions from 100, and
+   * forwards read 101. If the old response confirmed every read up to 901, B would serve that read at index 5, without the write.
+   */
   answered(position: number): readonly number[] {
+    if (position > this.#position) return [];
     let count = 0;
     while (count < this.#waiting.length && (this.#waiting[count]?.position ?? 0) <= position) count++;
     return this.#waiting.splice(0, count).map(({ requestId }) => requestId);
