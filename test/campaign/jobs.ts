@@ -2,6 +2,7 @@
 import { shellWord } from '../../src/text/shell-word.js';
 import { ALL_SCENARIOS } from '../cluster/operations/scenarios/all.js';
 import { BASE_IMAGE, missingForContainers } from '../containers/requirements.js';
+import { missingForGoAndJava } from '../history/go-java-requirements.js';
 
 export interface Job {
   readonly name: string;
@@ -67,6 +68,7 @@ export function jobsOf(commit: string, { older, feed, from, baseImage = BASE_IMA
   const olderPath = shellWord(older ?? '');
   const timetable = `${feed ? `--feed ${shellWord(feed)}` : ''}${from ? ` --from ${shellWord(from)}` : ''}`;
   const lacksEngine = missingForContainers(baseImage);
+  const lacksCompilers = missingForGoAndJava();
   return [
     // The folder is readable for all, because the deployed nodes run as their own user.
     job(
@@ -104,6 +106,11 @@ export function jobsOf(commit: string, { older, feed, from, baseImage = BASE_IMA
       mustReport: /keys are not linearizable/,
     }),
     job('python-failover', 'node dist/test/history/python-failover.js'),
+    job(
+      'go-java-failover',
+      'node dist/test/history/go-java-failover.js',
+      lacksCompilers === undefined ? {} : { lacks: lacksCompilers },
+    ),
     job('bench/builds', `${BENCH} --against ${olderPath} ${timetable}`, needsOlder),
     job('bench/day', `${BENCH} --day ${timetable}`),
     job(

@@ -95,7 +95,7 @@ describe.skipIf(lacksGrpcurl && lacksPython)('the gRPC manual', () => {
   );
 
   it.skipIf(lacksPython)('Python puts, buys and watches, also after splits and killed leaders', async () => {
-    await printed('sh', '-ec', await block('protoc'));
+    await printed('sh', '-ec', await block('--python_out'));
     writeFileSync(join(cluster.directory, 'cluster.py'), await block('healthCheckConfig'));
     expect(await printed(PYTHON, '-c', await block('Unpack'))).toBe(
       'INVALID_ARGUMENT INVALID_REQUEST ttl_ms\n',
