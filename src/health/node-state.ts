@@ -22,12 +22,12 @@ export interface StateWord {
 }
 
 /** Describes a node's lifecycle state. A draining node is shown as `drained` once it has no leaderships left to transfer. */
-export function lifecycleOf(picture: NodeInfo): StateWord {
-  const state = stateOf(picture.node);
-  const lost = picture.node?.lost === true ? ' (declared lost)' : '';
+export function lifecycleOf(info: NodeInfo): StateWord {
+  const state = stateOf(info.node);
+  const lost = info.node?.lost === true ? ' (declared lost)' : '';
   if (state === 'active') return { text: state, tone: 'plain' };
   if (state === 'removed') return { text: `${state}${lost}`, tone: 'quiet' };
-  const left = picture.leftToMove ?? 0;
+  const left = info.leftToMove ?? 0;
   return {
     text: state === 'draining' && left === 0 ? 'drained' : `${state}${lost}, ${left} left`,
     tone: 'warn',

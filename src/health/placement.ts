@@ -48,7 +48,7 @@ export async function askPlacement(
     ]);
     const { on, repairs, reason, caller } = listed.settings?.maintenance ?? {};
     return {
-      nodes: new Map(listed.nodes.map((picture) => [picture.node?.nodeId ?? '', picture])),
+      nodes: new Map(listed.nodes.map((info) => [info.node?.nodeId ?? '', info])),
       maintenance: {
         on: on ?? false,
         repairs: repairs ?? false,

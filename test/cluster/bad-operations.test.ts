@@ -25,7 +25,7 @@ let group: string;
 let before: string;
 
 /** Everything that an operation could have changed. */
-async function picture(): Promise<string> {
+async function layout(): Promise<string> {
   const { client } = cluster;
   const routes = await client.cluster.routes();
   const { nodes, settings } = await client.operations.nodes({ removed: true });
@@ -45,7 +45,7 @@ beforeAll(async () => {
   await cluster.buyEverywhere();
   const [line] = await cluster.client.tickets.lines();
   group = String(line?.group);
-  before = await picture();
+  before = await layout();
 });
 afterAll(() => cluster.end());
 
@@ -185,7 +185,7 @@ describe('an operation', () => {
     ],
   ] as const)('%s is refused', async (_what, args, code, said) => {
     await refused(args, code, said);
-    expect(await picture()).toBe(before);
+    expect(await layout()).toBe(before);
   });
 
   it.each([
@@ -194,7 +194,7 @@ describe('an operation', () => {
   ] as const)('that %s has nothing to do', async (_what, args) => {
     const { code, out } = await cluster.cli(args.map((arg) => (arg === 'GROUP' ? group : arg)));
     expect({ code, out }).toMatchObject({ code: 0, out: expect.stringMatching(/^nothing to do/) as string });
-    expect(await picture()).toBe(before);
+    expect(await layout()).toBe(before);
   });
 });
 
@@ -230,7 +230,7 @@ describe.concurrent('a node that wants to join', () => {
   it('is refused under the id of a live node, and leaves no files', async () => {
     const args = await join2(cluster.nodes.seeds[0] ?? '', 'join-n1', '--id', 'n1');
     await refused(args, 1, /n1.*\(NODE_EXISTS\)\n next: choose another --id/);
-    expect(await picture()).toBe(before);
+    expect(await layout()).toBe(before);
   });
 
   it('is refused if its address is in use, before it contacts the cluster', async () => {
@@ -243,7 +243,7 @@ describe.concurrent('a node that wants to join', () => {
       {},
     );
     expect(existsSync(join(cluster.directory, 'join-taken'))).toBe(false);
-    expect(await picture()).toBe(before);
+    expect(await layout()).toBe(before);
   });
 
   it('a cluster that does not exist gets an error', async () => {
@@ -274,7 +274,7 @@ describe.concurrent('a node that wants to join', () => {
     const args = ['serve', '--join', cluster.nodes.seeds[0] ?? '', '--data', data];
     await refused(args, 1, /another-12345678, and --join names cluster test-.*\(WRONG_CLUSTER\)\n next: /);
     expect(readdirSync(data)).toEqual(held);
-    expect(await picture()).toBe(before);
+    expect(await layout()).toBe(before);
   });
 });
 
@@ -326,7 +326,7 @@ describe('railkv snapshot', () => {
       1,
       /\(ALREADY_EXISTS\)\n next: .*--data/,
     );
-    expect(await picture()).toBe(before);
+    expect(await layout()).toBe(before);
   });
 
   it.each([

@@ -241,12 +241,12 @@ describe('three nodes', () => {
       await buy(group, 'order-1');
       cluster.leaderOf(group)!.kill();
       await buy(group, 'order-2');
-      const picture = cluster.live().map((node) => {
+      const summary = cluster.live().map((node) => {
         const replica = node.running.core.host.get(group)!;
         return [node.id, replica.term, replica.applied, cluster.time.nowMs, cluster.network.framesSent];
       });
       cluster.shutDown();
-      return picture;
+      return summary;
     };
     expect(await history()).toEqual(await history());
   });

@@ -196,14 +196,14 @@ class Sale {
       seats.set(seat, id);
     }
     await this.cluster.run(3_000);
-    const pictures = this.cluster.nodes.map((node) => {
+    const summaries = this.cluster.nodes.map((node) => {
       const replica = node.running.core.host.get(this.#group);
       if (replica === undefined) throw new Error(`node ${node.id} has no replica of group ${this.#group}`);
       replica.machine.flush();
       const { high, low } = replica.state.digest();
       return { applied: replica.applied, high, low };
     });
-    const [first, ...others] = pictures.map((picture) => JSON.stringify(picture));
+    const [first, ...others] = summaries.map((summary) => JSON.stringify(summary));
     for (const other of others)
       if (other !== first) throw new Error(`replicas differ: ${first} and ${other}`);
     for (const node of this.cluster.nodes) {

@@ -39,9 +39,9 @@ function clusterOf(seen: Seen): FakeApis {
         nodes === undefined
           ? Promise.reject(new RailkvError('NO_LEADER', 'group 0 elects a leader'))
           : Promise.resolve({
-              nodes: Object.entries(nodes).map(([nodeId, picture]) => ({
-                ...picture,
-                node: { ...picture.node, nodeId },
+              nodes: Object.entries(nodes).map(([nodeId, info]) => ({
+                ...info,
+                node: { ...info.node, nodeId },
               })),
               settings: { maintenance },
             } as never),

@@ -11,8 +11,7 @@ export const paint = ({ text, tone }: StateWord, colours: Colours): string =>
     text,
   );
 
-export const describeState = (picture: NodeInfo, colours: Colours): string =>
-  paint(lifecycleOf(picture), colours);
+export const describeState = (info: NodeInfo, colours: Colours): string => paint(lifecycleOf(info), colours);
 
 /** Formats the numbers of arriving and leaving replicas: `+2 -1`. */
 export function movingOf({ copiesArriving, copiesLeaving }: NodeInfo): string {
@@ -48,8 +47,8 @@ export const impactJson = (sum: GroupImpact): { readonly [name: string]: Json } 
   votersAfter: sum.wantedAfter || (sum.voters ?? 0),
 });
 
-export function nodeJson(picture: NodeInfo): { readonly [name: string]: Json } {
-  const { node } = picture;
+export function nodeJson(info: NodeInfo): { readonly [name: string]: Json } {
+  const { node } = info;
   return {
     nodeId: node?.nodeId ?? '',
     state: stateOf(node),
@@ -59,18 +58,18 @@ export function nodeJson(picture: NodeInfo): { readonly [name: string]: Json } {
     clientAddress: node?.clientAddress ?? '',
     peerAddress: node?.peerAddress ?? '',
     version: node?.version ?? '',
-    copies: picture.replicas ?? 0,
-    leads: picture.leaders ?? 0,
-    leftToMove: picture.leftToMove ?? 0,
-    operator: picture.operatorId || null,
-    copiesArriving: picture.copiesArriving ?? 0,
-    copiesLeaving: picture.copiesLeaving ?? 0,
-    commandsPerSecond: picture.commandsPerSecond ?? 0,
-    heard: picture.heard ?? false,
-    silentMs: picture.silentMs ?? 0,
-    diskFreeBytes: picture.diskFreeBytes ?? 0,
-    diskTotalBytes: picture.diskTotalBytes ?? 0,
-    lowOnDisk: picture.lowOnDisk ?? false,
-    notes: [...(picture.notes ?? [])],
+    copies: info.replicas ?? 0,
+    leads: info.leaders ?? 0,
+    leftToMove: info.leftToMove ?? 0,
+    operator: info.operatorId || null,
+    copiesArriving: info.copiesArriving ?? 0,
+    copiesLeaving: info.copiesLeaving ?? 0,
+    commandsPerSecond: info.commandsPerSecond ?? 0,
+    heard: info.heard ?? false,
+    silentMs: info.silentMs ?? 0,
+    diskFreeBytes: info.diskFreeBytes ?? 0,
+    diskTotalBytes: info.diskTotalBytes ?? 0,
+    lowOnDisk: info.lowOnDisk ?? false,
+    notes: [...(info.notes ?? [])],
   };
 }

@@ -43,14 +43,14 @@ export class NodeOperationsService implements OperationsService {
     const { driving, receivedReports, env } = core;
     const nowMs = env.clock.monotonicMs();
     driving.driver.refresh(nowMs, env.clock.wallMs());
-    const { picture, agenda, sinceMs } = driving.driver;
-    if (picture === undefined || agenda === undefined || sinceMs === undefined)
+    const { cluster, agenda, sinceMs } = driving.driver;
+    if (cluster === undefined || agenda === undefined || sinceMs === undefined)
       throw new RailkvError('NO_LEADER', 'the leader of group 0 was only just elected: try again', {
         retryAfterMs: 500,
       });
     const times = { nowMs, sinceMs, wallMs: env.clock.wallMs() };
     const readiness = driving.driver.readiness(nowMs);
-    return { facts, picture, agenda, hearing: receivedReports, times, readiness, nowMs };
+    return { facts, cluster, agenda, hearing: receivedReports, times, readiness, nowMs };
   }
 
   async listNodes(
@@ -75,8 +75,8 @@ export class NodeOperationsService implements OperationsService {
         'NODE_NOT_FOUND',
         `the cluster has no node ${request.nodeId ?? ''}: railkv node list shows them`,
       );
-    const { picture, facts } = live;
-    const leaving = groupImpacts(picture, facts.settings, node.node, 'decommissioned');
+    const { cluster, facts } = live;
+    const leaving = groupImpacts(cluster, facts.settings, node.node, 'decommissioned');
     return {
       node: placedNodeStatus(live, node),
       operators: facts.operators
@@ -232,7 +232,7 @@ export class NodeOperationsService implements OperationsService {
     const checked = machine.checkNodeState(asked);
     if (checked.kind === 'refused') throw new RailkvError(checked.reason, checked.message);
     const { held } = checked;
-    const { picture, facts } = this.#live();
+    const { cluster, facts } = this.#live();
     return {
       node: nodeToWire(held),
       operatorId: machine.operators.ofNode(held.node)?.id ?? 0,
@@ -240,7 +240,7 @@ export class NodeOperationsService implements OperationsService {
       arithmetic:
         state === 'draining' || state === 'decommissioning'
           ? quorumImpact(
-              picture,
+              cluster,
               facts.settings,
               held.node,
               state === 'draining' ? 'drained' : 'decommissioned',

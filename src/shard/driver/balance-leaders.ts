@@ -25,7 +25,7 @@ interface Hop {
 }
 
 interface Search {
-  readonly picture: SchedulerView;
+  readonly cluster: SchedulerView;
   readonly settings: PlacementSettings;
   readonly movable: Movable;
   /**
@@ -47,17 +47,17 @@ interface Search {
  * now. The transfers form a chain: node A hands one group to node B, B hands another group to C, and so on.
  */
 export function balanceLeaders(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   settings: PlacementSettings,
   movable: Movable,
 ): readonly Proposal[] {
-  if (whyCannotStart(picture, { kind: 'balance-leader', steps: [] }, settings) !== '') return [];
-  const able = picture.nodes().filter(mayLead);
+  if (whyCannotStart(cluster, { kind: 'balance-leader', steps: [] }, settings) !== '') return [];
+  const able = cluster.nodes().filter(mayLead);
   const resting = able.filter(hasNoMoves);
   const least = resting.reduce((few, { leads }) => Math.min(few, leads.size), Number.POSITIVE_INFINITY);
-  const mean = picture.nodes().reduce((sum, { leads }) => sum + leads.size, 0) / able.length;
+  const mean = cluster.nodes().reduce((sum, { leads }) => sum + leads.size, 0) / able.length;
   const moving = resting.length < able.length;
-  const search: Search = { picture, settings, movable, mean, moving, done: new Set() };
+  const search: Search = { cluster, settings, movable, mean, moving, done: new Set() };
   for (const from of resting.sort(descending)) {
     const most = tolerated(from.leads.size, settings.balancePercent);
     if (from.leads.size - least <= most) return [];
@@ -89,7 +89,7 @@ const descending = (a: NodeEntry, b: NodeEntry): number =>
  * leaders.
  */
 function chainFrom(search: Search, from: NodeEntry, enough: number): Proposal[] {
-  const { picture, settings, mean, moving, done } = search;
+  const { cluster, settings, mean, moving, done } = search;
   const start = from.node.node;
   const came = new Map<string, Hop>();
   let second: NodeEntry | undefined;
@@ -99,7 +99,7 @@ function chainFrom(search: Search, from: NodeEntry, enough: number): Proposal[] 
     let later = false;
     for (const entry of ring) {
       for (const [node, groups] of entry.leaderCandidates) {
-        const reached = picture.node(node);
+        const reached = cluster.node(node);
         if (reached === undefined || node === start || came.has(node)) continue;
         if (!mayLead(reached) || !hasNoMoves(reached)) continue;
         const sought = reached.leads.size <= enough && reached.leads.size < mean;
@@ -117,12 +117,12 @@ function chainFrom(search: Search, from: NodeEntry, enough: number): Proposal[] 
       }
     }
     if (best !== undefined)
-      return from.leads.size > mean ? chainTo(picture, came, best.node.node, start) : [];
+      return from.leads.size > mean ? chainTo(cluster, came, best.node.node, start) : [];
     if (later) return [];
     ring = next;
   }
   if (!moving && second !== undefined && second.leads.size <= enough)
-    return chainTo(picture, came, second.node.node, start);
+    return chainTo(cluster, came, second.node.node, start);
   done.add(start);
   for (const node of came.keys()) done.add(node);
   return [];
@@ -130,31 +130,31 @@ function chainFrom(search: Search, from: NodeEntry, enough: number): Proposal[] 
 
 /** Returns the first of `groups` whose leadership can be transferred from node `from` to node `to`. */
 function transferableGroup(
-  { picture, movable }: Search,
+  { cluster, movable }: Search,
   groups: ReadonlySet<GroupId>,
   from: string,
   to: string,
 ): GroupId | undefined {
   for (const id of groups) {
-    const group = picture.group(id);
+    const group = cluster.group(id);
     if (group === undefined || group.leader !== from || !movable(group)) continue;
-    if (couldLead(picture, group, to) && couldSurelyElect(picture, group)) return id;
+    if (couldLead(cluster, group, to) && couldSurelyElect(cluster, group)) return id;
   }
   return undefined;
 }
 
 function chainTo(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   came: ReadonlyMap<string, Hop>,
   end: string,
   start: string,
 ): Proposal[] {
   const chain: Proposal[] = [];
-  const count = (node: string): number => picture.node(node)?.leads.size ?? 0;
+  const count = (node: string): number => cluster.node(node)?.leads.size ?? 0;
   const reason = `${start} leads ${count(start)} groups and ${end} ${count(end)}`;
   for (let node = end; node !== start; ) {
     const hop = came.get(node);
-    const group = hop === undefined ? undefined : picture.group(hop.group);
+    const group = hop === undefined ? undefined : cluster.group(hop.group);
     if (hop === undefined || group === undefined) return [];
     const steps = [{ kind: 'transferLeader', node }] as const;
     chain.push({ group: group.group, confVersion: group.confVersion, kind: 'balance-leader', steps, reason });

@@ -18,23 +18,23 @@ import { type PlacementVerdict, type Proposal, wants } from './verdict.js';
 /** Whether a group may be rebalanced: it is healthy, no change is in progress, and it is not backing off after a failure. */
 export type Movable = (group: ViewGroup) => boolean;
 
-/** Returns the next move, or undefined if there is none now. The caller must record the move in `picture` before it calls again. */
+/** Returns the next move, or undefined if there is none now. The caller must record the move in `cluster` before it calls again. */
 export function balanceReplicas(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   settings: PlacementSettings,
   movable: Movable,
 ): Proposal | undefined {
-  const nodes = picture.nodes().filter(takesPart);
-  if (whyCannotStart(picture, { kind: 'balance-replica', steps: [] }, settings) !== '') return undefined;
+  const nodes = cluster.nodes().filter(takesPart);
+  if (whyCannotStart(cluster, { kind: 'balance-replica', steps: [] }, settings) !== '') return undefined;
   const few = nodes
-    .filter((entry) => whyNotNow(entry, settings) === '' && !picture.relieved.has(entry.node.node))
+    .filter((entry) => whyNotNow(entry, settings) === '' && !cluster.relieved.has(entry.node.node))
     .sort(ascending);
   const many = nodes.filter(({ leaving }) => leaving < settings.leavingMax).sort((a, b) => ascending(b, a));
   for (const from of many) {
     for (const to of few) {
       const most = tolerated(from.copies.size, settings.balancePercent);
       if (from.copies.size - to.copies.size <= most) break;
-      const word = pick(picture, from, to, movable);
+      const word = pick(cluster, from, to, movable);
       if (word?.verdict === 'wants') return word.proposal;
     }
   }
@@ -47,7 +47,7 @@ const ascending = (a: NodeEntry, b: NodeEntry): number =>
   a.copies.size - b.copies.size || compareText(a.node.node, b.node.node);
 
 function pick(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   from: NodeEntry,
   to: NodeEntry,
   movable: Movable,
@@ -56,13 +56,13 @@ function pick(
   for (const [zones, groups] of from.byZones) {
     if (!fitsZones(zones, from.node.zone, to.node.zone)) continue;
     for (const id of groups) {
-      const group = picture.group(id);
+      const group = cluster.group(id);
       if (group === undefined || to.carried.has(id) || to.copies.has(id) || !movable(group)) continue;
-      if (votersOf(group).length === 1 || !keepsApart(picture, group, from, to)) continue;
+      if (votersOf(group).length === 1 || !keepsApart(cluster, group, from, to)) continue;
       if (to.node.oversized?.includes(id)) continue;
-      if (takesFromLeaderZone(picture, group, from.node.node, to.node.node)) continue;
-      if (!leads(group, from.node.node)) return move(picture, group, from, to);
-      led ??= move(picture, group, from, to);
+      if (takesFromLeaderZone(cluster, group, from.node.node, to.node.node)) continue;
+      if (!leads(group, from.node.node)) return move(cluster, group, from, to);
+      led ??= move(cluster, group, from, to);
     }
   }
   return led;
@@ -77,22 +77,22 @@ function fitsZones(zones: string, from: string, to: string): boolean {
   return count(to) <= count(from);
 }
 
-function keepsApart(picture: SchedulerView, group: ViewGroup, from: NodeEntry, to: NodeEntry): boolean {
+function keepsApart(cluster: SchedulerView, group: ViewGroup, from: NodeEntry, to: NodeEntry): boolean {
   if (to.node.host === '' && to.node.zone === from.node.zone) return true;
   const others = places(
-    picture,
+    cluster,
     group.members.filter(({ node, learner }) => !learner && node !== from.node.node).map(({ node }) => node),
   );
   return crowding(to.node, others) <= crowding(from.node, others);
 }
 
 function move(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   group: ViewGroup,
   from: NodeEntry,
   to: NodeEntry,
 ): PlacementVerdict | undefined {
-  const steps = relocation(picture, group, from.node.node, to.node.node);
+  const steps = relocation(cluster, group, from.node.node, to.node.node);
   if (steps === undefined) return undefined;
   const text = `${from.node.node} hosts ${from.copies.size} replicas and ${to.node.node} ${to.copies.size}`;
   return wants('balance-replica', group, steps, text);

@@ -12,7 +12,7 @@ import { fine, type PlacementVerdict, wants } from './verdict.js';
  * whenever changing it now would tolerate fewer failures. For example, 3 voters with an ack quorum of 2 get a fourth voter before
  * the ack quorum becomes 3.
  */
-export function checkAckQuorum(picture: SchedulerView, group: ViewGroup): PlacementVerdict {
+export function checkAckQuorum(cluster: SchedulerView, group: ViewGroup): PlacementVerdict {
   const { ackQuorum, wantedAckQuorum: wanted, unappliedAckQuorum: recorded } = group;
   if (recorded !== 0)
     return fine(
@@ -20,10 +20,10 @@ export function checkAckQuorum(picture: SchedulerView, group: ViewGroup): Placem
     );
   if (wanted === 0 || wanted === ackQuorum) return fine(`the ack quorum is ${ackQuorum}`);
   const later = `the ack quorum is ${ackQuorum}, and becomes ${wanted} once`;
-  const now = liveVotersOf(picture, group);
+  const now = liveVotersOf(cluster, group);
   const after = { ...now, ackQuorum: wanted };
   const ready = votersOf(group).filter(
-    (member) => member.caughtUp && isLive(memberRank(picture, member)),
+    (member) => member.caughtUp && isLive(memberRank(cluster, member)),
   ).length;
   const needed = Math.max(wanted, Math.floor(now.voters / 2) + 1);
   if (group.leader === '' || ready < needed)

@@ -14,7 +14,7 @@ describe('draining', () => {
     const before = counts(sim, 'copies');
     sim.putNode(simNode('n1', { state: 'draining' }));
     sim.settle(50);
-    expect(sim.picture.node('n1')?.led.size).toBe(0);
+    expect(sim.view.node('n1')?.led.size).toBe(0);
     expect(counts(sim, 'copies')).toEqual(before);
   });
 
@@ -35,7 +35,7 @@ describe('draining', () => {
       groups.map(() => ['drain', { kind: 'transferLeader', node: 'n1' }]),
     );
     sim.settle(10);
-    expect(sim.picture.node('n2')?.led.size).toBe(0);
+    expect(sim.view.node('n2')?.led.size).toBe(0);
     expect(counts(sim, 'copies')).toEqual([4, 4, 4]);
     expect(sim.agenda.waiting.size).toBe(4);
   });
@@ -63,7 +63,7 @@ describe('draining', () => {
     sim.putNode(simNode('n2', { state: 'draining' }));
     expect(sim.decide()).toMatchObject([{ kind: 'repair' }]);
     sim.settle(10);
-    expect(sim.picture.node('n2')?.led.size).toBe(0);
+    expect(sim.view.node('n2')?.led.size).toBe(0);
   });
 
   it('of a decommissioned node empties it', () => {
@@ -73,8 +73,8 @@ describe('draining', () => {
     );
     sim.putNode(simNode('n1', { state: 'decommissioning' }));
     sim.settle(100);
-    expect(sim.picture.node('n1')?.carried.size).toBe(0);
-    for (const group of sim.picture.groups()) expect(voters(group)).toHaveLength(3);
+    expect(sim.view.node('n1')?.carried.size).toBe(0);
+    for (const group of sim.view.groups()) expect(voters(group)).toHaveLength(3);
   });
 
   it('moves all replicas of a group, starting with a follower that then takes over', () => {
@@ -84,7 +84,7 @@ describe('draining', () => {
     );
     for (const name of ['n1', 'n2', 'n3']) sim.putNode(simNode(name, { state: 'decommissioning' }));
     sim.settle(50);
-    expect(voters(sim.picture.group(1)).sort()).toEqual(['n4', 'n5', 'n6']);
+    expect(voters(sim.view.group(1)).sort()).toEqual(['n4', 'n5', 'n6']);
   });
 
   it('moves both the actual and the preferred leader of a group', () => {
@@ -97,7 +97,7 @@ describe('draining', () => {
       { group: 1, steps: [{ kind: 'addLearner' }, { kind: 'catchUp' }, { kind: 'joint', remove: 'n3' }] },
     ]);
     sim.settle(50);
-    expect(voters(sim.picture.group(1)).sort()).toEqual(['n1', 'n2']);
+    expect(voters(sim.view.group(1)).sort()).toEqual(['n1', 'n2']);
   });
 
   it('waits for a temporarily full node rather than put two replicas into one zone', () => {

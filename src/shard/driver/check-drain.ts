@@ -9,11 +9,11 @@ import { chooseVoter, noTarget } from './target.js';
 import { blocked, fine, type PlacementVerdict, queued, waits, wants } from './verdict.js';
 
 export function checkDrain(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   group: ViewGroup,
   settings: PlacementSettings,
 ): PlacementVerdict {
-  const stateOf = (node: string): string => picture.node(node)?.node.state ?? '';
+  const stateOf = (node: string): string => cluster.node(node)?.node.state ?? '';
   const leaving = group.members.filter(({ node }) => stateOf(node) === 'decommissioning');
   // Move a follower before the leader. If all replicas have to move, the moved follower is the only one that can take over
   // leadership.
@@ -29,33 +29,33 @@ export function checkDrain(
           [{ kind: 'remove', node: going.node }],
           `${going.node} is being decommissioned, and its replica does not vote`,
         )
-      : moveAway(picture, group, going.node, settings);
+      : moveAway(cluster, group, going.node, settings);
   const drained = group.members.find(({ node }) => stateOf(node) === 'draining' && leads(group, node));
   if (drained === undefined) return fine('no drain or decommission requires a move');
-  return handOver(picture, group, drained.node, settings);
+  return handOver(cluster, group, drained.node, settings);
 }
 
 function moveAway(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   group: ViewGroup,
   from: string,
   settings: PlacementSettings,
 ): PlacementVerdict {
   const staying = group.members.filter(({ node, learner }) => !learner && node !== from);
   const target = chooseVoter(
-    picture,
+    cluster,
     group,
     staying.map(({ node }) => node),
-    { ...settings, urgent: picture.node(from)?.node.health !== 'up' },
+    { ...settings, urgent: cluster.node(from)?.node.health !== 'up' },
   );
   const why = `${from} is being decommissioned`;
-  const obstacle = whyCannotStore(picture, group);
+  const obstacle = whyCannotStore(cluster, group);
   if (obstacle !== '') return blocked(`${why}, but ${obstacle}`);
   if (target.kind === 'none') return noTarget(why, target);
-  const leaving = picture.node(from)?.leaving ?? 0;
+  const leaving = cluster.node(from)?.leaving ?? 0;
   if (leaving >= settings.leavingMax)
     return queued(`${why}: ${leaving} replicas are already leaving it, which is the limit`);
-  const steps = relocation(picture, group, from, target.node);
+  const steps = relocation(cluster, group, from, target.node);
   if (steps === undefined)
     return waits(
       `${why}, but it is the leader and no other replica can take over yet: check them with railkv node list`,
@@ -64,12 +64,12 @@ function moveAway(
 }
 
 function handOver(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   group: ViewGroup,
   from: string,
   settings: PlacementSettings,
 ): PlacementVerdict {
-  const next = successor(picture, group, from);
+  const next = successor(cluster, group, from);
   if (next === undefined) {
     const others = group.members.filter(({ node, learner }) => !learner && node !== from);
     return others.length === 0
@@ -80,7 +80,7 @@ function handOver(
           `${from} is draining and is the leader, and none of ${others.map(({ node }) => node).join(', ')} can take over now: check them with railkv node list, or run railkv node undrain ${from}`,
         );
   }
-  const busy = [from, next].find((node) => (picture.node(node)?.transfers ?? 0) >= settings.transfersMax);
+  const busy = [from, next].find((node) => (cluster.node(node)?.transfers ?? 0) >= settings.transfersMax);
   if (busy !== undefined) return queued(`${busy} has reached the limit of concurrent leader transfers`);
   return wants(
     'drain',

@@ -38,9 +38,9 @@ const CHECKERS = [
 export const isOptional = (checker: CheckResult['checker']): boolean =>
   checker === 'isolation' || checker === 'leader-zone';
 
-function checkJoint(picture: SchedulerView, group: ViewGroup): PlacementVerdict {
+function checkJoint(cluster: SchedulerView, group: ViewGroup): PlacementVerdict {
   const { operator, joint } = group;
-  const away = votersOf(group).find((member) => !isLive(memberRank(picture, member)))?.node;
+  const away = votersOf(group).find((member) => !isLive(memberRank(cluster, member)))?.node;
   const next = `: start ${away}, or if its disk is permanently lost, run railkv node decommission ${away} --lost`;
   if (joint)
     return waits(
@@ -57,23 +57,23 @@ function checkJoint(picture: SchedulerView, group: ViewGroup): PlacementVerdict 
  * undefined if the group needs nothing.
  */
 export function decidingVerdict(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   group: ViewGroup,
   settings: PlacementSettings,
 ): CheckResult | undefined {
   const { operator } = group;
-  const inProgress: CheckResult = { checker: 'joint', word: checkJoint(picture, group) };
+  const inProgress: CheckResult = { checker: 'joint', word: checkJoint(cluster, group) };
   // An operator that has only been proposed has no id yet. An outdated descriptor may show a half-done move as a surplus voter.
   if (group.joint || operator?.id === 0 || (operator !== undefined && !group.current)) return inProgress;
   const waiting: CheckResult[] = [];
   for (const { checker, check } of CHECKERS) {
     if (operator !== undefined && isOptional(checker)) break;
-    const word = withinLimits(picture, check(picture, group, settings), settings);
+    const word = withinLimits(cluster, check(cluster, group, settings), settings);
     if (word.verdict === 'fine') continue;
     if (word.verdict !== 'wants') waiting.push({ checker, word });
-    else if (!mayPass(picture, group, word.proposal, waiting)) continue;
+    else if (!mayPass(cluster, group, word.proposal, waiting)) continue;
     else if (operator === undefined) return { checker, word };
-    else if (supersedes(picture, group, word.proposal, operator))
+    else if (supersedes(cluster, group, word.proposal, operator))
       return { checker, word: { ...word, proposal: { ...word.proposal, replaces: operator.id } } };
   }
   if (operator !== undefined) return inProgress;
@@ -90,13 +90,13 @@ export function decidingVerdict(
  * drain may if the group can commit it. Other moves wait, because they could take the node that a repair needs.
  */
 function mayPass(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   group: ViewGroup,
   { kind, steps }: Proposal,
   waiting: readonly CheckResult[],
 ): boolean {
   if (steps.every((step) => step.kind === 'transferLeader')) return true;
-  if (kind === 'drain') return whyUnchangeable(picture, group) === '';
+  if (kind === 'drain') return whyUnchangeable(cluster, group) === '';
   return waiting.every(({ checker, word }) => isOptional(checker) && word.verdict === 'blocked');
 }
 
@@ -104,40 +104,40 @@ const URGENCY: Partial<Record<OperatorKind, number>> = { admin: 3, repair: 2, dr
 
 /** A repair or a drain supersedes a less urgent operator, and any operator that waits for a node that is not up or is faulty. */
 function supersedes(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   group: ViewGroup,
   proposal: Proposal,
   running: ViewOperator,
 ): boolean {
   const isStalled = ({ steps }: Pick<Proposal, 'steps'>): boolean =>
-    targets(steps).some((node) => picture.node(node)?.node.health !== 'up') ||
-    whyNoVoter(picture, newVoterOf(group, steps) ?? '') !== '';
+    targets(steps).some((node) => cluster.node(node)?.node.health !== 'up') ||
+    whyNoVoter(cluster, newVoterOf(group, steps) ?? '') !== '';
   if ((URGENCY[proposal.kind] ?? 0) > (URGENCY[running.kind] ?? 0)) return true;
   return isStalled(running) && !isStalled(proposal);
 }
 
 /** Returns the verdict of every checker, to explain a group to an administrator. */
 export function allVerdicts(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   group: ViewGroup,
   settings: PlacementSettings,
 ): readonly CheckResult[] {
   return [
-    { checker: 'joint', word: checkJoint(picture, group) },
+    { checker: 'joint', word: checkJoint(cluster, group) },
     ...CHECKERS.map(({ checker, check }) => ({
       checker,
-      word: withinLimits(picture, check(picture, group, settings), settings),
+      word: withinLimits(cluster, check(cluster, group, settings), settings),
     })),
   ];
 }
 
 function withinLimits(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   word: PlacementVerdict,
   settings: PlacementSettings,
 ): PlacementVerdict {
   if (word.verdict !== 'wants') return word;
-  const why = whyCannotStart(picture, word.proposal, settings);
+  const why = whyCannotStart(cluster, word.proposal, settings);
   if (why === '') return word;
   return (settings.maintenance.on ? waits : queued)(`${word.text}; ${why}`);
 }

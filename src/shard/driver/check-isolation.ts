@@ -10,23 +10,23 @@ import { chooseTarget, couldTake, places, tooSmallFor } from './target.js';
 import { blocked, describePin, fine, type PlacementVerdict, queued, waits, wants } from './verdict.js';
 
 export function checkIsolation(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   group: ViewGroup,
   settings: PlacementSettings,
 ): PlacementVerdict {
   const nodes = group.members.filter(({ learner }) => !learner).map(({ node }) => node);
-  const sum = crowdingOf(places(picture, nodes));
+  const sum = crowdingOf(places(cluster, nodes));
   if (sum === 0) return fine('every replica has a zone and a host of its own');
-  const taken = new Set([...group.members.map(({ node }) => node), ...tooSmallFor(picture, group)]);
+  const taken = new Set([...group.members.map(({ node }) => node), ...tooSmallFor(cluster, group)]);
   let best: { from: string; to: string; gain: number } | undefined;
   let later = '';
   for (const from of nodes) {
-    const entry = picture.node(from);
+    const entry = cluster.node(from);
     if (entry === undefined) continue;
     const staying = nodes.filter((node) => node !== from);
-    const now = crowding(entry.node, places(picture, staying));
+    const now = crowding(entry.node, places(cluster, staying));
     if (now === 0) continue;
-    const target = chooseTarget(picture, taken, staying, settings);
+    const target = chooseTarget(cluster, taken, staying, settings);
     if (target.kind === 'none') {
       if (target.cause !== 'missing' && later === '') later = target.why;
       continue;
@@ -34,13 +34,13 @@ export function checkIsolation(
     const gain = now - target.crowding;
     if (gain > 0 && (best === undefined || gain > best.gain)) best = { from, to: target.node, gain };
   }
-  if (best !== undefined) return apart(picture, group, best.from, best.to, sum);
-  if (later !== '' && couldBeBetter(picture, nodes)) return waits(later);
-  return asGoodAsCanBe(picture, group, sum);
+  if (best !== undefined) return apart(cluster, group, best.from, best.to, sum);
+  if (later !== '' && couldBeBetter(cluster, nodes)) return waits(later);
+  return asGoodAsCanBe(cluster, group, sum);
 }
 
 function apart(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   group: ViewGroup,
   from: string,
   to: string,
@@ -48,7 +48,7 @@ function apart(
 ): PlacementVerdict {
   if (group.pin !== undefined)
     return queued(`the replica on ${from} should move to ${to}, but ${describePin(group.pin)}`);
-  const steps = relocation(picture, group, from, to);
+  const steps = relocation(cluster, group, from, to);
   if (steps === undefined)
     return waits(
       `the replica on ${from} should move to ${to}, but it is the leader and no other replica can take over yet`,
@@ -62,16 +62,16 @@ function apart(
 }
 
 /** Whether moving a replica to any eligible node, even one that is busy now, would improve isolation. */
-function couldBeBetter(picture: SchedulerView, nodes: readonly string[]): boolean {
+function couldBeBetter(cluster: SchedulerView, nodes: readonly string[]): boolean {
   return nodes.some((from) => {
-    const entry = picture.node(from);
+    const entry = cluster.node(from);
     const others = places(
-      picture,
+      cluster,
       nodes.filter((node) => node !== from),
     );
     if (entry === undefined) return false;
     const now = crowding(entry.node, others);
-    return picture
+    return cluster
       .nodes()
       .some(
         (other) => couldTake(other) && !nodes.includes(other.node.node) && crowding(other.node, others) < now,
@@ -79,8 +79,8 @@ function couldBeBetter(picture: SchedulerView, nodes: readonly string[]): boolea
   });
 }
 
-function asGoodAsCanBe(picture: SchedulerView, group: ViewGroup, sum: number): PlacementVerdict {
-  const able = picture.nodes().filter(couldTake);
+function asGoodAsCanBe(cluster: SchedulerView, group: ViewGroup, sum: number): PlacementVerdict {
+  const able = cluster.nodes().filter(couldTake);
   const zones = new Set(able.map(({ node }) => node.zone));
   if (!sharesZone(sum))
     return blocked('replicas share a host, and no node on another host can take one: add one');

@@ -18,7 +18,7 @@ function preferringA(...nodes: readonly string[]): SimCluster {
 /** Settling fails if a checker and a balancer keep undoing each other's work. */
 function settledLeaders(cluster: SimCluster): Record<string, number> {
   cluster.settle(200);
-  const leading = cluster.picture.nodes().filter(({ led }) => led.size > 0);
+  const leading = cluster.view.nodes().filter(({ led }) => led.size > 0);
   return Object.fromEntries(leading.map((entry) => [entry.node.node, entry.led.size]));
 }
 

@@ -49,7 +49,7 @@ describe('repair', () => {
       sim.putGroup({ ...group, members: [...members, broken] });
       expect(sim.decide()).toMatchObject([{ kind: 'repair', steps: [{ kind: 'remove', node: 'n4' }] }]);
       sim.settle(20);
-      expect(voters(sim.picture.group(1))).toEqual(['n1', 'n2', 'n4']);
+      expect(voters(sim.view.group(1))).toEqual(['n1', 'n2', 'n4']);
     },
   );
 
@@ -93,7 +93,7 @@ describe('repair', () => {
       },
     ]);
     sim.settle(10);
-    expect(sim.picture.group(1)?.members.some(({ damaged }) => damaged)).toBe(false);
+    expect(sim.view.group(1)?.members.some(({ damaged }) => damaged)).toBe(false);
   });
 
   it('reuses or removes a learner that a finished operator left behind', () => {
@@ -185,7 +185,7 @@ describe('repair', () => {
     sim.putNode(simNode('n3', { health: 'down' }));
     expect(sim.decide()).toMatchObject([{ kind: 'repair' }]);
     sim.settle(10);
-    expect(voters(sim.picture.group(1)).sort()).toEqual(['n1', 'n4', 'n5']);
+    expect(voters(sim.view.group(1)).sort()).toEqual(['n1', 'n4', 'n5']);
     const leaderless = simGroup(1, ['n1', 'n2', 'n3'], { ackQuorum: 1, leader: '' });
     const other = clusterOf(five, [leaderless]);
     other.putNode(simNode('n2', { health: 'down' }));
@@ -201,8 +201,8 @@ describe('repair', () => {
       sim.finish(1);
     }
     expect(kinds).toEqual(['addLearner catchUp joint', 'setAckQuorum', 'addLearner catchUp joint']);
-    expect(sim.picture.group(1)).toMatchObject({ ackQuorum: 2 });
-    expect(voters(sim.picture.group(1))).toHaveLength(3);
+    expect(sim.view.group(1)).toMatchObject({ ackQuorum: 2 });
+    expect(voters(sim.view.group(1))).toHaveLength(3);
   });
 
   it('does not raise the ack quorum of a recovered group while replicas lag or there is no leader', () => {
@@ -232,8 +232,8 @@ describe('repair', () => {
 
   it('asks for no command if a lower ack quorum is already wanted', () => {
     const group = simGroup(1, ['n1', 'n2'], { wanted: 1, ackQuorum: 2, wantedAckQuorum: 1 });
-    const { picture, settings } = clusterOf(five, [group]);
-    const { verdict, text } = checkRepair(picture, group, settings);
+    const { view, settings } = clusterOf(five, [group]);
+    const { verdict, text } = checkRepair(view, group, settings);
     expect(verdict).toBe('waits');
     expect(text).not.toContain('railkv');
   });

@@ -15,35 +15,35 @@ import { chooseVoter, couldTake, noTarget, places, whyNotNow } from './target.js
 import { blocked, fine, listed, type PlacementVerdict, queued, waits, wants } from './verdict.js';
 
 export function checkRepair(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   group: ViewGroup,
   settings: PlacementSettings,
 ): PlacementVerdict {
-  const stuck = whyUnchangeable(picture, group);
+  const stuck = whyUnchangeable(cluster, group);
   if (stuck !== '') return blocked(stuck);
-  const voters = checkVoters(picture, group, settings);
+  const voters = checkVoters(cluster, group, settings);
   if (voters.verdict === 'wants' || group.operator !== undefined) return voters;
   // A learner that is in the way may be the reason why the voters cannot be repaired.
-  return checkLearners(picture, group, settings, voters.verdict === 'fine') ?? voters;
+  return checkLearners(cluster, group, settings, voters.verdict === 'fine') ?? voters;
 }
 
 /** Returns why too few voters respond to commit any change, with the next step, or '' if enough do. */
-export function whyUnchangeable(picture: SchedulerView, group: ViewGroup): string {
-  const { voters, live } = liveVotersOf(picture, group);
+export function whyUnchangeable(cluster: SchedulerView, group: ViewGroup): string {
+  const { voters, live } = liveVotersOf(cluster, group);
   const majority = Math.floor(voters / 2) + 1;
   // If the ack quorum is below the majority, an existing leader can commit with fewer replicas than an election would need.
   const needed = group.leader === '' ? majority : changeQuorum(voters, group.ackQuorum);
   if (live >= needed || voters === 0) return '';
-  const away = votersOf(group).filter((member) => !isLive(memberRank(picture, member)));
+  const away = votersOf(group).filter((member) => !isLive(memberRank(cluster, member)));
   const nodes = (holds: (member: ViewMember) => boolean): string[] =>
     away.filter(holds).map(({ node }) => node);
-  const lost = nodes(({ node }) => picture.node(node)?.node.lost === true);
+  const lost = nodes(({ node }) => cluster.node(node)?.node.lost === true);
   const damaged = nodes(
-    ({ node, damaged }) => damaged && picture.node(node)?.node.health === 'up' && !lost.includes(node),
+    ({ node, damaged }) => damaged && cluster.node(node)?.node.health === 'up' && !lost.includes(node),
   );
   const others = nodes(({ node }) => !lost.includes(node) && !damaged.includes(node));
   const faultOf = (node: string): string | undefined => {
-    const held = picture.node(node)?.node;
+    const held = cluster.node(node)?.node;
     return held?.health === 'up'
       ? faultRowsOf(held.condition).find(({ votes }) => !votes)?.phrase
       : undefined;
@@ -64,18 +64,18 @@ export function whyUnchangeable(picture: SchedulerView, group: ViewGroup): strin
 }
 
 function checkVoters(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   group: ViewGroup,
   settings: PlacementSettings,
 ): PlacementVerdict {
   const voters = votersOf(group);
-  const lost = voters.filter((member) => whyLost(picture, member) !== '');
-  if (voters.length > group.wanted) return tooMany(picture, group, voters);
+  const lost = voters.filter((member) => whyLost(cluster, member) !== '');
+  if (voters.length > group.wanted) return tooMany(cluster, group, voters);
   const first = lost.find(({ damaged }) => damaged) ?? lost[0];
   const sound = voters.filter((member) => !lost.includes(member));
-  if (first !== undefined) return replace(picture, group, first, voters, sound, settings);
-  if (voters.length < group.wanted) return missing(picture, group, voters, settings);
-  const silent = voters.find(({ node }) => picture.node(node)?.node.health === 'disconnected');
+  if (first !== undefined) return replace(cluster, group, first, voters, sound, settings);
+  if (voters.length < group.wanted) return missing(cluster, group, voters, settings);
+  const silent = voters.find(({ node }) => cluster.node(node)?.node.health === 'disconnected');
   if (silent !== undefined)
     return queued(
       `${silent.node} does not respond: its replica is replaced after ${Math.round(settings.downAfterMs / 1_000)} s (downAfterMs)`,
@@ -89,7 +89,7 @@ function checkVoters(
  * @param hasVoters true if the voters need no repair
  */
 function checkLearners(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   group: ViewGroup,
   settings: PlacementSettings,
   hasVoters: boolean,
@@ -103,10 +103,10 @@ function checkLearners(
     if (damaged && (isLeft || group.wantedLearners.includes(node)))
       return remove(node, `the learner on ${node} is corrupt: it is removed so that it can be replaced`);
     if (isLeft) return remove(node, `the learner on ${node} was added by an operator that has ended`);
-    if (picture.node(node)?.node.state === 'removed') return remove(node, whyLost(picture, member));
+    if (cluster.node(node)?.node.state === 'removed') return remove(node, whyLost(cluster, member));
   }
   const node = group.wantedLearners.find((each) => {
-    const entry = picture.node(each);
+    const entry = cluster.node(each);
     return entry !== undefined && !entry.carried.has(group.group) && whyNotNow(entry, settings) === '';
   });
   if (node === undefined || !hasVoters) return undefined;
@@ -114,8 +114,8 @@ function checkLearners(
 }
 
 /** Returns the reason why the replica counts as lost, or '' if it does not. */
-export function whyLost(picture: SchedulerView, { node, damaged }: ViewMember): string {
-  const entry = picture.node(node);
+export function whyLost(cluster: SchedulerView, { node, damaged }: ViewMember): string {
+  const entry = cluster.node(node);
   if (entry === undefined || entry.node.state === 'removed') return `${node} was removed from the cluster`;
   if (damaged) return `the replica on ${node} is corrupt`;
   if (entry.node.lost) return `${node} was declared lost`;
@@ -123,17 +123,17 @@ export function whyLost(picture: SchedulerView, { node, damaged }: ViewMember): 
 }
 
 function replace(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   group: ViewGroup,
   lost: ViewMember,
   voters: readonly ViewMember[],
   sound: readonly ViewMember[],
   settings: PlacementSettings,
 ): PlacementVerdict {
-  const why = whyLost(picture, lost);
+  const why = whyLost(cluster, lost);
   const staying = sound.map(({ node }) => node);
-  const target = chooseVoter(picture, group, staying, { ...settings, urgent: true });
-  const entry = picture.node(lost.node);
+  const target = chooseVoter(cluster, group, staying, { ...settings, urgent: true });
+  const entry = cluster.node(lost.node);
   // If all other replicas are healthy, the corrupt one may be removed first and then recreated on the same node.
   const inPlace =
     lost.damaged &&
@@ -144,7 +144,7 @@ function replace(
     group.ackQuorum <= sound.length;
   const again: OperatorStep[] = [{ kind: 'joint', add: '', remove: lost.node }, ...moveSteps(lost.node, '')];
   if (target.kind === 'node') {
-    const worse = entry !== undefined && target.crowding > crowding(entry.node, places(picture, staying));
+    const worse = entry !== undefined && target.crowding > crowding(entry.node, places(cluster, staying));
     if (inPlace && worse) return wants('repair', group, again, `${why}: it is rebuilt on the same node`);
     const steps = moveSteps(target.node, lost.node, { begun: target.begun === true });
     return wants('repair', group, steps, `${why}: ${target.node} gets a replica instead`);
@@ -155,13 +155,13 @@ function replace(
 }
 
 function missing(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   group: ViewGroup,
   voters: readonly ViewMember[],
   settings: PlacementSettings,
 ): PlacementVerdict {
   const target = chooseVoter(
-    picture,
+    cluster,
     group,
     voters.map(({ node }) => node),
     { ...settings, urgent: true },
@@ -177,18 +177,18 @@ function missing(
   return noTarget(why, target);
 }
 
-function tooMany(picture: SchedulerView, group: ViewGroup, voters: readonly ViewMember[]): PlacementVerdict {
+function tooMany(cluster: SchedulerView, group: ViewGroup, voters: readonly ViewMember[]): PlacementVerdict {
   // A working voter that an administrator has just chosen is the last to go.
   const rank = (member: ViewMember): number => {
-    const own = memberRank(picture, member);
+    const own = memberRank(cluster, member);
     return own < RANK.draining && group.pin?.chosen.includes(member.node) ? RANK.healthy - 1 : own;
   };
   const crowd = (member: ViewMember): number => {
-    const entry = picture.node(member.node);
+    const entry = cluster.node(member.node);
     const others = voters.filter((other) => other !== member).map(({ node }) => node);
-    return entry === undefined ? 0 : crowding(entry.node, places(picture, others));
+    return entry === undefined ? 0 : crowding(entry.node, places(cluster, others));
   };
-  const load = ({ node }: ViewMember): number => picture.node(node)?.copies.size ?? 0;
+  const load = ({ node }: ViewMember): number => cluster.node(node)?.copies.size ?? 0;
   const [worst] = [...voters].sort(
     (a, b) => rank(b) - rank(a) || crowd(b) - crowd(a) || load(b) - load(a) || b.replica - a.replica,
   );
@@ -202,7 +202,7 @@ function tooMany(picture: SchedulerView, group: ViewGroup, voters: readonly View
           `${why}: run railkv group set-ack-quorum ${group.group} ${Math.floor(group.wanted / 2) + 1} first`,
         );
   }
-  const steps = leavingSteps(picture, group, worst.node);
+  const steps = leavingSteps(cluster, group, worst.node);
   if (steps === undefined)
     return waits(
       `${worst.node} has the surplus replica, but it is the leader and no other replica can take over yet`,

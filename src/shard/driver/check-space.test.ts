@@ -18,7 +18,7 @@ const faulty = (node: string, reason: NodeFaultReason, rest: Partial<ViewNode> =
 const full = (node: string, rest: Partial<ViewNode> = {}): ViewNode => faulty(node, 'disk-full', rest);
 const empty = (...nodes: string[]): ViewNode[] => nodes.map((node) => simNode(node));
 const verdictOf = (sim: SimCluster, name: string) =>
-  allVerdicts(sim.picture, sim.picture.group(1)!, sim.settings).find(({ checker }) => checker === name)?.word;
+  allVerdicts(sim.view, sim.view.group(1)!, sim.settings).find(({ checker }) => checker === name)?.word;
 
 describe('a group with full disks', () => {
   it.each([
@@ -33,7 +33,7 @@ describe('a group with full disks', () => {
     const sim = clusterOf([...old, ...empty('n4', 'n5', 'n6')], [simGroup(1, OLD, { ackQuorum })]);
     sim.settle(20);
     expect(sim.moves).toBe(moves);
-    expect(voters(sim.picture.group(1))).toHaveLength(3);
+    expect(voters(sim.view.group(1))).toHaveLength(3);
     expect(verdictOf(sim, 'space')?.verdict).toBe('fine');
   });
 
@@ -81,7 +81,7 @@ describe('a group with full disks', () => {
       crowd(1, OLD),
     );
     sim.settle(20);
-    expect([sim.moves, voters(sim.picture.group(1)).sort()]).toEqual([2, ['n1', 'n4', 'n5']]);
+    expect([sim.moves, voters(sim.view.group(1)).sort()]).toEqual([2, ['n1', 'n4', 'n5']]);
   });
 
   it('does not move for a voter that restarts, but does for one that stays away', () => {

@@ -12,40 +12,40 @@ import { chooseVoter, couldTake, isHealthy, noTarget, tooSmallFor, whyNotNow } f
 import { blocked, fine, listed, type PlacementVerdict, queued, waits, wants } from './verdict.js';
 
 export function checkSpace(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   group: ViewGroup,
   settings: PlacementSettings,
 ): PlacementVerdict {
   if (group.group === PLACEMENT_GROUP) return fine('the placement driver also writes to full disks');
   // An unreachable voter counts until its node is disconnected, so that a restart moves nothing.
   const working = votersOf(group).filter(
-    (member) => picture.node(member.node)?.node.health === 'up' && whyLost(picture, member) === '',
+    (member) => cluster.node(member.node)?.node.health === 'up' && whyLost(cluster, member) === '',
   );
-  const full = working.filter((member) => !abilities(picture, member).keepsReplicas);
+  const full = working.filter((member) => !abilities(cluster, member).keepsReplicas);
   if (full.length === 0) return fine('no voter has a full disk');
   const nodes = listed(full.map(({ node }) => node));
   const why = full.length === 1 ? `the disk of ${nodes} is full` : `the disks of ${nodes} are full`;
-  const moves = group.ackQuorum - working.filter((member) => storesSales(abilities(picture, member))).length;
+  const moves = group.ackQuorum - working.filter((member) => storesSales(abilities(cluster, member))).length;
   if (moves <= 0) return fine(`${why}, but the other voters form the ack quorum`);
   if (moves > full.length) return fine(`${why}, but no move would help, because other voters do not work`);
-  const obstacle = whyCannotStore(picture, group) || whyTooFewTargets(picture, group, moves, settings);
+  const obstacle = whyCannotStore(cluster, group) || whyTooFewTargets(cluster, group, moves, settings);
   if (obstacle !== '') return blocked(`${why}, and no replica moves, because ${obstacle}`);
-  return moveOne(picture, group, full, why, settings);
+  return moveOne(cluster, group, full, why, settings);
 }
 
-const abilities = (picture: SchedulerView, { node }: ViewMember): Abilities =>
-  abilitiesOf(picture.node(node)?.node.condition);
+const abilities = (cluster: SchedulerView, { node }: ViewMember): Abilities =>
+  abilitiesOf(cluster.node(node)?.node.condition);
 
 /** Returns '' if `moves` nodes can take a voter, even if they are busy now. */
 function whyTooFewTargets(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   group: ViewGroup,
   moves: number,
   settings: PlacementSettings,
 ): string {
   const taken = [...votersOf(group).map(({ node }) => node), ...group.wantedLearners];
-  const tooSmall = tooSmallFor(picture, group);
-  const others = picture.nodes().filter(({ node }) => node.state !== 'removed' && !taken.includes(node.node));
+  const tooSmall = tooSmallFor(cluster, group);
+  const others = cluster.nodes().filter(({ node }) => node.state !== 'removed' && !taken.includes(node.node));
   const fit = others.filter(
     (entry) => couldTake(entry) && isHealthy(entry) && !tooSmall.includes(entry.node.node),
   );
@@ -62,22 +62,22 @@ function whyTooFewTargets(
 }
 
 function moveOne(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   group: ViewGroup,
   full: readonly ViewMember[],
   why: string,
   settings: PlacementSettings,
 ): PlacementVerdict {
-  const limits = { ...settings, urgent: true, avoided: [...picture.relieved.keys()] };
+  const limits = { ...settings, urgent: true, avoided: [...cluster.relieved.keys()] };
   const options = full.flatMap((member) => {
     const from = member.node;
     const staying = votersOf(group).flatMap(({ node }) => (node === from ? [] : [node]));
-    const target = chooseVoter(picture, group, staying, limits);
-    const steps = target.kind === 'node' ? relocation(picture, group, from, target.node) : [];
-    const entry = picture.node(from);
+    const target = chooseVoter(cluster, group, staying, limits);
+    const steps = target.kind === 'node' ? relocation(cluster, group, from, target.node) : [];
+    const entry = cluster.node(from);
     if (steps === undefined || entry === undefined) return [];
     // A voter that stores nothing goes first, because the new configuration may be unable to commit with it.
-    const stores = Number(abilities(picture, member).acknowledges !== 'nothing');
+    const stores = Number(abilities(cluster, member).acknowledges !== 'nothing');
     const crowding = target.kind === 'node' ? target.crowding : Number.MAX_SAFE_INTEGER;
     return [{ from, entry, target, steps, stores, crowding, leads: Number(leads(group, from)) }];
   });

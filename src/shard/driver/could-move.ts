@@ -9,18 +9,18 @@ import type { Proposal } from './verdict.js';
 
 /** Returns the reason why the operator may not start now, or '' if it may. */
 export function whyCannotStart(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   { kind, steps }: Pick<Proposal, 'kind' | 'steps'>,
   { maintenance, operatorsMax, repairsMax }: PlacementSettings,
 ): string {
   if (maintenance.on && !isAllowedInMaintenance(kind, steps, maintenance.repairs))
     return `the cluster is in maintenance${maintenance.reason === '' ? '' : ` (${maintenance.reason})`}: railkv maintenance off`;
-  const { running } = picture;
+  const { running } = cluster;
   if (kind === 'repair')
     return running >= operatorsMax ? `${running} operators are in progress, which is the limit` : '';
   const kept = Math.min(repairsMax, Math.floor(operatorsMax / 2));
   const most = Math.max(1, operatorsMax - kept);
-  const others = running - Math.min(picture.repairs, kept);
+  const others = running - Math.min(cluster.repairs, kept);
   return others >= most
     ? `${running} operators are in progress, and the remaining slots are reserved for repairs`
     : '';

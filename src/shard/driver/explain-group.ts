@@ -24,7 +24,7 @@ import { blocked, describePin, fine, type PlacementVerdict, waits } from './verd
 
 export interface ExplainParts {
   readonly facts: PlacementFacts;
-  readonly picture: SchedulerView;
+  readonly cluster: SchedulerView;
   readonly agenda: Agenda;
   readonly hearing: Pick<LatestReports, 'group'>;
   readonly readiness: Readiness;
@@ -40,9 +40,9 @@ export function explainGroup(
   parts: ExplainParts,
   id: GroupId,
 ): pb.ExplainGroupResponse.$Properties | undefined {
-  const { facts, picture, readiness } = parts;
+  const { facts, cluster, readiness } = parts;
   const placed = facts.view.group(id);
-  const group = picture.group(id);
+  const group = cluster.group(id);
   if (placed === undefined || group === undefined) return undefined;
   const operator = facts.operators.ofGroup(id);
   const ended = facts.operators.history().filter((each) => each.node === '' && each.group === id);
@@ -56,7 +56,7 @@ export function explainGroup(
       text: word.text,
       plan: word.verdict === 'wants' ? planToWire({ ...word.proposal, deadlineMs: 0 }) : null,
     })),
-    nodes: picture
+    nodes: cluster
       .nodes()
       .filter(({ node }) => node.state !== 'removed')
       .map((entry) => explainNode(parts, group, entry)),
@@ -79,7 +79,7 @@ interface CheckerVerdict {
 }
 
 function verdicts(parts: ExplainParts, group: ViewGroup): readonly CheckerVerdict[] {
-  const { picture, facts, agenda, nowMs } = parts;
+  const { cluster, facts, agenda, nowMs } = parts;
   const hotSince = agenda.hot.get(group.group);
   const hotForMs = hotSince === undefined ? 0 : nowMs - hotSince;
   const cooling = agenda.cooling.get(group.group);
@@ -91,15 +91,15 @@ function verdicts(parts: ExplainParts, group: ViewGroup): readonly CheckerVerdic
       word: waits(`its last operator failed: the next attempt is in ${left} s`),
     });
   }
-  said.push(...allVerdicts(picture, group, facts.settings));
+  said.push(...allVerdicts(cluster, group, facts.settings));
   said.push({ checker: 'balance-replica', word: balanceVerdict(parts, group, 'copies') });
   said.push({ checker: 'balance-leader', word: balanceVerdict(parts, group, 'leads') });
-  said.push({ checker: 'split', word: checkSplit(picture, group, facts.settings, hotForMs) });
+  said.push({ checker: 'split', word: checkSplit(cluster, group, facts.settings, hotForMs) });
   return said;
 }
 
 function balanceVerdict(
-  { picture, facts }: ExplainParts,
+  { cluster, facts }: ExplainParts,
   group: ViewGroup,
   sum: 'copies' | 'leads',
 ): PlacementVerdict {
@@ -109,7 +109,7 @@ function balanceVerdict(
   if (group.pin !== undefined) return fine(describePin(group.pin));
   if (sum === 'copies' && votersOf(group).length === 1)
     return fine('its only replica is not moved for balance');
-  const able = picture.nodes().filter(({ node }) => node.state === 'active' && node.health === 'up');
+  const able = cluster.nodes().filter(({ node }) => node.state === 'active' && node.health === 'up');
   const own = able.filter((entry) => entry[sum].has(group.group));
   const [few] = [...able].sort((a, b) => a[sum].size - b[sum].size);
   const [many] = own.sort((a, b) => b[sum].size - a[sum].size);
@@ -122,14 +122,14 @@ function balanceVerdict(
   const text = `${many.node.node} has ${counted(many[sum].size)} and ${few.node.node}, which has fewest, ${few[sum].size}`;
   if (difference <= most) return fine(`${text}: a difference of up to ${most} is tolerated`);
   const targets = able.filter(
-    (entry) => sum === 'leads' || (isHealthy(entry) && !picture.relieved.has(entry.node.node)),
+    (entry) => sum === 'leads' || (isHealthy(entry) && !cluster.relieved.has(entry.node.node)),
   );
   if (targets.every((to) => many[sum].size - to[sum].size <= most))
     return fine(
       `${text}, but ${isHealthy(few) ? 'its disk was full within the last hour' : whyNotNow(few, facts.settings)}`,
     );
-  const couldMove = own.some((from) => targets.some((to) => couldGoTo(picture, group, from, to, sum, most)));
-  if (!couldMove && picture.inLeaderZone(group, many.node.node))
+  const couldMove = own.some((from) => targets.some((to) => couldGoTo(cluster, group, from, to, sum, most)));
+  if (!couldMove && cluster.inLeaderZone(group, many.node.node))
     return fine(`${text}: the preference for zone ${group.leaderZone} takes priority over balance`);
   if (!couldMove)
     return fine(
@@ -145,7 +145,7 @@ function balanceVerdict(
  * nodes.
  */
 function couldGoTo(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   group: ViewGroup,
   from: NodeEntry,
   to: NodeEntry,
@@ -153,26 +153,26 @@ function couldGoTo(
   most: number,
 ): boolean {
   if (from[sum].size - to[sum].size <= most) return false;
-  if (takesFromLeaderZone(picture, group, from.node.node, to.node.node)) return false;
+  if (takesFromLeaderZone(cluster, group, from.node.node, to.node.node)) return false;
   const member = group.members.find(({ node }) => node === to.node.node);
   if (sum === 'leads') return member?.learner === false;
   const staying = group.members.filter(({ learner, node }) => !learner && node !== from.node.node);
   const others = places(
-    picture,
+    cluster,
     staying.map(({ node }) => node),
   );
   return member === undefined && crowding(to.node, others) <= crowding(from.node, others);
 }
 
 function explainNode(
-  { picture, facts }: ExplainParts,
+  { cluster, facts }: ExplainParts,
   group: ViewGroup,
   entry: NodeEntry,
 ): pb.NodeWord.$Properties {
   const { node } = entry.node;
   const held = group.members.find((member) => member.node === node);
   const others = places(
-    picture,
+    cluster,
     group.members.filter((member) => !member.learner && member.node !== node).map((member) => member.node),
   );
   const sum = crowding(entry.node, others);
@@ -184,9 +184,9 @@ function explainNode(
         : 'it shares a host with another replica';
   const why =
     whyNotNow(entry, facts.settings) ||
-    (tooSmallFor(picture, group).includes(node) ? 'the replica does not fit on its disk' : '');
+    (tooSmallFor(cluster, group).includes(node) ? 'the replica does not fit on its disk' : '');
   if (held !== undefined) {
-    const fault = held.learner ? whyNoVoter(picture, node) : '';
+    const fault = held.learner ? whyNoVoter(cluster, node) : '';
     const role = held.learner ? 'a learner (does not vote)' : 'a replica';
     const text = [role, fault && `it is not promoted while ${fault}`, near].filter(Boolean).join('; ');
     return {

@@ -18,7 +18,7 @@ describe('the quorum impact of removing a node', () => {
     const sim = simOf(['n1', 'n2', 'n3']);
     sim.putGroup(simGroup(1, ['n1', 'n2', 'n3']));
     sim.putGroup(simGroup(2, ['n2', 'n1', 'n3']));
-    const sums = quorumImpact(sim.picture, DEFAULT_SETTINGS, 'n1', 'drained');
+    const sums = quorumImpact(sim.view, DEFAULT_SETTINGS, 'n1', 'drained');
     expect(sums).toMatchObject({ leaders: 1, copies: 2, blocked: 0 });
     expect(sums.text).toEqual([
       'n1 leads 1 group: each has another replica that can lead',
@@ -31,7 +31,7 @@ describe('the quorum impact of removing a node', () => {
     const sim = simOf(['n1', 'n2', 'n3']);
     sim.putGroup(simGroup(1, ['n1', 'n2', 'n3']));
     sim.putGroup(simGroup(2, ['n1', 'n2', 'n3'], { ackQuorum: 3 }));
-    const sums = quorumImpact(sim.picture, DEFAULT_SETTINGS, 'n1', 'drained');
+    const sums = quorumImpact(sim.view, DEFAULT_SETTINGS, 'n1', 'drained');
     expect(sums.groups?.[0]).toMatchObject({ group: 2, needed: 3, votersAlive: 2, goesOn: false });
     expect(sums.text?.[1]).toContain('1 of the 2 groups that it hosts cannot sell');
   });
@@ -39,10 +39,10 @@ describe('the quorum impact of removing a node', () => {
   it('says when sales can continue but no leader could be elected', () => {
     const sim = simOf(['n1', 'n2', 'n3', 'n4', 'n5']);
     sim.putGroup(simGroup(1, ['n1', 'n2', 'n3', 'n4', 'n5'], { ackQuorum: 2 }));
-    const sums = quorumImpact(sim.picture, DEFAULT_SETTINGS, 'n5', 'drained');
+    const sums = quorumImpact(sim.view, DEFAULT_SETTINGS, 'n5', 'drained');
     expect(sums.groups?.[0]?.text).not.toContain('elected');
     sim.putNode(simNode('n4', { health: 'disconnected' }));
-    const worse = quorumImpact(sim.picture, DEFAULT_SETTINGS, 'n5', 'drained');
+    const worse = quorumImpact(sim.view, DEFAULT_SETTINGS, 'n5', 'drained');
     expect(worse.groups?.[0]).toMatchObject({ votersAlive: 3, goesOn: true });
     expect(worse.groups?.[0]?.text).toContain('no leader can be elected (that needs 4 voters)');
   });
@@ -51,8 +51,7 @@ describe('the quorum impact of removing a node', () => {
     const sim = simOf(['n1', 'n2', 'n3']);
     sim.putGroup(simGroup(1, ['n1', 'n2', 'n3'], { ackQuorum: 1 }));
     sim.putNode(simNode('n3', { health: 'disconnected' }));
-    const without = (node: string) =>
-      quorumImpact(sim.picture, DEFAULT_SETTINGS, node, 'drained').groups?.[0];
+    const without = (node: string) => quorumImpact(sim.view, DEFAULT_SETTINGS, node, 'drained').groups?.[0];
     expect(without('n2')).toMatchObject({ votersAlive: 1, needed: 1, goesOn: true });
     expect(without('n1')).toMatchObject({ votersAlive: 1, needed: 1, goesOn: false });
     expect(without('n1')?.text).toContain('because no leader can be elected');
@@ -63,7 +62,7 @@ describe('the quorum impact of removing a node', () => {
     const sim = simOf(names);
     sim.putGroup(simGroup(0, names));
     sim.putGroup(simGroup(1, ['n1', 'n2', 'n3']));
-    const sums = quorumImpact(sim.picture, DEFAULT_SETTINGS, 'n2', 'decommissioned');
+    const sums = quorumImpact(sim.view, DEFAULT_SETTINGS, 'n2', 'decommissioned');
     expect(sums).toMatchObject({ copies: 2, blocked: 0 });
     expect(sums.groups).toMatchObject([
       { group: 1, targetNodeId: 'n4', wantedAfter: 0 },
@@ -71,53 +70,53 @@ describe('the quorum impact of removing a node', () => {
     ]);
     expect(sums.groups?.[1]?.text).toContain('it continues with 3 replicas on the remaining nodes');
     sim.putNode(simNode('n6'));
-    const more = quorumImpact(sim.picture, DEFAULT_SETTINGS, 'n2', 'decommissioned');
+    const more = quorumImpact(sim.view, DEFAULT_SETTINGS, 'n2', 'decommissioned');
     expect(more.groups).toMatchObject([{ group: 1 }, { group: 0, targetNodeId: 'n6', wantedAfter: 0 }]);
   });
 
   it('counts the replicas of a decommissioned node that no other node can take', () => {
     const sim = simOf(['n1', 'n2', 'n3']);
     sim.putGroup(simGroup(1, ['n1', 'n2', 'n3']));
-    const sums = quorumImpact(sim.picture, DEFAULT_SETTINGS, 'n1', 'decommissioned');
+    const sums = quorumImpact(sim.view, DEFAULT_SETTINGS, 'n1', 'decommissioned');
     expect(sums).toMatchObject({ copies: 1, blocked: 1 });
     expect(sums.text?.[0]).toContain('nowhere to go: add a node');
     sim.putNode(simNode('n4', { health: 'disconnected' }));
-    expect(quorumImpact(sim.picture, DEFAULT_SETTINGS, 'n1', 'decommissioned').text?.[0]).toBe(
+    expect(quorumImpact(sim.view, DEFAULT_SETTINGS, 'n1', 'decommissioned').text?.[0]).toBe(
       'n1 has 1 replica: 1 of them must wait (n4 would be the best place: it has not reported recently)',
     );
     sim.putNode(simNode('n4'));
-    const better = quorumImpact(sim.picture, DEFAULT_SETTINGS, 'n1', 'decommissioned');
+    const better = quorumImpact(sim.view, DEFAULT_SETTINGS, 'n1', 'decommissioned');
     expect(better).toMatchObject({ blocked: 0, groups: [{ targetNodeId: 'n4' }] });
   });
 });
 
 describe('explaining a group', () => {
-  function driven(): DrivenCluster {
+  function startDriven(): DrivenCluster {
     const machine = bootstrapped();
     apply(machine, { registerLines: { lines: [line('a')] } });
-    const cluster = new DrivenCluster(machine);
-    cluster.run(20);
-    return cluster;
+    const driven = new DrivenCluster(machine);
+    driven.run(20);
+    return driven;
   }
-  function explain(cluster: DrivenCluster, group: number) {
-    const { picture, agenda } = cluster.driver;
-    if (picture === undefined || agenda === undefined) throw new Error('the driver rests');
+  function explain(driven: DrivenCluster, group: number) {
+    const { cluster, agenda } = driven.driver;
+    if (cluster === undefined || agenda === undefined) throw new Error('the driver rests');
     return explainGroup(
       {
-        facts: cluster.machine,
-        picture,
+        facts: driven.machine,
+        cluster,
         agenda,
-        hearing: cluster,
-        readiness: cluster.driver.readiness(cluster.nowMs),
-        nowMs: cluster.nowMs,
+        hearing: driven,
+        readiness: driven.driver.readiness(driven.nowMs),
+        nowMs: driven.nowMs,
       },
       group,
     );
   }
 
   it('returns every checker’s verdict, each node’s suitability and the running operator', () => {
-    const cluster = driven();
-    const said = explain(cluster, 2);
+    const driven = startDriven();
+    const said = explain(driven, 2);
     expect(said?.checkers?.map(({ checker }) => checker)).toEqual([
       'joint',
       'ack-quorum',
@@ -133,14 +132,14 @@ describe('explaining a group', () => {
     expect(said?.checkers?.slice(0, 5).map(({ verdict }) => verdict)).toEqual([1, 1, 1, 1, 1]);
     expect(said).toMatchObject({ wantedReplicas: 3, heard: true, hearing: { enough: true } });
     expect(said?.nodes).toHaveLength(4);
-    expect(explain(cluster, 99)).toBeUndefined();
+    expect(explain(driven, 99)).toBeUndefined();
   });
 
   it('gets the reason when three zones are wanted and two have nodes', () => {
-    const cluster = driven();
-    cluster.apply({ setNodeLabels: { nodeId: 'n3', labels: { zone: 'a' } } });
-    cluster.run(5);
-    const word = explain(cluster, 2)?.checkers?.find(({ checker }) => checker === 'isolation');
+    const driven = startDriven();
+    driven.apply({ setNodeLabels: { nodeId: 'n3', labels: { zone: 'a' } } });
+    driven.run(5);
+    const word = explain(driven, 2)?.checkers?.find(({ checker }) => checker === 'isolation');
     expect(word).toMatchObject({
       verdict: 4,
       text: '3 replicas are wanted in different zones, and only 2 zones have nodes: add a node with another zone label',
@@ -151,14 +150,14 @@ describe('explaining a group', () => {
     const machine = bootstrapped();
     apply(machine, { setNodeLabels: { nodeId: 'n4', labels: { zone: 'b' } } });
     for (let at = 0; at < 8; at += 1) apply(machine, { registerLines: { lines: [line(`l${at}`)] } });
-    const cluster = new DrivenCluster(machine);
-    cluster.run(120);
+    const driven = new DrivenCluster(machine);
+    driven.run(120);
     expect(machine.operators.size).toBe(0);
     const copies = (node: string): number => machine.view.groupsOn(node).length;
     expect(copies('n1') - copies('n4')).toBeGreaterThan(3);
     const said = machine.view
       .groups()
-      .flatMap(({ group }) => explain(cluster, group)?.checkers ?? [])
+      .flatMap(({ group }) => explain(driven, group)?.checkers ?? [])
       .filter(({ checker }) => checker?.startsWith('balance'));
     expect(said.filter(({ verdict }) => verdict !== 1)).toEqual([]);
     const texts = said.map(({ text }) => text ?? '');
@@ -167,23 +166,23 @@ describe('explaining a group', () => {
   });
 
   it('gets the reason when a replica is lost and no other node can take one', () => {
-    const cluster = driven();
-    cluster.silent.add('n4');
-    cluster.silent.add('n1');
-    cluster.run(40 * 60);
-    const word = explain(cluster, 0)?.checkers?.find(({ checker }) => checker === 'repair');
+    const driven = startDriven();
+    driven.silent.add('n4');
+    driven.silent.add('n1');
+    driven.run(40 * 60);
+    const word = explain(driven, 0)?.checkers?.find(({ checker }) => checker === 'repair');
     expect(word).toMatchObject({ verdict: 4 });
     expect(word?.text).toContain('add a node, or start n1 again');
   });
 
   it('shows each node’s replicas and why it gets no new ones', () => {
-    const cluster = driven();
-    cluster.silent.add('n4');
-    cluster.run(60);
-    const { picture } = cluster.driver;
-    if (picture === undefined) throw new Error('the driver rests');
-    const times = { nowMs: cluster.nowMs, sinceMs: 0, wallMs: cluster.wallMs };
-    const nodes = placedNodeStatuses({ facts: cluster.machine, picture, hearing: cluster, times }, false);
+    const driven = startDriven();
+    driven.silent.add('n4');
+    driven.run(60);
+    const { cluster } = driven.driver;
+    if (cluster === undefined) throw new Error('the driver rests');
+    const times = { nowMs: driven.nowMs, sinceMs: 0, wallMs: driven.wallMs };
+    const nodes = placedNodeStatuses({ facts: driven.machine, cluster, hearing: driven, times }, false);
     expect(nodes).toHaveLength(4);
     expect(nodes[3]).toMatchObject({ node: { nodeId: 'n4', health: 1 }, leaders: 0 });
     expect(nodes[3]?.notes?.[0]).toContain('it has not reported recently');

@@ -18,7 +18,7 @@ export const splitLoad = (group: ViewGroup): number => group.commandsPerSecond +
 
 /** @param hotForMs how long the group's load has been above the threshold */
 export function checkSplit(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   group: ViewGroup,
   settings: PlacementSettings,
   hotForMs: number,
@@ -34,7 +34,7 @@ export function checkSplit(
       `${rate}, but its leader knows no key that divides the load evenly: one run, one plain key or ascending keys cannot be split, and no plain keys can while the cluster is being upgraded`,
     );
   const steps = [{ kind: 'split', key: group.splitKey, child: 0 }] as const;
-  const why = whyCannotStart(picture, { kind: 'split', steps }, settings);
+  const why = whyCannotStart(cluster, { kind: 'split', steps }, settings);
   if (why !== '') return waits(why);
   return wants('split', group, steps, `${rate} for ${Math.round(hotForMs / 1_000)} s`);
 }

@@ -38,7 +38,7 @@ export interface PlacementFacts {
 const DECIDED_MS = 15_000;
 
 export class LiveView {
-  readonly picture = new SchedulerView();
+  readonly cluster = new SchedulerView();
   readonly agenda = new Agenda();
   readonly #damaged = new Map<string, ReadonlySet<GroupId>>();
   readonly #decided = new Map<GroupId, { readonly operator: ViewOperator; readonly untilMs: number }>();
@@ -94,7 +94,7 @@ export class LiveView {
     for (const [id, untilMs] of this.#pinned) if (untilMs <= wallMs) groups.add(id);
     if (this.#settings !== settings) this.#newSettings(settings);
     if (this.#leaderZones !== view.leaderZones)
-      for (const { group } of this.picture.groups()) groups.add(group);
+      for (const { group } of this.cluster.groups()) groups.add(group);
     this.#leaderZones = view.leaderZones;
     for (const id of groups) this.#putGroup(id);
     this.#noteHeat(groups, nowMs);
@@ -105,7 +105,7 @@ export class LiveView {
     let some = false;
     const lost = new Set(lostNodes(this.facts.view.recoveries));
     for (const placed of this.facts.view.nodes()) {
-      const held = this.picture.node(placed.node)?.node;
+      const held = this.cluster.node(placed.node)?.node;
       const news = viewNode(placed, this.hearing, lost);
       const damaged = new Set(this.hearing.node(placed.node)?.report.damagedGroups);
       for (const group of differences(this.#damaged.get(placed.node) ?? NONE, damaged)) groups.add(group);
@@ -114,8 +114,8 @@ export class LiveView {
         held?.lowOnDisk === news.lowOnDisk && held.lost === news.lost && factsOf(held) === factsOf(news);
       if (same && !changed.has(placed.node)) continue;
       some = true;
-      this.picture.putNode(news);
-      for (const group of this.picture.node(placed.node)?.carried ?? NONE) {
+      this.cluster.putNode(news);
+      for (const group of this.cluster.node(placed.node)?.carried ?? NONE) {
         groups.add(group); // the changed node may be its leader
         this.agenda.touch(group);
       }
@@ -138,7 +138,7 @@ export class LiveView {
     if (placed === undefined) return;
     const running = operators.ofGroup(id);
     const operator = running === undefined ? this.#decided.get(id)?.operator : viewOperator(running);
-    const held = this.picture.group(id);
+    const held = this.cluster.group(id);
     const group = viewGroup(placed, operator, {
       hearing: this.hearing,
       nodeOf: (node) => view.node(node),
@@ -151,17 +151,17 @@ export class LiveView {
     if (group.pin === undefined) this.#pinned.delete(id);
     else this.#pinned.set(id, group.pin.untilMs);
     if (held !== undefined && onlyLoadDiffers(held, group)) {
-      this.picture.noteLoad(id, group);
+      this.cluster.noteLoad(id, group);
       return;
     }
-    this.picture.putGroup(group);
+    this.cluster.putGroup(group);
     this.agenda.touch(id);
   }
 
   #noteHeat(groups: ReadonlySet<GroupId>, nowMs: number): void {
     const { splitCommandsPerSecond } = this.facts.settings;
     for (const id of groups) {
-      const group = this.picture.group(id);
+      const group = this.cluster.group(id);
       if (group === undefined || splitLoad(group) <= splitCommandsPerSecond) this.agenda.hot.delete(id);
       else if (!this.agenda.hot.has(id)) this.agenda.hot.set(id, nowMs);
     }

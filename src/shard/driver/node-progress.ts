@@ -15,11 +15,11 @@ const NOTHING_LEFT = 'no known replicas are left';
  */
 export function nodeProgress(
   operator: PlacedOperator,
-  picture: SchedulerView,
+  cluster: SchedulerView,
   agenda: Pick<Agenda, 'waiting'>,
   notEmpty: () => string,
 ): { readonly progress: Progress; readonly remove: boolean } {
-  const entry = picture.node(operator.node);
+  const entry = cluster.node(operator.node);
   const draining = operator.kind === 'node-drain';
   const left = (draining ? entry?.led : entry?.carried) ?? new Set<GroupId>();
   const what = draining ? 'leaders' : 'replicas';
@@ -38,7 +38,7 @@ export function nodeProgress(
   }
   const total = Math.max(operator.total, left.size);
   const stuck = [...left].find((group) => agenda.waiting.has(group));
-  const moving = [...left].some((group) => picture.group(group)?.operator !== undefined);
+  const moving = [...left].some((group) => cluster.group(group)?.operator !== undefined);
   const waitsFor = stuck === undefined || moving ? '' : `group ${stuck}: ${agenda.waiting.get(stuck) ?? ''}`;
   return { progress: on(`${left.size} of ${total} ${what} left`, waitsFor), remove: false };
 }

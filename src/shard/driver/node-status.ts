@@ -9,7 +9,7 @@ import { whyNotNow } from './target.js';
 
 export interface NodeStatusParts {
   readonly facts: PlacementFacts;
-  readonly picture: SchedulerView;
+  readonly cluster: SchedulerView;
   readonly hearing: Pick<LatestReports, 'node'>;
   readonly times: MarkTimes;
 }
@@ -26,14 +26,14 @@ export function placedNodeStatuses(parts: NodeStatusParts, removed: boolean): pb
 }
 
 export function placedNodeStatus(parts: NodeStatusParts, node: PlacedNode): pb.NodePicture.$Properties {
-  const { facts, picture, hearing, times } = parts;
-  const entry = picture.node(node.node);
+  const { facts, cluster, hearing, times } = parts;
+  const entry = cluster.node(node.node);
   const heard = hearing.node(node.node);
   const operator = facts.operators.ofNode(node.node);
   const led = entry?.led.size ?? 0;
   const carried = entry?.carried.size ?? 0;
   let rate = 0;
-  for (const group of entry?.led ?? []) rate += picture.group(group)?.commandsPerSecond ?? 0;
+  for (const group of entry?.led ?? []) rate += cluster.group(group)?.commandsPerSecond ?? 0;
   return {
     node: nodeToWire(node),
     replicas: carried,
@@ -53,9 +53,9 @@ export function placedNodeStatus(parts: NodeStatusParts, node: PlacedNode): pb.N
   };
 }
 
-function notes({ facts, picture, hearing }: NodeStatusParts, node: PlacedNode): string[] {
+function notes({ facts, cluster, hearing }: NodeStatusParts, node: PlacedNode): string[] {
   const said: string[] = [];
-  const entry = picture.node(node.node);
+  const entry = cluster.node(node.node);
   const operator = facts.operators.ofNode(node.node);
   if (operator !== undefined) said.push(operator.waitsFor || operator.doing);
   const why = entry === undefined ? '' : whyNotNow(entry, facts.settings);

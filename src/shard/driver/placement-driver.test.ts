@@ -57,7 +57,7 @@ describe('the driver', () => {
       const zones = group.replicas.map(({ node }) => driven.machine.view.node(node)?.labels.get('zone'));
       expect(new Set(zones).size).toBe(3);
     }
-    const leads = driven.driver.picture?.nodes().map((entry) => entry.leads.size) ?? [];
+    const leads = driven.driver.cluster?.nodes().map((entry) => entry.leads.size) ?? [];
     expect(Math.max(...leads) - Math.min(...leads)).toBeLessThanOrEqual(1);
     expect(history(driven).every(({ result }) => result === 'done')).toBe(true);
   });

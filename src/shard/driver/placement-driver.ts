@@ -104,10 +104,10 @@ export class PlacementDriver {
     const orders = this.#advance(facts, live, nowMs, wallMs, commands);
     this.#enough ||= this.#readiness(facts, nowMs).enough;
     if (this.#enough && marks.length === 0) {
-      const decided = decide(live.picture, live.agenda, facts.settings, nowMs);
+      const decided = decide(live.cluster, live.agenda, facts.settings, nowMs);
       if (decided.length > 0) commands.push(...startCommands(decided, wallMs));
       for (const { group } of decided) {
-        const operator = live.picture.group(group)?.operator;
+        const operator = live.cluster.group(group)?.operator;
         if (operator !== undefined) live.decided(group, operator, nowMs);
       }
     }
@@ -132,8 +132,8 @@ export class PlacementDriver {
   }
 
   /** The scheduler's view of the cluster, or undefined while this node is not the leader of group 0. */
-  get picture(): SchedulerView | undefined {
-    return this.#live?.picture;
+  get cluster(): SchedulerView | undefined {
+    return this.#live?.cluster;
   }
 
   get agenda(): Agenda | undefined {
@@ -222,7 +222,7 @@ export class PlacementDriver {
       if (operator.node !== '') {
         const { view, settings } = facts;
         const placed = view.node(operator.node);
-        const { progress, remove } = nodeProgress(operator, live.picture, live.agenda, () =>
+        const { progress, remove } = nodeProgress(operator, live.cluster, live.agenda, () =>
           placed === undefined
             ? ''
             : notEmptyYet(placed, { view, settings, hearing: this.parts.hearing, nowMs }),
@@ -231,10 +231,10 @@ export class PlacementDriver {
         if (remove) commands.push({ removeNode: { nodeId: operator.node } });
         continue;
       }
-      const group = live.picture.group(operator.group);
+      const group = live.cluster.group(operator.group);
       const heard = this.parts.hearing.group(operator.group);
       const progress = progressOf(operator, {
-        picture: live.picture,
+        cluster: live.cluster,
         group,
         groupForKey: (key) => facts.view.groupForKey(key),
         report: heard?.figures.step,
@@ -246,7 +246,7 @@ export class PlacementDriver {
     for (const { operator } of this.#cancelled.values()) {
       // A group's leader drops the steps of an old operator when the group gets a new one, so no cancellation is needed then.
       if (facts.operators.ofGroup(operator.group) === undefined)
-        this.#order(orders, operator, operator.step, live.picture.group(operator.group), nowMs, true);
+        this.#order(orders, operator, operator.step, live.cluster.group(operator.group), nowMs, true);
     }
     if (ends.length > 0) commands.push({ endOperators: { ends } });
     if (updates.length > 0) commands.push({ updateOperators: { updates } });

@@ -23,7 +23,7 @@ export type Progress =
     };
 
 export interface ProgressParts {
-  readonly picture: SchedulerView;
+  readonly cluster: SchedulerView;
   readonly group: ViewGroup | undefined;
   /** Returns the group that currently covers the key. */
   readonly groupForKey: (key: Uint8Array) => PlacedGroup | undefined;
@@ -104,19 +104,19 @@ function isDone(step: OperatorStep, group: ViewGroup, parts: ProgressParts, says
 }
 
 /** Returns '' unless the new voter's node has refused the group's snapshot for lack of space. */
-function whyOversized({ steps }: PlacedOperator, { picture, group }: ProgressParts): string {
+function whyOversized({ steps }: PlacedOperator, { cluster, group }: ProgressParts): string {
   const node = (group && newVoterOf(group, steps)) ?? '';
-  const isOversized = group !== undefined && picture.node(node)?.node.oversized?.includes(group.group);
+  const isOversized = group !== undefined && cluster.node(node)?.node.oversized?.includes(group.group);
   return isOversized ? `the replica does not fit on the disk of ${node}` : '';
 }
 
 /** Returns the reason why the operator has become obsolete, or '' if it has not. */
 function whyObsolete(operator: PlacedOperator, at: number, parts: ProgressParts): string {
-  const { picture, group } = parts;
+  const { cluster, group } = parts;
   const isRebalancing = !['admin', 'repair', 'drain'].includes(operator.kind);
   for (const step of operator.steps.slice(at)) {
     for (const target of targets([step])) {
-      const node = picture.node(target)?.node;
+      const node = cluster.node(target)?.node;
       if (node === undefined || node.state === 'removed') return `${target} was removed`;
       if (node.state === 'decommissioning') return `${target} is being decommissioned`;
       if (node.health === 'down') return `${target} is down`;
@@ -134,12 +134,12 @@ function whyObsolete(operator: PlacedOperator, at: number, parts: ProgressParts)
       continue;
     const replaced = group?.members.find(({ node }) => node === step.remove);
     const wanted = group !== undefined && voterCount(group) <= group.wanted;
-    if (replaced !== undefined && wanted && whyLost(picture, replaced) === '')
+    if (replaced !== undefined && wanted && whyLost(cluster, replaced) === '')
       return `${step.remove} is back`;
   }
   if (operator.kind === 'admin' || group === undefined) return '';
   // A repair or a drain keeps its faulty learner, because the fault may pass. It is superseded if another node can take the replica.
-  const fault = isRebalancing ? whyNoVoter(picture, newVoterOf(group, operator.steps) ?? '') : '';
+  const fault = isRebalancing ? whyNoVoter(cluster, newVoterOf(group, operator.steps) ?? '') : '';
   return fault || whyOversized(operator, parts);
 }
 

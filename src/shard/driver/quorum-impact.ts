@@ -20,14 +20,14 @@ const GROUPS_MAX = 32;
 
 /** @param going `drained` moves the node's leaders so that it can be stopped. `decommissioned` moves its replicas and removes it. */
 export function quorumImpact(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   settings: PlacementSettings,
   node: string,
   going: 'drained' | 'decommissioned',
 ): pb.QuorumArithmetic.$Properties {
-  const entry = picture.node(node);
+  const entry = cluster.node(node);
   if (entry === undefined) return {};
-  const sums = groupImpacts(picture, settings, node, going);
+  const sums = groupImpacts(cluster, settings, node, going);
   const led = sums.filter(({ group }) => entry.leads.has(group) || entry.led.has(group));
   const moving = going === 'drained' ? led : sums;
   const blocked = moving.filter(isBlocked);
@@ -37,11 +37,11 @@ export function quorumImpact(
     copies: entry.carried.size,
     blocked: blocked.length,
     groups: sums.slice(0, GROUPS_MAX),
-    outage: going === 'drained' ? describeOutage(picture, node, stopping) : '',
+    outage: going === 'drained' ? describeOutage(cluster, node, stopping) : '',
     text:
       going === 'drained'
         ? describeDrain(entry, led.length, blocked, stopping)
-        : describeDecommission(entry, describeTargets(picture, settings, node, blocked)),
+        : describeDecommission(entry, describeTargets(cluster, settings, node, blocked)),
   };
 }
 
@@ -65,15 +65,15 @@ const isBlocked = ({ targetNodeId, wantedAfter }: GroupImpact): boolean =>
  * come first.
  */
 export function groupImpacts(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   settings: PlacementSettings,
   node: string,
   going: 'drained' | 'decommissioned',
 ): GroupImpact[] {
-  const cluster = clusterFacts(picture);
-  const sums = [...(picture.node(node)?.carried ?? [])].flatMap((id) => {
-    const group = picture.group(id);
-    return group === undefined ? [] : [sum(picture, settings, group, node, going, cluster)];
+  const facts = clusterFacts(cluster);
+  const sums = [...(cluster.node(node)?.carried ?? [])].flatMap((id) => {
+    const group = cluster.group(id);
+    return group === undefined ? [] : [sum(cluster, settings, group, node, going, facts)];
   });
   const rank = (each: GroupImpact): number => (isBlocked(each) ? 0 : each.goesOn ? 2 : 1);
   const spare = ({ votersAlive, needed }: GroupImpact): number => votersAlive - needed;
@@ -81,28 +81,28 @@ export function groupImpacts(
 }
 
 function sum(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   settings: PlacementSettings,
   group: ViewGroup,
   node: string,
   going: 'drained' | 'decommissioned',
-  cluster: ClusterFacts,
+  facts: ClusterFacts,
 ): GroupImpact {
-  const stopped = going === 'drained' ? withDrained(picture, node) : [node];
+  const stopped = going === 'drained' ? withDrained(cluster, node) : [node];
   const voters = votersOf(group);
   const counts = (member: ViewMember): boolean =>
-    going === 'drained' ? keepsRunning(picture, member) : isLive(memberRank(picture, member));
+    going === 'drained' ? keepsRunning(cluster, member) : isLive(memberRank(cluster, member));
   const alive = voters.filter((member) => member.node !== node && counts(member)).length;
   const needed = group.ackQuorum;
   const election = electionQuorum({ voters: voters.length, ackQuorum: needed });
-  const goesOn = sellsWithout(cluster, groupFacts(picture, group), stopped, true);
-  const wantedAfter = going === 'decommissioned' ? reducedReplicas(picture, group, node, voters.length) : 0;
+  const goesOn = sellsWithout(facts, groupFacts(cluster, group), stopped, true);
+  const wantedAfter = going === 'decommissioned' ? reducedReplicas(cluster, group, node, voters.length) : 0;
   const targetNodeId =
     going === 'drained'
-      ? nextLeader(picture, group, node)
+      ? nextLeader(cluster, group, node)
       : wantedAfter > 0
         ? ''
-        : nodeOf(replicaTarget(picture, settings, group, node));
+        : nodeOf(replicaTarget(cluster, settings, group, node));
   const fewer = wantedAfter > 0 ? `; it continues with ${wantedAfter} replicas on the remaining nodes` : '';
   const unfit = goesOn ? '' : ', because too few of them are fit';
   const caveat =
@@ -127,22 +127,22 @@ function sum(
  * Returns how many replicas group 0 will have if it has to shrink because too few nodes remain without `node`. Returns 0 for any
  * other group, and if the node's replica will be moved to another node instead.
  */
-function reducedReplicas(picture: SchedulerView, group: ViewGroup, node: string, voters: number): number {
+function reducedReplicas(cluster: SchedulerView, group: ViewGroup, node: string, voters: number): number {
   if (group.group !== PLACEMENT_GROUP) return 0;
-  const staying = picture.nodes().filter((entry) => entry.node.node !== node && stays(entry.node.state));
+  const staying = cluster.nodes().filter((entry) => entry.node.node !== node && stays(entry.node.state));
   const wanted = placementReplicaCount(group.wanted, staying.length);
   return wanted < voters ? wanted : 0;
 }
 
 /** Returns the node that would lead the group instead of `node`. That is the current leader if `node` does not lead. */
-function nextLeader(picture: SchedulerView, group: ViewGroup, node: string): string {
-  return leads(group, node) ? (successor(picture, group, node) ?? '') : group.leader || group.preferred;
+function nextLeader(cluster: SchedulerView, group: ViewGroup, node: string): string {
+  return leads(group, node) ? (successor(cluster, group, node) ?? '') : group.leader || group.preferred;
 }
 
 const nodeOf = (target: Target): string => (target.kind === 'node' ? target.node : '');
 
 function replicaTarget(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   settings: PlacementSettings,
   group: ViewGroup,
   node: string,
@@ -150,31 +150,31 @@ function replicaTarget(
   const staying = group.members
     .filter((member) => !member.learner && member.node !== node)
     .map((member) => member.node);
-  const target = chooseVoter(picture, group, staying, { arrivingMax: settings.arrivingMax });
+  const target = chooseVoter(cluster, group, staying, { arrivingMax: settings.arrivingMax });
   if (target.kind === 'node') return target;
   // A node that is only busy at the moment can take the replica later.
-  return chooseVoter(picture, group, staying, { arrivingMax: Number.MAX_SAFE_INTEGER });
+  return chooseVoter(cluster, group, staying, { arrivingMax: Number.MAX_SAFE_INTEGER });
 }
 
 /** A voter on a drained node does not count, because that node may be stopped at any time. */
-const keepsRunning = (picture: SchedulerView, member: ViewMember): boolean =>
-  isLive(memberRank(picture, member)) && picture.node(member.node)?.node.state !== 'draining';
+const keepsRunning = (cluster: SchedulerView, member: ViewMember): boolean =>
+  isLive(memberRank(cluster, member)) && cluster.node(member.node)?.node.state !== 'draining';
 
-const withDrained = (picture: SchedulerView, node: string): string[] => [
+const withDrained = (cluster: SchedulerView, node: string): string[] => [
   node,
-  ...picture.nodes().flatMap((entry) => (entry.node.state === 'draining' ? [entry.node.node] : [])),
+  ...cluster.nodes().flatMap((entry) => (entry.node.state === 'draining' ? [entry.node.node] : [])),
 ];
 
-function clusterFacts(picture: SchedulerView): ClusterFacts {
+function clusterFacts(cluster: SchedulerView): ClusterFacts {
   return {
-    running: picture
+    running: cluster
       .nodes()
       .flatMap(({ node }) => (node.health === 'up' && node.state !== 'removed' ? [node.node] : [])),
-    conditionOf: (node) => picture.node(node)?.node.condition,
+    conditionOf: (node) => cluster.node(node)?.node.condition,
   };
 }
 
-function groupFacts(picture: SchedulerView, group: ViewGroup): GroupFacts {
+function groupFacts(cluster: SchedulerView, group: ViewGroup): GroupFacts {
   const nodesOf = (has: (member: ViewMember) => boolean): string[] =>
     votersOf(group)
       .filter(has)
@@ -183,15 +183,15 @@ function groupFacts(picture: SchedulerView, group: ViewGroup): GroupFacts {
     voters: nodesOf(() => true),
     ackQuorum: group.ackQuorum,
     leader: group.leader || undefined,
-    halted: nodesOf((member) => !isLive(memberRank(picture, member))),
+    halted: nodesOf((member) => !isLive(memberRank(cluster, member))),
     lagging: nodesOf(({ lagging }) => lagging === true),
   };
 }
 
 /** Whether a voter may be working. A node whose reports do not reach group 0 still works with the nodes that reach it. */
-function mayWork(picture: SchedulerView, member: ViewMember): boolean {
-  if (isLive(memberRank(picture, member))) return true;
-  const isReached = picture
+function mayWork(cluster: SchedulerView, member: ViewMember): boolean {
+  if (isLive(memberRank(cluster, member))) return true;
+  const isReached = cluster
     .nodes()
     .some(
       ({ node }) =>
@@ -203,38 +203,38 @@ function mayWork(picture: SchedulerView, member: ViewMember): boolean {
 }
 
 /** Says why a voter cannot take the place of a node that is stopped. Returns undefined if it can. */
-function whyNoSpare(picture: SchedulerView, member: ViewMember): string | undefined {
-  const { condition, state } = picture.node(member.node)?.node ?? {};
+function whyNoSpare(cluster: SchedulerView, member: ViewMember): string | undefined {
+  const { condition, state } = cluster.node(member.node)?.node ?? {};
   const fault = faultRowsOf(condition).find((row) => !sellsAsLeader(row));
   if (fault?.votes === false) return fault.phrase;
-  if (!isLive(memberRank(picture, member))) return 'is unavailable';
+  if (!isLive(memberRank(cluster, member))) return 'is unavailable';
   if (state === 'draining') return 'is drained';
   if (fault !== undefined) return fault.phrase;
   if (member.lagging) return 'has not caught up';
-  const [missed] = condition?.unreachable.filter((peer) => picture.node(peer)?.node.health === 'up') ?? [];
+  const [missed] = condition?.unreachable.filter((peer) => cluster.node(peer)?.node.health === 'up') ?? [];
   return missed === undefined ? undefined : `cannot reach ${missed}`;
 }
 
 /** Says which groups need the node in order to sell, and why. Returns '' if none does. */
-function describeOutage(picture: SchedulerView, node: string, stopping: readonly GroupImpact[]): string {
-  const cluster = clusterFacts(picture);
+function describeOutage(cluster: SchedulerView, node: string, stopping: readonly GroupImpact[]): string {
+  const facts = clusterFacts(cluster);
   // Even a node without a replica helps to outvote a wrong clock.
   const losesItsClock = (group: ViewGroup): boolean =>
     !group.members.some((member) => member.node === node) &&
-    sellsNow(cluster, groupFacts(picture, group)) &&
-    !sellsWithout(cluster, groupFacts(picture, group), [node]);
-  const clocksDiffer = cluster.running.some((each) => cluster.conditionOf(each)?.clockDiffers.length);
+    sellsNow(facts, groupFacts(cluster, group)) &&
+    !sellsWithout(facts, groupFacts(cluster, group), [node]);
+  const clocksDiffer = facts.running.some((each) => facts.conditionOf(each)?.clockDiffers.length);
   const needing = [
     ...stopping
-      .flatMap(({ group }) => picture.group(group) ?? [])
-      .filter((group) => votersOf(group).some((member) => member.node === node && mayWork(picture, member))),
-    ...(clocksDiffer ? [...picture.groups()].filter(losesItsClock) : []),
+      .flatMap(({ group }) => cluster.group(group) ?? [])
+      .filter((group) => votersOf(group).some((member) => member.node === node && mayWork(cluster, member))),
+    ...(clocksDiffer ? [...cluster.groups()].filter(losesItsClock) : []),
   ];
   const [first] = needing;
   if (first === undefined) return '';
   const states = new Map<string, string>();
   for (const member of needing.flatMap(votersOf)) {
-    const state = member.node === node ? undefined : whyNoSpare(picture, member);
+    const state = member.node === node ? undefined : whyNoSpare(cluster, member);
     if (state !== undefined) states.set(member.node, state);
   }
   const why =
@@ -266,14 +266,14 @@ function describeDrain(
 
 /** Asks for another node only if none is eligible, because a node that has just joined may not have reported yet. */
 function describeTargets(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   settings: PlacementSettings,
   node: string,
   blocked: readonly GroupImpact[],
 ): string {
   const obstacles = blocked
-    .flatMap(({ group }) => picture.group(group) ?? [])
-    .map((group) => replicaTarget(picture, settings, group, node))
+    .flatMap(({ group }) => cluster.group(group) ?? [])
+    .map((group) => replicaTarget(cluster, settings, group, node))
     .filter((target) => target.kind === 'none');
   const [first] = obstacles;
   if (first === undefined) return 'each has somewhere to go';

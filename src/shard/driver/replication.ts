@@ -12,7 +12,7 @@ const GROUPS_PER_SHAPE_MAX = 8;
 
 export interface ReplicationParts {
   readonly facts: PlacementFacts & { readonly defaultAckQuorum: number };
-  readonly picture: SchedulerView;
+  readonly cluster: SchedulerView;
   readonly agenda: Agenda;
   /** Monotonic time. */
   readonly nowMs: number;
@@ -20,13 +20,13 @@ export interface ReplicationParts {
 
 export function replicationStatus({
   facts,
-  picture,
+  cluster,
   agenda,
   nowMs,
 }: ReplicationParts): pb.Replication.$Properties {
   const shapes = new Map<string, pb.ReplicationShape.$Properties & { count: number; groups: number[] }>();
   const unexplained: pb.GroupLearner.$Properties[] = [];
-  for (const group of [...picture.groups()].sort((a, b) => a.group - b.group)) {
+  for (const group of [...cluster.groups()].sort((a, b) => a.group - b.group)) {
     const asked = runningRequest(facts.view.group(group.group)?.intent)?.wanted;
     const askedAckQuorum = group.group === PLACEMENT_GROUP ? undefined : asked?.ackQuorum;
     const numbers = {

@@ -75,7 +75,7 @@ describe('balance', () => {
       [simGroup(1, ['n1', 'd1', 'd2']), simGroup(2, ['n1', 'n3'])],
     );
     sim.settle(50);
-    expect(voters(sim.picture.group(2)).toSorted()).toEqual(['n2', 'n3']);
+    expect(voters(sim.view.group(2)).toSorted()).toEqual(['n2', 'n3']);
   });
 
   it('proceeds no faster than nodes may receive replicas', () => {
@@ -100,9 +100,7 @@ describe('zones and hosts', () => {
     sim.putNode(simNode('c1', { zone: 'c' }));
     expect(sim.decide()).toMatchObject([{ kind: 'zone' }]);
     sim.settle(10);
-    expect(voters(sim.picture.group(1)).map((node) => node[0])).toEqual(
-      expect.arrayContaining(['a', 'b', 'c']),
-    );
+    expect(voters(sim.view.group(1)).map((node) => node[0])).toEqual(expect.arrayContaining(['a', 'b', 'c']));
   });
 
   it('do not keep a cluster of two zones from being balanced', () => {
@@ -150,7 +148,7 @@ describe('from any initial state', () => {
     state: fc.constantFrom('active', 'active', 'active', 'active', 'draining', 'decommissioning'),
     health: fc.constantFrom('up', 'up', 'up', 'up', 'up', 'disconnected', 'down'),
   });
-  const picture = fc.record({
+  const view = fc.record({
     labelled: fc.boolean(),
     nodes: fc.array(node, { minLength: 3, maxLength: 9 }),
     groups: fc.array(
@@ -203,13 +201,13 @@ describe('from any initial state', () => {
   /** Copies that hold data and that nothing is wrong with. */
   const sound = (sim: SimCluster, group: ViewGroup): number =>
     group.members.filter(({ node: name, learner, damaged, caughtUp }) => {
-      const entry = sim.picture.node(name);
+      const entry = sim.view.node(name);
       return !learner && !damaged && caughtUp && entry !== undefined && entry.node.health !== 'down';
     }).length;
 
   it('the scheduler converges, balanced and isolated, and never drops below the initial or wanted replica count', () => {
     fc.assert(
-      fc.property(picture, (drawn) => {
+      fc.property(view, (drawn) => {
         const sim = build(drawn);
         const order = drawn.order[Symbol.iterator]();
         const homes = new Map<string, number>();
@@ -231,7 +229,7 @@ describe('from any initial state', () => {
             const last = at === running.length - 1 && ended === 0;
             if (!last && (order.next().value ?? 0) === 0) continue;
             ended += 1;
-            const before = sim.picture.group(id);
+            const before = sim.view.group(id);
             const floor = before === undefined ? 0 : Math.min(before.wanted, sound(sim, before));
             sim.finish(id, (after) => expect(sound(sim, after)).toBeGreaterThanOrEqual(floor));
           }
@@ -244,29 +242,27 @@ describe('from any initial state', () => {
 
   /** Nothing that one move could make better is left. */
   function checkRest(sim: SimCluster): void {
-    const { picture } = sim;
-    const able = picture
-      .nodes()
-      .filter(({ node: { state, health } }) => state === 'active' && health === 'up');
-    const someSilent = picture
+    const { view } = sim;
+    const able = view.nodes().filter(({ node: { state, health } }) => state === 'active' && health === 'up');
+    const someSilent = view
       .nodes()
       .some(({ node: { state, health } }) => state === 'active' && health === 'disconnected');
-    for (const group of picture.groups()) {
+    for (const group of view.groups()) {
       if (sim.agenda.waiting.has(group.group)) continue;
       const nodes = voters(group);
       expect(nodes).toHaveLength(group.wanted);
-      const now = crowdingOf(places(picture, nodes));
+      const now = crowdingOf(places(view, nodes));
       for (const out of nodes)
         for (const {
           node: { node: name },
         } of able) {
           if (nodes.includes(name) || group.members.some((member) => member.node === name)) continue;
-          const then = crowdingOf(places(picture, [...nodes.filter((each) => each !== out), name]));
+          const then = crowdingOf(places(view, [...nodes.filter((each) => each !== out), name]));
           expect(then).toBeGreaterThanOrEqual(now);
         }
     }
     const unlabelled = able.every(({ node: { zone, host } }) => zone === '' && host === '');
-    const groups = [...picture.groups()];
+    const groups = [...view.groups()];
     const calm = groups.every(({ group }) => !sim.agenda.waiting.has(group));
     if (!unlabelled || !calm || someSilent || able.length === 0) return;
     // In figures of its own: the limit that is checked must not be the code's. No count here comes near 40.

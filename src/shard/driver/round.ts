@@ -111,7 +111,7 @@ export class Agenda {
 }
 
 export function decide(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   agenda: Agenda,
   settings: PlacementSettings,
   nowMs: number,
@@ -121,7 +121,7 @@ export function decide(
   const take = (proposal: Proposal): void => {
     const [first] = proposal.steps;
     const doing = first === undefined ? '' : describeStep(first);
-    picture.setOperator(proposal.group, { id: 0, kind: proposal.kind, steps: proposal.steps, doing });
+    cluster.setOperator(proposal.group, { id: 0, kind: proposal.kind, steps: proposal.steps, doing });
     agenda.waiting.delete(proposal.group);
     decided.push(proposal);
   };
@@ -133,14 +133,14 @@ export function decide(
     agenda.balancedAt = -1;
     agenda.leadersBalancedAt = -1;
   }
-  for (const [node, untilMs] of picture.relieved) {
+  for (const [node, untilMs] of cluster.relieved) {
     if (untilMs > nowMs) continue;
-    picture.relieved.delete(node);
+    cluster.relieved.delete(node);
     agenda.balancedAt = -1;
   }
 
-  check(picture, agenda, settings, { ...limits, nowMs }, take, full);
-  splitHot(picture, agenda, settings, nowMs, take, full);
+  check(cluster, agenda, settings, { ...limits, nowMs }, take, full);
+  splitHot(cluster, agenda, settings, nowMs, take, full);
   const movable = (group: ViewGroup): boolean =>
     group.group !== PLACEMENT_GROUP &&
     group.operator === undefined &&
@@ -151,27 +151,27 @@ export function decide(
     !agenda.dirty.has(group.group) &&
     !agenda.cooling.has(group.group);
   if (agenda.dirty.size > 0) return decided; // repairs take priority over rebalancing
-  if (agenda.balancedAt !== picture.version) {
+  if (agenda.balancedAt !== cluster.version) {
     while (!full()) {
-      const proposal = balanceReplicas(picture, settings, movable);
+      const proposal = balanceReplicas(cluster, settings, movable);
       if (proposal === undefined) break;
       take(proposal);
     }
-    agenda.balancedAt = picture.version;
+    agenda.balancedAt = cluster.version;
   }
-  if (agenda.leadersBalancedAt !== picture.version) {
+  if (agenda.leadersBalancedAt !== cluster.version) {
     while (!full()) {
-      const proposals = balanceLeaders(picture, settings, movable);
+      const proposals = balanceLeaders(cluster, settings, movable);
       if (proposals.length === 0) break;
       for (const proposal of proposals) take(proposal);
     }
-    agenda.leadersBalancedAt = picture.version;
+    agenda.leadersBalancedAt = cluster.version;
   }
   return decided;
 }
 
 function check(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   agenda: Agenda,
   settings: PlacementSettings,
   { checksMax, nowMs }: RoundLimits & { readonly nowMs: number },
@@ -185,14 +185,14 @@ function check(
     agenda.waiting.delete(id);
     const stalledFromMs = agenda.stalledFromMs.get(id) ?? nowMs + STALLED_MS;
     agenda.stalledFromMs.delete(id);
-    const group = picture.group(id);
+    const group = cluster.group(id);
     if (group === undefined || agenda.cooling.has(id)) return;
-    const said = decidingVerdict(picture, group, settings);
+    const said = decidingVerdict(cluster, group, settings);
     if (said === undefined || isOptional(said.checker)) agenda.needsNothing(id);
     if (said === undefined) return;
     const { checker, word } = said;
     if (word.verdict === 'wants' && checker === 'space')
-      for (const node of departures(word.proposal.steps)) picture.relieved.set(node, nowMs + RELIEVED_MS);
+      for (const node of departures(word.proposal.steps)) cluster.relieved.set(node, nowMs + RELIEVED_MS);
     if (word.verdict === 'wants') take(word.proposal);
     else if (isOptional(checker) && word.verdict === 'blocked') agenda.crowded.add(id);
     // A group with a running operator is not put on the waiting list, because it is checked again whenever it or its nodes change.
@@ -216,7 +216,7 @@ function check(
 }
 
 function splitHot(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   agenda: Agenda,
   settings: PlacementSettings,
   nowMs: number,
@@ -224,13 +224,13 @@ function splitHot(
   full: () => boolean,
 ): void {
   for (const [id, sinceMs] of agenda.hot) {
-    const group = picture.group(id);
+    const group = cluster.group(id);
     if (group === undefined || splitLoad(group) <= settings.splitCommandsPerSecond) {
       agenda.hot.delete(id);
       continue;
     }
     if (full() || group.operator !== undefined || group.joint || agenda.cooling.has(id)) continue;
-    const word = checkSplit(picture, group, settings, nowMs - sinceMs);
+    const word = checkSplit(cluster, group, settings, nowMs - sinceMs);
     if (word.verdict === 'wants') take(word.proposal);
   }
 }

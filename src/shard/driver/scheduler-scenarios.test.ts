@@ -26,7 +26,7 @@ describe('the scheduler at test scale', () => {
     expect(outcome.moves).toBeGreaterThanOrEqual(outcome.leastMoves);
     expect(outcome.moves).toBeLessThanOrEqual(Math.ceil(outcome.leastMoves * 1.3) + 2);
     expect(outcome.spread).toBeLessThanOrEqual(
-      within(scenario.sim.picture.nodes().map(({ copies }) => copies.size)),
+      within(scenario.sim.view.nodes().map(({ copies }) => copies.size)),
     );
   });
 
@@ -36,13 +36,13 @@ describe('the scheduler at test scale', () => {
     expect(outcome.transfers).toBeGreaterThanOrEqual(outcome.leastTransfers);
     expect(outcome.transfers).toBeLessThanOrEqual(Math.ceil(outcome.leastTransfers * 1.1) + 2);
     expect(outcome.leaderSpread).toBeLessThanOrEqual(
-      within(scenario.sim.picture.nodes().map(({ leads }) => leads.size)),
+      within(scenario.sim.view.nodes().map(({ leads }) => leads.size)),
     );
   });
 
   it('balances the replicas and leaders of 411 groups from three nodes over five, to within one or 5 percent', () => {
     const { sim } = bring(fewNodesJoin(3, 5, 411));
-    const nodes = sim.picture.nodes();
+    const nodes = sim.view.nodes();
     for (const { copies, leads } of nodes) {
       expect(Math.abs(copies.size - (411 * 3) / 5)).toBeLessThanOrEqual((411 * 3 * 0.05) / 5);
       expect(Math.abs(leads.size - 411 / 5)).toBeLessThanOrEqual((411 * 0.05) / 5);

@@ -47,14 +47,14 @@ export function moveSteps(
  * @returns undefined while the voter is the leader and no other replica can take over
  */
 export function relocation(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   group: ViewGroup,
   from: string,
   to: string,
 ): OperatorStep[] | undefined {
   const begun = group.members.some(({ node }) => node === to);
   if (!leads(group, from) || votersOf(group).length === 1) return moveSteps(to, from, { begun });
-  const leader = successor(picture, group, from);
+  const leader = successor(cluster, group, from);
   if (leader !== undefined) return moveSteps(to, from, { begun, leader });
   return ledElsewhere(group, from) ? moveSteps(to, from, { begun }) : undefined;
 }
@@ -64,13 +64,13 @@ export function relocation(
  * over.
  */
 export function leavingSteps(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   group: ViewGroup,
   node: string,
 ): OperatorStep[] | undefined {
   const leave: OperatorStep = { kind: 'joint', add: '', remove: node };
   if (!leads(group, node)) return [leave];
-  const next = successor(picture, group, node);
+  const next = successor(cluster, group, node);
   if (next !== undefined) return [{ kind: 'transferLeader', node: next }, leave];
   return ledElsewhere(group, node) ? [leave] : undefined;
 }
@@ -87,14 +87,14 @@ export const ledElsewhere = (group: ViewGroup, node: string): boolean =>
  * Chooses the node to take over leadership from `leaving`: the caught-up voter with the best rank, in the preferred zone if
  * possible, that leads the fewest groups. A voter that is not healthy is chosen only if `leaving` is worse.
  */
-export function successor(picture: SchedulerView, group: ViewGroup, leaving: string): string | undefined {
-  if (!couldElect(picture, group)) return undefined;
-  const rank = (member: ViewMember): Rank => memberRank(picture, member);
-  const weight = ({ node }: ViewMember): number => picture.node(node)?.leads.size ?? 0;
-  const outside = ({ node }: ViewMember): number => Number(!picture.inLeaderZone(group, node));
-  const cut = ({ node }: ViewMember): number => Number(lacksLinksIn(picture, group, node));
+export function successor(cluster: SchedulerView, group: ViewGroup, leaving: string): string | undefined {
+  if (!couldElect(cluster, group)) return undefined;
+  const rank = (member: ViewMember): Rank => memberRank(cluster, member);
+  const weight = ({ node }: ViewMember): number => cluster.node(node)?.leads.size ?? 0;
+  const outside = ({ node }: ViewMember): number => Number(!cluster.inLeaderZone(group, node));
+  const cut = ({ node }: ViewMember): number => Number(lacksLinksIn(cluster, group, node));
   // If the group already has another leader, keeping it avoids an election that the stop of a drained node could break.
-  const isRisky = !couldSurelyElect(picture, group);
+  const isRisky = !couldSurelyElect(cluster, group);
   const risk = ({ node }: ViewMember): number => Number(isRisky && node !== group.leader);
   const own = group.members.find(({ node }) => node === leaving);
   const worst = own !== undefined && rank(own) > RANK.lowOnDisk ? RANK.lowOnDisk : RANK.healthy;
@@ -112,49 +112,49 @@ export function successor(picture: SchedulerView, group: ViewGroup, leaving: str
   return best?.node;
 }
 
-export const couldLead = (picture: SchedulerView, group: ViewGroup, node: string): boolean =>
-  votersOf(group).some((member) => member.node === node && memberRank(picture, member) === RANK.healthy) &&
-  !lacksLinksIn(picture, group, node);
+export const couldLead = (cluster: SchedulerView, group: ViewGroup, node: string): boolean =>
+  votersOf(group).some((member) => member.node === node && memberRank(cluster, member) === RANK.healthy) &&
+  !lacksLinksIn(cluster, group, node);
 
-function lacksLinksIn(picture: SchedulerView, group: ViewGroup, candidate: string): boolean {
+function lacksLinksIn(cluster: SchedulerView, group: ViewGroup, candidate: string): boolean {
   const linked = votersOf(group).map((member) => ({
     node: member.node,
-    rank: memberRank(picture, member),
-    unreachable: picture.node(member.node)?.node.condition?.unreachable ?? [],
+    rank: memberRank(cluster, member),
+    unreachable: cluster.node(member.node)?.node.condition?.unreachable ?? [],
   }));
   return lacksLinks(candidate, linked, group.ackQuorum);
 }
 
-export const couldSurelyElect = (picture: SchedulerView, group: ViewGroup): boolean =>
+export const couldSurelyElect = (cluster: SchedulerView, group: ViewGroup): boolean =>
   canSurelyElect(
-    votersOf(group).map((member) => memberRank(picture, member)),
+    votersOf(group).map((member) => memberRank(cluster, member)),
     group.ackQuorum,
   );
 
-export const couldElect = (picture: SchedulerView, group: ViewGroup): boolean =>
-  canElect(liveVotersOf(picture, group));
+export const couldElect = (cluster: SchedulerView, group: ViewGroup): boolean =>
+  canElect(liveVotersOf(cluster, group));
 
 export const votersOf = ({ members }: ViewGroup): ViewMember[] => members.filter(({ learner }) => !learner);
 
-export const liveVotersOf = (picture: SchedulerView, group: ViewGroup): LiveVoters =>
+export const liveVotersOf = (cluster: SchedulerView, group: ViewGroup): LiveVoters =>
   liveVoters(
-    votersOf(group).map((member) => memberRank(picture, member)),
+    votersOf(group).map((member) => memberRank(cluster, member)),
     group.ackQuorum,
   );
 
 /** Returns why faults keep the voters from storing a change of the members, or '' if they do not. */
-export function whyCannotStore(picture: SchedulerView, group: ViewGroup): string {
+export function whyCannotStore(cluster: SchedulerView, group: ViewGroup): string {
   const voters = votersOf(group).map(({ node }) => ({
     node,
-    condition: picture.node(node)?.node.condition,
+    condition: cluster.node(node)?.node.condition,
     ignoresSpace: node === group.leader || group.group === PLACEMENT_GROUP,
   }));
   return whyTooFewStore(voters, changeQuorum(voters.length, group.ackQuorum));
 }
 
 /** Ranks a replica by the facts that the placement driver has (see ../replica-ranking.ts). */
-export function memberRank(picture: SchedulerView, member: ViewMember): Rank {
-  const node = picture.node(member.node)?.node;
+export function memberRank(cluster: SchedulerView, member: ViewMember): Rank {
+  const node = cluster.node(member.node)?.node;
   if (node === undefined) return RANK.lost;
   return rankOf({
     state: node.state,

@@ -9,7 +9,7 @@ function target(...nodes: readonly ViewNode[]) {
   const sim = new SimCluster();
   for (const node of [simNode('n1', { zone: 'a' }), simNode('n2', { zone: 'b' }), ...nodes])
     sim.putNode(node);
-  return chooseTarget(sim.picture, new Set(['n1', 'n2']), ['n1', 'n2'], DEFAULT_SETTINGS);
+  return chooseTarget(sim.view, new Set(['n1', 'n2']), ['n1', 'n2'], DEFAULT_SETTINGS);
 }
 
 const inZoneA = simNode('n4', { zone: 'a' });

@@ -35,17 +35,17 @@ type Limits = Pick<PlacementSettings, 'arrivingMax'> & { readonly urgent?: boole
  * @param staying the nodes of the replicas that remain, from which the new one should be isolated
  */
 export function chooseTarget(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   taken: ReadonlySet<string>,
   staying: readonly string[],
   limits: Limits,
 ): Target {
-  const others = places(picture, staying);
+  const others = places(cluster, staying);
   let least = Number.POSITIVE_INFINITY;
   let best: NodeEntry | undefined;
   let waiting: NodeEntry | undefined;
   let skipped: NodeEntry | undefined;
-  for (const entry of picture.nodes()) {
+  for (const entry of cluster.nodes()) {
     if (taken.has(entry.node.node) || !couldTake(entry)) continue;
     if (limits.urgent && !isHealthy(entry)) {
       skipped ??= entry;
@@ -63,13 +63,13 @@ export function chooseTarget(
   }
   if (best !== undefined) return { kind: 'node', node: best.node.node, crowding: least };
   waiting ??= skipped;
-  if (waiting === undefined) return { kind: 'none', why: whyMissing(picture, taken), cause: 'missing' };
+  if (waiting === undefined) return { kind: 'none', why: whyMissing(cluster, taken), cause: 'missing' };
   const why = `${waiting.node.node} would be the best place: ${whyNotNow(waiting, limits)}`;
   return { kind: 'none', why, cause: isHealthy(waiting) ? 'busy' : 'unhealthy' };
 }
 
-function whyMissing(picture: SchedulerView, taken: ReadonlySet<string>): string {
-  const drained = [...picture.nodes()].find(
+function whyMissing(cluster: SchedulerView, taken: ReadonlySet<string>): string {
+  const drained = [...cluster.nodes()].find(
     ({ node }) => node.state === 'draining' && node.health === 'up' && !taken.has(node.node),
   );
   const alternative = drained === undefined ? '' : `, or run railkv node undrain ${drained.node.node}`;
@@ -83,24 +83,24 @@ function whyMissing(picture: SchedulerView, taken: ReadonlySet<string>): string 
  * 3. for an urgent move only, a learner whose purpose was never recorded.
  */
 export function chooseVoter(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   group: ViewGroup,
   staying: readonly string[],
   limits: Limits & { readonly avoided?: readonly string[] },
 ): Target {
-  const tooSmall = tooSmallFor(picture, group);
+  const tooSmall = tooSmallFor(cluster, group);
   const learner = (isMeant: (node: string) => boolean): Target | undefined => {
     for (const { node, learner, damaged, unreachable } of group.members) {
-      const entry = picture.node(node);
+      const entry = cluster.node(node);
       if (!learner || damaged || unreachable || entry === undefined || !isMeant(node)) continue;
       if (couldTake(entry) && isHealthy(entry) && !tooSmall.includes(node))
-        return { kind: 'node', node, crowding: crowding(entry.node, places(picture, staying)), begun: true };
+        return { kind: 'node', node, crowding: crowding(entry.node, places(cluster, staying)), begun: true };
     }
     return undefined;
   };
   const members = group.members.map(({ node }) => node);
   const without = (nodes: readonly string[]): Target =>
-    chooseTarget(picture, new Set([...members, ...tooSmall, ...nodes]), staying, limits);
+    chooseTarget(cluster, new Set([...members, ...tooSmall, ...nodes]), staying, limits);
   const preferred =
     learner((node) => group.placementLearners.includes(node)) ??
     without([...(group.pin?.avoided ?? []), ...(limits.avoided ?? [])]);
@@ -110,18 +110,18 @@ export function chooseVoter(
   const isKept = (node: string): boolean =>
     group.members.some((member) => member.node === node && member.learner) &&
     !group.placementLearners.includes(node);
-  const kept = members.find((node) => isKept(node) && isEligible(picture, node));
+  const kept = members.find((node) => isKept(node) && isEligible(cluster, node));
   const free = `, or free ${kept}, which hosts a learner (railkv group remove-replica ${group.group} --node ${kept})`;
   return (
     learner((node) => limits.urgent === true && !group.wantedLearners.includes(node)) ??
-    unfitTarget(picture, group, tooSmall, limits) ??
+    unfitTarget(cluster, group, tooSmall, limits) ??
     (kept === undefined ? any : { ...any, why: `${any.why}${free}` })
   );
 }
 
 /** Names a node that would get the voter but for its fault or its lack of space, because that is more useful than "add a node". */
 function unfitTarget(
-  picture: SchedulerView,
+  cluster: SchedulerView,
   group: ViewGroup,
   tooSmall: readonly string[],
   limits: Limits,
@@ -132,7 +132,7 @@ function unfitTarget(
       `the replica does not fit on the disk of ${listed(tooSmall)}: free some space, or add a node`,
     );
   for (const { node, learner } of group.members) {
-    const entry = picture.node(node);
+    const entry = cluster.node(node);
     if (learner && group.placementLearners.includes(node) && entry && couldTake(entry) && !isHealthy(entry))
       return none(`the learner on ${node} is not promoted: ${whyNotNow(entry, limits)}`);
   }
@@ -140,8 +140,8 @@ function unfitTarget(
 }
 
 /** Returns the nodes without a voter of the group on whose disk its snapshot has recently not fitted. */
-export const tooSmallFor = (picture: SchedulerView, { group, members }: ViewGroup): string[] =>
-  picture
+export const tooSmallFor = (cluster: SchedulerView, { group, members }: ViewGroup): string[] =>
+  cluster
     .nodes()
     .filter(({ node }) => node.oversized?.includes(group))
     .map(({ node }) => node.node)
@@ -154,8 +154,8 @@ export const newVoterOf = ({ members }: ViewGroup, steps: readonly OperatorStep[
     .find((add) => !members.some(({ node, learner }) => node === add && !learner));
 
 /** Describes the fault for which the node gets no voter, or returns '' if it has none. */
-export function whyNoVoter(picture: SchedulerView, node: string): string {
-  const fault = promotionFault(picture.node(node)?.node.condition);
+export function whyNoVoter(cluster: SchedulerView, node: string): string {
+  const fault = promotionFault(cluster.node(node)?.node.condition);
   return fault === undefined ? '' : `${node} ${fault.phrase}`;
 }
 
@@ -166,8 +166,8 @@ export const noTarget = (why: string, target: NoTarget): PlacementVerdict =>
 export const isHealthy = ({ node }: NodeEntry): boolean =>
   node.health === 'up' && !node.lowOnDisk && abilitiesOf(node.condition).receivesReplicas;
 
-function isEligible(picture: SchedulerView, node: string): boolean {
-  const entry = picture.node(node);
+function isEligible(cluster: SchedulerView, node: string): boolean {
+  const entry = cluster.node(node);
   return entry !== undefined && couldTake(entry);
 }
 
@@ -194,9 +194,9 @@ export function whyNotNow({ node, arriving }: NodeEntry, { arrivingMax }: Limits
   return '';
 }
 
-export function places(picture: SchedulerView, nodes: readonly string[]): Place[] {
+export function places(cluster: SchedulerView, nodes: readonly string[]): Place[] {
   return nodes.flatMap((id) => {
-    const entry = picture.node(id);
+    const entry = cluster.node(id);
     return entry === undefined ? [] : [entry.node];
   });
 }

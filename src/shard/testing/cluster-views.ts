@@ -14,7 +14,7 @@ export const crowd = (count: number, nodes: readonly string[]): ViewGroup[] =>
   Array.from({ length: count }, (_, at) => simGroup(at + 1, nodes));
 
 export const counts = (sim: SimCluster, sum: 'copies' | 'leads'): number[] =>
-  sim.picture.nodes().map((entry) => entry[sum].size);
+  sim.view.nodes().map((entry) => entry[sum].size);
 
 export const voters = (group: ViewGroup | undefined): string[] =>
   (group?.members ?? []).filter(({ learner }) => !learner).map(({ node }) => node);

@@ -65,7 +65,7 @@ function clusterOf(nodes: number, groups: number, zones: readonly string[]): Sim
     const chosen: string[] = [];
     for (let at = 0; at < COPIES; at += 1)
       chosen.push(take(zones.length === 1 ? 0 : (group + at) % zones.length, chosen));
-    const led = (node: string): number => sim.picture.node(node)?.leads.size ?? 0;
+    const led = (node: string): number => sim.view.node(node)?.leads.size ?? 0;
     sim.putGroup(
       simGroup(
         group,
@@ -107,10 +107,10 @@ export function manyNodesJoin(from: number, more: number, groups: number): Scena
 
 export function zoneIsLost(nodes: number, groups: number): Scenario {
   const sim = clusterOf(nodes, groups, ZONES);
-  const lost = sim.picture.nodes().filter(({ node }) => node.zone === 'a');
+  const lost = sim.view.nodes().filter(({ node }) => node.zone === 'a');
   for (const { node } of lost) sim.putNode({ ...node, health: 'down' });
-  for (const group of sim.picture.groups()) {
-    const sound = group.members.find(({ node }) => sim.picture.node(node)?.node.health === 'up')?.node ?? '';
+  for (const group of sim.view.groups()) {
+    const sound = group.members.find(({ node }) => sim.view.node(node)?.node.health === 'up')?.node ?? '';
     sim.putGroup({ ...group, leader: sound });
   }
   const leastMoves = lost.reduce((sum, { carried }) => sum + carried.size, 0);
@@ -124,7 +124,7 @@ export function zoneIsLost(nodes: number, groups: number): Scenario {
 
 export function nodesAreEmptied(nodes: number, emptied: number, groups: number): Scenario {
   const sim = clusterOf(nodes, groups, ZONES);
-  const going = sim.picture.nodes().slice(0, emptied);
+  const going = sim.view.nodes().slice(0, emptied);
   for (const { node } of going) sim.putNode({ ...node, state: 'decommissioning' });
   const leastMoves = going.reduce((sum, { carried }) => sum + carried.size, 0);
   return {
@@ -138,7 +138,7 @@ export function nodesAreEmptied(nodes: number, emptied: number, groups: number):
 /** This bound ignores zones, so it may be lower than what is achievable. */
 const leastMoves = (sim: SimCluster): number =>
   fewest(
-    sim.picture.nodes().map(({ copies }) => copies.size),
+    sim.view.nodes().map(({ copies }) => copies.size),
     sim.settings.balancePercent,
   );
 
@@ -147,8 +147,8 @@ const leastMoves = (sim: SimCluster): number =>
  * Replacing the leader on a failed node does not count as a transfer.
  */
 function leastTransfers(sim: SimCluster): number {
-  const able = sim.picture.nodes().filter(({ node }) => node.state === 'active' && node.health === 'up');
-  const emptied = sim.picture.nodes().filter(({ node }) => node.state === 'decommissioning');
+  const able = sim.view.nodes().filter(({ node }) => node.state === 'active' && node.health === 'up');
+  const emptied = sim.view.nodes().filter(({ node }) => node.state === 'decommissioning');
   return fewest(
     able.map(({ led }) => led.size),
     sim.settings.balancePercent,
@@ -192,14 +192,14 @@ export function bringToRest(
     resting = decided === 0 && sim.running.size === 0 && sim.agenda.dirty.size === 0;
     for (const group of [...sim.running.keys()]) sim.finish(group);
   }
-  const able = sim.picture
+  const able = sim.view
     .nodes()
     .filter(({ node }) => node.state === 'active' && node.health === 'up')
     .sort((a, b) => compareText(a.node.node, b.node.node));
   const spreadOf = (counts: readonly number[]): number => Math.max(...counts) - Math.min(...counts);
   let crowded = 0;
-  for (const group of sim.picture.groups()) {
-    const zones = group.members.map(({ node }) => sim.picture.node(node)?.node.zone ?? '');
+  for (const group of sim.view.groups()) {
+    const zones = group.members.map(({ node }) => sim.view.node(node)?.node.zone ?? '');
     crowded += zones.length - new Set(zones).size;
   }
   return {

@@ -107,7 +107,7 @@ function afterStep(group: ViewGroup, step: OperatorStep): ViewGroup {
 }
 
 export class SimCluster {
-  readonly picture = new SchedulerView();
+  readonly view = new SchedulerView();
   readonly agenda = new Agenda();
   settings: PlacementSettings = DEFAULT_SETTINGS;
   nowMs = 0;
@@ -117,20 +117,20 @@ export class SimCluster {
   transfers = 0;
 
   putNode(node: ViewNode): void {
-    this.picture.putNode(node);
-    const entry = this.picture.node(node.node);
+    this.view.putNode(node);
+    const entry = this.view.node(node.node);
     if (entry === undefined) fail('a node that was put is there');
     for (const group of entry.carried) this.agenda.touch(group);
     this.agenda.nodesChanged();
   }
 
   putGroup(group: ViewGroup): void {
-    this.picture.putGroup(group);
+    this.view.putGroup(group);
     this.agenda.touch(group.group);
   }
 
   decide(limits: RoundLimits = ROUND): readonly Proposal[] {
-    const decided = decide(this.picture, this.agenda, this.settings, this.nowMs, limits);
+    const decided = decide(this.view, this.agenda, this.settings, this.nowMs, limits);
     for (const proposal of decided) {
       this.running.set(proposal.group, proposal);
       for (const { kind } of proposal.steps) {
@@ -147,7 +147,7 @@ export class SimCluster {
    */
   finish(group: GroupId, seen?: (after: ViewGroup, step: OperatorStep) => void): void {
     const proposal = this.running.get(group);
-    const held = this.picture.group(group);
+    const held = this.view.group(group);
     if (proposal === undefined || held === undefined) return;
     let after = held;
     for (const step of proposal.steps) {

@@ -30,13 +30,13 @@ export interface OperatedOptions extends TimetableOptions {
   readonly limits?: string;
 }
 
-/** The number of replicas and leaders that moved between two views (`Picture`) of the cluster. */
+/** The number of replicas and leaders that moved between two views (`Layout`) of the cluster. */
 export interface Moves {
   readonly copies: number;
   readonly leaders: number;
 }
 
-export interface Picture {
+export interface Layout {
   /** The nodes that host a replica, by group id. It covers the groups that hold railway lines or plain keys. */
   readonly carriers: ReadonlyMap<number, readonly string[]>;
   readonly leaders: ReadonlyMap<number, string>;
@@ -133,7 +133,7 @@ export class OperatedCluster {
    * Returns the current placement of replicas and leaders.
    * @param asked The nodes that are asked which groups they lead. Absent: all running nodes.
    */
-  async picture(asked: Iterable<string> = this.processes.running.keys()): Promise<Picture> {
+  async layout(asked: Iterable<string> = this.processes.running.keys()): Promise<Layout> {
     const routes = await this.#allRoutes();
     const leaders = new Map<number, string>();
     await Promise.all(
@@ -164,7 +164,7 @@ export class OperatedCluster {
   /** Node that leads a group now. */
   async leaderOf(group: number): Promise<string> {
     return await this.until(`group ${group} has a leader`, async () =>
-      (await this.picture()).leaders.get(group),
+      (await this.layout()).leaders.get(group),
     );
   }
 
@@ -205,7 +205,7 @@ function environmentOf(seeds: readonly string[]): Readonly<Record<string, string
   };
 }
 
-export function movesBetween(before: Picture, after: Picture): Moves {
+export function movesBetween(before: Layout, after: Layout): Moves {
   let copies = 0;
   let leaders = 0;
   for (const [group, nodes] of after.carriers) {
@@ -219,14 +219,14 @@ export function movesBetween(before: Picture, after: Picture): Moves {
 }
 
 /** Formats the number of replicas and leaders on each node. */
-export function spreadOf(picture: Picture, nodes: readonly string[]): string {
-  return nodes.map((node) => `${node} ${copiesOn(picture, node)}/${leadsOf(picture, node)}`).join('  ');
+export function spreadOf(layout: Layout, nodes: readonly string[]): string {
+  return nodes.map((node) => `${node} ${copiesOn(layout, node)}/${leadsOf(layout, node)}`).join('  ');
 }
 
-export function copiesOn({ carriers, placement }: Picture, node: string): number {
+export function copiesOn({ carriers, placement }: Layout, node: string): number {
   return [...carriers.values(), placement.carriers].filter((each) => each.includes(node)).length;
 }
 
-export function leadsOf({ leaders, placement }: Picture, node: string): number {
+export function leadsOf({ leaders, placement }: Layout, node: string): number {
   return [...leaders.values(), placement.leader].filter((leader) => leader === node).length;
 }

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import type { Picture } from './operated-cluster.js';
+import type { Layout } from './operated-cluster.js';
 import { isEven } from './placement-ends.js';
 
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
 /** Builds a cluster view in which each node leads the given number of lines, and no line has any other replica. */
-function ledBy(counts: Readonly<Record<string, number>>, placement: string): Picture {
+function ledBy(counts: Readonly<Record<string, number>>, placement: string): Layout {
   const leaders = Object.entries(counts).flatMap(([node, count]) =>
     Array.from({ length: count }, () => node),
   );

@@ -7,10 +7,10 @@ import { tolerated } from '../../../src/shard/driver/could-move.js';
 import { DEFAULT_SETTINGS } from '../../../src/shard/placement-settings.js';
 import {
   copiesOn,
+  type Layout,
   leadsOf,
   movesBetween,
   type OperatedCluster,
-  type Picture,
   spreadOf,
 } from './operated-cluster.js';
 import type { Stage } from './stage.js';
@@ -24,59 +24,59 @@ const SAID_EVERY_MS = 5_000;
  * `balancePercent` of the highest count, or within one of it. This counts the actual leaders, whereas the driver counts the
  * intended ones.
  */
-export function isEven(picture: Picture, nodes: readonly string[]): boolean {
+export function isEven(layout: Layout, nodes: readonly string[]): boolean {
   const even = (count: (node: string) => number): boolean => {
     const counts = nodes.map(count);
     const most = Math.max(...counts);
     return most - Math.min(...counts) <= tolerated(most, DEFAULT_SETTINGS.balancePercent);
   };
   return (
-    picture.leaders.size === picture.carriers.size &&
-    even((node) => copiesOn(picture, node)) &&
-    even((node) => leadsOf(picture, node))
+    layout.leaders.size === layout.carriers.size &&
+    even((node) => copiesOn(layout, node)) &&
+    even((node) => leadsOf(layout, node))
   );
 }
 
 /** Whether every railway line has a leader and `copies` replicas, all of them on the given nodes. */
-export function isWhole(picture: Picture, copies: number, nodes: readonly string[]): boolean {
+export function isWhole(layout: Layout, copies: number, nodes: readonly string[]): boolean {
   return (
-    picture.leaders.size === picture.carriers.size &&
-    [...picture.carriers.values()].every(
+    layout.leaders.size === layout.carriers.size &&
+    [...layout.carriers.values()].every(
       (each) => each.length === copies && each.every((node) => nodes.includes(node)),
     )
   );
 }
 
 /** Waits until the cluster view meets a condition, and prints the progress meanwhile. */
-export async function waitForPicture(
+export async function waitForLayout(
   stage: Stage,
   what: string,
-  isSo: (picture: Picture) => boolean,
+  isSo: (layout: Layout) => boolean,
   nodes: readonly string[],
   withinMs = 600_000,
-): Promise<Picture> {
+): Promise<Layout> {
   const { cluster } = stage;
-  const before = await cluster.picture();
+  const before = await cluster.layout();
   const began = Date.now();
   let said = '';
   let saidMs = Number.NEGATIVE_INFINITY;
   for (;;) {
-    const picture = await cluster.picture().catch(() => undefined);
+    const layout = await cluster.layout().catch(() => undefined);
     const elapsedMs = Date.now() - began;
-    if (picture !== undefined) {
-      const spread = spreadOf(picture, nodes);
-      const so = isSo(picture);
+    if (layout !== undefined) {
+      const spread = spreadOf(layout, nodes);
+      const so = isSo(layout);
       if (spread !== said && (so || elapsedMs - saidMs >= SAID_EVERY_MS)) {
         stage.say(`    ${(elapsedMs / 1_000).toFixed(1)} s  copies/leaders: ${spread}`);
         saidMs = elapsedMs;
         said = spread;
       }
       if (so) {
-        const { copies, leaders } = movesBetween(before, picture);
+        const { copies, leaders } = movesBetween(before, layout);
         stage.say(
           `${what} after ${(elapsedMs / 1_000).toFixed(1)} s: ${copies} copies moved, ${leaders} leaders`,
         );
-        return picture;
+        return layout;
       }
     }
     if (elapsedMs > withinMs) throw new Error(`not within ${withinMs / 1_000} s: ${what}; ${said}`);

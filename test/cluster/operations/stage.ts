@@ -1,7 +1,7 @@
 /** The context of a scenario: its cluster, the background sale, timed phases, and claims that are checked against the results. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Said } from '../faults/command-line.js';
-import { type Moves, movesBetween, type OperatedCluster, type Picture } from './operated-cluster.js';
+import { type Layout, type Moves, movesBetween, type OperatedCluster } from './operated-cluster.js';
 import type { SteadySale } from './steady-sale.js';
 import type { Span } from './timeline.js';
 
@@ -19,7 +19,7 @@ function shortened(text: string): string {
 export class Stage {
   readonly phases: Span[] = [];
   readonly failures: string[] = [];
-  #first: Picture | undefined;
+  #first: Layout | undefined;
 
   constructor(
     readonly cluster: OperatedCluster,
@@ -31,12 +31,12 @@ export class Stage {
 
   /** Records the current placement, which `moves` later compares with. */
   async begin(): Promise<void> {
-    this.#first = await this.cluster.picture();
+    this.#first = await this.cluster.layout();
   }
 
   /** Counts the replicas and leaders that have moved since `begin`. Returns undefined if the placement cannot be read. */
   async moves(): Promise<Moves | undefined> {
-    const last = await this.cluster.picture().catch(() => undefined);
+    const last = await this.cluster.layout().catch(() => undefined);
     return this.#first && last && movesBetween(this.#first, last);
   }
 

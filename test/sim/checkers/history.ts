@@ -22,7 +22,7 @@ import { type Books, runName, runOf } from './books.js';
 import type { Canon, CanonEntry, CanonListener } from './canon.js';
 import { type KvBooks, keyOf } from './kv-books.js';
 import type { Lineage } from './lineage.js';
-import { pictureOf, type RunPast, type Watch } from './run-past.js';
+import { type RunPast, summaryOf, type Watch } from './run-past.js';
 import { describeTxn } from './txn-model.js';
 
 type Scan = Extract<Operation, { type: 'scan' }>;
@@ -233,7 +233,7 @@ export class History implements Checker {
         `a ${operation.level} read of ${client} on ${asOf.nodeId} shows position ${index}; ${floor} was known before it began`,
       );
     this.#checkAge(open, scope, asOf);
-    const shown = operation.type === 'get' ? detail.value : detail.detail && pictureOf(detail.detail);
+    const shown = operation.type === 'get' ? detail.value : detail.detail && summaryOf(detail.detail);
     const expected = operation.type === 'get' ? this.kv.at(operation.key, index) : this.past.at(scope, index);
     if (index <= this.canon.highest(group) && shown !== expected)
       this.#fail(

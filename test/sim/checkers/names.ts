@@ -8,7 +8,7 @@ import type { Checker, SimEvent, Stepped, World } from '../world.js';
 
 export class EpochNamesOne implements Checker {
   readonly name = 'EpochNamesOne';
-  readonly #named = new Map<string, { readonly node: string; readonly picture: string }>();
+  readonly #named = new Map<string, { readonly node: string; readonly summary: string }>();
   readonly #looked = new WeakSet<GroupMeta>();
   #world: World | undefined;
 
@@ -29,18 +29,18 @@ export class EpochNamesOne implements Checker {
     const { group, epoch, recoveryEpoch } = meta;
     const epochName = `group ${group}, epoch ${epoch.confVersion}.${epoch.rangeVersion}`;
     const key = `${epochName}/${recoveryEpoch}`;
-    const picture = pictureOf(meta);
+    const summary = summaryOf(meta);
     const known = this.#named.get(key);
-    if (known === undefined) this.#named.set(key, { node, picture });
-    else if (known.picture !== picture)
+    if (known === undefined) this.#named.set(key, { node, summary });
+    else if (known.summary !== summary)
       this.#world?.fail(
         this.name,
-        `${epochName}: ${known.picture} on node ${known.node}, ${picture} on node ${node}`,
+        `${epochName}: ${known.summary} on node ${known.node}, ${summary} on node ${node}`,
       );
   }
 }
 
-function pictureOf({ range, members, configuration }: GroupMeta): string {
+function summaryOf({ range, members, configuration }: GroupMeta): string {
   const { voters, votersOutgoing, learners, ackQuorum } = configuration;
   const at = (key: Uint8Array): string => Buffer.from(key).toString('latin1');
   return JSON.stringify([

@@ -8,7 +8,7 @@ import type { CanonEntry, CanonListener } from './canon.js';
 
 interface Version {
   readonly index: number;
-  readonly picture: string;
+  readonly summary: string;
 }
 
 export class RunPast implements CanonListener {
@@ -20,7 +20,7 @@ export class RunPast implements CanonListener {
   entry({ index }: CanonEntry): void {
     for (const name of this.books.touched) {
       const past = this.#past.get(name) ?? [];
-      past.push({ index, picture: this.#picture(name) });
+      past.push({ index, summary: this.#summary(name) });
       this.#past.set(name, past);
     }
     for (const watch of this.#watches) if (this.books.touched.has(watch.run)) watch.look(this.books);
@@ -28,12 +28,12 @@ export class RunPast implements CanonListener {
 
   /** Returns the run's inventory at a log index as a string, or '' if the run was not published yet. */
   at(name: string, index: number): string {
-    let picture = '';
+    let summary = '';
     for (const version of this.#past.get(name) ?? []) {
       if (version.index > index) break;
-      picture = version.picture;
+      summary = version.summary;
     }
-    return picture;
+    return summary;
   }
 
   /** Starts to track whether a party of this size would find the journey sold out, in every state until the watch is closed. */
@@ -44,7 +44,7 @@ export class RunPast implements CanonListener {
     return watch;
   }
 
-  #picture(name: string): string {
+  #summary(name: string): string {
     const run = this.books.runs.get(name);
     if (run === undefined) return '';
     const classes: Record<string, unknown> = {};
@@ -63,7 +63,7 @@ export class RunPast implements CanonListener {
 }
 
 /** Formats the result of a read in the same way as `RunPast.at`, so that the two can be compared. */
-export function pictureOf({ open, inventory }: RunDetail): string {
+export function summaryOf({ open, inventory }: RunDetail): string {
   const classes: Record<string, unknown> = {};
   for (const { class: name, published, free, held, sold } of inventory)
     classes[name] = [published, free, held, sold];

@@ -37,8 +37,7 @@ export async function listNodes(invocation: Invocation, values: ListValues): Pro
   const days = new Map(
     await Promise.all(
       nodes.map(
-        async (picture) =>
-          [nodeIdOf(picture), await certificateDaysOf(client, picture, invocation.call)] as const,
+        async (info) => [nodeIdOf(info), await certificateDaysOf(client, info, invocation.call)] as const,
       ),
     ),
   );
@@ -56,9 +55,9 @@ export async function listNodes(invocation: Invocation, values: ListValues): Pro
     human: renderNodes(nodes, days, invocation),
     aside: `${plural(nodes.length, 'node')}\n${aside === '' ? '' : `\n${aside}`}`,
     json: {
-      nodes: nodes.map((picture) => ({
-        ...nodeJson(picture),
-        certificateDaysLeft: days.get(nodeIdOf(picture)) ?? null,
+      nodes: nodes.map((info) => ({
+        ...nodeJson(info),
+        certificateDaysLeft: days.get(nodeIdOf(info)) ?? null,
       })),
       maintenance: maintenance?.on ?? false,
       operators: running.operators.length,
@@ -75,9 +74,9 @@ function renderNodes(
   days: ReadonlyMap<string, number | undefined>,
   { colours, terminal }: Invocation,
 ): string {
-  const secure = nodes.some((picture) => days.get(nodeIdOf(picture)) !== undefined);
-  const certificate = (picture: NodeInfo): string => {
-    const left = days.get(nodeIdOf(picture));
+  const secure = nodes.some((info) => days.get(nodeIdOf(info)) !== undefined);
+  const certificate = (info: NodeInfo): string => {
+    const left = days.get(nodeIdOf(info));
     return left === undefined ? '-' : formatCertificateDays(left, colours);
   };
   return renderTable(
@@ -94,18 +93,18 @@ function renderNodes(
       { title: 'CLIENT', spare: 1 },
       { title: 'VERSION', spare: 2 },
     ],
-    nodes.map((picture) => {
-      const { node } = picture;
+    nodes.map((info) => {
+      const { node } = info;
       const gone = stateOf(node) === 'removed';
       return [
         colours.bold(node?.nodeId ?? ''),
         gone ? '-' : paintHealth(healthOf(node), colours),
-        describeState(picture, colours),
-        String(picture.replicas ?? 0),
-        String(picture.leaders ?? 0),
-        movingOf(picture),
-        picture.heard && !gone ? formatBytes(picture.diskFreeBytes ?? 0) : '-',
-        ...(secure ? [certificate(picture)] : []),
+        describeState(info, colours),
+        String(info.replicas ?? 0),
+        String(info.leaders ?? 0),
+        movingOf(info),
+        info.heard && !gone ? formatBytes(info.diskFreeBytes ?? 0) : '-',
+        ...(secure ? [certificate(info)] : []),
         formatLabels(labelsOf(node)),
         node?.clientAddress ?? '',
         node?.version || '-',
@@ -136,13 +135,13 @@ const GROUPS_SHOWN = 10;
 /** Returns the days until the node's certificate expires, by the node's own clock, or undefined if the node does not respond. */
 async function certificateDaysOf(
   client: RailkvClient,
-  picture: NodeInfo,
+  info: NodeInfo,
   call: { readonly timeoutMs?: number },
 ): Promise<number | undefined> {
-  if (picture.heard !== true || stateOf(picture.node) === 'removed') return undefined;
+  if (info.heard !== true || stateOf(info.node) === 'removed') return undefined;
   try {
     return certificateDaysLeft(
-      await client.cluster.nodeStatus(nodeIdOf(picture), { timeoutMs: call.timeoutMs ?? NODE_TIMEOUT_MS }),
+      await client.cluster.nodeStatus(nodeIdOf(info), { timeoutMs: call.timeoutMs ?? NODE_TIMEOUT_MS }),
     );
   } catch (error) {
     if (error instanceof RailkvError) return undefined;
@@ -152,11 +151,11 @@ async function certificateDaysOf(
 
 export async function showNode(invocation: Invocation, id: string): Promise<Result> {
   const client = await invocation.client();
-  const { node: picture, operators, leaving } = await client.operations.node(id, invocation.call);
-  const daysLeft = picture ? await certificateDaysOf(client, picture, invocation.call) : undefined;
+  const { node: info, operators, leaving } = await client.operations.node(id, invocation.call);
+  const daysLeft = info ? await certificateDaysOf(client, info, invocation.call) : undefined;
   const { colours } = invocation;
-  const node = picture?.node;
-  const known: Partial<NonNullable<typeof picture>> = picture ?? {};
+  const node = info?.node;
+  const known: Partial<NonNullable<typeof info>> = info ?? {};
   const removed = stateOf(node) === 'removed';
   const facts: [string, string][] = [
     [

@@ -178,12 +178,12 @@ export class GroupChanges {
   ask(replica: HostedReplica, asked: GroupChange, origin: ChangeOptions): ChangeProgress {
     const { by, dryRun = false } = origin;
     const { group } = replica;
-    const picture = this.#leaderView(replica, asked);
-    const change = byMajority(picture, asked);
+    const groupView = this.#leaderView(replica, asked);
+    const change = byMajority(groupView, asked);
     if (change.kind === 'refused') throw new RailkvError(change.reason, change.message);
     const key = JSON.stringify(change);
-    const step = planChange(picture, change);
-    const { voters, ackQuorum } = picture.configuration;
+    const step = planChange(groupView, change);
+    const { voters, ackQuorum } = groupView.configuration;
     const now = { voters: voters.length, ackQuorum };
     if (step.kind === 'refused') {
       if (this.#open.get(group)?.key === key) this.#open.delete(group);
@@ -200,7 +200,7 @@ export class GroupChanges {
       done: step.kind === 'done',
       doing: step.kind === 'done' ? '' : step.doing,
       now,
-      after: votesAfter(picture, change),
+      after: votesAfter(groupView, change),
     };
     if (dryRun) return progress;
     if (step.kind === 'done') {
@@ -213,7 +213,7 @@ export class GroupChanges {
         origin,
         change,
         key,
-        setsWanted: by === 'person' && addsOrRemovesVoter(picture, change),
+        setsWanted: by === 'person' && addsOrRemovesVoter(groupView, change),
         sinceMs,
         term: replica.term,
         doing: step.doing,

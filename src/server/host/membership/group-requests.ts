@@ -108,18 +108,18 @@ export class GroupRequests {
       (call.wantedVoters || last.wanted.voters) === last.wanted.voters;
     const own = known.findLast(({ id }) => id === call.id) ?? (isSame ? last : undefined);
     if (own === undefined) return this.#begin(replica, asked, call, last);
-    const picture = leaderView(this.node, replica, asked);
-    const step = this.#plan(picture, asked);
+    const groupView = leaderView(this.node, replica, asked);
+    const step = this.#plan(groupView, asked);
     const progress = (done: boolean, doing: string): RequestProgress => ({
-      ...this.#votes(picture, asked),
+      ...this.#votes(groupView, asked),
       done,
       doing,
       request: own,
     });
     if (own.result === 'done') {
       if (step.kind === 'done') return progress(true, '');
-      const { now } = this.#votes(picture, asked);
-      return own === known.at(-1) && isJoint(picture)
+      const { now } = this.#votes(groupView, asked);
+      return own === known.at(-1) && isJoint(groupView)
         ? progress(false, doingOf(step))
         : { ...progress(true, OVERTAKEN), after: now };
     }
@@ -142,8 +142,8 @@ export class GroupRequests {
     const { view, liveness, changes, config } = this.node;
     const { group, meta } = replica;
     const placed = view.group(group);
-    const picture = leaderView(this.node, replica, asked);
-    const settled = afterJoint(picture);
+    const groupView = leaderView(this.node, replica, asked);
+    const settled = afterJoint(groupView);
     const step = this.#plan(settled, asked);
     if (step.kind === 'refused') throw new RailkvError(step.reason, step.message);
     if (asked.kind === 'transferLeader') this.checkLeaderZone(replica, asked.node);
@@ -161,11 +161,11 @@ export class GroupRequests {
       preferred: preferredLeaderOf(meta, view),
     });
     const direct = !liveness.reachesPlacement();
-    const doing = doingOf(this.#plan(picture, asked));
-    const preview = { ...this.#votes(picture, asked), doing, request: { ...plan, operatorId: 0, direct } };
+    const doing = doingOf(this.#plan(groupView, asked));
+    const preview = { ...this.#votes(groupView, asked), doing, request: { ...plan, operatorId: 0, direct } };
     // During a joint configuration, the change was planned on the result of the unfinished request.
-    const isContested = last !== undefined && fate !== 'done' && !isJoint(picture) && mayUndo(last, asked);
-    if (!isNeeded && !isContested) return { ...preview, done: !isJoint(picture) };
+    const isContested = last !== undefined && fate !== 'done' && !isJoint(groupView) && mayUndo(last, asked);
+    if (!isNeeded && !isContested) return { ...preview, done: !isJoint(groupView) };
     // Without a leader of group 0, a request that only group 0 has recorded makes no progress, so it cannot be waited for.
     const isLogged = last !== undefined && last.operatorId === 0;
     const splitting = changes.splitting(group);
@@ -201,13 +201,13 @@ export class GroupRequests {
   #fateOf(replica: HostedReplica, request: GroupRequest): 'done' | 'running' | 'stuck' {
     const change = changeRequested(request);
     if (change === undefined) return 'stuck';
-    const picture = leaderView(this.node, replica, change);
-    const { kind } = this.#plan(picture, change);
+    const groupView = leaderView(this.node, replica, change);
+    const { kind } = this.#plan(groupView, change);
     if (kind === 'done') return 'done';
-    if (isJoint(picture)) return 'running';
+    if (isJoint(groupView)) return 'running';
     const isAway = targets(request.steps).some((node) => !this.node.liveness.isReachable(node));
     const isFaulty = request.steps.some(
-      (step) => step.kind === 'catchUp' && promotionFault(picture.conditionOf(step.node)) !== undefined,
+      (step) => step.kind === 'catchUp' && promotionFault(groupView.conditionOf(step.node)) !== undefined,
     );
     const isAbandoned = request.operatorId === 0 && !isResumed(replica, request);
     return kind === 'refused' || isAway || isFaulty || isAbandoned ? 'stuck' : 'running';
@@ -269,17 +269,17 @@ export class GroupRequests {
     );
   }
 
-  #plan(picture: LeaderView, asked: GroupChange): Step {
-    const change = byMajority(picture, asked);
-    return change.kind === 'refused' ? change : planChange(picture, change);
+  #plan(groupView: LeaderView, asked: GroupChange): Step {
+    const change = byMajority(groupView, asked);
+    return change.kind === 'refused' ? change : planChange(groupView, change);
   }
 
-  #votes(picture: LeaderView, asked: GroupChange): Pick<ChangeProgress, 'now' | 'after'> {
-    const change = byMajority(picture, asked);
-    const { voters, ackQuorum } = picture.configuration;
+  #votes(groupView: LeaderView, asked: GroupChange): Pick<ChangeProgress, 'now' | 'after'> {
+    const change = byMajority(groupView, asked);
+    const { voters, ackQuorum } = groupView.configuration;
     return {
       now: { voters: voters.length, ackQuorum },
-      after: votesAfter(picture, change.kind === 'refused' ? asked : change),
+      after: votesAfter(groupView, change.kind === 'refused' ? asked : change),
     };
   }
 }

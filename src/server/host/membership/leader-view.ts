@@ -88,12 +88,12 @@ export function leaderView(own: RankingNode, replica: HostedReplica, change: Gro
 }
 
 /** Returns the view as it will be once the group has left its joint configuration, which it does by itself. */
-export function afterJoint(picture: LeaderView): LeaderView {
-  const { configuration, members, confVersion } = picture;
-  if (configuration.votersOutgoing.length === 0) return picture;
+export function afterJoint(groupView: LeaderView): LeaderView {
+  const { configuration, members, confVersion } = groupView;
+  if (configuration.votersOutgoing.length === 0) return groupView;
   const { voters, learners } = configuration;
   return {
-    ...picture,
+    ...groupView,
     confVersion: confVersion + 1,
     configuration: { ...configuration, votersOutgoing: [], ackQuorumOutgoing: 0, autoLeave: false },
     members: members.filter(({ replica }) => voters.includes(replica) || learners.includes(replica)),

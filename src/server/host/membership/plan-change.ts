@@ -69,23 +69,23 @@ export interface Votes {
 const refuse = (reason: Reason, message: string): Refused => ({ kind: 'refused', reason, message });
 const wait = (doing: string): Step => ({ kind: 'wait', doing });
 
-export function planChange(picture: LeaderView, change: GroupChange): Step {
-  const step = nextStep(picture, change);
-  const why = step.kind === 'propose' ? whyNotStored(picture, step) : '';
+export function planChange(view: LeaderView, change: GroupChange): Step {
+  const step = nextStep(view, change);
+  const why = step.kind === 'propose' ? whyNotStored(view, step) : '';
   return why === '' ? step : wait(why);
 }
 
 /** Returns why the present voters could not commit the entry, or the new ones could not leave its joint configuration, or ''. */
-function whyNotStored(picture: LeaderView, { changes, added, ackQuorum }: Decision): string {
-  const { configuration, members, leader } = picture;
+function whyNotStored(view: LeaderView, { changes, added, ackQuorum }: Decision): string {
+  const { configuration, members, leader } = view;
   const storing = (voters: readonly ReplicaId[]) =>
     voters.map((voter) => {
       const node = [...members, ...added].find(({ replica }) => replica === voter)?.node ?? '';
       return {
         node,
         // The last statement of a node that does not respond is out of date, and `decide` counts such nodes.
-        condition: picture.heard.has(node) ? picture.conditionOf(node) : undefined,
-        ignoresSpace: voter === leader || isPlacement(picture.group),
+        condition: view.heard.has(node) ? view.conditionOf(node) : undefined,
+        ignoresSpace: voter === leader || isPlacement(view.group),
       };
     });
   const now = configuration.voters;
@@ -106,45 +106,45 @@ function votersAfter(now: readonly ReplicaId[], changes: Decision['changes']): S
   return voters;
 }
 
-function nextStep(picture: LeaderView, change: GroupChange): Step {
+function nextStep(view: LeaderView, change: GroupChange): Step {
   const unknown = namedNodes(change).find(
-    (node) => picture.unknown.has(node) && memberOn(picture, node) === undefined,
+    (node) => view.unknown.has(node) && memberOn(view, node) === undefined,
   );
   if (unknown !== undefined)
     return refuse('NODE_NOT_FOUND', `the cluster has no node ${unknown}: railkv status lists them`);
   const to = targetNode(change);
-  if (to !== undefined && picture.removed.has(to))
+  if (to !== undefined && view.removed.has(to))
     return refuse(
       'NODE_REMOVED',
       `node ${to} was removed from the cluster: railkv status lists the nodes that can take a replica`,
     );
-  if (to !== undefined && picture.leaving.has(to) && !isVoter(picture, memberOn(picture, to)))
+  if (to !== undefined && view.leaving.has(to) && !isVoter(view, memberOn(view, to)))
     return refuse(
       'NODE_STATE_CONFLICT',
       `node ${to} is being decommissioned and cannot take a replica: choose another node, or run railkv node recommission ${to}`,
     );
-  const { configuration } = picture;
-  if (configuration.votersOutgoing.length > 0) return wait(describeJoint(picture));
+  const { configuration } = view;
+  if (configuration.votersOutgoing.length > 0) return wait(describeJoint(view));
   switch (change.kind) {
     case 'setAckQuorum':
       return unlessStale(
-        picture,
-        decide(picture, { changes: [], added: [], ackQuorum: change.ackQuorum, doing: '' }),
+        view,
+        decide(view, { changes: [], added: [], ackQuorum: change.ackQuorum, doing: '' }),
         change.confVersion,
       );
     case 'addReplica':
-      return add(picture, change);
+      return add(view, change);
     case 'removeReplica':
-      return unlessStale(picture, remove(picture, change), change.confVersion);
+      return unlessStale(view, remove(view, change), change.confVersion);
     case 'moveReplica':
-      return move(picture, change);
+      return move(view, change);
     case 'transferLeader':
-      return transfer(picture, change.node);
+      return transfer(view, change.node);
     case 'catchUp':
-      return catchUp(picture, change.node);
+      return catchUp(view, change.node);
     case 'splitGroup':
-      if (picture.split === undefined) fail("planning a split requires the view of the group's range");
-      return planSplit(picture.group, picture.split, change.key, change.child, GROUPS_MAX);
+      if (view.split === undefined) fail("planning a split requires the view of the group's range");
+      return planSplit(view.group, view.split, change.key, change.child, GROUPS_MAX);
   }
 }
 
@@ -172,11 +172,9 @@ function describeJoint({ configuration, members, heard }: LeaderView): string {
 }
 
 /** Returns the number of voters and the ack quorum after the change. It does not check that the change is valid. */
-export function votesAfter(picture: LeaderView, change: GroupChange): Votes {
+export function votesAfter(view: LeaderView, change: GroupChange): Votes {
   const voters = new Set(
-    picture.members
-      .filter(({ replica }) => picture.configuration.voters.includes(replica))
-      .map(({ node }) => node),
+    view.members.filter(({ replica }) => view.configuration.voters.includes(replica)).map(({ node }) => node),
   );
   switch (change.kind) {
     case 'setAckQuorum':
@@ -196,16 +194,16 @@ export function votesAfter(picture: LeaderView, change: GroupChange): Votes {
       break;
   }
   const asked = 'ackQuorum' in change ? change.ackQuorum : 0;
-  return { voters: voters.size, ackQuorum: asked === 0 ? picture.configuration.ackQuorum : asked };
+  return { voters: voters.size, ackQuorum: asked === 0 ? view.configuration.ackQuorum : asked };
 }
 
 /** Adapts a change for group 0, whose ack quorum is always a majority of its voters. A change of any other group stays as it is. */
-export function byMajority(picture: LeaderView, change: GroupChange): GroupChange | Refused {
-  if (!isPlacement(picture.group) || change.kind === 'transferLeader' || change.kind === 'catchUp')
+export function byMajority(view: LeaderView, change: GroupChange): GroupChange | Refused {
+  if (!isPlacement(view.group) || change.kind === 'transferLeader' || change.kind === 'catchUp')
     return change;
   if (change.kind === 'splitGroup')
     return refuse('SPLIT_IMPOSSIBLE', 'the placement driver is never split: name a group that carries lines');
-  const { voters } = votesAfter(picture, change);
+  const { voters } = votesAfter(view, change);
   const majority = Math.floor(voters / 2) + 1;
   if (change.ackQuorum !== 0 && change.ackQuorum !== majority)
     return refuse(
@@ -215,27 +213,27 @@ export function byMajority(picture: LeaderView, change: GroupChange): GroupChang
   return { ...change, ackQuorum: majority };
 }
 
-export function addsOrRemovesVoter(picture: LeaderView, change: GroupChange): boolean {
+export function addsOrRemovesVoter(view: LeaderView, change: GroupChange): boolean {
   if (change.kind === 'addReplica') return !change.learner;
   if (change.kind !== 'removeReplica') return false;
-  return !picture.configuration.learners.includes(memberOn(picture, change.node)?.replica ?? 0);
+  return !view.configuration.learners.includes(memberOn(view, change.node)?.replica ?? 0);
 }
 
-export const memberOn = (picture: LeaderView, node: string): Member | undefined =>
-  picture.members.find((member) => member.node === node);
+export const memberOn = (view: LeaderView, node: string): Member | undefined =>
+  view.members.find((member) => member.node === node);
 
-export const isVoter = (picture: LeaderView, member: Member | undefined): boolean =>
-  member !== undefined && picture.configuration.voters.includes(member.replica);
+export const isVoter = (view: LeaderView, member: Member | undefined): boolean =>
+  member !== undefined && view.configuration.voters.includes(member.replica);
 
 /** The ranks of the voters, in no particular order. */
-export const voterRanks = (picture: LeaderView): Rank[] =>
-  picture.members.filter((member) => isVoter(picture, member)).map(({ node }) => picture.rank(node));
+export const voterRanks = (view: LeaderView): Rank[] =>
+  view.members.filter((member) => isVoter(view, member)).map(({ node }) => view.rank(node));
 
 type Decision = Omit<Extract<Step, { kind: 'propose' }>, 'kind'>;
 
 /** Plans a change of the voters or the ack quorum, after checking that it is valid and leaves enough working voters. */
-function decide(picture: LeaderView, decision: Decision): Step {
-  const { configuration, members, group } = picture;
+function decide(view: LeaderView, decision: Decision): Step {
+  const { configuration, members, group } = view;
   const voters = votersAfter(configuration.voters, decision.changes);
   const ackQuorum = decision.ackQuorum === 0 ? configuration.ackQuorum : decision.ackQuorum;
   if (decision.changes.length === 0 && ackQuorum === configuration.ackQuorum) return { kind: 'done' };
@@ -255,15 +253,13 @@ function decide(picture: LeaderView, decision: Decision): Step {
   // group could never take the first step back. A replacement does not count the voters that are leaving too, because the group
   // leaves its joint configuration without them once they are declared lost (leave-joint.ts).
   const majority = Math.floor(voters.size / 2) + 1;
-  const repairs = ackQuorum >= configuration.ackQuorum && isRepair(picture, decision, nodeOf);
+  const repairs = ackQuorum >= configuration.ackQuorum && isRepair(view, decision, nodeOf);
   const replaces = ackQuorum === configuration.ackQuorum && voters.size === configuration.voters.length;
-  const staying = [...voters]
-    .map(nodeOf)
-    .filter((node) => picture.heard.has(node) || !picture.leaving.has(node));
+  const staying = [...voters].map(nodeOf).filter((node) => view.heard.has(node) || !view.leaving.has(node));
   const needed = repairs
     ? Math.min(ackQuorum, replaces ? Math.max(majority, staying.length) : ackQuorum)
     : Math.max(ackQuorum, majority);
-  const away = [...voters].map(nodeOf).filter((node) => !picture.heard.has(node));
+  const away = [...voters].map(nodeOf).filter((node) => !view.heard.has(node));
   if (voters.size - away.length < needed)
     return refuse(
       'NODE_AWAY',
@@ -274,13 +270,13 @@ function decide(picture: LeaderView, decision: Decision): Step {
   const damaged = configuration.voters
     .filter((voter) => voters.has(voter))
     .map(nodeOf)
-    .filter((node) => picture.damaged.has(node));
+    .filter((node) => view.damaged.has(node));
   if (voters.size - new Set([...away, ...damaged]).size < needed)
     return refuse(
       'NODE_AWAY',
       `after the change, ${needed} of ${voters.size} voters would have to respond, and the replica on ${damaged.join(', ')} is damaged: move it to another node first (railkv group move-replica), or choose other nodes`,
     );
-  return enoughCaughtUp(picture, decision, [...voters], ackQuorum) ?? { kind: 'propose', ...decision };
+  return enoughCaughtUp(view, decision, [...voters], ackQuorum) ?? { kind: 'propose', ...decision };
 }
 
 /** Whether a change of the voters adds only nodes that respond, and removes only replicas that do not work. */
@@ -305,7 +301,7 @@ function isRepair(
  * @returns a `wait` step, or undefined if the change may proceed
  */
 function enoughCaughtUp(
-  picture: LeaderView,
+  view: LeaderView,
   { changes }: Decision,
   voters: readonly ReplicaId[],
   ackQuorum: number,
@@ -313,11 +309,11 @@ function enoughCaughtUp(
   if (!changes.some(({ type }) => type === 'remove')) return undefined;
   const lags = (replicas: readonly ReplicaId[]): string[] =>
     replicas
-      .map((id) => picture.members.find(({ replica }) => replica === id))
-      .flatMap((member) => (member === undefined ? [] : (lagOf(picture, member) ?? [])));
+      .map((id) => view.members.find(({ replica }) => replica === id))
+      .flatMap((member) => (member === undefined ? [] : (lagOf(view, member) ?? [])));
   const lagging = lags(voters);
   const after = voters.length - lagging.length;
-  const now = picture.configuration.voters;
+  const now = view.configuration.voters;
   if (after >= ackQuorum || after >= now.length - lags(now).length) return undefined;
   return wait(
     `waiting until ${ackQuorum} of the ${voters.length} remaining voters are caught up, so that sales are not delayed: ${lagging.join(', ')}`,
@@ -325,24 +321,24 @@ function enoughCaughtUp(
 }
 
 /** @returns a readable reason why a replica is not caught up, or undefined if it is */
-function lagOf(picture: LeaderView, { replica, node }: Member): string | undefined {
-  if (replica === picture.leader) return undefined;
-  if (!picture.heard.has(node)) return `${node} does not respond`;
-  if (picture.damaged.has(node)) return `the replica on ${node} is damaged`;
-  const progress = picture.progress.get(replica);
+function lagOf(view: LeaderView, { replica, node }: Member): string | undefined {
+  if (replica === view.leader) return undefined;
+  if (!view.heard.has(node)) return `${node} does not respond`;
+  if (view.damaged.has(node)) return `the replica on ${node} is damaged`;
+  const progress = view.progress.get(replica);
   if (progress === undefined || progress.match === 0) return `${node} is being sent a snapshot`;
-  const behind = picture.lastIndex - progress.match;
+  const behind = view.lastIndex - progress.match;
   if (behind > CAUGHT_UP_ENTRIES) return `${node} is ${behind} entries behind`;
   return progress.ready ? undefined : `${node} has not answered this leader yet`;
 }
 
 /** Returns the next step towards an up-to-date replica on `node`, or the member itself once it is fit to vote. */
-function bring(picture: LeaderView, node: string): Step | Member {
-  const member = memberOn(picture, node);
+function bring(view: LeaderView, node: string): Step | Member {
+  const member = memberOn(view, node);
   if (member === undefined) {
-    if (!picture.heard.has(node))
+    if (!view.heard.has(node))
       return refuse('NODE_AWAY', `node ${node} does not respond: start it first, or choose another`);
-    const learner = { replica: picture.nextReplica, node, learner: true };
+    const learner = { replica: view.nextReplica, node, learner: true };
     return {
       kind: 'propose',
       changes: [{ type: 'addLearner', replica: learner.replica }],
@@ -351,48 +347,47 @@ function bring(picture: LeaderView, node: string): Step | Member {
       doing: `${node} is being added as a learner`,
     };
   }
-  const fault =
-    picture.heard.has(node) && !isVoter(picture, member) && promotionFault(picture.conditionOf(node));
+  const fault = view.heard.has(node) && !isVoter(view, member) && promotionFault(view.conditionOf(node));
   if (fault)
     return wait(`${node} is not promoted while it ${fault.phrase}: railkv status says how to fix that`);
-  const lag = lagOf(picture, member);
+  const lag = lagOf(view, member);
   return lag === undefined ? member : wait(lag);
 }
 
-function catchUp(picture: LeaderView, node: string): Step {
-  const member = memberOn(picture, node);
+function catchUp(view: LeaderView, node: string): Step {
+  const member = memberOn(view, node);
   if (member === undefined)
-    return refuse('NOT_A_MEMBER', `node ${node} no longer has a replica of group ${picture.group}`);
-  const brought = bring(picture, node);
+    return refuse('NOT_A_MEMBER', `node ${node} no longer has a replica of group ${view.group}`);
+  const brought = bring(view, node);
   return 'kind' in brought ? brought : { kind: 'done' };
 }
 
-function add(picture: LeaderView, change: Extract<GroupChange, { kind: 'addReplica' }>): Step {
+function add(view: LeaderView, change: Extract<GroupChange, { kind: 'addReplica' }>): Step {
   const { node, ackQuorum } = change;
-  const member = memberOn(picture, node);
-  if (isVoter(picture, member)) {
+  const member = memberOn(view, node);
+  if (isVoter(view, member)) {
     if (change.learner)
       return refuse(
         'ALREADY_MEMBER',
-        `node ${node} already has a voting replica of group ${picture.group}: to make it a learner, remove it first`,
+        `node ${node} already has a voting replica of group ${view.group}: to make it a learner, remove it first`,
       );
-    return decide(picture, { changes: [], added: [], ackQuorum, doing: '' });
+    return decide(view, { changes: [], added: [], ackQuorum, doing: '' });
   }
   if (change.learner) {
-    const brought = member ?? bring(picture, node);
-    return afterAckQuorum(picture, ackQuorum, 'kind' in brought ? brought : { kind: 'done' });
+    const brought = member ?? bring(view, node);
+    return afterAckQuorum(view, ackQuorum, 'kind' in brought ? brought : { kind: 'done' });
   }
   // Check the final promotion first, so that no learner is added for a change that cannot be completed.
-  const whole = decide(picture, promotion(picture, member, ackQuorum, node));
+  const whole = decide(view, promotion(view, member, ackQuorum, node));
   if (whole.kind === 'refused') return whole;
-  const brought = bring(picture, node);
-  return 'kind' in brought ? brought : decide(picture, promotion(picture, brought, ackQuorum, node));
+  const brought = bring(view, node);
+  return 'kind' in brought ? brought : decide(view, promotion(view, brought, ackQuorum, node));
 }
 
 /** A change that adds or removes no voter has no joint configuration that could carry a new ack quorum, so that comes first. */
-function afterAckQuorum(picture: LeaderView, ackQuorum: number, next: Step): Step {
+function afterAckQuorum(view: LeaderView, ackQuorum: number, next: Step): Step {
   if (next.kind === 'refused') return next;
-  const first = decide(picture, {
+  const first = decide(view, {
     changes: [],
     added: [],
     ackQuorum,
@@ -401,13 +396,8 @@ function afterAckQuorum(picture: LeaderView, ackQuorum: number, next: Step): Ste
   return first.kind === 'done' ? next : first;
 }
 
-function promotion(
-  picture: LeaderView,
-  member: Member | undefined,
-  ackQuorum: number,
-  node: string,
-): Decision {
-  const replica = member?.replica ?? picture.nextReplica;
+function promotion(view: LeaderView, member: Member | undefined, ackQuorum: number, node: string): Decision {
+  const replica = member?.replica ?? view.nextReplica;
   return {
     changes: [{ type: 'addVoter', replica }],
     added: [{ replica, node, learner: false }],
@@ -416,51 +406,51 @@ function promotion(
   };
 }
 
-function remove(picture: LeaderView, change: Extract<GroupChange, { kind: 'removeReplica' }>): Step {
+function remove(view: LeaderView, change: Extract<GroupChange, { kind: 'removeReplica' }>): Step {
   const { node, ackQuorum } = change;
-  const member = memberOn(picture, node);
-  if (member === undefined) return afterAckQuorum(picture, ackQuorum, { kind: 'done' });
+  const member = memberOn(view, node);
+  if (member === undefined) return afterAckQuorum(view, ackQuorum, { kind: 'done' });
   const decision: Decision = {
     changes: [{ type: 'remove', replica: member.replica }],
     added: [],
     ackQuorum,
     doing: `${node} leaves the group`,
   };
-  if (!isVoter(picture, member))
-    return afterAckQuorum(picture, ackQuorum, { kind: 'propose', ...decision, ackQuorum: 0 });
+  if (!isVoter(view, member))
+    return afterAckQuorum(view, ackQuorum, { kind: 'propose', ...decision, ackQuorum: 0 });
   // The placement driver may not know yet that another voter has failed.
-  if (change.surplus && isLive(picture.rank(node)) && !voterRanks(picture).every(isLive))
+  if (change.surplus && isLive(view.rank(node)) && !voterRanks(view).every(isLive))
     return refuse(
       'EPOCH_STALE',
-      `${node} works and another voter of group ${picture.group} does not: the placement driver plans again`,
+      `${node} works and another voter of group ${view.group} does not: the placement driver plans again`,
     );
-  const step = decide(picture, decision);
+  const step = decide(view, decision);
   if (step.kind !== 'propose') return step;
-  return handOver(picture, member) ?? step;
+  return handOver(view, member) ?? step;
 }
 
-function move(picture: LeaderView, change: Extract<GroupChange, { kind: 'moveReplica' }>): Step {
+function move(view: LeaderView, change: Extract<GroupChange, { kind: 'moveReplica' }>): Step {
   const { from, to, ackQuorum } = change;
-  const old = memberOn(picture, from);
-  const fresh = memberOn(picture, to);
+  const old = memberOn(view, from);
+  const fresh = memberOn(view, to);
   if (from === to)
     return refuse(
       'INVALID_REQUEST',
       'a replica cannot be moved to the node that it is on: name another node',
     );
   if (old === undefined)
-    return isVoter(picture, fresh)
-      ? decide(picture, { changes: [], added: [], ackQuorum, doing: '' })
+    return isVoter(view, fresh)
+      ? decide(view, { changes: [], added: [], ackQuorum, doing: '' })
       : refuse(
           'NOT_A_MEMBER',
-          `node ${from} has no replica of group ${picture.group}: railkv group show ${picture.group} lists its replicas`,
+          `node ${from} has no replica of group ${view.group}: railkv group show ${view.group} lists its replicas`,
         );
-  if (isVoter(picture, fresh))
+  if (isVoter(view, fresh))
     return refuse(
       'ALREADY_MEMBER',
-      `node ${to} already has a voting replica of group ${picture.group}, so the move would leave one replica fewer: if you intend that, use railkv group remove-replica`,
+      `node ${to} already has a voting replica of group ${view.group}, so the move would leave one replica fewer: if you intend that, use railkv group remove-replica`,
     );
-  if (!isVoter(picture, old))
+  if (!isVoter(view, old))
     return refuse(
       'INVALID_REQUEST',
       `the replica on ${from} is a learner and cannot be moved: add one on ${to} (add-replica --learner), then remove this one`,
@@ -474,81 +464,74 @@ function move(picture: LeaderView, change: Extract<GroupChange, { kind: 'moveRep
     ackQuorum,
     doing: `${to} is caught up: it becomes a voter and ${from} leaves, in one change`,
   });
-  const whole = decide(picture, swap(fresh?.replica ?? picture.nextReplica));
+  const whole = decide(view, swap(fresh?.replica ?? view.nextReplica));
   if (whole.kind === 'refused') return whole;
-  const leaving = handOver(picture, old);
+  const leaving = handOver(view, old);
   if (leaving?.kind === 'refused') return leaving;
-  const brought = bring(picture, to);
+  const brought = bring(view, to);
   if ('kind' in brought) return brought;
   // The new voter must be able to take over if the leader fails. A repair does not wait for that, because the old voter cannot either.
-  if (
-    isLate(picture, brought) &&
-    isLive(picture.rank(from)) &&
-    toApply(picture, brought) > toApply(picture, old)
-  )
+  if (isLate(view, brought) && isLive(view.rank(from)) && toApply(view, brought) > toApply(view, old))
     return wait(`${to} is applying the entries that it has received`);
-  const step = decide(picture, swap(brought.replica));
+  const step = decide(view, swap(brought.replica));
   if (step.kind !== 'propose') return step;
   return leaving ?? step;
 }
 
 /** Transfers the leadership before the leader is removed, if another voter can take it. This avoids waiting for an election. */
-function handOver(picture: LeaderView, leaving: Member): Step | undefined {
-  if (leaving.replica !== picture.leader) return undefined;
-  const others = picture.members.filter(
+function handOver(view: LeaderView, leaving: Member): Step | undefined {
+  if (leaving.replica !== view.leader) return undefined;
+  const others = view.members.filter(
     (member) =>
       member !== leaving &&
-      isVoter(picture, member) &&
-      picture.heard.has(member.node) &&
-      !picture.damaged.has(member.node),
+      isVoter(view, member) &&
+      view.heard.has(member.node) &&
+      !view.damaged.has(member.node),
   );
   const [best] = others
-    .filter(({ replica, node }) => picture.progress.get(replica)?.ready === true && !picture.lacksLinks(node))
+    .filter(({ replica, node }) => view.progress.get(replica)?.ready === true && !view.lacksLinks(node))
     .sort(
       (a, b) =>
-        picture.rank(a.node) - picture.rank(b.node) ||
-        toApply(picture, a) - toApply(picture, b) ||
-        a.replica - b.replica,
+        view.rank(a.node) - view.rank(b.node) || toApply(view, a) - toApply(view, b) || a.replica - b.replica,
     );
-  if (best !== undefined)
-    return takeOver(picture, best, `${leaving.node} leads: ${best.node} takes over first`);
+  if (best !== undefined) return takeOver(view, best, `${leaving.node} leads: ${best.node} takes over first`);
   return others.length === 0
     ? undefined
     : wait(`${leaving.node} leads, and no other voter is ready to take over yet`);
 }
 
-function transfer(picture: LeaderView, node: string): Step {
-  const member = memberOn(picture, node);
-  if (member === undefined || !isVoter(picture, member))
+function transfer(view: LeaderView, node: string): Step {
+  const member = memberOn(view, node);
+  if (member === undefined || !isVoter(view, member))
     return refuse(
       'NOT_A_MEMBER',
-      `node ${node} has no voting replica of group ${picture.group}: choose one of ${picture.members
-        .filter((each) => isVoter(picture, each))
+      `node ${node} has no voting replica of group ${view.group}: choose one of ${view.members
+        .filter((each) => isVoter(view, each))
         .map((each) => each.node)
         .sort()
         .join(', ')}`,
     );
-  if (member.replica === picture.leader) return { kind: 'done' };
-  if (!picture.heard.has(node))
+  if (member.replica === view.leader) return { kind: 'done' };
+  if (!view.heard.has(node))
     return refuse('NODE_AWAY', `node ${node} does not respond: start it first, or choose another`);
-  if (picture.damaged.has(node))
+  if (view.damaged.has(node))
     return refuse('NODE_AWAY', `the replica on node ${node} is damaged: choose another node`);
-  return takeOver(picture, member, `${node} takes over`);
+  return takeOver(view, member, `${node} takes over`);
 }
 
 /** Waits until the target has nearly caught up, because the group sells nothing until the new leader has applied its whole log. */
-function takeOver(picture: LeaderView, next: Member, doing: string): Step {
-  const voters = liveVoters(voterRanks(picture), picture.configuration.ackQuorum);
+function takeOver(view: LeaderView, next: Member, doing: string): Step {
+  const voters = liveVoters(voterRanks(view), view.configuration.ackQuorum);
   if (!canElect(voters)) {
-    const away = picture.members.filter((each) => isVoter(picture, each) && !isLive(picture.rank(each.node)));
+    const away = view.members.filter((each) => isVoter(view, each) && !isLive(view.rank(each.node)));
     return refuse(
       'NODE_AWAY',
-      `a new leader of group ${picture.group} needs ${electionQuorum(voters)} of ${voters.voters} votes, and only ${voters.live} voters work, so the change would stop its sales: start or replace ${away.map(({ node }) => node).join(', ')} first`,
+      `a new leader of group ${view.group} needs ${electionQuorum(voters)} of ${voters.voters} votes, and only ${voters.live} voters work, so the change would stop its sales: start or replace ${away.map(({ node }) => node).join(', ')} first`,
     );
   }
-  if (toApply(picture, next) > CAUGHT_UP_ENTRIES || isLate(picture, next))
+  if (toApply(view, next) > CAUGHT_UP_ENTRIES || isLate(view, next))
     return wait(`${next.node} takes over once it has caught up`);
-  if (picture.lacksLinks(next.node)) return wait(`${next.node} takes over once it reaches enough voters`);
+  if (view.lacksLinks(next.node)) return wait(`${next.node} takes over once it reaches enough voters`);
   return { kind: 'transferLeader', to: next.replica, doing };
 }
 

@@ -31,21 +31,21 @@ export interface RequestPlan extends Pick<GroupRequest, 'kind' | 'steps' | 'want
 }
 
 /**
- * @param picture a view without a joint configuration, on which plan-change.ts does not refuse the change
+ * @param view a view without a joint configuration, on which plan-change.ts does not refuse the change
  * @throws RailkvError ACK_QUORUM_INVALID, INVALID_REQUEST
  */
-export function planRequest(picture: LeaderView, change: RequestedChange, base: RequestBase): RequestPlan {
+export function planRequest(view: LeaderView, change: RequestedChange, base: RequestBase): RequestPlan {
   const { before, stated } = base;
-  const now = picture.configuration;
-  const after = votesAfter(picture, change);
-  const asked = isPlacement(picture.group) || change.kind === 'transferLeader' ? 0 : change.ackQuorum;
-  const held = isPlacement(picture.group) ? 1 : after.ackQuorum;
+  const now = view.configuration;
+  const after = votesAfter(view, change);
+  const asked = isPlacement(view.group) || change.kind === 'transferLeader' ? 0 : change.ackQuorum;
+  const held = isPlacement(view.group) ? 1 : after.ackQuorum;
   if (stated !== 0 && stated < held)
     throw new RailkvError(
       'ACK_QUORUM_INVALID',
       `an ack quorum of ${held} does not fit ${stated} wanted voters: specify a value from 1 to ${stated} (--ack-quorum)`,
     );
-  const voters = stated || Math.max(asked, wantedVoters(picture, change, base));
+  const voters = stated || Math.max(asked, wantedVoters(view, change, base));
   if (voters > Math.max(REPLICAS_MAX, before.voters))
     throw new RailkvError(
       'INVALID_REQUEST',
@@ -60,7 +60,7 @@ export function planRequest(picture: LeaderView, change: RequestedChange, base: 
     learners: wantedLearners(before.learners, change),
     mayLower: cancelsRaise || (keepsAckQuorum && before.mayLower),
   };
-  const steps = stepsOf(picture, change, asked === now.ackQuorum ? 0 : asked, base.preferred);
+  const steps = stepsOf(view, change, asked === now.ackQuorum ? 0 : asked, base.preferred);
   const resizes = voters !== before.voters;
   return {
     kind: resizes ? 'resize' : after.voters === now.voters.length ? 'other' : 'repair',
@@ -77,16 +77,16 @@ export function planRequest(picture: LeaderView, change: RequestedChange, base: 
  * the group closer to that number. Any other change of the number of voters is a resize.
  */
 function wantedVoters(
-  picture: LeaderView,
+  view: LeaderView,
   change: RequestedChange,
   { before, maintained }: RequestBase,
 ): number {
-  const now = picture.configuration.voters.length;
-  const { voters } = votesAfter(picture, change);
+  const now = view.configuration.voters.length;
+  const { voters } = votesAfter(view, change);
   const resizes =
     change.kind === 'removeReplica'
-      ? voters < now && voters < maintained && isLive(picture.rank(change.node))
-      : voters > now && voters > maintained && voterRanks(picture).every(isLive);
+      ? voters < now && voters < maintained && isLive(view.rank(change.node))
+      : voters > now && voters > maintained && voterRanks(view).every(isLive);
   return resizes ? voters : before.voters;
 }
 
@@ -99,7 +99,7 @@ function wantedLearners(before: readonly string[], change: RequestedChange): rea
 
 /** @param ackQuorum 0 if it does not change */
 function stepsOf(
-  picture: LeaderView,
+  view: LeaderView,
   change: RequestedChange,
   ackQuorum: number,
   preferred: string,
@@ -112,16 +112,16 @@ function stepsOf(
     ...(ackQuorum !== 0 && { ackQuorum }),
   });
   const addLearner = (node: string): OperatorStep[] =>
-    memberOn(picture, node) ? [] : [{ kind: 'addLearner', node }];
+    memberOn(view, node) ? [] : [{ kind: 'addLearner', node }];
   const addVoter = (node: string, instead: string): OperatorStep[] =>
-    isVoter(picture, memberOn(picture, node))
+    isVoter(view, memberOn(view, node))
       ? setAckQuorum
       : [...addLearner(node), { kind: 'catchUp', node }, joint(node, instead)];
   switch (change.kind) {
     case 'setAckQuorum':
       return setAckQuorum;
     case 'transferLeader': {
-      const leads = memberOn(picture, change.node)?.replica === picture.leader;
+      const leads = memberOn(view, change.node)?.replica === view.leader;
       return leads && preferred === change.node ? [] : [change];
     }
     case 'addReplica':
@@ -129,8 +129,8 @@ function stepsOf(
     case 'moveReplica':
       return addVoter(change.to, change.from);
     case 'removeReplica': {
-      const member = memberOn(picture, change.node);
-      if (isVoter(picture, member)) return [joint('', change.node)];
+      const member = memberOn(view, change.node);
+      if (isVoter(view, member)) return [joint('', change.node)];
       return member === undefined ? setAckQuorum : [...setAckQuorum, { kind: 'remove', node: change.node }];
     }
   }

@@ -8,7 +8,7 @@ const CHILD = 9;
 const AT = trainKey('jinghu', 'G5');
 
 /** Group 2 holds jinghu. Placement knows the group and has reserved a group id, and no other change is in progress. */
-const picture = (over: Partial<SplitView> = {}): SplitView => ({
+const viewOf = (over: Partial<SplitView> = {}): SplitView => ({
   range: { start: lineKey('jinghu'), end: prefixEnd(lineKey('jinghu')) },
   rangeVersion: 1,
   placed: { rangeVersion: 1, reserved: CHILD },
@@ -22,7 +22,7 @@ const picture = (over: Partial<SplitView> = {}): SplitView => ({
   ...over,
 });
 const plan = (over: Partial<SplitView> = {}, key: Uint8Array = AT) =>
-  planSplit(2, picture(over), key, 0, GROUPS_MAX);
+  planSplit(2, viewOf(over), key, 0, GROUPS_MAX);
 
 describe('a split', () => {
   it('is ordered with the id that the placement driver assigned', () => {

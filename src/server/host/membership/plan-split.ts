@@ -48,19 +48,19 @@ const wait = (doing: string): Step => ({ kind: 'wait', doing });
 /** @param child the id that the placement driver assigned to the new group, or 0 if an id still has to be requested */
 export function planSplit(
   group: number,
-  picture: SplitView,
+  view: SplitView,
   key: Uint8Array,
   child: number,
   groupsMax: number,
 ): Step {
-  const { range, rangeVersion, placed } = picture;
+  const { range, rangeVersion, placed } = view;
   const wrong = wrongKey(key);
   if (wrong !== undefined) return refuse(wrong);
   const name = describeKey(key);
-  const holder = picture.holderOf(key);
+  const holder = view.holderOf(key);
   const begins = (start: Uint8Array): boolean => compareKeys(start, key) === 0;
   if (begins(range.start) || begins(range.end) || (holder !== undefined && begins(holder.start)))
-    return picture.isLeaderless(key)
+    return view.isLeaderless(key)
       ? wait(`the group that begins at ${name} is electing its leader`)
       : { kind: 'done' };
   const boundary = boundaryOf(key);
@@ -74,25 +74,24 @@ export function planSplit(
     );
   if (placed === undefined || placed.rangeVersion < rangeVersion)
     return wait('the placement driver has not recorded the previous split yet');
-  if (picture.tooOld !== undefined)
-    return { kind: 'refused', reason: 'VERSION_TOO_OLD', message: picture.tooOld };
-  if (picture.groups >= groupsMax)
+  if (view.tooOld !== undefined) return { kind: 'refused', reason: 'VERSION_TOO_OLD', message: view.tooOld };
+  if (view.groups >= groupsMax)
     return {
       kind: 'refused',
       reason: 'SPLIT_IMPOSSIBLE',
-      message: `the cluster already has ${picture.groups} groups, which is the maximum`,
+      message: `the cluster already has ${view.groups} groups, which is the maximum`,
     };
   // The child would keep the higher ack quorum, because it does not inherit the request. The split cannot simply wait, because an open
   // split blocks the request's steps.
-  if (picture.lowersAckQuorum)
+  if (view.lowersAckQuorum)
     return {
       kind: 'refused',
       reason: 'CHANGE_PENDING',
       message: `a request is lowering the ack quorum of group ${group}: wait until it is done, then try again`,
     };
-  if (picture.migrating) return wait(`group ${group} is migrating its plain keys to the new storage format`);
-  if (picture.splitting >= SPLIT_CONCURRENCY)
-    return wait(`this node is already splitting ${picture.splitting} other groups, which is the maximum`);
+  if (view.migrating) return wait(`group ${group} is migrating its plain keys to the new storage format`);
+  if (view.splitting >= SPLIT_CONCURRENCY)
+    return wait(`this node is already splitting ${view.splitting} other groups, which is the maximum`);
   const given = child === 0 ? placed.reserved : child;
   if (given === undefined) return wait('waiting for the placement driver to assign an id to the new group');
   return { kind: 'splitGroup', key, child: given, doing: `group ${group} is committing the split` };

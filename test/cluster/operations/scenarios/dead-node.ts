@@ -1,7 +1,7 @@
 /** A node is permanently lost. In maintenance mode nothing moves. Otherwise every line regains all its replicas automatically. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { movesBetween } from '../operated-cluster.js';
-import { isWhole, waitForPicture } from '../placement-ends.js';
+import { isWhole, waitForLayout } from '../placement-ends.js';
 import type { Scenario } from '../stage.js';
 
 const DOWN_AFTER_MS = 8_000;
@@ -23,13 +23,13 @@ export const deadNode: Scenario = {
     await cluster.client.operations.setMaintenance({ on: true, reason: 'nobody shall repair yet' });
     stage.say(`down after ${DOWN_AFTER_MS} ms; maintenance is on`);
     await stage.quiet('before');
-    const before = await cluster.picture();
+    const before = await cluster.layout();
     const victim = await cluster.leaderOf((await cluster.groupOf(stage.sale.lines[0]!)).group);
     await stage.phase('dead, maintenance', async () => {
       await cluster.processes.end(victim, 'SIGKILL');
       stage.say(`kill -9 ${victim}, which led ${stage.sale.lines[0]}`);
       await sleep(WATCHED_MS);
-      const { copies } = movesBetween(before, await cluster.picture());
+      const { copies } = movesBetween(before, await cluster.layout());
       stage.check(
         `no copy was moved in ${WATCHED_MS / 1_000} s of maintenance (${copies} were)`,
         copies === 0,
@@ -40,10 +40,10 @@ export const deadNode: Scenario = {
       await cluster.client.operations.setMaintenance({ on: false });
       stage.say('maintenance is off');
       const others = cluster.nodes.filter((node) => node !== victim);
-      await waitForPicture(
+      await waitForLayout(
         stage,
         `every line has three copies without ${victim}`,
-        (picture) => isWhole(picture, 3, others),
+        (layout) => isWhole(layout, 3, others),
         others,
       );
     });

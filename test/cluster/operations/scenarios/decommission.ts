@@ -2,7 +2,7 @@
  * Decommissions one of five nodes, whose replicas move elsewhere first. It runs once without faults, and once with the leader of
  * the placement driver killed halfway.
  */
-import { isWhole, waitForPicture } from '../placement-ends.js';
+import { isWhole, waitForLayout } from '../placement-ends.js';
 import type { Scenario, Stage } from '../stage.js';
 
 /** The time limit, which is long enough to move hundreds of lines on a busy machine. */
@@ -22,7 +22,7 @@ async function decommission(stage: Stage, node: string, meanwhile?: () => Promis
   await cluster.client.operations.decommission(node, { timeoutMs: 30_000, reason: 'the scenario says so' });
   stage.say(`${node} is being decommissioned`);
   await meanwhile?.();
-  await waitForPicture(
+  await waitForLayout(
     stage,
     `every line has three copies without ${node}`,
     ({ carriers }) => [...carriers.values()].every((nodes) => nodes.length === 3 && !nodes.includes(node)),
@@ -48,7 +48,7 @@ function scenario(name: string, summary: string, kills: boolean): Scenario {
       const { cluster } = stage;
       const placement = await cluster.until('placement has a leader', () => leaderOfPlacement(stage));
       // Choose a node that hosts replicas of lines, and is not the node that will be killed.
-      const { carriers } = await cluster.picture();
+      const { carriers } = await cluster.layout();
       const carried = (node: string): number =>
         [...carriers.values()].filter((nodes) => nodes.includes(node)).length;
       const [node] = cluster.nodes
@@ -71,7 +71,7 @@ function scenario(name: string, summary: string, kills: boolean): Scenario {
       });
       await stage.quiet('after');
       const others = cluster.nodes.filter((each) => each !== node);
-      stage.check('every line has three copies and a leader', isWhole(await cluster.picture(), 3, others));
+      stage.check('every line has three copies and a leader', isWhole(await cluster.layout(), 3, others));
     },
   };
 }

@@ -58,7 +58,7 @@ async function killPlacementLeader(stage: Stage, node: string): Promise<void> {
   const others = cluster.nodes.filter((each) => each !== node);
   await cluster.until(
     'group 0 has another leader',
-    async () => (await cluster.picture(others)).placement.leader,
+    async () => (await cluster.layout(others)).placement.leader,
   );
   cluster.processes.start(node);
   await cluster.processes.ready([node]);
@@ -93,7 +93,7 @@ export const growAndShrink: Scenario = {
       await joinAll(stage, 'n4', 'n5');
       const victim = await cluster.until(
         'group 0 has a leader',
-        async () => (await cluster.picture()).placement.leader,
+        async () => (await cluster.layout()).placement.leader,
       );
       await Promise.all([replicate(stage, 5), killPlacementLeader(stage, victim)]);
     });

@@ -1,5 +1,5 @@
 /** Two machines join a cluster of three nodes, and replicas and leaders move to them automatically. */
-import { isEven, waitForPicture } from '../placement-ends.js';
+import { isEven, waitForLayout } from '../placement-ends.js';
 import type { Scenario } from '../stage.js';
 
 export const join: Scenario = {
@@ -22,7 +22,7 @@ export const join: Scenario = {
         stage.say(`${id} joined and was ready after ${Date.now() - began} ms`);
       }
       const { nodes } = cluster;
-      await waitForPicture(stage, 'even over five nodes', (picture) => isEven(picture, nodes), nodes);
+      await waitForLayout(stage, 'even over five nodes', (layout) => isEven(layout, nodes), nodes);
     });
     await stage.done('status');
     await stage.quiet('after');

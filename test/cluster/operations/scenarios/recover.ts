@@ -7,7 +7,7 @@
  */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { isWhole, waitForPicture } from '../placement-ends.js';
+import { isWhole, waitForLayout } from '../placement-ends.js';
 import type { Scenario, Stage } from '../stage.js';
 
 /** Lost nodes are declared down after this short time, so that their replicas are replaced soon. */
@@ -71,10 +71,10 @@ export const recover: Scenario = {
     await stage.phase('lines recovered', () => recoverFrom(stage, first, 'recovery-plan-1.json'));
     const left = cluster.nodes.filter((node) => !first.includes(node));
     await stage.phase('copies back', async () => {
-      await waitForPicture(
+      await waitForLayout(
         stage,
         `every line has three copies on ${left.join(' ')}`,
-        (picture) => isWhole(picture, 3, left),
+        (layout) => isWhole(layout, 3, left),
         left,
       );
       // A recovered group starts with one voter and an ack quorum of 1. Its replicas and its ack quorum are restored
@@ -89,7 +89,7 @@ export const recover: Scenario = {
       stage.check('nothing is left to set by hand', said.out.includes('done: 0 groups changed'));
     });
     await stage.quiet('between');
-    const { placement } = await cluster.picture(left);
+    const { placement } = await cluster.layout(left);
     const second = placement.leader ?? left[0]!;
     const lost = [...first, second];
     await stage.phase('placement lost', () =>
@@ -100,10 +100,10 @@ export const recover: Scenario = {
       await cluster.processes.join('n6', { zone: 'a', host: 'h6' });
       await cluster.processes.ready(['n6']);
       const alive = [...left.filter((node) => node !== second), 'n6'];
-      await waitForPicture(
+      await waitForLayout(
         stage,
         `every line has three copies on ${alive.join(' ')}`,
-        (picture) => isWhole(picture, 3, alive),
+        (layout) => isWhole(layout, 3, alive),
         alive,
       );
     });

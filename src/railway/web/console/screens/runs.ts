@@ -11,7 +11,7 @@ import { delayMinutesOf, seatsOf } from '../../../sales/run-state.js';
 import { type RunSeats, SEGMENTS_MAX } from '../lookups.js';
 import type { Content, Html, Page, Screen } from '../page.js';
 import { bar, card, choice, count, empty, legend, paged, pill, table, whenRead } from '../parts/elements.js';
-import { coachPicture, coachTable } from '../parts/seat-picture.js';
+import { coachChart, coachTable } from '../parts/seat-chart.js';
 import { RUNS_MAX } from '../run-search.js';
 
 const SEARCH_LENGTH_MAX = 64;
@@ -154,7 +154,7 @@ function pictures({ link, path, query }: Page, seats: RunSeats): Content {
   if (seats.coaches.length === 0)
     return empty(`The seats are drawn only for runs of up to ${SEGMENTS_MAX} segments.`);
   const coaches = seats.coaches.map((coach) =>
-    coachPicture(
+    coachChart(
       seats,
       coach,
       `${link(path, { ...query, coach: coach.number })}#coach`,

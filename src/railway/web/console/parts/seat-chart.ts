@@ -22,7 +22,7 @@ function seatRows({ free }: RunSeats, { number, rows, letters, missing }: Coach)
 }
 
 /** Draws a small picture of the taken seats of one coach. The picture links to the table of that coach's seats. */
-export function coachPicture(seats: RunSeats, coach: Coach, href: string, isChosen: boolean): Html {
+export function coachChart(seats: RunSeats, coach: Coach, href: string, isChosen: boolean): Html {
   const rows = seatRows(seats, coach);
   const cells = rows.flatMap(({ taken }) => taken);
   const share = Math.round((100 * cells.filter(Boolean).length) / Math.max(1, cells.length));
