@@ -184,7 +184,7 @@ const NEW_LINEAGE = 2 ** 32;
 const RECOVERY = { recoveryEpoch: 1, recoveryId: 'a1', lostNodes: ['n3'] };
 
 describe('a line that is new to group 0 after a recovery', () => {
-  const hearing = (reports: Record<string, pb.NodeReport.$Properties>) => ({
+  const latestReports = (reports: Record<string, pb.NodeReport.$Properties>) => ({
     node: (id: string) => {
       const report = reports[id];
       return report === undefined ? undefined : { report, atMs: 0 };
@@ -208,18 +208,18 @@ describe('a line that is new to group 0 after a recovery', () => {
     recovered(machine, { noteRecoveries: { recoveries: [RECOVERY] } });
     const facts = { view: machine.view, reconciledEpoch: machine.reconciledEpoch };
     const now = { placementRevision: NEW_LINEAGE };
-    const first = reconcile(1, facts, [], hearing({ n1: now, n2: { placementRevision: 7 } }));
+    const first = reconcile(1, facts, [], latestReports({ n1: now, n2: { placementRevision: 7 } }));
     expect(first).toEqual({ command: undefined, waitsFor: 'waiting for reports from: n2; n4' });
-    const forgotten = hearing({ n1: now, n2: { ...now, unknownGroups: [2] }, n4: now });
+    const forgotten = latestReports({ n1: now, n2: { ...now, unknownGroups: [2] }, n4: now });
     expect(reconcile(1, facts, [], forgotten).waitsFor).toContain('the leader of group 2');
-    const all = reconcile(1, facts, [], hearing({ n1: now, n2: now, n4: now }));
+    const all = reconcile(1, facts, [], latestReports({ n1: now, n2: now, n4: now }));
     expect(all).toMatchObject({ command: { noteRecoveries: { allHeard: true } }, waitsFor: '' });
   });
 
   it('is created immediately if group 0 was never recovered', () => {
     const machine = bootstrapped();
     const facts = { view: machine.view, reconciledEpoch: machine.reconciledEpoch };
-    expect(reconcile(0, facts, [], hearing({}))).toEqual({ command: undefined, waitsFor: '' });
+    expect(reconcile(0, facts, [], latestReports({}))).toEqual({ command: undefined, waitsFor: '' });
   });
 });
 

@@ -148,19 +148,19 @@ export function reconcile(
   epoch: number,
   { view, reconciledEpoch }: { readonly view: PlacementView; readonly reconciledEpoch: number },
   own: readonly Recovery[],
-  hearing: Pick<LatestReports, 'node'>,
+  latestReports: Pick<LatestReports, 'node'>,
 ): Reconciling {
   const members = view.nodes().filter(({ state }) => state !== 'removed');
   let recoveries = mergeRecoveries(view.recoveries, own);
   for (const { node } of members)
-    recoveries = mergeRecoveries(recoveries, recoveriesFromWire(hearing.node(node)?.report.recoveries));
+    recoveries = mergeRecoveries(recoveries, recoveriesFromWire(latestReports.node(node)?.report.recoveries));
   const news = recoveries === view.recoveries ? undefined : recoveriesToWire(recoveries);
   const command = news && { noteRecoveries: { recoveries: news } };
   if (epoch <= reconciledEpoch) return { command, waitsFor: '' };
   const missing: string[] = [];
   for (const { node } of members) {
     if (lostIn(recoveries, node) !== undefined) continue;
-    const report = hearing.node(node)?.report;
+    const report = latestReports.node(node)?.report;
     const unknown = report?.unknownGroups ?? [];
     if (report === undefined || (report.placementRevision ?? 0) < leastRevision(epoch)) missing.push(node);
     else if (unknown.length > 0)

@@ -77,9 +77,9 @@ describe('a machine that comes back with an empty disk', () => {
 
 describe('a node with new addresses', () => {
   const marks = (machine: PlacementMachine, report: pb.NodeReport.$Properties, level: number) => {
-    const hearing = { node: (id: string) => (id === 'n2' ? { report, atMs: 0 } : undefined) };
+    const latestReports = { node: (id: string) => (id === 'n2' ? { report, atMs: 0 } : undefined) };
     const times = { nowMs: 0, sinceMs: 0, wallMs: ENVELOPE.timeMs };
-    return marksOf(machine.view.nodes(), hearing, DEFAULT_SETTINGS, times, level);
+    return marksOf(machine.view.nodes(), latestReports, DEFAULT_SETTINGS, times, level);
   };
   const moved = { peerAddress: '10.9.0.1:7101', clientAddress: '10.9.0.1:7201' };
 

@@ -50,7 +50,7 @@ export class NodeOperationsService implements OperationsService {
       });
     const times = { nowMs, sinceMs, wallMs: env.clock.wallMs() };
     const readiness = driving.driver.readiness(nowMs);
-    return { facts, cluster, agenda, hearing: receivedReports, times, readiness, nowMs };
+    return { facts, cluster, agenda, latestReports: receivedReports, times, readiness, nowMs };
   }
 
   async listNodes(
@@ -213,8 +213,8 @@ export class NodeOperationsService implements OperationsService {
         'INVALID_REQUEST',
         'the option lost applies only to a request that decommissions a node',
       );
-    const { facts, hearing, nowMs } = this.#live();
-    const heard = hearing.node(nodeId);
+    const { facts, latestReports, nowMs } = this.#live();
+    const heard = latestReports.node(nodeId);
     const agoMs = heard === undefined ? Number.POSITIVE_INFINITY : nowMs - heard.atMs;
     if (agoMs >= facts.settings.disconnectedAfterMs) return;
     throw new RailkvError(

@@ -14,7 +14,7 @@ import type { LatestReports } from './reports.js';
 
 export interface EmptiedParts {
   readonly view: Pick<PlacementView, 'group' | 'groups' | 'nodes' | 'recoveries'>;
-  readonly hearing: Pick<LatestReports, 'node' | 'group'>;
+  readonly latestReports: Pick<LatestReports, 'node' | 'group'>;
   readonly settings: Pick<PlacementSettings, 'disconnectedAfterMs' | 'downAfterMs'>;
   /** Monotonic time. */
   readonly nowMs: number;
@@ -34,10 +34,10 @@ export function notEmptyYet(node: PlacedNode, parts: EmptiedParts): string {
   );
 }
 
-function unknownElsewhere({ node }: PlacedNode, { view, hearing }: EmptiedParts): string {
+function unknownElsewhere({ node }: PlacedNode, { view, latestReports }: EmptiedParts): string {
   for (const other of view.nodes()) {
     if (other.node === node || other.state === 'removed' || other.health === 'down') continue;
-    const unknown = hearing.node(other.node)?.report.unknownGroups ?? [];
+    const unknown = latestReports.node(other.node)?.report.unknownGroups ?? [];
     const group = unknown.find((id) => view.group(id) === undefined);
     if (group !== undefined)
       return `${other.node} hosts group ${group}, whose leader has not reported yet: ${node} may have a replica of it`;
@@ -45,10 +45,10 @@ function unknownElsewhere({ node }: PlacedNode, { view, hearing }: EmptiedParts)
   return '';
 }
 
-function membersUnknown({ node }: PlacedNode, { view, hearing }: EmptiedParts): string {
+function membersUnknown({ node }: PlacedNode, { view, latestReports }: EmptiedParts): string {
   const behind = view
     .groups()
-    .find(({ group, epoch }) => (hearing.group(group)?.figures.confVersion ?? 0) > epoch.confVersion);
+    .find(({ group, epoch }) => (latestReports.group(group)?.figures.confVersion ?? 0) > epoch.confVersion);
   return behind === undefined
     ? ''
     : `group ${behind.group} has changed its members since its last report: ${node} may be a member`;
@@ -60,10 +60,10 @@ function membersUnknown({ node }: PlacedNode, { view, hearing }: EmptiedParts): 
  */
 function ownReportObjection(
   { node, health, revision }: PlacedNode,
-  { hearing, settings, nowMs }: EmptiedParts,
+  { latestReports, settings, nowMs }: EmptiedParts,
 ): string {
   if (health === 'down') return '';
-  const heard = hearing.node(node);
+  const heard = latestReports.node(node);
   if (heard === undefined || nowMs - heard.atMs >= settings.disconnectedAfterMs)
     return `${node} is unreachable and cannot confirm that it is empty: start it, or it is removed once it is down (unreachable for ${Math.ceil(settings.downAfterMs / 60_000)} min); if its disk is permanently lost: railkv node decommission ${node} --lost`;
   const { carried, placementRevision } = heard.report;

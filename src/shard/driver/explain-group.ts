@@ -26,7 +26,7 @@ export interface ExplainParts {
   readonly facts: PlacementFacts;
   readonly cluster: SchedulerView;
   readonly agenda: Agenda;
-  readonly hearing: Pick<LatestReports, 'group'>;
+  readonly latestReports: Pick<LatestReports, 'group'>;
   readonly readiness: Readiness;
   /** Monotonic time. */
   readonly nowMs: number;
@@ -49,7 +49,7 @@ export function explainGroup(
   return {
     group: groupToWire(placed),
     wantedReplicas: runningRequest(placed.intent)?.wanted.voters ?? group.wanted,
-    heard: parts.hearing.group(id) !== undefined,
+    heard: parts.latestReports.group(id) !== undefined,
     checkers: verdicts(parts, group).map(({ checker, word }) => ({
       checker,
       verdict: VERDICTS.indexOf(word.verdict),

@@ -106,7 +106,7 @@ describe('explaining a group', () => {
         facts: driven.machine,
         cluster,
         agenda,
-        hearing: driven,
+        latestReports: driven,
         readiness: driven.driver.readiness(driven.nowMs),
         nowMs: driven.nowMs,
       },
@@ -182,7 +182,7 @@ describe('explaining a group', () => {
     const { cluster } = driven.driver;
     if (cluster === undefined) throw new Error('the driver rests');
     const times = { nowMs: driven.nowMs, sinceMs: 0, wallMs: driven.wallMs };
-    const nodes = placedNodeStatuses({ facts: driven.machine, cluster, hearing: driven, times }, false);
+    const nodes = placedNodeStatuses({ facts: driven.machine, cluster, latestReports: driven, times }, false);
     expect(nodes).toHaveLength(4);
     expect(nodes[3]).toMatchObject({ node: { nodeId: 'n4', health: 1 }, leaders: 0 });
     expect(nodes[3]?.notes?.[0]).toContain('it has not reported recently');

@@ -50,7 +50,7 @@ export class LiveView {
 
   constructor(
     private readonly facts: PlacementFacts,
-    private readonly hearing: LatestReports,
+    private readonly latestReports: LatestReports,
   ) {
     facts.view.watch();
     facts.operators.watch();
@@ -75,7 +75,7 @@ export class LiveView {
   update(nowMs: number, wallMs: number): ReadonlySet<number> {
     this.#wallMs = wallMs;
     const { view, operators, settings } = this.facts;
-    const groups = new Set<GroupId>(this.hearing.takeChangedGroups());
+    const groups = new Set<GroupId>(this.latestReports.takeChangedGroups());
     const changes = view.takeChanges();
     for (const id of changes?.groups ?? []) groups.add(id);
     this.#updateNodes(changes?.nodes ?? new Set(), groups);
@@ -106,8 +106,8 @@ export class LiveView {
     const lost = new Set(lostNodes(this.facts.view.recoveries));
     for (const placed of this.facts.view.nodes()) {
       const held = this.cluster.node(placed.node)?.node;
-      const news = viewNode(placed, this.hearing, lost);
-      const damaged = new Set(this.hearing.node(placed.node)?.report.damagedGroups);
+      const news = viewNode(placed, this.latestReports, lost);
+      const damaged = new Set(this.latestReports.node(placed.node)?.report.damagedGroups);
       for (const group of differences(this.#damaged.get(placed.node) ?? NONE, damaged)) groups.add(group);
       this.#damaged.set(placed.node, damaged);
       const same =
@@ -140,7 +140,7 @@ export class LiveView {
     const operator = running === undefined ? this.#decided.get(id)?.operator : viewOperator(running);
     const held = this.cluster.group(id);
     const group = viewGroup(placed, operator, {
-      hearing: this.hearing,
+      latestReports: this.latestReports,
       nodeOf: (node) => view.node(node),
       isDamaged: (node, group) => this.#damaged.get(node)?.has(group) === true,
       defaultReplicas,

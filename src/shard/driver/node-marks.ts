@@ -26,16 +26,16 @@ export interface MarkTimes {
  */
 export function marksOf(
   nodes: readonly PlacedNode[],
-  hearing: Pick<LatestReports, 'node'>,
+  latestReports: Pick<LatestReports, 'node'>,
   settings: PlacementSettings,
   times: MarkTimes,
   level: number,
 ): pb.NodeMark.$Properties[] {
   return nodes.flatMap((node) => {
     if (node.state === 'removed') return [];
-    const report = hearing.node(node.node)?.report ?? {};
+    const report = latestReports.node(node.node)?.report ?? {};
     const version = report.version ?? '';
-    const health = healthOf(node, hearing, settings, times);
+    const health = healthOf(node, latestReports, settings, times);
     const moved = level >= LEVEL_OF.moves ? newAddresses(node, report) : {};
     const same = health === node.health && (version === '' || version === node.version);
     if (same && Object.keys(moved).length === 0) return [];
@@ -62,11 +62,11 @@ function newAddresses(
  */
 export function silenceOf(
   node: PlacedNode,
-  hearing: Pick<LatestReports, 'node'>,
+  latestReports: Pick<LatestReports, 'node'>,
   { disconnectedAfterMs, downAfterMs }: Pick<PlacementSettings, 'disconnectedAfterMs' | 'downAfterMs'>,
   { nowMs, sinceMs, wallMs }: MarkTimes,
 ): number {
-  const heard = hearing.node(node.node);
+  const heard = latestReports.node(node.node);
   if (heard !== undefined && nowMs - heard.atMs < disconnectedAfterMs) return nowMs - heard.atMs;
   const own = nowMs - (heard?.atMs ?? sinceMs);
   if (node.health === 'up') return own;
@@ -76,11 +76,11 @@ export function silenceOf(
 
 function healthOf(
   node: PlacedNode,
-  hearing: Pick<LatestReports, 'node'>,
+  latestReports: Pick<LatestReports, 'node'>,
   settings: PlacementSettings,
   times: MarkTimes,
 ): NodeHealth {
-  const silentMs = silenceOf(node, hearing, settings, times);
+  const silentMs = silenceOf(node, latestReports, settings, times);
   // If the whole cluster was stopped, a node's silence includes time in which group 0 had no leader to report to. A new leader
   // therefore waits before it marks a node as down, so that a node that starts slowly has time to report.
   const listenedMs = times.nowMs - times.sinceMs;
@@ -91,5 +91,5 @@ function healthOf(
     return 'down';
   if (silentMs >= settings.disconnectedAfterMs) return 'disconnected';
   // A new leader that has no report from the node yet keeps the previous leader's mark.
-  return hearing.node(node.node) === undefined ? node.health : 'up';
+  return latestReports.node(node.node) === undefined ? node.health : 'up';
 }

@@ -10,7 +10,7 @@ import { whyNotNow } from './target.js';
 export interface NodeStatusParts {
   readonly facts: PlacementFacts;
   readonly cluster: SchedulerView;
-  readonly hearing: Pick<LatestReports, 'node'>;
+  readonly latestReports: Pick<LatestReports, 'node'>;
   readonly times: MarkTimes;
 }
 
@@ -26,9 +26,9 @@ export function placedNodeStatuses(parts: NodeStatusParts, removed: boolean): pb
 }
 
 export function placedNodeStatus(parts: NodeStatusParts, node: PlacedNode): pb.NodePicture.$Properties {
-  const { facts, cluster, hearing, times } = parts;
+  const { facts, cluster, latestReports, times } = parts;
   const entry = cluster.node(node.node);
-  const heard = hearing.node(node.node);
+  const heard = latestReports.node(node.node);
   const operator = facts.operators.ofNode(node.node);
   const led = entry?.led.size ?? 0;
   const carried = entry?.carried.size ?? 0;
@@ -39,7 +39,7 @@ export function placedNodeStatus(parts: NodeStatusParts, node: PlacedNode): pb.N
     replicas: carried,
     leaders: led,
     heard: heard !== undefined,
-    silentMs: Math.max(0, Math.floor(silenceOf(node, hearing, facts.settings, times))),
+    silentMs: Math.max(0, Math.floor(silenceOf(node, latestReports, facts.settings, times))),
     diskFreeBytes: heard?.report.diskFreeBytes ?? 0,
     diskTotalBytes: heard?.report.diskTotalBytes ?? 0,
     lowOnDisk: heard?.report.lowOnDisk === true,
@@ -53,14 +53,14 @@ export function placedNodeStatus(parts: NodeStatusParts, node: PlacedNode): pb.N
   };
 }
 
-function notes({ facts, cluster, hearing }: NodeStatusParts, node: PlacedNode): string[] {
+function notes({ facts, cluster, latestReports }: NodeStatusParts, node: PlacedNode): string[] {
   const said: string[] = [];
   const entry = cluster.node(node.node);
   const operator = facts.operators.ofNode(node.node);
   if (operator !== undefined) said.push(operator.waitsFor || operator.doing);
   const why = entry === undefined ? '' : whyNotNow(entry, facts.settings);
   if (why !== '' && node.state === 'active') said.push(`it gets no new replicas now: ${why}`);
-  const damaged = hearing.node(node.node)?.report.damagedGroups?.length ?? 0;
+  const damaged = latestReports.node(node.node)?.report.damagedGroups?.length ?? 0;
   if (damaged > 0) said.push(`${damaged} of its replicas are corrupt and are being replaced`);
   return said.filter((text) => text !== '');
 }

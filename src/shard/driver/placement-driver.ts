@@ -24,7 +24,7 @@ import type { SchedulerView, ViewGroup } from './scheduler-view.js';
 import type { Proposal } from './verdict.js';
 
 export interface DriverParts {
-  readonly hearing: LatestReports;
+  readonly latestReports: LatestReports;
   /** Returns the state of the local replica of group 0. Its `view` is a new object after the replica has reloaded its rows. */
   readonly facts: () => PlacementFacts;
 }
@@ -99,7 +99,7 @@ export class PlacementDriver {
     const commands: pb.PlacementCommand.$Properties[] = [];
     const times = { nowMs, sinceMs: this.#sinceMs, wallMs };
     const { view, settings } = facts;
-    const marks = marksOf(view.nodes(), this.parts.hearing, settings, times, view.level);
+    const marks = marksOf(view.nodes(), this.parts.latestReports, settings, times, view.level);
     if (marks.length > 0) commands.push({ markNodes: { marks } });
     const orders = this.#advance(facts, live, nowMs, wallMs, commands);
     this.#enough ||= this.#readiness(facts, nowMs).enough;
@@ -150,7 +150,7 @@ export class PlacementDriver {
 
   #readiness({ view }: PlacementFacts, nowMs: number): Readiness {
     const groups = view.groups().map(({ group }) => group);
-    const ready = readiness(this.parts.hearing, groups, this.#sinceMs ?? nowMs, nowMs);
+    const ready = readiness(this.parts.latestReports, groups, this.#sinceMs ?? nowMs, nowMs);
     return this.#enough ? { ...ready, enough: true, waitsFor: '' } : ready;
   }
 
@@ -166,7 +166,7 @@ export class PlacementDriver {
   #rebuild(facts: PlacementFacts, nowMs: number, wallMs: number): LiveView {
     this.#live?.end();
     this.#facts = frozen(facts, this.parts.facts);
-    this.#live = new LiveView(this.#facts, this.parts.hearing);
+    this.#live = new LiveView(this.#facts, this.parts.latestReports);
     this.#live.update(nowMs, wallMs);
     return this.#live;
   }
@@ -225,14 +225,14 @@ export class PlacementDriver {
         const { progress, remove } = nodeProgress(operator, live.cluster, live.agenda, () =>
           placed === undefined
             ? ''
-            : notEmptyYet(placed, { view, settings, hearing: this.parts.hearing, nowMs }),
+            : notEmptyYet(placed, { view, settings, latestReports: this.parts.latestReports, nowMs }),
         );
         progressed(operator, progress);
         if (remove) commands.push({ removeNode: { nodeId: operator.node } });
         continue;
       }
       const group = live.cluster.group(operator.group);
-      const heard = this.parts.hearing.group(operator.group);
+      const heard = this.parts.latestReports.group(operator.group);
       const progress = progressOf(operator, {
         cluster: live.cluster,
         group,

@@ -35,7 +35,7 @@ const REPORT_WAIT_MS_MAX = 5 * 60_000;
 const FRESH_MS = 30_000;
 
 export function readiness(
-  hearing: Pick<LatestReports, 'group'>,
+  latestReports: Pick<LatestReports, 'group'>,
   groups: Iterable<GroupId>,
   sinceMs: number,
   nowMs: number,
@@ -44,7 +44,7 @@ export function readiness(
   let count = 0;
   for (const id of groups) {
     count += 1;
-    const held = hearing.group(id);
+    const held = latestReports.group(id);
     if (held !== undefined && held.atMs >= sinceMs - FRESH_MS) heard += 1;
   }
   const enough = heard >= count * REPORTED_FRACTION_MIN || nowMs - sinceMs >= REPORT_WAIT_MS_MAX;

@@ -13,7 +13,7 @@ import type { ViewGroup, ViewMember, ViewNode, ViewPin } from './scheduler-view.
 /** @param lost the nodes that a recovery from a lost quorum declared lost */
 export function viewNode(
   node: PlacedNode,
-  hearing: Pick<LatestReports, 'node'>,
+  latestReports: Pick<LatestReports, 'node'>,
   lost: ReadonlySet<string>,
 ): ViewNode {
   return {
@@ -22,15 +22,15 @@ export function viewNode(
     host: node.labels.get('host') ?? '',
     state: node.state,
     health: node.health,
-    lowOnDisk: hearing.node(node.node)?.report.lowOnDisk === true,
-    oversized: hearing.node(node.node)?.report.oversizedGroups ?? [],
-    condition: conditionFromWire(hearing.node(node.node)?.report.condition),
+    lowOnDisk: latestReports.node(node.node)?.report.lowOnDisk === true,
+    oversized: latestReports.node(node.node)?.report.oversizedGroups ?? [],
+    condition: conditionFromWire(latestReports.node(node.node)?.report.condition),
     lost: lost.has(node.node) || (node.lost && node.health !== 'up'),
   };
 }
 
 export interface GroupParts {
-  readonly hearing: Pick<LatestReports, 'group'>;
+  readonly latestReports: Pick<LatestReports, 'group'>;
   readonly nodeOf: (id: string) => PlacedNode | undefined;
   readonly isDamaged: (node: string, group: number) => boolean;
   readonly defaultReplicas: number;
@@ -43,9 +43,9 @@ export interface GroupParts {
 export function viewGroup(
   placed: PlacedGroup,
   operator: ViewGroup['operator'],
-  { hearing, nodeOf, isDamaged, defaultReplicas, leaderZones, staying, wallMs }: GroupParts,
+  { latestReports, nodeOf, isDamaged, defaultReplicas, leaderZones, staying, wallMs }: GroupParts,
 ): ViewGroup {
-  const heard = hearing.group(placed.group);
+  const heard = latestReports.group(placed.group);
   // A checker can act beside a running request only by superseding it, which brings back the state before the request.
   const request = runningRequest(placed.intent);
   const wanted = request?.before ?? wantedOf(placed, defaultReplicas);

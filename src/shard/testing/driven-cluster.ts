@@ -44,7 +44,7 @@ export class DrivenCluster implements LatestReports {
   }
 
   newDriver(): PlacementDriver {
-    return new PlacementDriver({ hearing: this, facts: () => this.machine });
+    return new PlacementDriver({ latestReports: this, facts: () => this.machine });
   }
 
   node(id: string) {

@@ -45,7 +45,7 @@ export class PlacementDriving {
   ) {
     this.#raiser = new LevelRaiser(node.env, readHold);
     this.driver = new PlacementDriver({
-      hearing: node.receivedReports,
+      latestReports: node.receivedReports,
       facts: () => {
         const machine = node.placement?.machine;
         if (machine === undefined) fail('the placement driver needs a local replica of group 0');
