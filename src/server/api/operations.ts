@@ -43,14 +43,14 @@ export class NodeOperationsService implements OperationsService {
     const { driving, receivedReports, env } = core;
     const nowMs = env.clock.monotonicMs();
     driving.driver.refresh(nowMs, env.clock.wallMs());
-    const { cluster, agenda, sinceMs } = driving.driver;
-    if (cluster === undefined || agenda === undefined || sinceMs === undefined)
+    const { cluster, workLists, sinceMs } = driving.driver;
+    if (cluster === undefined || workLists === undefined || sinceMs === undefined)
       throw new RailkvError('NO_LEADER', 'the leader of group 0 was only just elected: try again', {
         retryAfterMs: 500,
       });
     const times = { nowMs, sinceMs, wallMs: env.clock.wallMs() };
     const readiness = driving.driver.readiness(nowMs);
-    return { facts, cluster, agenda, latestReports: receivedReports, times, readiness, nowMs };
+    return { facts, cluster, workLists, latestReports: receivedReports, times, readiness, nowMs };
   }
 
   async listNodes(

@@ -29,7 +29,7 @@ describe('draining', () => {
     );
     sim.putNode(simNode('n3', { health }));
     sim.decide();
-    expect(sim.agenda.waiting.size).toBe(4);
+    expect(sim.workLists.waiting.size).toBe(4);
     sim.putNode(simNode('n2', { state: 'draining' }));
     expect(sim.decide().map(({ kind, steps }) => [kind, ...steps])).toEqual(
       groups.map(() => ['drain', { kind: 'transferLeader', node: 'n1' }]),
@@ -37,7 +37,7 @@ describe('draining', () => {
     sim.settle(10);
     expect(sim.view.node('n2')?.led.size).toBe(0);
     expect(counts(sim, 'copies')).toEqual([4, 4, 4]);
-    expect(sim.agenda.waiting.size).toBe(4);
+    expect(sim.workLists.waiting.size).toBe(4);
   });
 
   it('keeps a leader while a repair waits and no election is possible, or its successor is behind', () => {
@@ -51,7 +51,7 @@ describe('draining', () => {
     const behind = simGroup(2, ['n2', 'n1', 'n3']);
     sim.putGroup({ ...behind, members: behind.members.map((each) => ({ ...each, caughtUp: false })) });
     expect(sim.decide()).toEqual([]);
-    expect([...sim.agenda.waiting.keys()]).toEqual([1, 2]);
+    expect([...sim.workLists.waiting.keys()]).toEqual([1, 2]);
   });
 
   it('lets a repair that can begin go before a leader that is to leave', () => {
@@ -106,6 +106,6 @@ describe('draining', () => {
     sim.putNode(simNode('c1', { zone: 'c', state: 'decommissioning' }));
     sim.putNode(simNode('c2', { zone: 'c', lowOnDisk: true }));
     expect(sim.decide()).toEqual([]);
-    expect(sim.agenda.waiting.get(1)).toContain('c2 would be the best place: it is low on disk');
+    expect(sim.workLists.waiting.get(1)).toContain('c2 would be the best place: it is low on disk');
   });
 });

@@ -73,7 +73,7 @@ describe('a repair', () => {
 it('a higher ack quorum waits for the missing voters, even if no node can take them', () => {
   const sim = clusterOf(nodes(3), [simGroup(1, THREE, { wanted: 5, wantedAckQuorum: 3 })]);
   expect(sim.decide()).toEqual([]);
-  expect(sim.agenda.stalled(0).get(1)).toContain('add a node');
+  expect(sim.workLists.stalled(0).get(1)).toContain('add a node');
 });
 
 describe('a wait', () => {
@@ -87,18 +87,18 @@ describe('a wait', () => {
     sim.putNode(simNode('n4', { health: 'disconnected' }));
     for (sim.nowMs = 0; sim.nowMs < 5 * MINUTE_MS; sim.nowMs += MINUTE_MS) {
       sim.decide();
-      expect(sim.agenda.stalled(sim.nowMs).size).toBe(0);
+      expect(sim.workLists.stalled(sim.nowMs).size).toBe(0);
     }
-    expect([...sim.agenda.stalled(sim.nowMs).keys()]).toEqual([1]);
+    expect([...sim.workLists.stalled(sim.nowMs).keys()]).toEqual([1]);
     sim.putNode(simNode('n4'));
     sim.settle(10);
-    expect(sim.agenda.stalled(sim.nowMs).size).toBe(0);
+    expect(sim.workLists.stalled(sim.nowMs).size).toBe(0);
   });
 
   it('for a repair that keeps failing is reported', () => {
-    const { agenda } = clusterOf(nodes(3), [simGroup(1, THREE)]);
-    for (let times = 0; times < 5; times += 1) agenda.failed(1, 0, 'NODE_AWAY: n4 does not respond');
-    expect(agenda.stalled(0).get(1)).toContain('n4 does not respond');
+    const { workLists } = clusterOf(nodes(3), [simGroup(1, THREE)]);
+    for (let times = 0; times < 5; times += 1) workLists.failed(1, 0, 'NODE_AWAY: n4 does not respond');
+    expect(workLists.stalled(0).get(1)).toContain('n4 does not respond');
   });
 });
 

@@ -26,7 +26,9 @@ describe('repair', () => {
     blocked.putNode(simNode('n3', { health: 'disconnected', lost: true }));
     blocked.putNode(simNode('n2', { health: 'disconnected' }));
     expect(blocked.decide()).toEqual([]);
-    expect(blocked.agenda.waiting.get(1)).toContain('start n2; n3 was declared lost and must not come back');
+    expect(blocked.workLists.waiting.get(1)).toContain(
+      'start n2; n3 was declared lost and must not come back',
+    );
   });
 
   it.each([
@@ -62,19 +64,19 @@ describe('repair', () => {
       members: members.map((each) => ({ ...each, damaged: damaged.includes(each.node) })),
     });
     expect(sim.decide()).toEqual([]);
-    expect(sim.agenda.waiting.get(1)).toContain(
+    expect(sim.workLists.waiting.get(1)).toContain(
       '1 of 3 replicas respond and 2 are needed, so the group cannot be changed: the replicas on n2 and n3 are corrupt',
     );
     sim.putNode(simNode('n2', { health: 'disconnected' }));
     sim.decide();
-    expect(sim.agenda.waiting.get(1)).toContain('start n2; the replica on n3 is corrupt');
+    expect(sim.workLists.waiting.get(1)).toContain('start n2; the replica on n3 is corrupt');
   });
 
   it('says why it can do nothing when there is no other node', () => {
     const sim = clusterOf(five.slice(0, 3), crowd(1, ['n1', 'n2', 'n3']));
     sim.putNode(simNode('n3', { health: 'down' }));
     expect(sim.decide()).toEqual([]);
-    expect(sim.agenda.waiting.get(1)).toContain('add a node, or start n3 again');
+    expect(sim.workLists.waiting.get(1)).toContain('add a node, or start n3 again');
   });
 
   it('recreates a corrupt replica in place if there is no other node', () => {
@@ -166,7 +168,7 @@ describe('repair', () => {
       [{ ...group, members: [...group.members, learner] }],
     );
     expect(sim.decide()).toEqual([]);
-    expect(sim.agenda.waiting.get(1)).toBe(
+    expect(sim.workLists.waiting.get(1)).toBe(
       'n1 is being decommissioned, and no other node can take a replica: add a node, or free n4, which hosts a learner (railkv group remove-replica 1 --node n4)',
     );
   });
@@ -176,7 +178,7 @@ describe('repair', () => {
     sim.putNode(simNode('n3', { health: 'down' }));
     sim.putNode(simNode('n2', { health: 'disconnected' }));
     expect(sim.decide()).toEqual([]);
-    expect(sim.agenda.waiting.get(1)).toContain('start n2 and n3');
+    expect(sim.workLists.waiting.get(1)).toContain('start n2 and n3');
   });
 
   it('replaces lost replicas one by one under a leader with an ack quorum of one, which commits alone', () => {
@@ -227,7 +229,7 @@ describe('repair', () => {
       [simGroup(0, ['n2', 'n1'], { wanted: 1 }), simGroup(1, ['n2', 'n1'], { wanted: 1 })],
     );
     expect(sim.decide()).toMatchObject([{ group: 0, steps: [{ kind: 'joint', add: '', remove: 'n1' }] }]);
-    expect(sim.agenda.waiting.get(1)).toContain('set-ack-quorum 1 1 first');
+    expect(sim.workLists.waiting.get(1)).toContain('set-ack-quorum 1 1 first');
   });
 
   it('asks for no command if a lower ack quorum is already wanted', () => {

@@ -48,7 +48,7 @@ describe('a group with full disks', () => {
       verdict: 'blocked',
       text: expect.stringMatching(/\(n5: it has a wrong clock\): free some space, or add a node$/),
     });
-    expect(sim.agenda.stalled(RELIEVED_MS).size).toBe(0);
+    expect(sim.workLists.stalled(RELIEVED_MS).size).toBe(0);
     sim.putNode(simNode('n5'));
     sim.settle(50);
     expect([sim.moves, counts(sim, 'copies').slice(3)]).toEqual([12, [6, 6]]);

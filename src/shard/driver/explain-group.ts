@@ -16,7 +16,7 @@ import { checkSplit } from './hot-split.js';
 import { crowding, sharesZone } from './isolation.js';
 import type { PlacementFacts } from './live-view.js';
 import type { LatestReports, Readiness } from './reports.js';
-import type { Agenda } from './round.js';
+import type { WorkLists } from './round.js';
 import type { NodeEntry, SchedulerView, ViewGroup } from './scheduler-view.js';
 import { votersOf } from './steps.js';
 import { isHealthy, places, tooSmallFor, whyNotNow, whyNoVoter } from './target.js';
@@ -25,7 +25,7 @@ import { blocked, describePin, fine, type PlacementVerdict, waits } from './verd
 export interface ExplainParts {
   readonly facts: PlacementFacts;
   readonly cluster: SchedulerView;
-  readonly agenda: Agenda;
+  readonly workLists: WorkLists;
   readonly latestReports: Pick<LatestReports, 'group'>;
   readonly readiness: Readiness;
   /** Monotonic time. */
@@ -79,10 +79,10 @@ interface CheckerVerdict {
 }
 
 function verdicts(parts: ExplainParts, group: ViewGroup): readonly CheckerVerdict[] {
-  const { cluster, facts, agenda, nowMs } = parts;
-  const hotSince = agenda.hot.get(group.group);
+  const { cluster, facts, workLists, nowMs } = parts;
+  const hotSince = workLists.hot.get(group.group);
   const hotForMs = hotSince === undefined ? 0 : nowMs - hotSince;
-  const cooling = agenda.cooling.get(group.group);
+  const cooling = workLists.cooling.get(group.group);
   const said: CheckerVerdict[] = [];
   if (cooling !== undefined && cooling > nowMs) {
     const left = Math.ceil((cooling - nowMs) / 1_000);

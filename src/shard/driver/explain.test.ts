@@ -99,13 +99,13 @@ describe('explaining a group', () => {
     return driven;
   }
   function explain(driven: DrivenCluster, group: number) {
-    const { cluster, agenda } = driven.driver;
-    if (cluster === undefined || agenda === undefined) throw new Error('the driver rests');
+    const { cluster, workLists } = driven.driver;
+    if (cluster === undefined || workLists === undefined) throw new Error('the driver rests');
     return explainGroup(
       {
         facts: driven.machine,
         cluster,
-        agenda,
+        workLists,
         latestReports: driven,
         readiness: driven.driver.readiness(driven.nowMs),
         nowMs: driven.nowMs,

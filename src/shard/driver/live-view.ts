@@ -1,5 +1,5 @@
 /**
- * Keeps the `SchedulerView` up to date with group 0's state and the nodes' reports, and adds changed groups to the `Agenda` (the
+ * Keeps the `SchedulerView` up to date with group 0's state and the nodes' reports, and adds changed groups to the `WorkLists` (the
  * scheduler's work lists), so that they are checked again.
  */
 
@@ -13,7 +13,7 @@ import type { PlacementView } from '../placement-view.js';
 import { lostNodes } from '../recoveries.js';
 import { splitLoad } from './hot-split.js';
 import type { LatestReports } from './reports.js';
-import { Agenda } from './round.js';
+import { WorkLists } from './round.js';
 import {
   SchedulerView,
   type ViewGroup,
@@ -39,7 +39,7 @@ const DECIDED_MS = 15_000;
 
 export class LiveView {
   readonly cluster = new SchedulerView();
-  readonly agenda = new Agenda();
+  readonly workLists = new WorkLists();
   readonly #damaged = new Map<string, ReadonlySet<GroupId>>();
   readonly #decided = new Map<GroupId, { readonly operator: ViewOperator; readonly untilMs: number }>();
   /** The pinned groups, and the wall-clock time at which each pin ends. */
@@ -117,19 +117,19 @@ export class LiveView {
       this.cluster.putNode(news);
       for (const group of this.cluster.node(placed.node)?.carried ?? NONE) {
         groups.add(group); // the changed node may be its leader
-        this.agenda.touch(group);
+        this.workLists.touch(group);
       }
     }
     if (!some) return;
-    this.agenda.nodesChanged();
+    this.workLists.nodesChanged();
     groups.add(PLACEMENT_GROUP); // its desired number of replicas depends on the number of nodes
   }
 
   /** Makes the balancers run again, because limits or maintenance mode may have changed. */
   #newSettings(settings: PlacementSettings): void {
     this.#settings = settings;
-    this.agenda.balancedAt = -1;
-    this.agenda.leadersBalancedAt = -1;
+    this.workLists.balancedAt = -1;
+    this.workLists.leadersBalancedAt = -1;
   }
 
   #putGroup(id: GroupId): void {
@@ -155,15 +155,15 @@ export class LiveView {
       return;
     }
     this.cluster.putGroup(group);
-    this.agenda.touch(id);
+    this.workLists.touch(id);
   }
 
   #noteHeat(groups: ReadonlySet<GroupId>, nowMs: number): void {
     const { splitCommandsPerSecond } = this.facts.settings;
     for (const id of groups) {
       const group = this.cluster.group(id);
-      if (group === undefined || splitLoad(group) <= splitCommandsPerSecond) this.agenda.hot.delete(id);
-      else if (!this.agenda.hot.has(id)) this.agenda.hot.set(id, nowMs);
+      if (group === undefined || splitLoad(group) <= splitCommandsPerSecond) this.workLists.hot.delete(id);
+      else if (!this.workLists.hot.has(id)) this.workLists.hot.set(id, nowMs);
     }
   }
 }

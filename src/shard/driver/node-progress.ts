@@ -2,7 +2,7 @@
 import type { GroupId } from '../../raft/ids.js';
 import type { PlacedOperator } from '../operator.js';
 import type { Progress } from './progress.js';
-import type { Agenda } from './round.js';
+import type { WorkLists } from './round.js';
 import type { SchedulerView } from './scheduler-view.js';
 
 const NOTHING_LEFT = 'no known replicas are left';
@@ -16,7 +16,7 @@ const NOTHING_LEFT = 'no known replicas are left';
 export function nodeProgress(
   operator: PlacedOperator,
   cluster: SchedulerView,
-  agenda: Pick<Agenda, 'waiting'>,
+  workLists: Pick<WorkLists, 'waiting'>,
   notEmpty: () => string,
 ): { readonly progress: Progress; readonly remove: boolean } {
   const entry = cluster.node(operator.node);
@@ -37,8 +37,9 @@ export function nodeProgress(
     };
   }
   const total = Math.max(operator.total, left.size);
-  const stuck = [...left].find((group) => agenda.waiting.has(group));
+  const stuck = [...left].find((group) => workLists.waiting.has(group));
   const moving = [...left].some((group) => cluster.group(group)?.operator !== undefined);
-  const waitsFor = stuck === undefined || moving ? '' : `group ${stuck}: ${agenda.waiting.get(stuck) ?? ''}`;
+  const waitsFor =
+    stuck === undefined || moving ? '' : `group ${stuck}: ${workLists.waiting.get(stuck) ?? ''}`;
   return { progress: on(`${left.size} of ${total} ${what} left`, waitsFor), remove: false };
 }

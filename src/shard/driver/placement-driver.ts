@@ -19,7 +19,7 @@ import { marksOf } from './node-marks.js';
 import { nodeProgress } from './node-progress.js';
 import { type Progress, progressOf } from './progress.js';
 import { type LatestReports, type Readiness, readiness } from './reports.js';
-import { type Agenda, decide } from './round.js';
+import { decide, type WorkLists } from './round.js';
 import type { SchedulerView, ViewGroup } from './scheduler-view.js';
 import type { Proposal } from './verdict.js';
 
@@ -104,7 +104,7 @@ export class PlacementDriver {
     const orders = this.#advance(facts, live, nowMs, wallMs, commands);
     this.#enough ||= this.#readiness(facts, nowMs).enough;
     if (this.#enough && marks.length === 0) {
-      const decided = decide(live.cluster, live.agenda, facts.settings, nowMs);
+      const decided = decide(live.cluster, live.workLists, facts.settings, nowMs);
       if (decided.length > 0) commands.push(...startCommands(decided, wallMs));
       for (const { group } of decided) {
         const operator = live.cluster.group(group)?.operator;
@@ -136,8 +136,8 @@ export class PlacementDriver {
     return this.#live?.cluster;
   }
 
-  get agenda(): Agenda | undefined {
-    return this.#live?.agenda;
+  get workLists(): WorkLists | undefined {
+    return this.#live?.workLists;
   }
 
   get sinceMs(): number | undefined {
@@ -159,7 +159,7 @@ export class PlacementDriver {
     const same = this.#facts?.view === facts.view && this.#facts.operators === facts.operators;
     const live = same ? this.#live : undefined;
     const taken = live ?? this.#rebuild(facts, nowMs, wallMs);
-    this.#noteEnds(taken.update(nowMs, wallMs), facts, taken.agenda, nowMs);
+    this.#noteEnds(taken.update(nowMs, wallMs), facts, taken.workLists, nowMs);
     return { facts, live: taken };
   }
 
@@ -174,7 +174,7 @@ export class PlacementDriver {
   #noteEnds(
     changed: ReadonlySet<number>,
     { operators }: PlacementFacts,
-    agenda: Agenda,
+    workLists: WorkLists,
     nowMs: number,
   ): void {
     for (const id of changed) {
@@ -183,13 +183,13 @@ export class PlacementDriver {
       this.#ordered.delete(id);
       this.#textUpdatedAtMs.delete(id);
       if (operator.result === 'done') {
-        agenda.succeeded(operator.group);
+        workLists.succeeded(operator.group);
         continue;
       }
       this.#cancelled.set(id, { operator, untilMs: nowMs + CANCEL_MS });
       const { kind, result, message } = operator;
       if (kind !== 'admin' && (result === 'failed' || result === 'timed-out'))
-        agenda.failed(operator.group, nowMs, kind === 'repair' || kind === 'drain' ? message : '');
+        workLists.failed(operator.group, nowMs, kind === 'repair' || kind === 'drain' ? message : '');
     }
     for (const [id, { untilMs }] of this.#cancelled) if (untilMs <= nowMs) this.#cancelled.delete(id);
   }
@@ -222,7 +222,7 @@ export class PlacementDriver {
       if (operator.node !== '') {
         const { view, settings } = facts;
         const placed = view.node(operator.node);
-        const { progress, remove } = nodeProgress(operator, live.cluster, live.agenda, () =>
+        const { progress, remove } = nodeProgress(operator, live.cluster, live.workLists, () =>
           placed === undefined
             ? ''
             : notEmptyYet(placed, { view, settings, latestReports: this.parts.latestReports, nowMs }),

@@ -3,7 +3,7 @@ import type { pb } from '../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import { runningRequest } from '../intent.js';
 import type { PlacementFacts } from './live-view.js';
-import type { Agenda } from './round.js';
+import type { WorkLists } from './round.js';
 import type { SchedulerView } from './scheduler-view.js';
 import { votersOf } from './steps.js';
 
@@ -13,7 +13,7 @@ const GROUPS_PER_SHAPE_MAX = 8;
 export interface ReplicationParts {
   readonly facts: PlacementFacts & { readonly defaultAckQuorum: number };
   readonly cluster: SchedulerView;
-  readonly agenda: Agenda;
+  readonly workLists: WorkLists;
   /** Monotonic time. */
   readonly nowMs: number;
 }
@@ -21,7 +21,7 @@ export interface ReplicationParts {
 export function replicationStatus({
   facts,
   cluster,
-  agenda,
+  workLists,
   nowMs,
 }: ReplicationParts): pb.Replication.$Properties {
   const shapes = new Map<string, pb.ReplicationShape.$Properties & { count: number; groups: number[] }>();
@@ -46,7 +46,7 @@ export function replicationStatus({
       if (learner && !group.placementLearners.includes(node) && !group.wantedLearners.includes(node))
         unexplained.push({ group: group.group, nodeId: node });
   }
-  const stalled = [...agenda.stalled(nowMs)].sort(([a], [b]) => a - b);
+  const stalled = [...workLists.stalled(nowMs)].sort(([a], [b]) => a - b);
   return {
     defaultReplicas: facts.defaultReplicas,
     defaultAckQuorum: facts.defaultAckQuorum,

@@ -47,7 +47,7 @@ describe('balance', () => {
       groups,
     );
     sim.settings = { ...DEFAULT_SETTINGS, balancePercent: 50 };
-    for (const group of groups) sim.agenda.forget(group.group);
+    for (const group of groups) sim.workLists.forget(group.group);
     sim.settle(50);
     expect(counts(sim, 'leads')).toEqual([2, 2, 2]);
   });
@@ -96,7 +96,7 @@ describe('zones and hosts', () => {
     const nodes = ['a1', 'a2', 'b1'].map((name) => simNode(name, { zone: name[0] ?? '' }));
     const sim = clusterOf(nodes, crowd(1, ['a1', 'a2', 'b1']));
     expect(sim.decide()).toEqual([]);
-    expect([...sim.agenda.crowded]).toEqual([1]);
+    expect([...sim.workLists.crowded]).toEqual([1]);
     sim.putNode(simNode('c1', { zone: 'c' }));
     expect(sim.decide()).toMatchObject([{ kind: 'zone' }]);
     sim.settle(10);
@@ -121,7 +121,7 @@ describe('maintenance', () => {
     sim.settings = { ...DEFAULT_SETTINGS, maintenance };
     sim.putNode(simNode('n3', { health: 'down' }));
     expect(sim.decide()).toEqual([]);
-    expect(sim.agenda.waiting.get(1)).toContain('railkv maintenance off');
+    expect(sim.workLists.waiting.get(1)).toContain('railkv maintenance off');
     sim.settings = { ...DEFAULT_SETTINGS, maintenance: { ...maintenance, repairs: true } };
     expect(new Set(sim.decide().map(({ kind }) => kind))).toEqual(new Set(['repair']));
   });
@@ -134,7 +134,7 @@ describe('a hot group', () => {
       ['n1', 'n2', 'n3'].map((name) => simNode(name)),
       [simGroup(1, ['n1', 'n2', 'n3'], { commandsPerSecond: 9_000, splitKey })],
     );
-    sim.agenda.hot.set(1, 0);
+    sim.workLists.hot.set(1, 0);
     expect(sim.decide()).toEqual([]);
     sim.nowMs = DEFAULT_SETTINGS.splitAfterMs;
     expect(sim.decide()).toMatchObject([{ kind: 'split', steps: [{ kind: 'split', key: splitKey }] }]);
@@ -248,7 +248,7 @@ describe('from any initial state', () => {
       .nodes()
       .some(({ node: { state, health } }) => state === 'active' && health === 'disconnected');
     for (const group of view.groups()) {
-      if (sim.agenda.waiting.has(group.group)) continue;
+      if (sim.workLists.waiting.has(group.group)) continue;
       const nodes = voters(group);
       expect(nodes).toHaveLength(group.wanted);
       const now = crowdingOf(places(view, nodes));
@@ -263,7 +263,7 @@ describe('from any initial state', () => {
     }
     const unlabelled = able.every(({ node: { zone, host } }) => zone === '' && host === '');
     const groups = [...view.groups()];
-    const calm = groups.every(({ group }) => !sim.agenda.waiting.has(group));
+    const calm = groups.every(({ group }) => !sim.workLists.waiting.has(group));
     if (!unlabelled || !calm || someSilent || able.length === 0) return;
     // In figures of its own: the limit that is checked must not be the code's. No count here comes near 40.
     for (const from of able)

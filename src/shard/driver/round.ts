@@ -38,7 +38,7 @@ const STALLED_FAILURES = 5;
 export const RELIEVED_MS = 60 * 60_000;
 
 /** The scheduler's work lists, which are kept between rounds. */
-export class Agenda {
+export class WorkLists {
   /** Groups that the checkers must examine. */
   readonly dirty = new Set<GroupId>();
   /** Groups that need a change which cannot start yet, each with the reason. */
@@ -112,7 +112,7 @@ export class Agenda {
 
 export function decide(
   cluster: SchedulerView,
-  agenda: Agenda,
+  workLists: WorkLists,
   settings: PlacementSettings,
   nowMs: number,
   limits: RoundLimits = ROUND,
@@ -122,57 +122,57 @@ export function decide(
     const [first] = proposal.steps;
     const doing = first === undefined ? '' : describeStep(first);
     cluster.setOperator(proposal.group, { id: 0, kind: proposal.kind, steps: proposal.steps, doing });
-    agenda.waiting.delete(proposal.group);
+    workLists.waiting.delete(proposal.group);
     decided.push(proposal);
   };
   const full = (): boolean => decided.length >= limits.decisionsMax;
-  for (const [group, untilMs] of agenda.cooling) {
+  for (const [group, untilMs] of workLists.cooling) {
     if (untilMs > nowMs) continue;
-    agenda.cooling.delete(group);
-    agenda.touch(group); // nothing else would trigger another check
-    agenda.balancedAt = -1;
-    agenda.leadersBalancedAt = -1;
+    workLists.cooling.delete(group);
+    workLists.touch(group); // nothing else would trigger another check
+    workLists.balancedAt = -1;
+    workLists.leadersBalancedAt = -1;
   }
   for (const [node, untilMs] of cluster.relieved) {
     if (untilMs > nowMs) continue;
     cluster.relieved.delete(node);
-    agenda.balancedAt = -1;
+    workLists.balancedAt = -1;
   }
 
-  check(cluster, agenda, settings, { ...limits, nowMs }, take, full);
-  splitHot(cluster, agenda, settings, nowMs, take, full);
+  check(cluster, workLists, settings, { ...limits, nowMs }, take, full);
+  splitHot(cluster, workLists, settings, nowMs, take, full);
   const movable = (group: ViewGroup): boolean =>
     group.group !== PLACEMENT_GROUP &&
     group.operator === undefined &&
     !group.joint &&
     group.pin === undefined &&
     group.leader !== '' &&
-    !agenda.waiting.has(group.group) &&
-    !agenda.dirty.has(group.group) &&
-    !agenda.cooling.has(group.group);
-  if (agenda.dirty.size > 0) return decided; // repairs take priority over rebalancing
-  if (agenda.balancedAt !== cluster.version) {
+    !workLists.waiting.has(group.group) &&
+    !workLists.dirty.has(group.group) &&
+    !workLists.cooling.has(group.group);
+  if (workLists.dirty.size > 0) return decided; // repairs take priority over rebalancing
+  if (workLists.balancedAt !== cluster.version) {
     while (!full()) {
       const proposal = balanceReplicas(cluster, settings, movable);
       if (proposal === undefined) break;
       take(proposal);
     }
-    agenda.balancedAt = cluster.version;
+    workLists.balancedAt = cluster.version;
   }
-  if (agenda.leadersBalancedAt !== cluster.version) {
+  if (workLists.leadersBalancedAt !== cluster.version) {
     while (!full()) {
       const proposals = balanceLeaders(cluster, settings, movable);
       if (proposals.length === 0) break;
       for (const proposal of proposals) take(proposal);
     }
-    agenda.leadersBalancedAt = cluster.version;
+    workLists.leadersBalancedAt = cluster.version;
   }
   return decided;
 }
 
 function check(
   cluster: SchedulerView,
-  agenda: Agenda,
+  workLists: WorkLists,
   settings: PlacementSettings,
   { checksMax, nowMs }: RoundLimits & { readonly nowMs: number },
   take: (proposal: Proposal) => void,
@@ -181,35 +181,35 @@ function check(
   let examined = 0;
   const examine = (id: GroupId): void => {
     examined += 1;
-    agenda.dirty.delete(id);
-    agenda.waiting.delete(id);
-    const stalledFromMs = agenda.stalledFromMs.get(id) ?? nowMs + STALLED_MS;
-    agenda.stalledFromMs.delete(id);
+    workLists.dirty.delete(id);
+    workLists.waiting.delete(id);
+    const stalledFromMs = workLists.stalledFromMs.get(id) ?? nowMs + STALLED_MS;
+    workLists.stalledFromMs.delete(id);
     const group = cluster.group(id);
-    if (group === undefined || agenda.cooling.has(id)) return;
+    if (group === undefined || workLists.cooling.has(id)) return;
     const said = decidingVerdict(cluster, group, settings);
-    if (said === undefined || isOptional(said.checker)) agenda.needsNothing(id);
+    if (said === undefined || isOptional(said.checker)) workLists.needsNothing(id);
     if (said === undefined) return;
     const { checker, word } = said;
     if (word.verdict === 'wants' && checker === 'space')
       for (const node of departures(word.proposal.steps)) cluster.relieved.set(node, nowMs + RELIEVED_MS);
     if (word.verdict === 'wants') take(word.proposal);
-    else if (isOptional(checker) && word.verdict === 'blocked') agenda.crowded.add(id);
+    else if (isOptional(checker) && word.verdict === 'blocked') workLists.crowded.add(id);
     // A group with a running operator is not put on the waiting list, because it is checked again whenever it or its nodes change.
     else if (group.operator === undefined || group.joint) {
-      agenda.waiting.set(id, word.text);
+      workLists.waiting.set(id, word.text);
       if (checker === 'space') return; // `railkv status` reports full disks as such, and not once for each group.
-      if (word.verdict === 'blocked') agenda.stalledFromMs.set(id, nowMs);
+      if (word.verdict === 'blocked') workLists.stalledFromMs.set(id, nowMs);
       else if (!isOptional(checker) && word.verdict === 'waits' && !word.limited)
-        agenda.stalledFromMs.set(id, stalledFromMs);
-    } else agenda.crowded.add(id);
+        workLists.stalledFromMs.set(id, stalledFromMs);
+    } else workLists.crowded.add(id);
   };
-  for (const id of [...agenda.dirty]) {
+  for (const id of [...workLists.dirty]) {
     if (examined >= checksMax || full()) return;
     examine(id);
   }
   // Check the groups that have waited longest first. Each one that still has to wait moves to the end of the list.
-  for (const id of [...agenda.waiting.keys()]) {
+  for (const id of [...workLists.waiting.keys()]) {
     if (examined >= checksMax || full()) return;
     examine(id);
   }
@@ -217,19 +217,19 @@ function check(
 
 function splitHot(
   cluster: SchedulerView,
-  agenda: Agenda,
+  workLists: WorkLists,
   settings: PlacementSettings,
   nowMs: number,
   take: (proposal: Proposal) => void,
   full: () => boolean,
 ): void {
-  for (const [id, sinceMs] of agenda.hot) {
+  for (const [id, sinceMs] of workLists.hot) {
     const group = cluster.group(id);
     if (group === undefined || splitLoad(group) <= settings.splitCommandsPerSecond) {
-      agenda.hot.delete(id);
+      workLists.hot.delete(id);
       continue;
     }
-    if (full() || group.operator !== undefined || group.joint || agenda.cooling.has(id)) continue;
+    if (full() || group.operator !== undefined || group.joint || workLists.cooling.has(id)) continue;
     const word = checkSplit(cluster, group, settings, nowMs - sinceMs);
     if (word.verdict === 'wants') take(word.proposal);
   }

@@ -189,7 +189,7 @@ export function bringToRest(
       decided = sim.decide(limits).length;
     });
     rounds += 1;
-    resting = decided === 0 && sim.running.size === 0 && sim.agenda.dirty.size === 0;
+    resting = decided === 0 && sim.running.size === 0 && sim.workLists.dirty.size === 0;
     for (const group of [...sim.running.keys()]) sim.finish(group);
   }
   const able = sim.view

@@ -3,7 +3,7 @@
 import { fail } from '../../env/invariant.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
 import type { GroupId } from '../../raft/ids.js';
-import { Agenda, decide, ROUND, type RoundLimits } from '../driver/round.js';
+import { decide, ROUND, type RoundLimits, WorkLists } from '../driver/round.js';
 import { SchedulerView, type ViewGroup, type ViewNode } from '../driver/scheduler-view.js';
 import type { Proposal } from '../driver/verdict.js';
 import { DEFAULT_SETTINGS, type PlacementSettings } from '../placement-settings.js';
@@ -108,7 +108,7 @@ function afterStep(group: ViewGroup, step: OperatorStep): ViewGroup {
 
 export class SimCluster {
   readonly view = new SchedulerView();
-  readonly agenda = new Agenda();
+  readonly workLists = new WorkLists();
   settings: PlacementSettings = DEFAULT_SETTINGS;
   nowMs = 0;
   readonly running = new Map<GroupId, Proposal>();
@@ -120,17 +120,17 @@ export class SimCluster {
     this.view.putNode(node);
     const entry = this.view.node(node.node);
     if (entry === undefined) fail('a node that was put is there');
-    for (const group of entry.carried) this.agenda.touch(group);
-    this.agenda.nodesChanged();
+    for (const group of entry.carried) this.workLists.touch(group);
+    this.workLists.nodesChanged();
   }
 
   putGroup(group: ViewGroup): void {
     this.view.putGroup(group);
-    this.agenda.touch(group.group);
+    this.workLists.touch(group.group);
   }
 
   decide(limits: RoundLimits = ROUND): readonly Proposal[] {
-    const decided = decide(this.view, this.agenda, this.settings, this.nowMs, limits);
+    const decided = decide(this.view, this.workLists, this.settings, this.nowMs, limits);
     for (const proposal of decided) {
       this.running.set(proposal.group, proposal);
       for (const { kind } of proposal.steps) {
@@ -165,7 +165,7 @@ export class SimCluster {
   settle(roundsMax: number, limits: RoundLimits = ROUND): number {
     for (let round = 1; round <= roundsMax; round += 1) {
       const decided = this.decide(limits);
-      if (decided.length === 0 && this.running.size === 0 && this.agenda.dirty.size === 0) return round;
+      if (decided.length === 0 && this.running.size === 0 && this.workLists.dirty.size === 0) return round;
       for (const group of [...this.running.keys()]) this.finish(group);
     }
     fail(`nothing settled within ${roundsMax} rounds`);
