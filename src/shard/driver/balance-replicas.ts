@@ -34,8 +34,8 @@ export function balanceReplicas(
     for (const to of few) {
       const most = tolerated(from.copies.size, settings.balancePercent);
       if (from.copies.size - to.copies.size <= most) break;
-      const word = pick(cluster, from, to, movable);
-      if (word?.verdict === 'wants') return word.proposal;
+      const outcome = pick(cluster, from, to, movable);
+      if (outcome?.verdict === 'wants') return outcome.proposal;
     }
   }
   return undefined;

@@ -21,7 +21,7 @@ import { fine, type PlacementVerdict, type Proposal, queued, waits } from './ver
 
 export interface CheckResult {
   readonly checker: 'joint' | 'ack-quorum' | 'repair' | 'drain' | 'space' | 'isolation' | 'leader-zone';
-  readonly word: PlacementVerdict;
+  readonly outcome: PlacementVerdict;
 }
 
 /** The checkers, most urgent first. */
@@ -62,25 +62,25 @@ export function decidingVerdict(
   settings: PlacementSettings,
 ): CheckResult | undefined {
   const { operator } = group;
-  const inProgress: CheckResult = { checker: 'joint', word: checkJoint(cluster, group) };
+  const inProgress: CheckResult = { checker: 'joint', outcome: checkJoint(cluster, group) };
   // An operator that has only been proposed has no id yet. An outdated descriptor may show a half-done move as a surplus voter.
   if (group.joint || operator?.id === 0 || (operator !== undefined && !group.current)) return inProgress;
   const waiting: CheckResult[] = [];
   for (const { checker, check } of CHECKERS) {
     if (operator !== undefined && isOptional(checker)) break;
-    const word = withinLimits(cluster, check(cluster, group, settings), settings);
-    if (word.verdict === 'fine') continue;
-    if (word.verdict !== 'wants') waiting.push({ checker, word });
-    else if (!mayPass(cluster, group, word.proposal, waiting)) continue;
-    else if (operator === undefined) return { checker, word };
-    else if (supersedes(cluster, group, word.proposal, operator))
-      return { checker, word: { ...word, proposal: { ...word.proposal, replaces: operator.id } } };
+    const outcome = withinLimits(cluster, check(cluster, group, settings), settings);
+    if (outcome.verdict === 'fine') continue;
+    if (outcome.verdict !== 'wants') waiting.push({ checker, outcome });
+    else if (!mayPass(cluster, group, outcome.proposal, waiting)) continue;
+    else if (operator === undefined) return { checker, outcome };
+    else if (supersedes(cluster, group, outcome.proposal, operator))
+      return { checker, outcome: { ...outcome, proposal: { ...outcome.proposal, replaces: operator.id } } };
   }
   if (operator !== undefined) return inProgress;
-  const isOpen = ({ word }: CheckResult): boolean => word.verdict !== 'waits' || !word.limited;
+  const isOpen = ({ outcome }: CheckResult): boolean => outcome.verdict !== 'waits' || !outcome.limited;
   return (
     waiting.find((each) => !isOptional(each.checker) && isOpen(each)) ??
-    waiting.find(({ checker, word }) => !isOptional(checker) || word.verdict === 'waits') ??
+    waiting.find(({ checker, outcome }) => !isOptional(checker) || outcome.verdict === 'waits') ??
     waiting[0]
   );
 }
@@ -97,7 +97,7 @@ function mayPass(
 ): boolean {
   if (steps.every((step) => step.kind === 'transferLeader')) return true;
   if (kind === 'drain') return whyUnchangeable(cluster, group) === '';
-  return waiting.every(({ checker, word }) => isOptional(checker) && word.verdict === 'blocked');
+  return waiting.every(({ checker, outcome }) => isOptional(checker) && outcome.verdict === 'blocked');
 }
 
 const URGENCY: Partial<Record<OperatorKind, number>> = { admin: 3, repair: 2, drain: 1 };
@@ -123,21 +123,21 @@ export function allVerdicts(
   settings: PlacementSettings,
 ): readonly CheckResult[] {
   return [
-    { checker: 'joint', word: checkJoint(cluster, group) },
+    { checker: 'joint', outcome: checkJoint(cluster, group) },
     ...CHECKERS.map(({ checker, check }) => ({
       checker,
-      word: withinLimits(cluster, check(cluster, group, settings), settings),
+      outcome: withinLimits(cluster, check(cluster, group, settings), settings),
     })),
   ];
 }
 
 function withinLimits(
   cluster: SchedulerView,
-  word: PlacementVerdict,
+  outcome: PlacementVerdict,
   settings: PlacementSettings,
 ): PlacementVerdict {
-  if (word.verdict !== 'wants') return word;
-  const why = whyCannotStart(cluster, word.proposal, settings);
-  if (why === '') return word;
-  return (settings.maintenance.on ? waits : queued)(`${word.text}; ${why}`);
+  if (outcome.verdict !== 'wants') return outcome;
+  const why = whyCannotStart(cluster, outcome.proposal, settings);
+  if (why === '') return outcome;
+  return (settings.maintenance.on ? waits : queued)(`${outcome.text}; ${why}`);
 }

@@ -18,7 +18,7 @@ const faulty = (node: string, reason: NodeFaultReason, rest: Partial<ViewNode> =
 const full = (node: string, rest: Partial<ViewNode> = {}): ViewNode => faulty(node, 'disk-full', rest);
 const empty = (...nodes: string[]): ViewNode[] => nodes.map((node) => simNode(node));
 const verdictOf = (sim: SimCluster, name: string) =>
-  allVerdicts(sim.view, sim.view.group(1)!, sim.settings).find(({ checker }) => checker === name)?.word;
+  allVerdicts(sim.view, sim.view.group(1)!, sim.settings).find(({ checker }) => checker === name)?.outcome;
 
 describe('a group with full disks', () => {
   it.each([

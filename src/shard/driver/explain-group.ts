@@ -50,11 +50,11 @@ export function explainGroup(
     group: groupToWire(placed),
     wantedReplicas: runningRequest(placed.intent)?.wanted.voters ?? group.wanted,
     heard: parts.latestReports.group(id) !== undefined,
-    checkers: verdicts(parts, group).map(({ checker, word }) => ({
+    checkers: verdicts(parts, group).map(({ checker, outcome }) => ({
       checker,
-      verdict: VERDICTS.indexOf(word.verdict),
-      text: word.text,
-      plan: word.verdict === 'wants' ? planToWire({ ...word.proposal, deadlineMs: 0 }) : null,
+      verdict: VERDICTS.indexOf(outcome.verdict),
+      text: outcome.text,
+      plan: outcome.verdict === 'wants' ? planToWire({ ...outcome.proposal, deadlineMs: 0 }) : null,
     })),
     nodes: cluster
       .nodes()
@@ -75,7 +75,7 @@ export const readinessToWire = ({ enough, heard, groups, waitsFor }: Readiness):
 
 interface CheckerVerdict {
   readonly checker: string;
-  readonly word: PlacementVerdict;
+  readonly outcome: PlacementVerdict;
 }
 
 function verdicts(parts: ExplainParts, group: ViewGroup): readonly CheckerVerdict[] {
@@ -88,13 +88,13 @@ function verdicts(parts: ExplainParts, group: ViewGroup): readonly CheckerVerdic
     const left = Math.ceil((cooling - nowMs) / 1_000);
     said.push({
       checker: 'history',
-      word: waits(`its last operator failed: the next attempt is in ${left} s`),
+      outcome: waits(`its last operator failed: the next attempt is in ${left} s`),
     });
   }
   said.push(...allVerdicts(cluster, group, facts.settings));
-  said.push({ checker: 'balance-replica', word: balanceVerdict(parts, group, 'copies') });
-  said.push({ checker: 'balance-leader', word: balanceVerdict(parts, group, 'leads') });
-  said.push({ checker: 'split', word: checkSplit(cluster, group, facts.settings, hotForMs) });
+  said.push({ checker: 'balance-replica', outcome: balanceVerdict(parts, group, 'copies') });
+  said.push({ checker: 'balance-leader', outcome: balanceVerdict(parts, group, 'leads') });
+  said.push({ checker: 'split', outcome: checkSplit(cluster, group, facts.settings, hotForMs) });
   return said;
 }
 

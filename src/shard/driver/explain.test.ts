@@ -139,8 +139,8 @@ describe('explaining a group', () => {
     const driven = startDriven();
     driven.apply({ setNodeLabels: { nodeId: 'n3', labels: { zone: 'a' } } });
     driven.run(5);
-    const word = explain(driven, 2)?.checkers?.find(({ checker }) => checker === 'isolation');
-    expect(word).toMatchObject({
+    const outcome = explain(driven, 2)?.checkers?.find(({ checker }) => checker === 'isolation');
+    expect(outcome).toMatchObject({
       verdict: 4,
       text: '3 replicas are wanted in different zones, and only 2 zones have nodes: add a node with another zone label',
     });
@@ -170,9 +170,9 @@ describe('explaining a group', () => {
     driven.silent.add('n4');
     driven.silent.add('n1');
     driven.run(40 * 60);
-    const word = explain(driven, 0)?.checkers?.find(({ checker }) => checker === 'repair');
-    expect(word).toMatchObject({ verdict: 4 });
-    expect(word?.text).toContain('add a node, or start n1 again');
+    const outcome = explain(driven, 0)?.checkers?.find(({ checker }) => checker === 'repair');
+    expect(outcome).toMatchObject({ verdict: 4 });
+    expect(outcome?.text).toContain('add a node, or start n1 again');
   });
 
   it('shows each node’s replicas and why it gets no new ones', () => {

@@ -190,17 +190,17 @@ function check(
     const said = decidingVerdict(cluster, group, settings);
     if (said === undefined || isOptional(said.checker)) workLists.needsNothing(id);
     if (said === undefined) return;
-    const { checker, word } = said;
-    if (word.verdict === 'wants' && checker === 'space')
-      for (const node of departures(word.proposal.steps)) cluster.relieved.set(node, nowMs + RELIEVED_MS);
-    if (word.verdict === 'wants') take(word.proposal);
-    else if (isOptional(checker) && word.verdict === 'blocked') workLists.crowded.add(id);
+    const { checker, outcome } = said;
+    if (outcome.verdict === 'wants' && checker === 'space')
+      for (const node of departures(outcome.proposal.steps)) cluster.relieved.set(node, nowMs + RELIEVED_MS);
+    if (outcome.verdict === 'wants') take(outcome.proposal);
+    else if (isOptional(checker) && outcome.verdict === 'blocked') workLists.crowded.add(id);
     // A group with a running operator is not put on the waiting list, because it is checked again whenever it or its nodes change.
     else if (group.operator === undefined || group.joint) {
-      workLists.waiting.set(id, word.text);
+      workLists.waiting.set(id, outcome.text);
       if (checker === 'space') return; // `railkv status` reports full disks as such, and not once for each group.
-      if (word.verdict === 'blocked') workLists.stalledFromMs.set(id, nowMs);
-      else if (!isOptional(checker) && word.verdict === 'waits' && !word.limited)
+      if (outcome.verdict === 'blocked') workLists.stalledFromMs.set(id, nowMs);
+      else if (!isOptional(checker) && outcome.verdict === 'waits' && !outcome.limited)
         workLists.stalledFromMs.set(id, stalledFromMs);
     } else workLists.crowded.add(id);
   };
@@ -230,7 +230,7 @@ function splitHot(
       continue;
     }
     if (full() || group.operator !== undefined || group.joint || workLists.cooling.has(id)) continue;
-    const word = checkSplit(cluster, group, settings, nowMs - sinceMs);
-    if (word.verdict === 'wants') take(word.proposal);
+    const outcome = checkSplit(cluster, group, settings, nowMs - sinceMs);
+    if (outcome.verdict === 'wants') take(outcome.proposal);
   }
 }
