@@ -9,7 +9,7 @@ import { compareText } from '../../env/sorted.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import { takesFromLeaderZone } from './check-leader-zone.js';
 import { tolerated, whyCannotStart } from './could-move.js';
-import { crowding } from './isolation.js';
+import { colocation } from './isolation.js';
 import type { NodeEntry, SchedulerView, ViewGroup } from './scheduler-view.js';
 import { leads, relocation, votersOf } from './steps.js';
 import { places, whyNotNow } from './target.js';
@@ -83,7 +83,7 @@ function keepsApart(cluster: SchedulerView, group: ViewGroup, from: NodeEntry, t
     cluster,
     group.members.filter(({ node, learner }) => !learner && node !== from.node.node).map(({ node }) => node),
   );
-  return crowding(to.node, others) <= crowding(from.node, others);
+  return colocation(to.node, others) <= colocation(from.node, others);
 }
 
 function move(

@@ -3,7 +3,7 @@
  * isolation.
  */
 import type { PlacementSettings } from '../placement-settings.js';
-import { crowding, crowdingOf, sharesZone } from './isolation.js';
+import { colocation, colocationOf, sharesZone } from './isolation.js';
 import type { SchedulerView, ViewGroup } from './scheduler-view.js';
 import { relocation } from './steps.js';
 import { chooseTarget, couldTake, places, tooSmallFor } from './target.js';
@@ -15,7 +15,7 @@ export function checkIsolation(
   settings: PlacementSettings,
 ): PlacementVerdict {
   const nodes = group.members.filter(({ learner }) => !learner).map(({ node }) => node);
-  const sum = crowdingOf(places(cluster, nodes));
+  const sum = colocationOf(places(cluster, nodes));
   if (sum === 0) return fine('every replica has a zone and a host of its own');
   const taken = new Set([...group.members.map(({ node }) => node), ...tooSmallFor(cluster, group)]);
   let best: { from: string; to: string; gain: number } | undefined;
@@ -24,14 +24,14 @@ export function checkIsolation(
     const entry = cluster.node(from);
     if (entry === undefined) continue;
     const staying = nodes.filter((node) => node !== from);
-    const now = crowding(entry.node, places(cluster, staying));
+    const now = colocation(entry.node, places(cluster, staying));
     if (now === 0) continue;
     const target = chooseTarget(cluster, taken, staying, settings);
     if (target.kind === 'none') {
       if (target.cause !== 'missing' && later === '') later = target.why;
       continue;
     }
-    const gain = now - target.crowding;
+    const gain = now - target.colocation;
     if (gain > 0 && (best === undefined || gain > best.gain)) best = { from, to: target.node, gain };
   }
   if (best !== undefined) return apart(cluster, group, best.from, best.to, sum);
@@ -70,11 +70,12 @@ function couldBeBetter(cluster: SchedulerView, nodes: readonly string[]): boolea
       nodes.filter((node) => node !== from),
     );
     if (entry === undefined) return false;
-    const now = crowding(entry.node, others);
+    const now = colocation(entry.node, others);
     return cluster
       .nodes()
       .some(
-        (other) => couldTake(other) && !nodes.includes(other.node.node) && crowding(other.node, others) < now,
+        (other) =>
+          couldTake(other) && !nodes.includes(other.node.node) && colocation(other.node, others) < now,
       );
   });
 }

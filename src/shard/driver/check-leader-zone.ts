@@ -7,7 +7,7 @@
 
 import { compareText } from '../../env/sorted.js';
 import type { PlacementSettings } from '../placement-settings.js';
-import { crowding } from './isolation.js';
+import { colocation } from './isolation.js';
 import type { SchedulerView, ViewGroup } from './scheduler-view.js';
 import { couldElect, couldLead, leads, relocation, successor } from './steps.js';
 import { chooseTarget, places } from './target.js';
@@ -81,7 +81,7 @@ function moveReplicaIn(
   if (
     target.kind === 'none' ||
     source === undefined ||
-    target.crowding > crowding(source.node, places(cluster, staying))
+    target.colocation > colocation(source.node, places(cluster, staying))
   )
     return blocked(`${why}, but no node there can take a replica: add one, or run railkv leaders clear`);
   if (group.pin !== undefined) return queued(`${why}, but ${describePin(group.pin)}`);

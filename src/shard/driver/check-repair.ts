@@ -8,7 +8,7 @@ import type { OperatorStep } from '../../proto/operator-steps.js';
 import { changeQuorum } from '../faulty-members.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import { isLive, RANK } from '../replica-ranking.js';
-import { crowding } from './isolation.js';
+import { colocation } from './isolation.js';
 import type { SchedulerView, ViewGroup, ViewMember } from './scheduler-view.js';
 import { leavingSteps, liveVotersOf, memberRank, moveSteps, votersOf } from './steps.js';
 import { chooseVoter, couldTake, noTarget, places, whyNotNow } from './target.js';
@@ -144,7 +144,7 @@ function replace(
     group.ackQuorum <= sound.length;
   const again: OperatorStep[] = [{ kind: 'joint', add: '', remove: lost.node }, ...moveSteps(lost.node, '')];
   if (target.kind === 'node') {
-    const worse = entry !== undefined && target.crowding > crowding(entry.node, places(cluster, staying));
+    const worse = entry !== undefined && target.colocation > colocation(entry.node, places(cluster, staying));
     if (inPlace && worse) return wants('repair', group, again, `${why}: it is rebuilt on the same node`);
     const steps = moveSteps(target.node, lost.node, { begun: target.begun === true });
     return wants('repair', group, steps, `${why}: ${target.node} gets a replica instead`);
@@ -186,7 +186,7 @@ function tooMany(cluster: SchedulerView, group: ViewGroup, voters: readonly View
   const crowd = (member: ViewMember): number => {
     const entry = cluster.node(member.node);
     const others = voters.filter((other) => other !== member).map(({ node }) => node);
-    return entry === undefined ? 0 : crowding(entry.node, places(cluster, others));
+    return entry === undefined ? 0 : colocation(entry.node, places(cluster, others));
   };
   const load = ({ node }: ViewMember): number => cluster.node(node)?.copies.size ?? 0;
   const [worst] = [...voters].sort(

@@ -78,13 +78,13 @@ function moveOne(
     if (steps === undefined || entry === undefined) return [];
     // A voter that stores nothing goes first, because the new configuration may be unable to commit with it.
     const stores = Number(abilities(cluster, member).acknowledges !== 'nothing');
-    const crowding = target.kind === 'node' ? target.crowding : Number.MAX_SAFE_INTEGER;
-    return [{ from, entry, target, steps, stores, crowding, leads: Number(leads(group, from)) }];
+    const colocation = target.kind === 'node' ? target.colocation : Number.MAX_SAFE_INTEGER;
+    return [{ from, entry, target, steps, stores, colocation, leads: Number(leads(group, from)) }];
   });
   const [best] = options.sort(
     (a, b) =>
       a.stores - b.stores ||
-      a.crowding - b.crowding ||
+      a.colocation - b.colocation ||
       a.leads - b.leads ||
       b.entry.copies.size - a.entry.copies.size,
   );

@@ -13,7 +13,7 @@ import { allVerdicts } from './check-group.js';
 import { takesFromLeaderZone } from './check-leader-zone.js';
 import { tolerated } from './could-move.js';
 import { checkSplit } from './hot-split.js';
-import { crowding, sharesZone } from './isolation.js';
+import { colocation, sharesZone } from './isolation.js';
 import type { PlacementFacts } from './live-view.js';
 import type { LatestReports, Readiness } from './reports.js';
 import type { WorkLists } from './round.js';
@@ -161,7 +161,7 @@ function couldGoTo(
     cluster,
     staying.map(({ node }) => node),
   );
-  return member === undefined && crowding(to.node, others) <= crowding(from.node, others);
+  return member === undefined && colocation(to.node, others) <= colocation(from.node, others);
 }
 
 function explainNode(
@@ -175,7 +175,7 @@ function explainNode(
     cluster,
     group.members.filter((member) => !member.learner && member.node !== node).map((member) => member.node),
   );
-  const sum = crowding(entry.node, others);
+  const sum = colocation(entry.node, others);
   const near =
     sum === 0
       ? ''

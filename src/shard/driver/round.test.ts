@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { DEFAULT_SETTINGS } from '../placement-settings.js';
 import { clusterOf, counts, crowd, voters } from '../testing/cluster-views.js';
 import { type SimCluster, simGroup, simNode } from '../testing/sim-cluster.js';
-import { crowdingOf } from './isolation.js';
+import { colocationOf } from './isolation.js';
 import type { ViewGroup, ViewNode } from './scheduler-view.js';
 import { places } from './target.js';
 
@@ -251,13 +251,13 @@ describe('from any initial state', () => {
       if (sim.workLists.waiting.has(group.group)) continue;
       const nodes = voters(group);
       expect(nodes).toHaveLength(group.wanted);
-      const now = crowdingOf(places(view, nodes));
+      const now = colocationOf(places(view, nodes));
       for (const out of nodes)
         for (const {
           node: { node: name },
         } of able) {
           if (nodes.includes(name) || group.members.some((member) => member.node === name)) continue;
-          const then = crowdingOf(places(view, [...nodes.filter((each) => each !== out), name]));
+          const then = colocationOf(places(view, [...nodes.filter((each) => each !== out), name]));
           expect(then).toBeGreaterThanOrEqual(now);
         }
     }

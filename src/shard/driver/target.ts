@@ -12,13 +12,13 @@ import { abilitiesOf } from '../../proto/node-faults.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
 import { promotionFault } from '../faulty-members.js';
 import type { PlacementSettings } from '../placement-settings.js';
-import { crowding, type Place } from './isolation.js';
+import { colocation, type Place } from './isolation.js';
 import type { NodeEntry, SchedulerView, ViewGroup } from './scheduler-view.js';
 import { blocked, listed, type PlacementVerdict, queued, waits } from './verdict.js';
 
 export type Target =
   /** `begun` is true if the node already has a learner of the group. */
-  | { readonly kind: 'node'; readonly node: string; readonly crowding: number; readonly begun?: true }
+  | { readonly kind: 'node'; readonly node: string; readonly colocation: number; readonly begun?: true }
   | NoTarget;
 
 export interface NoTarget {
@@ -51,7 +51,7 @@ export function chooseTarget(
       skipped ??= entry;
       continue;
     }
-    const sum = crowding(entry.node, others);
+    const sum = colocation(entry.node, others);
     if (sum > least) continue;
     if (sum < least) {
       best = undefined;
@@ -61,7 +61,7 @@ export function chooseTarget(
     if (whyNotNow(entry, limits) !== '') waiting = waiting && isHealthy(waiting) ? waiting : entry;
     else if (best === undefined || lighter(entry, best)) best = entry;
   }
-  if (best !== undefined) return { kind: 'node', node: best.node.node, crowding: least };
+  if (best !== undefined) return { kind: 'node', node: best.node.node, colocation: least };
   waiting ??= skipped;
   if (waiting === undefined) return { kind: 'none', why: whyMissing(cluster, taken), cause: 'missing' };
   const why = `${waiting.node.node} would be the best place: ${whyNotNow(waiting, limits)}`;
@@ -94,7 +94,12 @@ export function chooseVoter(
       const entry = cluster.node(node);
       if (!learner || damaged || unreachable || entry === undefined || !isMeant(node)) continue;
       if (couldTake(entry) && isHealthy(entry) && !tooSmall.includes(node))
-        return { kind: 'node', node, crowding: crowding(entry.node, places(cluster, staying)), begun: true };
+        return {
+          kind: 'node',
+          node,
+          colocation: colocation(entry.node, places(cluster, staying)),
+          begun: true,
+        };
     }
     return undefined;
   };
