@@ -31,7 +31,7 @@ interface Peer {
   /** The round-trip time that the peer's last heartbeat showed. */
   tripMs: number;
   /** The adaptive timeout for this peer, based on its round-trip times. */
-  patience: AdaptiveTimeout;
+  timeout: AdaptiveTimeout;
   /** When a round trip last took less than an election timeout. */
   inTimeMs: number;
   /** True if the peer reports that at least one of its own peers responds within the configured timeouts. */
@@ -135,7 +135,7 @@ export class PeerLiveness {
       peer.sentMs = undefined;
       peer.echoMs = Number.NEGATIVE_INFINITY;
       peer.tripMs = 0;
-      peer.patience = new AdaptiveTimeout(this.#silenceMs);
+      peer.timeout = new AdaptiveTimeout(this.#silenceMs);
     }
     peer.incarnation = incarnation;
     peer.heardMs = nowMs;
@@ -147,7 +147,7 @@ export class PeerLiveness {
       peer.quick = heartbeat.quick ?? false;
       this.#echoed(peer, heartbeat.echoMs ?? Number.NEGATIVE_INFINITY, nowMs);
       peer.condition = heartbeat.condition ?? FIT;
-      const isAnswered = nowMs - peer.echoMs < NO_PLACEMENT_TIMEOUTS * this.#silenceMs * peer.patience.factor;
+      const isAnswered = nowMs - peer.echoMs < NO_PLACEMENT_TIMEOUTS * this.#silenceMs * peer.timeout.factor;
       if (heartbeat.leadsPlacement && isAnswered) this.notePlacementLeader();
       peer.samples.push(heartbeat.wallMs - nowMs);
       if (peer.samples.length > SAMPLES) peer.samples.shift();
@@ -168,30 +168,30 @@ export class PeerLiveness {
     const tripMs = Number.isFinite(peer.echoMs) ? nowMs - peer.echoMs - this.#echoHeldMs : 0;
     const waitedMs = Math.max(tripMs, peer.tripMs);
     peer.tripMs = tripMs;
-    peer.patience.recordDelay(isNew ? waitedMs : 0, nowMs);
+    peer.timeout.recordDelay(isNew ? waitedMs : 0, nowMs);
     if (waitedMs < this.#silenceMs) peer.inTimeMs = nowMs;
   }
 
   /** Returns how long ago the peer's liveness timeout expired. A negative value means that the peer is reachable. */
-  #missedMs({ heardMs, patience }: Peer, nowMs: number): number {
+  #missedMs({ heardMs, timeout }: Peer, nowMs: number): number {
     if (heardMs === undefined) return Number.POSITIVE_INFINITY;
-    return nowMs - heardMs - this.#silenceMs * Math.max(1, patience.factor / SLOW);
+    return nowMs - heardMs - this.#silenceMs * Math.max(1, timeout.factor / SLOW);
   }
 
   /** Returns the factor by which timeouts for a peer are stretched, or undefined for an unresponsive peer and for this node. */
-  patienceWith(nodeId: string): number | undefined {
+  timeoutFactor(nodeId: string): number | undefined {
     const peer = this.#peers.get(nodeId);
-    return peer?.heardMs === undefined || peer.silent ? undefined : peer.patience.factor;
+    return peer?.heardMs === undefined || peer.silent ? undefined : peer.timeout.factor;
   }
 
   /**
-   * Like `patienceWith`, for a response that the peer must first sync to its disk. It is also undefined for a quick peer that does
+   * Like `timeoutFactor`, for a response that the peer must first sync to its disk. It is also undefined for a quick peer that does
    * not receive this node's messages, because its vote never comes.
    */
-  patienceWithVote(nodeId: string): number | undefined {
-    const patience = this.patienceWith(nodeId);
-    if (patience === undefined || (patience === 1 && !this.isInContact(nodeId))) return undefined;
-    return Math.max(patience, factorFor(this.conditionOf(nodeId).stated?.syncMs ?? 0, this.#silenceMs));
+  voteTimeoutFactor(nodeId: string): number | undefined {
+    const factor = this.timeoutFactor(nodeId);
+    if (factor === undefined || (factor === 1 && !this.isInContact(nodeId))) return undefined;
+    return Math.max(factor, factorFor(this.conditionOf(nodeId).stated?.syncMs ?? 0, this.#silenceMs));
   }
 
   notePlacementLeader(): void {
@@ -208,17 +208,17 @@ export class PeerLiveness {
   }
 
   isSlow(nodeId: string): boolean {
-    return (this.patienceWith(nodeId) ?? 1) >= SLOW;
+    return (this.timeoutFactor(nodeId) ?? 1) >= SLOW;
   }
 
   /** True if at least one peer responds within the configured timeouts. */
   isQuick(): boolean {
-    return [...this.#peers.keys()].some((nodeId) => this.patienceWith(nodeId) === 1);
+    return [...this.#peers.keys()].some((nodeId) => this.timeoutFactor(nodeId) === 1);
   }
 
   /** True if the timeouts of no reachable peer are stretched. */
   areAllQuick(): boolean {
-    return [...this.#peers.keys()].every((nodeId) => (this.patienceWithVote(nodeId) ?? 1) === 1);
+    return [...this.#peers.keys()].every((nodeId) => (this.voteTimeoutFactor(nodeId) ?? 1) === 1);
   }
 
   /**
@@ -329,7 +329,7 @@ export class PeerLiveness {
 
   /** True if frames have recently passed in both directions. The frames that now arrive from the node were then sent recently too. */
   isInContact(nodeId: string): boolean {
-    const allowedMs = NO_CONTACT_TIMEOUTS * this.#silenceMs * (this.patienceWith(nodeId) ?? 1);
+    const allowedMs = NO_CONTACT_TIMEOUTS * this.#silenceMs * (this.timeoutFactor(nodeId) ?? 1);
     return this.clock.monotonicMs() - this.sentAfterMs(nodeId) < allowedMs + this.#echoHeldMs;
   }
 
@@ -466,7 +466,7 @@ export class PeerLiveness {
         lasting: false,
         sentMs: undefined,
         echoMs: Number.NEGATIVE_INFINITY,
-        patience: new AdaptiveTimeout(this.#silenceMs),
+        timeout: new AdaptiveTimeout(this.#silenceMs),
         tripMs: 0,
         inTimeMs: 0,
         quick: false,

@@ -4,13 +4,13 @@ import type { HostedReplica } from './hosted-replica.js';
 import { paceOf } from './pace.js';
 import type { ReplicaNode } from './replica-host.js';
 
-/** @param patience with each other member; who is not named is silent */
-function paceWith(patience: Readonly<Record<string, number>>, leaderNode: string | undefined, disk = 1) {
+/** @param factor with each other member; who is not named is silent */
+function paceWith(factor: Readonly<Record<string, number>>, leaderNode: string | undefined, disk = 1) {
   const members = new Map(['self', 'a', 'b', 'learner'].map((node, at) => [at, { node }]));
   const raft = { configuration: { voters: [0, 1, 2], ackQuorum: 2 } };
   const liveness = {
-    patienceWith: (id: string) => patience[id],
-    patienceWithVote: (id: string) => patience[`vote of ${id}`] ?? patience[id],
+    timeoutFactor: (id: string) => factor[id],
+    voteTimeoutFactor: (id: string) => factor[`vote of ${id}`] ?? factor[id],
   };
   const node = { config: { limits: HOST_LIMITS }, liveness };
   return paceOf(

@@ -5,36 +5,32 @@ import type { HostedReplica } from './hosted-replica.js';
 import type { ReplicaNode } from './replica-host.js';
 
 /**
- * Returns the fraction of a tick by which the election timer and the heartbeat timer advance. Each peer has a factor ("patience")
+ * Returns the fraction of a tick by which the election timer and the heartbeat timer advance. Each peer has a timeout factor
  * by which its timeouts are stretched.
  * - The election timer is slowed by the larger of two factors: that of the leader, and that of the slowest voter whose vote is
  *   needed.
  * - The heartbeat timer is slowed by the smallest factor of any voter, because that voter times out first. However slow the peers
  *   are, at least two heartbeats are sent per configured election timeout.
- * @param diskPatience the local disk's factor. It replaces the leader's factor while there is no leader, because votes wait for
+ * @param diskFactor the local disk's factor. It replaces the leader's factor while there is no leader, because votes wait for
  *   the disk and heartbeats do not.
  */
-export function paceOf(
-  replica: HostedReplica,
-  { liveness, config }: ReplicaNode,
-  diskPatience: number,
-): Pace {
+export function paceOf(replica: HostedReplica, { liveness, config }: ReplicaNode, diskFactor: number): Pace {
   const { members, leaderNode, raft } = replica;
   const { voters, ackQuorum } = raft.configuration;
   const others: number[] = [];
   for (const voter of voters) {
     const node = members.get(voter)?.node ?? '';
     // A vote waits for the voter's disk, which the round trip of a heartbeat does not show.
-    const patience = leaderNode === undefined ? liveness.patienceWithVote(node) : liveness.patienceWith(node);
-    if (patience === undefined) continue;
+    const factor = leaderNode === undefined ? liveness.voteTimeoutFactor(node) : liveness.timeoutFactor(node);
+    if (factor === undefined) continue;
     // This is an insertion sort, because it runs for every group at every tick, and `sort` is slow for so few numbers.
     let at = others.length;
-    for (; at > 0 && (others[at - 1] ?? 0) > patience; at -= 1) others[at] = others[at - 1] ?? 0;
-    others[at] = patience;
+    for (; at > 0 && (others[at - 1] ?? 0) > factor; at -= 1) others[at] = others[at - 1] ?? 0;
+    others[at] = factor;
   }
   const votes = others.length === 0 ? 0 : quorumSizes(voters.length, ackQuorum).elect - 1;
   const needed = others[votes - 1] ?? others.at(-1) ?? 1;
-  const awaited = leaderNode === undefined ? diskPatience : (liveness.patienceWith(leaderNode) ?? 1);
+  const awaited = leaderNode === undefined ? diskFactor : (liveness.timeoutFactor(leaderNode) ?? 1);
   const { electionTicks, heartbeatTicks } = config.limits;
   const least = Math.min(1, (2 * heartbeatTicks) / electionTicks);
   return { election: 1 / Math.max(needed, awaited), heartbeat: Math.max(least, 1 / (others[0] ?? 1)) };
