@@ -103,7 +103,7 @@ it('a replica that was quiesced during a leader change does not claim to be fres
   cluster.network.cut(next!.id, behind!.id);
   const leading = last.replica(group!)!;
   expect(leading.raft.transferLeader(next!.replica(group!)!.id)).toBe('ok');
-  leading.stir();
+  leading.activate();
   await cluster.until(() => next!.replica(group!)!.isLeader, 'the next one leads');
   await cluster.execute(group!, purchase(cluster.time.nowMs, 'order-1'));
   await cluster.run(5_000);

@@ -16,7 +16,7 @@ async function hand(from: string, to: string, group = GROUP): Promise<void> {
   const target = [...(replica?.members ?? [])].find(([, { node }]) => node === to)?.[0];
   if (replica === undefined || target === undefined) throw new Error(`the group has no copy on ${to}`);
   replica.raft.transferLeader(target);
-  replica.stir();
+  replica.activate();
   await cluster.until(() => leads(to, group), `${to} leads`);
 }
 

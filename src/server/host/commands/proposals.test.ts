@@ -47,7 +47,7 @@ function soldOut(queuedCommandsMax: number) {
       state: { timeMs: 0, forgottenMs: 0 },
     },
     readIndex: (read: { ready(): void; failed(why: string): void }) => reads.push(read),
-    stir: () => {},
+    activate: () => {},
   };
   const checks = {
     blocker: () => undefined,
@@ -159,7 +159,7 @@ describe('a GetOutcome command', () => {
         epoch: { confVersion: 1, rangeVersion: 1 },
       },
       machine: { state: { timeMs: 9_000_000_000_000 } },
-      stir: () => {},
+      activate: () => {},
     };
     const checks = {
       blocker: () => undefined,
@@ -228,7 +228,7 @@ describe('an entry', () => {
         epoch: { confVersion: 1, rangeVersion: 1 },
       },
       machine: { refusalWithoutLog: () => undefined, state: { notes: false } },
-      stir: () => {},
+      activate: () => {},
       digestTurn,
       joinRound: () => true,
       waitsForCut: () => false,

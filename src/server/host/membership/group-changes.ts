@@ -295,10 +295,10 @@ export class GroupChanges {
   ): void {
     switch (step.kind) {
       case 'wait':
-        replica.stir(); // wake the leader, so that it replicates to lagging members
+        replica.activate(); // wake the leader, so that it replicates to lagging members
         return;
       case 'transferLeader': {
-        replica.stir();
+        replica.activate();
         const preferred = this.node.view.group(replica.group)?.replicas[0]?.replica;
         const awaitsPlacement =
           open.origin.by !== 'direct' &&

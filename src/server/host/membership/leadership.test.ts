@@ -46,7 +46,7 @@ function stray() {
         return 'ok';
       },
     },
-    stir() {},
+    activate() {},
   } as unknown as HostedReplica;
   const node = {
     config: { nodeId: 'n1' },

@@ -89,7 +89,7 @@ export class Leadership {
       if (to === undefined) continue;
       left += 1;
       if (asked < TRANSFER_CONCURRENCY && replica.raft.transferLeader(to) === 'ok') {
-        replica.stir();
+        replica.activate();
         asked += 1;
       }
     }
@@ -125,13 +125,13 @@ export class Leadership {
       const to = this.#ready(replica).find(({ id }) => replica.members.get(id)?.node === node);
       if (to === undefined || !this.#hasSureVotes(replica)) continue;
       if (replica.backlogs.isLate(to)) {
-        replica.stir(); // a quiesced group would never report that the target has caught up
+        replica.activate(); // a quiesced group would never report that the target has caught up
         continue;
       }
       if (replica.raft.lastIndex - replica.backlogs.appliedBy(to) > CAUGHT_UP_ENTRIES) continue;
       this.#lastTransfers.set(group, { target, term, atMs: nowMs, returns });
       replica.raft.transferLeader(to.id);
-      replica.stir();
+      replica.activate();
       asked += 1;
     }
     this.#misplaced = misplaced;

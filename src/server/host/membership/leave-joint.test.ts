@@ -27,7 +27,7 @@ function joint(change: { readonly outgoing?: readonly number[]; readonly isCurre
     meta: { configuration: { votersOutgoing: change.outgoing ?? [1, 2] } },
     isCurrentLeader: change.isCurrentLeader ?? true,
     members: new Map(names.map((node, at) => [at + 1, { replica: at + 1, node }])),
-    stir: () => {
+    activate: () => {
       stirred += 1;
     },
     raft: {

@@ -20,7 +20,7 @@ export function leaveJointWithoutLostNodes(replicas: Iterable<HostedReplica>, vi
   };
   for (const replica of replicas) {
     if (replica.meta.configuration.votersOutgoing.length === 0 || !replica.isCurrentLeader) continue;
-    replica.stir();
+    replica.activate();
     replica.raft.leaveJointWithout((id) => isGone(replica.members.get(id)?.node ?? ''));
   }
 }

@@ -188,7 +188,7 @@ export class Preloader {
       openings.note(bucket, state.runs.saleTimesOf(bucket), nowMs + LOAD_AHEAD_MS);
     }
     const { nextMs } = openings;
-    if (replica.isLeader && nextMs <= nowMs + WAKE_AHEAD_MS) replica.stir();
+    if (replica.isLeader && nextMs <= nowMs + WAKE_AHEAD_MS) replica.activate();
     return nextMs;
   }
 

@@ -77,7 +77,7 @@ export interface HostedReplica {
   /** Does the state machine's work that was postponed so that it would not delay responses: see `StateMachine.doDeferredWork`. */
   doDeferredWork(): void;
   /** Wakes the replica if it is quiesced, resets its idle time, and schedules a pump. */
-  stir(): void;
+  activate(): void;
   campaign(): void;
   /** Fails the requests whose deadline has passed. Called at about every tick. */
   expire(nowMs: number): void;

@@ -13,7 +13,7 @@ import { type HostedReplica, hasMemberOn } from './hosted-replica.js';
 export function wakeGroupsOf(replicas: Iterable<HostedReplica>, node: string): void {
   for (const replica of replicas) {
     if (!replica.asleep) continue;
-    if (replica.leaderNode === node || (replica.isLeader && hasMemberOn(replica, node))) replica.stir();
+    if (replica.leaderNode === node || (replica.isLeader && hasMemberOn(replica, node))) replica.activate();
   }
 }
 
@@ -54,12 +54,12 @@ export function replaceLeader(replica: HostedReplica, liveness: Availability): v
   const place = ((at + group) % successors.length) + (hasBacklog(replica) ? successors.length : 0);
   if (at < 0) raft.forgetLeader();
   else raft.startFastFailover(1 + TURN_TICKS * place);
-  replica.stir();
+  replica.activate();
 }
 
 /** Wakes a quiesced follower whose leader has halted on a node that is still alive, so that the group elects another leader. */
 export function wakeUnder(replica: HostedReplica | undefined, node: string): void {
-  if (replica?.asleep === true && replica.leaderNode === node) replica.stir();
+  if (replica?.asleep === true && replica.leaderNode === node) replica.activate();
 }
 
 /**
@@ -72,6 +72,6 @@ export function deposeWithout(replicas: Iterable<HostedReplica>, lost: ReadonlyS
   for (const replica of replicas) {
     if (!replica.isLeader || replica.asleep) continue;
     replica.raft.stepDownUnlessHeard((id) => !lost.has(replica.members.get(id)?.node ?? ''));
-    if (replica.raft.hasReady()) replica.stir();
+    if (replica.raft.hasReady()) replica.activate();
   }
 }
