@@ -35,10 +35,10 @@ export interface Quote {
  * @throws RailkvError ORDER_NOT_FOUND if a passenger is not in the order, NOT_SOLD or ALREADY_REFUNDED.
  */
 export function soldTickets({ tickets, state }: Order, asked: readonly string[]): readonly string[] {
-  const stranger = asked.find((id) => !tickets.some(({ passengerId }) => passengerId === id));
-  if (stranger !== undefined)
-    throw new RailkvError('ORDER_NOT_FOUND', `the order has no passenger ${stranger}`, {
-      metadata: { passenger: stranger },
+  const unknownId = asked.find((id) => !tickets.some(({ passengerId }) => passengerId === id));
+  if (unknownId !== undefined)
+    throw new RailkvError('ORDER_NOT_FOUND', `the order has no passenger ${unknownId}`, {
+      metadata: { passenger: unknownId },
     });
   const meant = tickets.filter(({ passengerId }) => asked.length === 0 || asked.includes(passengerId));
   const sold = meant.filter((ticket) => ticket.state === 'sold').map(({ passengerId }) => passengerId);

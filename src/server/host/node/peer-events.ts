@@ -171,7 +171,7 @@ function takeMessage(
     replica.receive(message, sentMs);
   } else if (sender === undefined) {
     // The sender joined in an entry that this replica has not applied yet. Its messages are needed for this replica to catch up.
-    replica.strangerSpoke(message.from, fromNode);
+    replica.noteUnknownSender(message.from, fromNode);
     replica.receive(message, sentMs);
   }
 }

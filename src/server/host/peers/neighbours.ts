@@ -34,10 +34,10 @@ export interface NeighbouringNode extends NodeView {
 }
 
 /**
- * The size limit of `#strangers`, the list of unknown nodes that have contacted this node. It is above the number of nodes that
+ * The size limit of `#unknownPeers`, the list of unknown nodes that have contacted this node. It is above the number of nodes that
  * join at one time. Dropping a node from the list is harmless, because that node keeps retrying its handshake.
  */
-const STRANGERS_MAX = 8;
+const UNKNOWN_PEERS_MAX = 8;
 
 // The frames of a peer are dropped unless its boot record is on disk.
 if (RECORDS_ALWAYS_KEPT < NODES_MAX)
@@ -52,7 +52,7 @@ export class Neighbours {
    * nodes may be its only source for the current state of group 0. This node therefore asks them for that state, but accepts it
    * only if it lists both the sender and this node as members.
    */
-  readonly #strangers = new Map<string, string>();
+  readonly #unknownPeers = new Map<string, string>();
   readonly #addresses: PeerAddresses;
   #remembered = '';
   #removed = false;
@@ -118,7 +118,7 @@ export class Neighbours {
     const { config, liveness } = this.node;
     this.#placed = nodes.filter(({ nodeId }) => nodeId !== config.nodeId);
     this.#peers = this.#placed.map(({ nodeId, address }) => this.#addresses.of(nodeId, address));
-    this.#strangers.clear();
+    this.#unknownPeers.clear();
     for (const { nodeId } of this.#peers) liveness.expect(nodeId);
     this.transport.setPeers(this.#peers);
   }
@@ -185,8 +185,8 @@ export class Neighbours {
     if (held?.state === 'removed') return refusalOf(held);
     if (held !== undefined) return undefined;
     if (view.revision === 0 && config.nodes.some((node) => node.nodeId === nodeId)) return undefined;
-    if (address !== '' && this.#isLost) this.#noteStranger(nodeId, address);
-    agent.nudge(this.#strangers.has(nodeId) ? nodeId : undefined);
+    if (address !== '' && this.#isLost) this.#noteUnknownPeer(nodeId, address);
+    agent.nudge(this.#unknownPeers.has(nodeId) ? nodeId : undefined);
     return {
       reason: 'UNKNOWN_NODE',
       message: `node ${nodeId} is not a member of this cluster, or has only just joined it`,
@@ -199,12 +199,12 @@ export class Neighbours {
     return agent.asks && !nodesHosting(this.node, PLACEMENT_GROUP).some((node) => liveness.isReachable(node));
   }
 
-  #noteStranger(nodeId: string, address: string): void {
-    if (this.#strangers.get(nodeId) === address) return;
-    if (this.#strangers.size >= STRANGERS_MAX) this.#strangers.clear();
-    this.#strangers.set(nodeId, address);
-    const strangers = [...this.#strangers].map(([stranger, at]) => ({ nodeId: stranger, address: at }));
-    this.transport.setPeers([...this.#peers, ...strangers]);
+  #noteUnknownPeer(nodeId: string, address: string): void {
+    if (this.#unknownPeers.get(nodeId) === address) return;
+    if (this.#unknownPeers.size >= UNKNOWN_PEERS_MAX) this.#unknownPeers.clear();
+    this.#unknownPeers.set(nodeId, address);
+    const unknownPeers = [...this.#unknownPeers].map(([peer, at]) => ({ nodeId: peer, address: at }));
+    this.transport.setPeers([...this.#peers, ...unknownPeers]);
   }
 }
 

@@ -112,12 +112,12 @@ export class PlacementAgent {
     if (node === undefined) return;
     this.#pulling = true;
     this.#pullAgain = false;
-    const stranger = !placementNodes.includes(node) && this.node.view.node(node) === undefined;
-    const request = { nodeId: config.nodeId, sinceRevision: stranger ? 0 : this.#pulled.revision };
+    const isUnknown = !placementNodes.includes(node) && this.node.view.node(node) === undefined;
+    const request = { nodeId: config.nodeId, sinceRevision: isUnknown ? 0 : this.#pulled.revision };
     this.transport.pullPlacement(node, request).then(
       (delta) => {
         this.#pulling = false;
-        if (!stranger || this.#namesBoth(delta, node)) this.#take(delta);
+        if (!isUnknown || this.#namesBoth(delta, node)) this.#take(delta);
         if (this.#pullAgain) this.#pull(turn, this.#takeFirst() ?? first);
       },
       (error: unknown) => {
@@ -143,14 +143,14 @@ export class PlacementAgent {
    * Whether the state of group 0 that an unknown node has sent lists both that node and this one as members. Only such state is
    * accepted, so that an unknown node cannot make this node believe that it was removed.
    */
-  #namesBoth({ nodes }: pb.PlacementDelta.$Properties, stranger: string): boolean {
+  #namesBoth({ nodes }: pb.PlacementDelta.$Properties, unknownPeer: string): boolean {
     const members = new Set(
       (nodes ?? [])
         .map(nodeFromWire)
         .filter(({ state }) => state !== 'removed')
         .map(({ node }) => node),
     );
-    return members.has(stranger) && members.has(this.node.config.nodeId);
+    return members.has(unknownPeer) && members.has(this.node.config.nodeId);
   }
 
   #take(delta: pb.PlacementDelta.$Properties): void {

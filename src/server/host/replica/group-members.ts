@@ -10,10 +10,10 @@ import type { MetaChange } from '../../../store/state/group-state.js';
 import { changedHostRow } from './host-row.js';
 
 /**
- * The size limit of `strangers`, which maps senders that are not known as members to their nodes. It is above the number of
+ * The size limit of `unknownSenders`, which maps senders that are not known as members to their nodes. It is above the number of
  * members that can join at one time. A full map is cleared, which is harmless because each sender's next message adds it again.
  */
-const STRANGERS_MAX = 16;
+const UNKNOWN_SENDERS_MAX = 16;
 
 export class GroupMembers {
   meta: GroupMeta;
@@ -21,7 +21,7 @@ export class GroupMembers {
   /** True if the members have changed since the last checkpoint. */
   #changed = false;
   /** The nodes of replicas that have sent messages but are not known as members, so that responses can reach them. */
-  readonly strangers = new Map<ReplicaId, string>();
+  readonly unknownSenders = new Map<ReplicaId, string>();
   /**
    * An upper bound for the index of the last log entry that removed a member. When the replica opens, it is set to the applied
    * index, because the last applied entry may have been such a removal.
@@ -34,9 +34,9 @@ export class GroupMembers {
     this.#leftAt = meta.applied.index;
   }
 
-  strangerSpoke(id: ReplicaId, node: string): void {
-    if (this.strangers.size >= STRANGERS_MAX) this.strangers.clear();
-    this.strangers.set(id, node);
+  noteUnknownSender(id: ReplicaId, node: string): void {
+    if (this.unknownSenders.size >= UNKNOWN_SENDERS_MAX) this.unknownSenders.clear();
+    this.unknownSenders.set(id, node);
   }
 
   /** See `HostedReplica.isRemoved`. */
@@ -50,7 +50,7 @@ export class GroupMembers {
     const before = this.byId;
     this.meta = { ...this.meta, configuration, ...memberChanges(this.meta, change, configuration) };
     this.byId = membersOf(this.meta);
-    this.strangers.clear();
+    this.unknownSenders.clear();
     this.#changed = true;
     const gone = [...before.values()].filter(({ replica }) => !this.byId.has(replica));
     if (gone.length > 0) this.#leftAt = index;

@@ -70,7 +70,7 @@ export interface HostedReplica {
    * current leader joined the group in an entry that the replica lacks. Without a response, that leader would never learn which
    * entries to send.
    */
-  strangerSpoke(id: ReplicaId, node: string): void;
+  noteUnknownSender(id: ReplicaId, node: string): void;
   tick(pace: Pace, nowMs: number): void;
   /** Passes all input to the Raft core, then executes the core's output until there is none left. */
   pump(): void;
