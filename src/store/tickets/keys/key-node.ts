@@ -58,7 +58,7 @@ export class KeyNode {
   /** In a leaf, the TTL of each entry. */
   ttlMs: number[] = [];
   /** In a branch, whether each child has tombstones below it but no existing key, so that a scan can skip it. */
-  hollow: boolean[] = [];
+  onlyTombstones: boolean[] = [];
   /** The children that are in memory. */
   children: (KeyNode | undefined)[] = [];
   /** Undefined for the root. */
@@ -112,14 +112,24 @@ export class KeyNode {
       this.ttlMs.splice(at, 0, 0);
       return;
     }
-    this.hollow.splice(at, 0, false);
+    this.onlyTombstones.splice(at, 0, false);
     this.children.splice(at, 0, child);
     if (child !== undefined) child.parent = this;
   }
 
   remove(at: number): void {
-    const { keys, values, sweepMs, revisions, expiresMs, locks, ttlMs, hollow, children } = this;
-    for (const column of [keys, values, sweepMs, revisions, expiresMs, locks, ttlMs, hollow, children])
+    const { keys, values, sweepMs, revisions, expiresMs, locks, ttlMs, onlyTombstones, children } = this;
+    for (const column of [
+      keys,
+      values,
+      sweepMs,
+      revisions,
+      expiresMs,
+      locks,
+      ttlMs,
+      onlyTombstones,
+      children,
+    ])
       column.splice(at, 1);
   }
 
@@ -130,8 +140,8 @@ export class KeyNode {
     this.sweepMs[at] = earliest(child.sweepMs);
     this.revisions[at] = revision;
     this.expiresMs[at] = earliest(child.expiresMs);
-    const mayHaveKeys = child.level === 0 ? child.sweepMs.includes(0) : child.hollow.includes(false);
-    this.hollow[at] = revision > 0 && !mayHaveKeys;
+    const mayHaveKeys = child.level === 0 ? child.sweepMs.includes(0) : child.onlyTombstones.includes(false);
+    this.onlyTombstones[at] = revision > 0 && !mayHaveKeys;
   }
 
   /** Moves the entries from a position on into a new node of the same level. */
@@ -144,7 +154,7 @@ export class KeyNode {
     right.expiresMs = this.expiresMs.splice(at);
     right.locks = this.locks.splice(at);
     right.ttlMs = this.ttlMs.splice(at);
-    right.hollow = this.hollow.splice(at);
+    right.onlyTombstones = this.onlyTombstones.splice(at);
     right.children = this.children.splice(at);
     for (const child of right.children) if (child !== undefined) child.parent = right;
     return right;
@@ -204,7 +214,7 @@ export class KeyNode {
       revisions: unlessEmpty(this.revisions),
       expiresMs: unlessEmpty(this.expiresMs),
       ttlMs: unlessEmpty(this.ttlMs),
-      hollow: unlessEmpty(this.hollow),
+      hollow: unlessEmpty(this.onlyTombstones),
       locks: unlessEmpty(this.locks)?.map((lock) => Buffer.from(lock, 'latin1')) ?? null,
     }).finish();
   }
@@ -228,7 +238,7 @@ export class KeyNode {
         node.ttlMs.push(row.ttlMs[at >> 1] ?? 0);
         continue;
       }
-      node.hollow.push(row.hollow[at >> 1] ?? false);
+      node.onlyTombstones.push(row.hollow[at >> 1] ?? false);
       node.children.push(undefined);
     }
     return node;

@@ -85,14 +85,14 @@ export class KeyTree {
 
   /**
    * The first entry whose key is not lower than `from`.
-   * @param after If it is 0, hollow subtrees are skipped. Otherwise only entries with a higher revision count.
+   * @param after If it is 0, subtrees with only tombstones are skipped. Otherwise only entries with a higher revision count.
    * @param to no node is read whose keys are all at or above this one. Empty means that there is no such bound.
    */
   first(from: string, after = 0, to = '', node = this.#root): TreeEntry | undefined {
     const isLeaf = node.level === 0;
     if (isLeaf) this.#use(node);
     for (let at = isLeaf ? node.positionOf(from) : node.childFor(from); at < node.keys.length; at += 1) {
-      if (after > 0 ? node.revisions[at]! <= after : node.hollow[at]) continue;
+      if (after > 0 ? node.revisions[at]! <= after : node.onlyTombstones[at]) continue;
       if (to !== '' && node.keys[at]! >= to) return undefined;
       const found = isLeaf ? node.entry(at) : this.first(from, after, to, this.#child(node, at));
       if (found !== undefined) return found;
