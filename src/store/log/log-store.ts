@@ -32,16 +32,16 @@ import type { RecordTable } from './record-table.js';
 import type { SlotFile } from './slot-file.js';
 
 /** An internal operation of the store, which is queued in order with the groups' writes. */
-interface Chore {
+interface InternalTask {
   readonly kind: 'record' | 'remove' | 'barrier';
   readonly group: GroupId;
   readonly records: readonly StoredRecord[];
   readonly done: () => void;
 }
 
-type Item = GroupWrite | Chore;
+type Item = GroupWrite | InternalTask;
 
-const isChore = (item: Item): item is Chore => 'kind' in item;
+const isInternalTask = (item: Item): item is InternalTask => 'kind' in item;
 
 /** How many obsolete entries are deleted in one step. The number is limited because `close` has to wait for the current step. */
 const CLEAN_ENTRIES = 5000;
@@ -53,7 +53,9 @@ const WRITE_BYTES = 128;
 const NO_RECORDS: readonly StoredRecord[] = [];
 
 const bytesOf = (item: Item): number =>
-  isChore(item) ? WRITE_BYTES : item.entries.reduce((sum, entry) => sum + entryDiskBytes(entry), WRITE_BYTES);
+  isInternalTask(item)
+    ? WRITE_BYTES
+    : item.entries.reduce((sum, entry) => sum + entryDiskBytes(entry), WRITE_BYTES);
 
 /** A snapshot whose rows are in place, and whose log has yet to be reset. */
 export interface Installed {
@@ -182,7 +184,7 @@ export class LogStore {
 
   /** Writes the records atomically. */
   setRecords(group: GroupId, records: readonly StoredRecord[]): Promise<void> {
-    return this.#chore({ kind: 'record', group, records });
+    return this.#enqueueTask({ kind: 'record', group, records });
   }
 
   /**
@@ -210,7 +212,7 @@ export class LogStore {
   /** Deletes a group's log and writes a tombstone. Resolves once the entries are deleted too. */
   async removeGroup(group: GroupId, tombstone: Uint8Array): Promise<void> {
     this.#removing.add(group);
-    await this.#chore({
+    await this.#enqueueTask({
       kind: 'remove',
       group,
       records: [
@@ -235,8 +237,8 @@ export class LogStore {
 
   // --- the writer ---
 
-  #chore(chore: Omit<Chore, 'done'>): Promise<void> {
-    return new Promise((resolve) => this.#enqueue({ ...chore, done: resolve }));
+  #enqueueTask(task: Omit<InternalTask, 'done'>): Promise<void> {
+    return new Promise((resolve) => this.#enqueue({ ...task, done: resolve }));
   }
 
   #enqueue(item: Item): void {
@@ -284,8 +286,8 @@ export class LogStore {
     const ops: Op[] = [];
     const touched = new Map<GroupId, GroupPart>();
     for (const item of items) {
-      if (isChore(item)) {
-        this.#composeChore(item, touched, ops);
+      if (isInternalTask(item)) {
+        this.#composeTask(item, touched, ops);
         continue;
       }
       let part = touched.get(item.group);
@@ -334,15 +336,15 @@ export class LogStore {
     part.compose(write, installed.chain, ops);
   }
 
-  #composeChore(chore: Chore, touched: Map<GroupId, GroupPart>, ops: Op[]): void {
-    if (chore.kind === 'remove') {
-      touched.get(chore.group)?.finish(this.parts.records, ops);
-      touched.delete(chore.group);
-      this.disown(chore.group);
-      this.#installed.delete(chore.group);
+  #composeTask(task: InternalTask, touched: Map<GroupId, GroupPart>, ops: Op[]): void {
+    if (task.kind === 'remove') {
+      touched.get(task.group)?.finish(this.parts.records, ops);
+      touched.delete(task.group);
+      this.disown(task.group);
+      this.#installed.delete(task.group);
     }
-    for (const { kind, value } of chore.records) {
-      const op = this.parts.records.put(kind, chore.group, value);
+    for (const { kind, value } of task.records) {
+      const op = this.parts.records.put(kind, task.group, value);
       if (op !== undefined) ops.push(op);
     }
   }
