@@ -34,7 +34,7 @@ import type { ClusterMemory } from './host/cluster-memory.js';
 import { firstMeta } from './host/new-group.js';
 import { NodeCore, type NodeRef } from './host/node/node-core.js';
 import { type Forwarding, peerHandlers } from './host/node/peer-events.js';
-import type { NodeConfig, Vitals } from './host/node-config.js';
+import type { NodeConfig, ProcessStats } from './host/node-config.js';
 import { reportRefusal } from './host/peers/report-refusal.js';
 import { type Services, THIS_NODE } from './node-api.js';
 import type { PeerTransport } from './peer-transport.js';
@@ -52,7 +52,7 @@ export interface RailNodeOptions {
   readonly disk: Disk;
   readonly transport: PeerTransport;
   readonly storeLimits?: Partial<StoreLimits>;
-  readonly vitals?: () => Vitals;
+  readonly processStats?: () => ProcessStats;
   readonly memory?: ClusterMemory;
   /** Receives the audit records and the outcomes of the calls that peers forward, which do not pass the client listener. */
   readonly forwarded?: { readonly audit: Audit; readonly answered: Answered };
@@ -93,7 +93,11 @@ export class RailNode implements NodeRef {
       kv: new NodeKvService(this),
       changes: this.#changes,
       placement: new NodePlacementService(this, answers),
-      admin: new NodeAdminService(this, options.vitals ?? (() => ({ rssBytes: 0, cpuSeconds: 0 })), traffic),
+      admin: new NodeAdminService(
+        this,
+        options.processStats ?? (() => ({ rssBytes: 0, cpuSeconds: 0 })),
+        traffic,
+      ),
       operations: new NodeOperationsService(this),
       owed: new NodeOutboxService(this),
       forwarding: forwarder,

@@ -13,7 +13,7 @@ import { encodeConfiguration, encodeMembers } from '../../store/state/group-meta
 import { laggingVoters } from '../host/membership/leader-view.js';
 import type { NodeCore, NodeRef } from '../host/node/node-core.js';
 import { outboxStats } from '../host/node/node-stats.js';
-import type { Vitals } from '../host/node-config.js';
+import type { ProcessStats } from '../host/node-config.js';
 import { lostNodesOf, recoveriesOf, recoveryEpochOf } from '../host/peers/lost-nodes.js';
 import { waitForApplied } from '../host/peers/wait-for-applied.js';
 import type { HostedReplica } from '../host/replica/hosted-replica.js';
@@ -46,7 +46,7 @@ export class NodeAdminService implements AdminService {
 
   constructor(
     private readonly node: NodeRef,
-    private readonly vitals: () => Vitals,
+    private readonly processStats: () => ProcessStats,
     private readonly traffic: Traffic,
   ) {}
 
@@ -57,8 +57,8 @@ export class NodeAdminService implements AdminService {
     const core = this.node.core;
     if (request.groups === true) for (const replica of core.host.replicas()) replica.catchUp();
     const replicas = [...core.host.replicas()].sort((a, b) => a.group - b.group);
-    const vitals = this.vitals();
-    const { rssBytes, cpuSeconds, deployed = null, overload = null } = vitals;
+    const processStats = this.processStats();
+    const { rssBytes, cpuSeconds, deployed = null, overload = null } = processStats;
     const own = core.view.node(core.config.nodeId);
     const { recoveries } = core.store;
     return {
@@ -102,12 +102,12 @@ export class NodeAdminService implements AdminService {
       recoveryEpoch: recoveryEpochOf(recoveries),
       lostNodes: [...lostNodesOf(recoveries)],
       recoveries: recoveriesToWire(mergeRecoveries(core.view.recoveries, recoveriesOf(recoveries))),
-      ...statusFields(vitals.credentials),
+      ...statusFields(processStats.credentials),
       deployed,
       overload,
-      loweredConnections: vitals.loweredConnections ?? null,
-      withdrawn: vitals.withdrawn ?? null,
-      memoryWarning: vitals.memoryWarning ?? '',
+      loweredConnections: processStats.loweredConnections ?? null,
+      withdrawn: processStats.withdrawn ?? null,
+      memoryWarning: processStats.memoryWarning ?? '',
       owed: owedStatus(core),
       disconnectedServices: core.outbox.consumers.disconnected(core.env.clock.wallMs()),
       backup: core.logReaders.status() ?? null,
@@ -193,7 +193,7 @@ export class NodeAdminService implements AdminService {
 
   async nodeTraffic(): Promise<pb.NodeTrafficResponse.$Properties> {
     const core = this.node.core;
-    const { rssBytes, cpuSeconds } = this.vitals();
+    const { rssBytes, cpuSeconds } = this.processStats();
     let groupsLed = 0;
     let behindMost = 0;
     for (const replica of core.host.replicas()) {

@@ -1,7 +1,7 @@
 /** Records for `railkv status` which classes of work the node has recently refused, and which caller sends the most. */
 import type { AdmissionObserver } from '../../edge/admission/admission.js';
 import type { Clock } from '../../env/env.js';
-import type { Vitals } from '../host/node-config.js';
+import type { ProcessStats } from '../host/node-config.js';
 import { HeavyHitters } from '../traffic/heavy-hitters.js';
 
 /** A node counts as overloaded for this long after a refusal. */
@@ -46,7 +46,7 @@ export class OverloadRecord {
     for (const work of refused) this.refused(work);
   };
 
-  vitals(): Pick<Vitals, 'overload'> {
+  processStats(): Pick<ProcessStats, 'overload'> {
     const sinceMs = this.clock.monotonicMs() - OVERLOADED_MS;
     const refused = [...this.#refusedMs].flatMap(([work, atMs]) => (atMs > sinceMs ? [work] : [])).sort();
     return refused.length === 0 ? {} : { overload: { refused, busiestCaller: this.#busiestCaller } };

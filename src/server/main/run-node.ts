@@ -18,7 +18,7 @@ import { type CacheSize, cacheSizeOf, memoryShareOf } from '../config/cache-size
 import { listenAddress } from '../config/listen-address.js';
 import { type ConfiguredNode, findNode, type StoreConfig } from '../config/store-config.js';
 import type { ClusterMemory } from '../host/cluster-memory.js';
-import type { NodeConfig, Vitals } from '../host/node-config.js';
+import type { NodeConfig, ProcessStats } from '../host/node-config.js';
 import { NodeMetrics, type ScrapedFigures } from '../http/metrics.js';
 import { type Services, THIS_NODE } from '../node-api.js';
 import type { PeerTransport } from '../peer-transport.js';
@@ -88,7 +88,7 @@ export type NodeFactory = (parts: {
   readonly env: Env;
   readonly disk: Disk;
   readonly transport: PeerTransport;
-  readonly vitals: () => Vitals;
+  readonly processStats: () => ProcessStats;
   readonly memory: ClusterMemory;
   readonly forwarded: { readonly audit: Audit; readonly answered: Answered };
 }) => ServedNode;
@@ -199,11 +199,11 @@ class NodeRun {
       ),
       transport: this.#transport,
       onScrub: (group) => this.#scrubNote.write(group),
-      vitals: () => ({
-        ...processVitals(),
+      processStats: () => ({
+        ...readProcessStats(),
         credentials: credentials?.report(),
         ...this.#deployed(),
-        ...overload.vitals(),
+        ...overload.processStats(),
         ...(lowered && { loweredConnections: lowered }),
         withdrawn: credentials?.withdrawalSummary(),
         memoryWarning: this.#cache.warning,
@@ -268,7 +268,7 @@ class NodeRun {
   }
 
   /** Returns the connection limits that fit into the process's file descriptors, and warns if the clients get fewer than configured. */
-  #fitConnections(): ConnectionLimits & { readonly lowered: Vitals['loweredConnections'] } {
+  #fitConnections(): ConnectionLimits & { readonly lowered: ProcessStats['loweredConnections'] } {
     const { limits, nodes } = this.options.config;
     const [configured, openFilesLimit] = [limits.clientConnections, descriptorLimit()];
     const size = Math.max(nodes.length, this.#remembered?.nodes.length ?? 0);
@@ -279,7 +279,7 @@ class NodeRun {
   }
 
   /** Reads the file for each status, so that an installation needs no restart. */
-  #deployed(): Pick<Vitals, 'deployed'> {
+  #deployed(): Pick<ProcessStats, 'deployed'> {
     const path = join(dirname(this.options.config.file), DEPLOYED_FILE);
     try {
       const text = readIfThere(path);
@@ -376,7 +376,7 @@ function certificateDays(credentials: CredentialFiles | undefined, nowMs: number
   );
 }
 
-function processVitals(): Vitals {
+function readProcessStats(): ProcessStats {
   const { user, system } = process.cpuUsage();
   return { rssBytes: process.memoryUsage.rss(), cpuSeconds: (user + system) / 1e6 };
 }

@@ -75,11 +75,12 @@ export async function simulateOverload(seed: number): Promise<OverloadOutcome> {
       isFlood: true,
     });
   await loop.runUntil(FLOOD.untilMs);
-  const { overload } = node.overload.vitals();
+  const { overload } = node.overload.processStats();
   await loop.runUntil(END_MS);
 
   const { sent, mostInFlight } = traffic;
-  const isReported = overload?.busiestCaller.startsWith('flood') === true && !node.overload.vitals().overload;
+  const isReported =
+    overload?.busiestCaller.startsWith('flood') === true && !node.overload.processStats().overload;
   const failure =
     judge(sent) ??
     unless(mostInFlight <= IN_FLIGHT_MAX, 'QueuesAreBounded', `${mostInFlight} requests were in flight`) ??
