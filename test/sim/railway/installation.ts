@@ -240,11 +240,11 @@ export class Installation {
       notifications: { templates: TEMPLATES, show: (line) => this.messages.push(line) },
       barcodes: new BarcodeSigner(BARCODE_KEY),
     });
-    const surroundings = { railkv, clusterId: this.#node.config.clusterId, env, http: 'shop' };
-    const payments = factories.payments(surroundings);
+    const dependencies = { railkv, clusterId: this.#node.config.clusterId, env, http: 'shop' };
+    const payments = factories.payments(dependencies);
     const rooms = new Rooms(railkv, env);
-    const orders = factories.orders(surroundings, payments, rooms);
-    const notifications = await factories.notifications(surroundings);
+    const orders = factories.orders(dependencies, payments, rooms);
+    const notifications = await factories.notifications(dependencies);
     for (const worker of [orders, payments, notifications]) worker.start?.();
     this.#services.push({ clock, railkv, orders, payments, notifications, rooms });
   }

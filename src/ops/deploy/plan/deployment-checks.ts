@@ -20,7 +20,7 @@ import {
 import { SECRETS } from './generated-secrets.js';
 import { isGenerated, type SourceFile, sourceFilesOf } from './source-files.js';
 
-export interface Circumstances {
+export interface CheckContext {
   /** The absolute path of the authority folder, which is directly inside the output folder. */
   readonly authority: string;
   /** The name of the cluster that the output folder belongs to, if it has one. */
@@ -31,17 +31,17 @@ export interface Circumstances {
   readonly isAdopted: boolean;
 }
 
-export function deploymentChecks(deployment: Deployment, circumstances: Circumstances): Finding[] {
+export function deploymentChecks(deployment: Deployment, context: CheckContext): Finding[] {
   const unplaced = deployment.config.nodes.flatMap((node, at) =>
     when(!MACHINE_NAME.test(machineOf(node)), ['nodes', at, 'host'], MACHINE_NAME_RULE),
   );
   if (unplaced.length > 0) return unplaced;
-  const { clusterName = deployment.config.cluster.name } = circumstances;
+  const { clusterName = deployment.config.cluster.name } = context;
   return [
     ...when(
       clusterName !== deployment.config.cluster.name,
       ['cluster', 'name'],
-      `cannot change, because the CAs in ${circumstances.authority} belong to the cluster ${clusterName}: restore the name, or write another cluster to another folder with --out`,
+      `cannot change, because the CAs in ${context.authority} belong to the cluster ${clusterName}: restore the name, or write another cluster to another folder with --out`,
     ),
     ...addressChecks(deployment),
     ...deployment.config.nodes.flatMap(({ listen = '' }, at) =>
@@ -51,11 +51,11 @@ export function deploymentChecks(deployment: Deployment, circumstances: Circumst
         `${listen} is a loopback address, which the other machines cannot reach: use 0.0.0.0`,
       ),
     ),
-    ...(deployment.processes.acceptDataLoss ? [] : redundancyChecks(deployment, circumstances)),
+    ...(deployment.processes.acceptDataLoss ? [] : redundancyChecks(deployment, context)),
     ...serviceChecks(deployment),
-    ...gatewayChecks(deployment, circumstances),
+    ...gatewayChecks(deployment, context),
     ...backupChecks(deployment),
-    ...fileChecks(deployment, circumstances),
+    ...fileChecks(deployment, context),
   ];
 }
 
@@ -102,7 +102,7 @@ const ACCEPT = 'For a trial, set deploy.acceptDataLoss: true';
 /** The loss of one machine must lose no acknowledged sale, and must leave group 0 a majority. */
 function redundancyChecks(
   { config: { cluster, nodes } }: Deployment,
-  { createsData }: Circumstances,
+  { createsData }: CheckContext,
 ): Finding[] {
   const { replicas, ackQuorum } = cluster;
   if (ackQuorum === 1)
@@ -184,7 +184,7 @@ function serviceChecks({ config, processes: { services, gateways, bank } }: Depl
 
 function gatewayChecks(
   { config: { web, services }, processes: { gateways } }: Deployment,
-  { authority }: Circumstances,
+  { authority }: CheckContext,
 ): Finding[] {
   const needsUrl = (
     site: 'shop' | 'console' | 'staff',
@@ -229,7 +229,7 @@ function backupChecks({ config: { backup }, processes }: Deployment): Finding[] 
   );
 }
 
-function fileChecks(deployment: Deployment, { authority }: Circumstances): Finding[] {
+function fileChecks(deployment: Deployment, { authority }: CheckContext): Finding[] {
   const files = sourceFilesOf(deployment).filter(
     (file) => file.variable === undefined && !isGenerated(file, authority),
   );

@@ -8,7 +8,7 @@ import { ConfigError } from '../../config/config-error.js';
 import { PLACES } from '../machine-manifest.js';
 import { type DeploySection, deployFileSchema } from './deploy-section.js';
 import type { Deployment, Settings } from './deployment.js';
-import { type Circumstances, deploymentChecks } from './deployment-checks.js';
+import { type CheckContext, deploymentChecks } from './deployment-checks.js';
 import { SECRETS } from './generated-secrets.js';
 
 /** The keys whose values `railkv deploy` chooses, each with the reason why the file must not set it. */
@@ -40,7 +40,7 @@ const tls = (use: 'peer' | 'client'): Settings => ({
 const WEBHOOKS_MAX = 8;
 
 /** @throws UsageError that lists every problem with its line and column */
-export function readDeployment(path: string, circumstances: Circumstances): Deployment {
+export function readDeployment(path: string, context: CheckContext): Deployment {
   try {
     const document = new ConfigDocument(readTextFile(path), path);
     const { deploy: processes, services, web, ...rest } = document.parse(deployFileSchema, document.data);
@@ -49,9 +49,8 @@ export function readDeployment(path: string, circumstances: Circumstances): Depl
       ...rest,
       security: { peer: tls('peer'), client: tls('client'), tokens: 'certs/token.pub' },
       dataDirectory: PLACES.data,
-      services:
-        processes.services.length === 0 ? services : completeServices(services, processes, circumstances),
-      web: processes.gateways.length === 0 ? web : completeWeb(web, circumstances),
+      services: processes.services.length === 0 ? services : completeServices(services, processes, context),
+      web: processes.gateways.length === 0 ? web : completeWeb(web, context),
     };
     const deployment = {
       config: clusterConfigOf(document, written),
@@ -59,7 +58,7 @@ export function readDeployment(path: string, circumstances: Circumstances): Depl
       processes,
       base: dirname(resolve(path)),
     };
-    document.refuse(deploymentChecks(deployment, circumstances));
+    document.refuse(deploymentChecks(deployment, context));
     return deployment;
   } catch (error) {
     if (error instanceof TextFileError)
@@ -88,7 +87,7 @@ function chosenKeysIn(document: ConfigDocument, { bank }: DeploySection): Findin
 function completeServices(
   written: Settings | undefined,
   { services, bank }: DeploySection,
-  { authority, isAdopted }: Circumstances,
+  { authority, isAdopted }: CheckContext,
 ): Settings {
   return {
     barcodeKeyFrom: join(authority, SECRETS.barcode),
@@ -105,7 +104,7 @@ function completeServices(
 }
 
 /** An adopted cluster must name its name key, because a new one would cut every buyer off from their orders. */
-function completeWeb(written: Settings | undefined, { authority, isAdopted }: Circumstances): Settings {
+function completeWeb(written: Settings | undefined, { authority, isAdopted }: CheckContext): Settings {
   return {
     sessionKeys: join(authority, SECRETS.session),
     ...(written?.['oidc'] !== undefined && !isAdopted && { nameKey: join(authority, SECRETS.name) }),

@@ -20,7 +20,7 @@ export interface NotificationValues {
   readonly queuePasswordFrom?: string;
 }
 
-interface Surroundings extends Required<SecretSources> {
+interface Dependencies extends Required<SecretSources> {
   /** The package's folder of built-in message templates. */
   readonly shippedTexts: string;
   /** False if this process does not run the notification service. It then reads no password. */
@@ -31,10 +31,10 @@ interface Surroundings extends Required<SecretSources> {
 export function notificationsOf(
   values: NotificationValues,
   section: ConfiguredServices,
-  surroundings: Surroundings,
+  dependencies: Dependencies,
 ): Omit<NotificationsOptions, 'show'> {
-  const { place, shippedTexts } = surroundings;
-  const mail = mailOf(values, section, surroundings);
+  const { place, shippedTexts } = dependencies;
+  const mail = mailOf(values, section, dependencies);
   check(
     '--queue',
     values.queue,
@@ -47,7 +47,7 @@ export function notificationsOf(
     webhookNetworks: section.webhookNetworks,
     pauseMsMax: section.retryPauseMax,
     queue: values.queue ?? section.queue,
-    queuePassword: passwordOf(QUEUE, queue, source, surroundings),
+    queuePassword: passwordOf(QUEUE, queue, source, dependencies),
     templates: readTemplates(shippedTexts, values.messages ?? (section.messages && place(section.messages))),
     ...(mail && { mail }),
   };
@@ -56,14 +56,14 @@ export function notificationsOf(
 function mailOf(
   { smtp, smtpPasswordFrom, mailFrom }: NotificationValues,
   { mail }: ConfiguredServices,
-  surroundings: Surroundings,
+  dependencies: Dependencies,
 ): NotificationsOptions['mail'] {
   check('--smtp', smtp, mailServerProblem, 'see docs/notifications.md, "The mail server"');
   check('--mail-from', mailFrom, senderProblem, 'write it as tickets@example.com');
   const url = smtp ?? mail?.server;
   const from = mailFrom ?? mail?.from;
   const source = { option: smtpPasswordFrom, configured: mail?.passwordFrom };
-  const password = passwordOf(MAIL, { option: smtp, configured: mail?.server }, source, surroundings);
+  const password = passwordOf(MAIL, { option: smtp, configured: mail?.server }, source, dependencies);
   if (url === undefined) return undefined;
   if (from === undefined)
     throw new UsageError(
@@ -105,7 +105,7 @@ function passwordOf(
   names: typeof MAIL,
   server: Setting,
   source: Setting,
-  { env, place, sends }: Surroundings,
+  { env, place, sends }: Dependencies,
 ): string | undefined {
   const address = server.option ?? server.configured;
   const isOverridden = server.configured !== undefined && address !== server.configured;

@@ -34,7 +34,7 @@ export interface NotificationsOptions {
   readonly queuePassword?: string | undefined;
 }
 
-interface NotificationsSurroundings {
+interface NotificationsDependencies {
   readonly railkv: RailkvClient;
   readonly clusterId: string;
   readonly env: Env;
@@ -42,11 +42,11 @@ interface NotificationsSurroundings {
 
 /** @throws ServicesStartError if the NATS server rejects the connection, or its permissions or limits do not allow the stream. */
 export async function makeNotifications(
-  surroundings: NotificationsSurroundings,
+  dependencies: NotificationsDependencies,
   { mail, webhookNetworks, pauseMsMax, templates, sender, show, queue, queuePassword }: NotificationsOptions,
   rules?: NotificationsParts['rules'],
 ): Promise<Notifications> {
-  const { railkv, clusterId, env } = surroundings;
+  const { railkv, clusterId, env } = dependencies;
   const addresses = new WebhookAddresses(webhookNetworks);
   const contacts = new Contacts(railkv.kv, env, addresses);
   const channels = [
@@ -64,9 +64,9 @@ export async function makeNotifications(
     ),
     ...(show ? [new ConsoleChannel(show, templates)] : []),
   ];
-  const queued = queue === undefined ? undefined : await queuedOrders(surroundings, queue, queuePassword);
+  const queued = queue === undefined ? undefined : await queuedOrders(dependencies, queue, queuePassword);
   return new Notifications({
-    ...surroundings,
+    ...dependencies,
     contacts,
     channels,
     queued,
@@ -81,11 +81,11 @@ export async function makeNotifications(
  * lazily, because loading it would slow the start of every railkv command.
  */
 async function queuedOrders(
-  surroundings: NotificationsSurroundings,
+  dependencies: NotificationsDependencies,
   address: string,
   password: string | undefined,
 ): Promise<QueuedOrders> {
-  const { clusterId, env } = surroundings;
+  const { clusterId, env } = dependencies;
   const [{ NatsQueue }, { QueueRefused }] = await Promise.all([
     import('../nats/nats-queue.js'),
     import('../nats/nats-refusals.js'),
@@ -97,5 +97,5 @@ async function queuedOrders(
     if (!(error instanceof QueueRefused)) throw error;
     throw new ServicesStartError('QUEUE_REFUSED', error.message, error.next);
   }
-  return new QueuedOrders({ ...surroundings, queue });
+  return new QueuedOrders({ ...dependencies, queue });
 }

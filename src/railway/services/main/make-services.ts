@@ -114,8 +114,8 @@ export function factoriesOf({
       const fares = { table: () => current().fares, isSample: current().isSample === true };
       return new FareRecorder(railkv.tickets, fares, env);
     },
-    notifications: (surroundings) =>
-      makeNotifications(surroundings, notifications, tariff && (() => tariff().rules)),
+    notifications: (dependencies) =>
+      makeNotifications(dependencies, notifications, tariff && (() => tariff().rules)),
   };
 }
 

@@ -163,9 +163,9 @@ describe('a service process', () => {
   it('advertises a reachable address to buyers and banks instead of a wildcard', async () => {
     const posts: string[] = [];
     const { payments, ...others } = recording([]);
-    const noting: ServiceFactories['payments'] = (surroundings) => {
-      posts.push(surroundings.http);
-      return payments(surroundings);
+    const noting: ServiceFactories['payments'] = (dependencies) => {
+      posts.push(dependencies.http);
+      return payments(dependencies);
     };
     const everywhere = { client: '0.0.0.0:0', http: '0.0.0.0:0', advertise: '127.0.0.1:7401' };
     const { addresses } = await run(everywhere, [], { ...others, payments: noting });

@@ -65,13 +65,13 @@ export type Orders = OrdersService & Partial<HasMetrics & HasFaults & Worker>;
 export type Notifications = NotificationsService & Partial<HasMetrics & HasFaults> & Worker;
 
 export interface ServiceFactories {
-  payments(surroundings: ServiceDependencies): Payments;
-  orders(surroundings: ServiceDependencies, payments: Payments, rooms: Rooms): Orders;
+  payments(dependencies: ServiceDependencies): Payments;
+  orders(dependencies: ServiceDependencies, payments: Payments, rooms: Rooms): Orders;
   /** The search for journeys with changes runs wherever the order service does, because both must have the same rules. */
-  itineraries?(surroundings: ServiceDependencies): ItinerariesService & HasFaults;
+  itineraries?(dependencies: ServiceDependencies): ItinerariesService & HasFaults;
   /** Keeps the cluster's record of the lines with fares. It runs wherever the order service does. */
-  fareRecorder?(surroundings: ServiceDependencies): Worker & { record(): Promise<void> };
-  notifications(surroundings: ServiceDependencies): Notifications | Promise<Notifications>;
+  fareRecorder?(dependencies: ServiceDependencies): Worker & { record(): Promise<void> };
+  notifications(dependencies: ServiceDependencies): Notifications | Promise<Notifications>;
 }
 
 export interface ServicesOptions extends Pick<ConnectClusterOptions, 'connect' | 'clusterId'> {
@@ -226,12 +226,12 @@ class ServicesRun {
     );
     this.#railkv = railkv;
     const { advertise = options.client } = options;
-    const surroundings = { railkv, clusterId, env, http: reachable(http, advertise) };
-    this.#made = await this.#make(surroundings);
+    const dependencies = { railkv, clusterId, env, http: reachable(http, advertise) };
+    this.#made = await this.#make(dependencies);
     const { orders, payments, notifications, rooms } = this.#made;
     // Record in the cluster which lines have fares before serving the first order. Clients need that record when this process is
     // down, which can happen at any time.
-    const recorder = orders && this.makers.fareRecorder?.(surroundings);
+    const recorder = orders && this.makers.fareRecorder?.(dependencies);
     await recorder?.record();
     this.#watch = new ClusterWatch(railkv.cluster, env);
     this.#watch.start();
@@ -284,15 +284,15 @@ class ServicesRun {
    * The order service asks the payment service for payment links. The payment service is stateless, so a local instance is created even if
    * this process does not serve payments.
    */
-  async #make(surroundings: ServiceDependencies): Promise<Made> {
+  async #make(dependencies: ServiceDependencies): Promise<Made> {
     const { only } = this.options;
     const { makers } = this;
-    const payments = only.has('payments') || only.has('orders') ? makers.payments(surroundings) : undefined;
-    const rooms = payments && new Rooms(surroundings.railkv, this.env);
+    const payments = only.has('payments') || only.has('orders') ? makers.payments(dependencies) : undefined;
+    const rooms = payments && new Rooms(dependencies.railkv, this.env);
     const orders =
-      only.has('orders') && payments && rooms ? makers.orders(surroundings, payments, rooms) : undefined;
-    const itineraries = orders && makers.itineraries?.(surroundings);
-    const notifications = only.has('notifications') ? await makers.notifications(surroundings) : undefined;
+      only.has('orders') && payments && rooms ? makers.orders(dependencies, payments, rooms) : undefined;
+    const itineraries = orders && makers.itineraries?.(dependencies);
+    const notifications = only.has('notifications') ? await makers.notifications(dependencies) : undefined;
     this.#monitor = payments?.monitor;
     this.#reporting = [orders, rooms, itineraries, payments, notifications];
     return {
