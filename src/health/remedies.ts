@@ -6,7 +6,7 @@
 import type { GroupStatus, StatedCondition } from '../client/index.js';
 import { PLACEMENT_GROUP } from '../proto/keys.js';
 import { hasFault } from '../proto/node-condition.js';
-import { type Abilities, abilitiesOf, storesSales } from '../proto/node-faults.js';
+import { type Capabilities, capabilitiesOf, storesSales } from '../proto/node-faults.js';
 import { electionQuorumOf } from '../proto/selling-quorum.js';
 import { leaderNodeOf } from './availability.js';
 import { isCallerRefused } from './caller-refused.js';
@@ -102,8 +102,8 @@ export class Remedies {
     );
   }
 
-  #can(nodeId: string): Abilities {
-    return abilitiesOf(conditionOf(this.view, nodeId));
+  #can(nodeId: string): Capabilities {
+    return capabilitiesOf(conditionOf(this.view, nodeId));
   }
 
   #directoryOf(nodes: readonly string[]): { readonly directory?: string } {

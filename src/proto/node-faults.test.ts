@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import {
-  abilitiesOf,
+  capabilitiesOf,
   faultRowsOf,
   HEALTHY,
   NODE_FAULTS,
@@ -21,13 +21,13 @@ it('a node with two faults has the worse value of each ability, in either order'
     forwards: 'badly',
     keepsReplicas: false,
   };
-  expect(abilitiesOf(having('disk-full', 'node-slow'))).toMatchObject(both);
-  expect(abilitiesOf(having('node-slow', 'disk-full'))).toMatchObject(both);
+  expect(capabilitiesOf(having('disk-full', 'node-slow'))).toMatchObject(both);
+  expect(capabilitiesOf(having('node-slow', 'disk-full'))).toMatchObject(both);
 });
 
 it('a slow node sells as a leader, unless its disk is full too', () => {
-  expect(sellsAsLeader(abilitiesOf(having('disk-slow')))).toBe(true);
-  expect(sellsAsLeader(abilitiesOf(having('disk-slow', 'disk-full')))).toBe(false);
+  expect(sellsAsLeader(capabilitiesOf(having('disk-slow')))).toBe(true);
+  expect(sellsAsLeader(capabilitiesOf(having('disk-slow', 'disk-full')))).toBe(false);
 });
 
 it('names the most serious fault first', () => {
@@ -35,8 +35,8 @@ it('names the most serious fault first', () => {
 });
 
 it('counts an older node, and a fault that only a newer node knows, as healthy', () => {
-  expect(abilitiesOf(undefined)).toEqual(HEALTHY);
-  expect(abilitiesOf(having('cosmic-rays'))).toEqual(HEALTHY);
+  expect(capabilitiesOf(undefined)).toEqual(HEALTHY);
+  expect(capabilitiesOf(having('cosmic-rays'))).toEqual(HEALTHY);
 });
 
 it('ARCHITECTURE.md shows the same table', () => {

@@ -17,7 +17,7 @@ const ACKNOWLEDGES = ['everything', 'no new data', 'nothing'] as const;
 const LEADS = ['well', 'no new data', 'slowly', 'never'] as const;
 const FORWARDS = ['well', 'as a second choice', 'badly'] as const;
 
-export interface Abilities {
+export interface Capabilities {
   /** The entries that the node helps to commit. Payments, refunds and deletions are no new data. */
   readonly acknowledges: (typeof ACKNOWLEDGES)[number];
   /** Whether the node can store a vote. If it cannot, it counts for no quorum, like a node that is down. */
@@ -32,12 +32,12 @@ export interface Abilities {
   readonly receivesReplicas: boolean;
 }
 
-export interface FaultRow extends Abilities {
+export interface FaultRow extends Capabilities {
   /** Completes a sentence that begins with the node's name. */
   readonly phrase: string;
 }
 
-export const HEALTHY: Abilities = {
+export const HEALTHY: Capabilities = {
   acknowledges: 'everything',
   votes: true,
   leads: 'well',
@@ -119,9 +119,9 @@ const worse = <Grade>(grades: readonly Grade[], a: Grade, b: Grade): Grade =>
   grades.indexOf(a) < grades.indexOf(b) ? b : a;
 
 /** Returns what a node can do with all of its faults, which is the worst value of each column. It allocates nothing for a healthy node. */
-export function abilitiesOf(node: Faulty): Abilities {
+export function capabilitiesOf(node: Faulty): Capabilities {
   if (node === undefined || node.faults.length === 0) return HEALTHY;
-  return faultRowsOf(node).reduce<Abilities>(
+  return faultRowsOf(node).reduce<Capabilities>(
     (a, b) => ({
       acknowledges: worse(ACKNOWLEDGES, a.acknowledges, b.acknowledges),
       votes: a.votes && b.votes,
@@ -135,7 +135,7 @@ export function abilitiesOf(node: Faulty): Abilities {
 }
 
 /** Whether the node helps to acknowledge a sale, however slowly. */
-export const storesSales = ({ acknowledges }: Abilities): boolean => acknowledges === 'everything';
+export const storesSales = ({ acknowledges }: Capabilities): boolean => acknowledges === 'everything';
 
 /** Whether the node accepts a sale as the leader, however slowly. */
-export const sellsAsLeader = (can: Abilities): boolean => can.leads !== 'never' && storesSales(can);
+export const sellsAsLeader = (can: Capabilities): boolean => can.leads !== 'never' && storesSales(can);

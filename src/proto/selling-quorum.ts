@@ -3,7 +3,7 @@
  * check of a drain share this calculation, and the simulator compares it with attempts to buy. raft/README.md has the quorum rules.
  */
 import { isOutvoted, type StatedCondition } from './node-condition.js';
-import { abilitiesOf, NODE_FAULTS, sellsAsLeader, storesSales } from './node-faults.js';
+import { capabilitiesOf, NODE_FAULTS, sellsAsLeader, storesSales } from './node-faults.js';
 
 export interface ClusterFacts {
   readonly running: readonly string[];
@@ -77,7 +77,7 @@ class Voters {
       peers.filter((peer) => this.#running.includes(peer)).length;
     const trustsClock = !isOutvoted(left(clockDiffers), left(clockDiffers) + left(clockAgrees));
     // The stated verdict on the clock is replaced, because it depends on which peers still run.
-    const can = abilitiesOf({ faults: faults.filter(({ reason }) => reason !== 'clock') });
+    const can = capabilitiesOf({ faults: faults.filter(({ reason }) => reason !== 'clock') });
     const sells = sellsAsLeader(can) && (trustsClock || sellsAsLeader(NODE_FAULTS.clock));
     return sells && this.#works(node) && !this.group.lagging.includes(node);
   }
@@ -94,7 +94,7 @@ class Voters {
   /** A lagging voter does not count, because it cannot vote while it installs a snapshot. */
   elect(candidate: string): boolean {
     const votes = (node: string): boolean =>
-      !this.group.lagging.includes(node) && abilitiesOf(this.cluster.conditionOf(node)).votes;
+      !this.group.lagging.includes(node) && capabilitiesOf(this.cluster.conditionOf(node)).votes;
     return this.#reachedBy(candidate).filter(votes).length >= this.#electionQuorum;
   }
 
@@ -116,6 +116,6 @@ class Voters {
   }
 
   #storesSales(node: string): boolean {
-    return !this.group.lagging.includes(node) && storesSales(abilitiesOf(this.cluster.conditionOf(node)));
+    return !this.group.lagging.includes(node) && storesSales(capabilitiesOf(this.cluster.conditionOf(node)));
   }
 }

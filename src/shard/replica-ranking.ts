@@ -6,7 +6,7 @@
  * - A leadership goes to the replica with the best rank, and only if `canElect` holds and `lacksLinks` does not.
  * - An unfit leader stays unless another replica has a strictly better rank, so a leadership cannot circle between unfit nodes.
  */
-import type { Abilities } from '../proto/node-faults.js';
+import type { Capabilities } from '../proto/node-faults.js';
 import type { NodeState } from '../proto/placement-names.js';
 import { quorumSizes } from '../raft/quorum-sizes.js';
 
@@ -34,7 +34,7 @@ export interface ReplicaFacts {
   /** The node is shutting down. Only group leaders know this. */
   readonly stopping?: boolean;
   /** What the node's faults leave it able to do. */
-  readonly can: Abilities;
+  readonly can: Capabilities;
   readonly lowOnDisk: boolean;
   /** The replica lags behind its leader, or responds slowly. */
   readonly behind: boolean;

@@ -10,7 +10,7 @@
  */
 
 import { compareText } from '../../env/sorted.js';
-import { abilitiesOf } from '../../proto/node-faults.js';
+import { capabilitiesOf } from '../../proto/node-faults.js';
 import type { GroupId } from '../../raft/ids.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import type { Movable } from './balance-replicas.js';
@@ -72,7 +72,7 @@ const mayLead = ({ node }: NodeEntry): boolean =>
   node.state === 'active' &&
   node.health === 'up' &&
   !node.lowOnDisk &&
-  abilitiesOf(node.condition).leads === 'well';
+  capabilitiesOf(node.condition).leads === 'well';
 
 const hasNoMoves = ({ arriving, leaving }: NodeEntry): boolean => arriving === 0 && leaving === 0;
 

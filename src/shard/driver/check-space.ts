@@ -3,7 +3,7 @@
  * enough nodes can take a replica to end that. It moves one voter at a time, and stops as soon as the group writes again.
  */
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
-import { type Abilities, abilitiesOf, storesSales } from '../../proto/node-faults.js';
+import { type Capabilities, capabilitiesOf, storesSales } from '../../proto/node-faults.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import { whyLost } from './check-repair.js';
 import type { SchedulerView, ViewGroup, ViewMember } from './scheduler-view.js';
@@ -21,11 +21,12 @@ export function checkSpace(
   const working = votersOf(group).filter(
     (member) => cluster.node(member.node)?.node.health === 'up' && whyLost(cluster, member) === '',
   );
-  const full = working.filter((member) => !abilities(cluster, member).keepsReplicas);
+  const full = working.filter((member) => !capabilities(cluster, member).keepsReplicas);
   if (full.length === 0) return fine('no voter has a full disk');
   const nodes = listed(full.map(({ node }) => node));
   const why = full.length === 1 ? `the disk of ${nodes} is full` : `the disks of ${nodes} are full`;
-  const moves = group.ackQuorum - working.filter((member) => storesSales(abilities(cluster, member))).length;
+  const moves =
+    group.ackQuorum - working.filter((member) => storesSales(capabilities(cluster, member))).length;
   if (moves <= 0) return fine(`${why}, but the other voters form the ack quorum`);
   if (moves > full.length) return fine(`${why}, but no move would help, because other voters do not work`);
   const obstacle = whyCannotStore(cluster, group) || whyTooFewTargets(cluster, group, moves, settings);
@@ -33,8 +34,8 @@ export function checkSpace(
   return moveOne(cluster, group, full, why, settings);
 }
 
-const abilities = (cluster: SchedulerView, { node }: ViewMember): Abilities =>
-  abilitiesOf(cluster.node(node)?.node.condition);
+const capabilities = (cluster: SchedulerView, { node }: ViewMember): Capabilities =>
+  capabilitiesOf(cluster.node(node)?.node.condition);
 
 /** Returns '' if `moves` nodes can take a voter, even if they are busy now. */
 function whyTooFewTargets(
@@ -77,7 +78,7 @@ function moveOne(
     const entry = cluster.node(from);
     if (steps === undefined || entry === undefined) return [];
     // A voter that stores nothing goes first, because the new configuration may be unable to commit with it.
-    const stores = Number(abilities(cluster, member).acknowledges !== 'nothing');
+    const stores = Number(capabilities(cluster, member).acknowledges !== 'nothing');
     const colocation = target.kind === 'node' ? target.colocation : Number.MAX_SAFE_INTEGER;
     return [{ from, entry, target, steps, stores, colocation, leads: Number(leads(group, from)) }];
   });

@@ -5,7 +5,7 @@
 
 import { compareText } from '../../env/sorted.js';
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
-import { abilitiesOf } from '../../proto/node-faults.js';
+import { capabilitiesOf } from '../../proto/node-faults.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
 import { changeQuorum, whyTooFewStore } from '../faulty-members.js';
 import {
@@ -160,7 +160,7 @@ export function memberRank(cluster: SchedulerView, member: ViewMember): Rank {
     state: node.state,
     lost: member.damaged || node.lost || node.health === 'down',
     unreachable: member.unreachable || node.health === 'disconnected',
-    can: abilitiesOf(node.condition),
+    can: capabilitiesOf(node.condition),
     lowOnDisk: node.lowOnDisk,
     behind: !member.caughtUp,
   });

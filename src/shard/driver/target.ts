@@ -8,7 +8,7 @@
  */
 
 import { compareText } from '../../env/sorted.js';
-import { abilitiesOf } from '../../proto/node-faults.js';
+import { capabilitiesOf } from '../../proto/node-faults.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
 import { promotionFault } from '../faulty-members.js';
 import type { PlacementSettings } from '../placement-settings.js';
@@ -169,7 +169,7 @@ export const noTarget = (why: string, target: NoTarget): PlacementVerdict =>
   ({ busy: queued, unhealthy: waits, missing: blocked })[target.cause](`${why}, and ${target.why}`);
 
 export const isHealthy = ({ node }: NodeEntry): boolean =>
-  node.health === 'up' && !node.lowOnDisk && abilitiesOf(node.condition).receivesReplicas;
+  node.health === 'up' && !node.lowOnDisk && capabilitiesOf(node.condition).receivesReplicas;
 
 function isEligible(cluster: SchedulerView, node: string): boolean {
   const entry = cluster.node(node);

@@ -8,7 +8,7 @@ import { RailkvError } from '../../../proto/errors.js';
 import { pb } from '../../../proto/index.js';
 import { leaderHintMetadata } from '../../../proto/leader-hint.js';
 import { UNLESS_HELD } from '../../../proto/level-hold.js';
-import type { Abilities } from '../../../proto/node-faults.js';
+import type { Capabilities } from '../../../proto/node-faults.js';
 import { usesLinks } from '../../../proto/order-links.js';
 import { passengerIdRefusal } from '../../../proto/passenger-id.js';
 import type { CallerRole } from '../../../proto/principal.js';
@@ -27,7 +27,7 @@ export class CommandChecks {
   constructor(
     private readonly node: NodeView & {
       readonly disk: SpaceView['disk'];
-      readonly ownCondition: { readonly can: Abilities };
+      readonly ownCondition: { readonly can: Capabilities };
       readonly installs: { isInstalling(group: GroupId): boolean };
       /** The services that subscribe to the outbox. Errors use their addresses to redirect buyers. */
       readonly outbox: {

@@ -6,7 +6,7 @@
  * means "nothing was done, try again later".
  */
 import { RailkvError } from '../../../proto/errors.js';
-import { type Abilities, storesSales } from '../../../proto/node-faults.js';
+import { type Capabilities, storesSales } from '../../../proto/node-faults.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 
@@ -14,7 +14,7 @@ export interface SpaceView extends Pick<NodeView, 'config' | 'liveness'> {
   readonly disk: { readonly exhausted: boolean; isFullAfter(queuedBytes: number): boolean };
 }
 
-const appends = ({ acknowledges }: Abilities): boolean => acknowledges !== 'nothing';
+const appends = ({ acknowledges }: Capabilities): boolean => acknowledges !== 'nothing';
 
 /** Returns the refusal of a command that adds data, or undefined if the group has space for it. */
 export function newDataRefusal(
@@ -36,7 +36,7 @@ export function appendRefusal(node: SpaceView, replica: HostedReplica): RailkvEr
 function blockingNodes(
   { config, liveness }: SpaceView,
   { group, members, raft, backlogs }: HostedReplica,
-  stores: (can: Abilities) => boolean,
+  stores: (can: Capabilities) => boolean,
   leaderLacks: boolean,
 ): string[] | undefined {
   const { voters, ackQuorum } = raft.configuration;

@@ -3,7 +3,12 @@
  * the node's own disk, clock and speed.
  */
 import { hasFault, type StatedCondition } from '../../../proto/node-condition.js';
-import { type Abilities, abilitiesOf, HEALTHY, type NodeFaultReason } from '../../../proto/node-faults.js';
+import {
+  type Capabilities,
+  capabilitiesOf,
+  HEALTHY,
+  type NodeFaultReason,
+} from '../../../proto/node-faults.js';
 import type { NodeStore } from '../../../store/node-store.js';
 import type { NodeView } from '../node-view.js';
 import type { NodeCondition } from '../peers/node-condition.js';
@@ -64,7 +69,7 @@ export class OwnCondition {
   }
 
   /** For the path of a command, on which `current` would allocate. */
-  get can(): Abilities {
+  get can(): Capabilities {
     return this.#can;
   }
 
@@ -87,7 +92,7 @@ export class OwnCondition {
       reason,
       forMs: Math.round(nowMs - sinceMs),
     }));
-    this.#can = abilitiesOf({ faults });
+    this.#can = capabilitiesOf({ faults });
     this.#stated = {
       canAcknowledge: this.#can.acknowledges !== 'nothing',
       faults,

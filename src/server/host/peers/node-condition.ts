@@ -1,13 +1,13 @@
 /** A node's condition in the form in which leaders rank replicas. Every heartbeat carries it. */
 import type { pb } from '../../../proto/index.js';
 import { conditionFromWire, conditionToWire, type StatedCondition } from '../../../proto/node-condition.js';
-import { type Abilities, abilitiesOf, HEALTHY, NODE_FAULTS } from '../../../proto/node-faults.js';
+import { type Capabilities, capabilitiesOf, HEALTHY, NODE_FAULTS } from '../../../proto/node-faults.js';
 
 export interface NodeCondition {
   readonly lowOnDisk: boolean;
   readonly stopping: boolean;
   /** What the node's faults leave it able to do. */
-  readonly can: Abilities;
+  readonly can: Capabilities;
   /** Undefined for a node of release 0.6 or older. */
   readonly stated: StatedCondition | undefined;
 }
@@ -33,7 +33,7 @@ export function conditionIn(heartbeat: pb.NodeHeartbeat.$Properties): NodeCondit
   return {
     lowOnDisk: heartbeat.lowOnDisk ?? false,
     stopping: heartbeat.stopping ?? false,
-    can: stated === undefined && heartbeat.impaired ? NODE_FAULTS['disk-slow'] : abilitiesOf(stated),
+    can: stated === undefined && heartbeat.impaired ? NODE_FAULTS['disk-slow'] : capabilitiesOf(stated),
     stated,
   };
 }
