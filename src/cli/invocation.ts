@@ -82,17 +82,17 @@ export async function invoke(
     if (!json) aside(suggested(text));
   };
   const asideColours = coloursFor(terminal.errIsTty, terminal.env);
-  const complain = async (error: unknown): Promise<void> => {
+  const reportError = async (error: unknown): Promise<void> => {
     const found = await withAdviceIfEmpty(errorReportOf(error, changes), connected);
     const { next } = found;
     const isFixed = Object.values(NEXT_STEPS).some((fixed) => fixed === next);
-    const complaint = {
+    const errorReport = {
       ...found,
       next: next && suggested(isFixed ? withTypedOrder(next, command) : next),
     };
-    ending(complaint.exitCode);
-    if (json && !(error instanceof OutputLost)) terminal.out(renderErrorJson(complaint));
-    else aside(renderError(complaint, asideColours));
+    ending(errorReport.exitCode);
+    if (json && !(error instanceof OutputLost)) terminal.out(renderErrorJson(errorReport));
+    else aside(renderError(errorReport, asideColours));
   };
   try {
     if (host.garbled !== undefined)
@@ -133,7 +133,7 @@ export async function invoke(
     if (result.aside !== undefined) note(result.aside);
     if (result.next !== undefined) note(renderNext(result.next, asideColours));
   } catch (error) {
-    await complain(error);
+    await reportError(error);
   } finally {
     await connected?.then(
       (client) => client.close(),

@@ -32,7 +32,7 @@ describe('the jobs and processes of a deployment', () => {
     ['a weekly job', 500, success(100, 168), undefined],
     ['a success that came with a restore', 1, success(100), undefined],
     ['an invalid record', 27, 'text', 'has not succeeded'],
-  ])('judges %s', async (_, deployedHours, record, complaint) => {
+  ])('judges %s', async (_, deployedHours, record, diagnostic) => {
     const view = await viewOf({
       n2: { jobs: [{ name: 'snapshot', machine: 's2', sinceMs: ago(deployedHours) }] },
     });
@@ -42,7 +42,7 @@ describe('the jobs and processes of a deployment', () => {
         : [{ key: 'railkv-jobs/snapshot', value: new TextEncoder().encode(record) } as KvPair];
     const jobs = await findJobs(fakeClient({ kv: { scan: () => each(pairs) } }), view, {});
     expect(jobProblems(jobs).map(({ message }) => message)).toEqual(
-      complaint === undefined ? [] : [expect.stringContaining(complaint)],
+      diagnostic === undefined ? [] : [expect.stringContaining(diagnostic)],
     );
   });
 

@@ -2,8 +2,8 @@
 export class FileError extends Error {
   override readonly name = 'FileError';
 
-  /** @param complaints One line for each problem, as `file:line: message` or `file:line:column: message`. */
-  constructor(readonly complaints: readonly string[]) {
-    super(complaints.join('\n'));
+  /** @param diagnostics One line for each problem, as `file:line: message` or `file:line:column: message`. */
+  constructor(readonly diagnostics: readonly string[]) {
+    super(diagnostics.join('\n'));
   }
 }

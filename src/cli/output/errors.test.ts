@@ -10,9 +10,9 @@ const plain = coloursFor(false, {});
 
 describe('a printed error', () => {
   it('says what is wrong, why, and what to do next', () => {
-    const complaint = errorReportOf(new RailkvError('SOLD_OUT', 'no second class seat is left'), true);
-    expect(complaint.exitCode).toBe(EXIT.refused);
-    expect(renderError(complaint, plain)).toBe(
+    const errorReport = errorReportOf(new RailkvError('SOLD_OUT', 'no second class seat is left'), true);
+    expect(errorReport.exitCode).toBe(EXIT.refused);
+    expect(renderError(errorReport, plain)).toBe(
       'error: no second class seat is left (SOLD_OUT)\n next: search for other seats: railkv query --from A --to B --date DATE\n',
     );
   });
@@ -23,12 +23,12 @@ describe('a printed error', () => {
   });
 
   it('prefers the next step of the command to the one of the reason', () => {
-    const complaint = errorReportOf(
+    const errorReport = errorReportOf(
       new CommandFailed('RUN_NOT_FOUND', 'no such train', { next: 'look there' }),
       false,
     );
-    expect(complaint.next).toBe('look there');
-    expect(complaint.exitCode).toBe(EXIT.refused);
+    expect(errorReport.next).toBe('look there');
+    expect(errorReport.exitCode).toBe(EXIT.refused);
   });
 
   it('is a usage error when the command line is wrong', () => {
@@ -55,9 +55,9 @@ describe('a printed error', () => {
   });
 
   it('shows the stack trace of a bug, and never reports it as a refusal', () => {
-    const complaint = errorReportOf(new TypeError('undefined is not a function'), true);
-    expect(complaint.exitCode).toBe(EXIT.internal);
-    expect(renderError(complaint, plain)).toContain('errors.test.ts');
+    const errorReport = errorReportOf(new TypeError('undefined is not a function'), true);
+    expect(errorReport.exitCode).toBe(EXIT.internal);
+    expect(renderError(errorReport, plain)).toContain('errors.test.ts');
   });
 
   it('is one JSON document for programs', () => {

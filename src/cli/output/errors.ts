@@ -104,14 +104,14 @@ function isSystemError(error: unknown): error is Error & { readonly code: string
   );
 }
 
-export function renderError(complaint: ErrorReport, colours: Colours): string {
+export function renderError(errorReport: ErrorReport, colours: Colours): string {
   const lines = [
-    `${colours.red('error:')} ${escapeControlsInLines(complaint.message)} ${colours.dim(`(${complaint.reason})`)}`,
+    `${colours.red('error:')} ${escapeControlsInLines(errorReport.message)} ${colours.dim(`(${errorReport.reason})`)}`,
   ];
-  if (complaint.retryAfterMs > 0) lines.push(`  retry in ${complaint.retryAfterMs} ms`);
-  if (complaint.next !== undefined)
-    lines.push(`${colours.cyan(' next:')} ${escapeControlsInLines(complaint.next)}`);
-  if (complaint.stack !== undefined) lines.push(colours.dim(complaint.stack));
+  if (errorReport.retryAfterMs > 0) lines.push(`  retry in ${errorReport.retryAfterMs} ms`);
+  if (errorReport.next !== undefined)
+    lines.push(`${colours.cyan(' next:')} ${escapeControlsInLines(errorReport.next)}`);
+  if (errorReport.stack !== undefined) lines.push(colours.dim(errorReport.stack));
   return `${lines.join('\n')}\n`;
 }
 
@@ -119,14 +119,14 @@ export function renderError(complaint: ErrorReport, colours: Colours): string {
 export const renderNext = (next: string, colours: Colours): string =>
   `${colours.cyan(' next:')} ${next.replaceAll('\n', '\n       ')}\n`;
 
-export function renderErrorJson(complaint: ErrorReport): string {
+export function renderErrorJson(errorReport: ErrorReport): string {
   const error: Json = {
-    reason: complaint.reason,
-    message: complaint.message,
-    next: complaint.next,
-    metadata: complaint.metadata,
-    retryAfterMs: complaint.retryAfterMs,
-    exitCode: complaint.exitCode,
+    reason: errorReport.reason,
+    message: errorReport.message,
+    next: errorReport.next,
+    metadata: errorReport.metadata,
+    retryAfterMs: errorReport.retryAfterMs,
+    exitCode: errorReport.exitCode,
   };
   return renderJson({ error });
 }

@@ -1,7 +1,7 @@
 /** The YAML text of a cluster file. It validates values against a schema, and reports each error with its line and column. */
 import type { z } from 'zod';
 import { YamlSource } from '../../text/yaml-source.js';
-import { type Complaint, ConfigError } from './config-error.js';
+import { ConfigError, type Diagnostic } from './config-error.js';
 
 export type Path = readonly (string | number)[];
 
@@ -24,7 +24,7 @@ export class ConfigDocument {
   ) {
     this.#source = new YamlSource(text, { prettyErrors: false });
     const { document } = this.#source;
-    const syntax = [...document.errors, ...document.warnings].map((problem): Complaint => {
+    const syntax = [...document.errors, ...document.warnings].map((problem): Diagnostic => {
       const { line, column } = this.#source.positionAt(problem.pos[0]);
       return { file, line, column, path: '', message: `is not valid YAML: ${problem.message}` };
     });
@@ -59,7 +59,7 @@ export class ConfigDocument {
 
   #errorOf(found: readonly Finding[]): ConfigError {
     const root = this.#source.document.contents?.range[0] ?? 0;
-    const all = found.map(({ path, message, at = 'value' }): Complaint => {
+    const all = found.map(({ path, message, at = 'value' }): Diagnostic => {
       const { line, column } = this.#source.positionAt(this.#source.offsetOf(path, at) ?? root);
       return { file: this.file, line, column, path: path.join('.'), message };
     });

@@ -1,6 +1,6 @@
-/** The error for an invalid cluster.yaml. Each complaint gives its location (file:line:column and key path) and the remedy. */
+/** The error for an invalid cluster.yaml. Each diagnostic gives its location (file:line:column and key path) and the remedy. */
 
-export interface Complaint {
+export interface Diagnostic {
   readonly file: string;
   /** Lines and columns are numbered from 1. */
   readonly line: number;
@@ -10,14 +10,14 @@ export interface Complaint {
   readonly message: string;
 }
 
-function formatComplaint({ file, line, column, path, message }: Complaint): string {
+function formatDiagnostic({ file, line, column, path, message }: Diagnostic): string {
   return `${file}:${line}:${column} ${path === '' ? '' : `${path}: `}${message}`;
 }
 
 export class ConfigError extends Error {
   override readonly name = 'ConfigError';
 
-  constructor(readonly complaints: readonly Complaint[]) {
-    super(complaints.map(formatComplaint).join('\n'));
+  constructor(readonly diagnostics: readonly Diagnostic[]) {
+    super(diagnostics.map(formatDiagnostic).join('\n'));
   }
 }

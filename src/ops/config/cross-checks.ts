@@ -6,12 +6,12 @@ import { isLoopback, isWildcardHost, parseAddress } from '../../edge/address.js'
 import type { Limits } from '../../server/config/limits.js';
 import type { RawCluster } from './schema.js';
 
-export interface CrossComplaint {
+export interface CrossDiagnostic {
   readonly path: readonly (string | number)[];
   readonly message: string;
 }
 
-export function crossChecks(raw: RawCluster, ackQuorum: number, limits: Limits): CrossComplaint[] {
+export function crossChecks(raw: RawCluster, ackQuorum: number, limits: Limits): CrossDiagnostic[] {
   return [
     ...securityChecks(raw),
     ...countChecks(raw, ackQuorum),
@@ -25,10 +25,10 @@ const PLAINTEXT =
   'is not a loopback address, and this cluster uses plaintext (insecure: true): use 127.0.0.1, [::1] or localhost, or add a security section (docs/security.md)';
 
 /** Plaintext is allowed only on loopback addresses, which no other machine can reach. */
-function securityChecks({ insecure, security, nodes, services }: RawCluster): CrossComplaint[] {
+function securityChecks({ insecure, security, nodes, services }: RawCluster): CrossDiagnostic[] {
   if (insecure === undefined) return security === undefined ? [NEITHER] : authorityChecks(security);
   if (security !== undefined) return [BOTH];
-  const checked = (path: CrossComplaint['path'], address: string): CrossComplaint[] => {
+  const checked = (path: CrossDiagnostic['path'], address: string): CrossDiagnostic[] => {
     const host = parseAddress(address)?.host ?? '';
     return isLoopback(host) ? [] : [{ path, message: `${host} ${PLAINTEXT}` }];
   };
@@ -45,26 +45,26 @@ function securityChecks({ insecure, security, nodes, services }: RawCluster): Cr
   ];
 }
 
-const NEITHER: CrossComplaint = {
+const NEITHER: CrossDiagnostic = {
   path: ['security'],
   message:
     'is missing: configure the certificates of the cluster (railkv cert creates them, see docs/security.md), or set insecure: true, on loopback only',
 };
 
-const BOTH: CrossComplaint = {
+const BOTH: CrossDiagnostic = {
   path: ['insecure'],
   message: 'cannot be combined with security: remove one of them',
 };
 
-function authorityChecks({ peer, client }: NonNullable<RawCluster['security']>): CrossComplaint[] {
+function authorityChecks({ peer, client }: NonNullable<RawCluster['security']>): CrossDiagnostic[] {
   if (peer.ca !== client.ca) return [];
   const message =
     'is also the client CA, so a client could send Raft messages: use a separate CA for nodes (railkv cert ca creates both)';
   return [{ path: ['security', 'peer', 'ca'], message }];
 }
 
-function countChecks({ cluster, nodes }: RawCluster, ackQuorum: number): CrossComplaint[] {
-  const found: CrossComplaint[] = [];
+function countChecks({ cluster, nodes }: RawCluster, ackQuorum: number): CrossDiagnostic[] {
+  const found: CrossDiagnostic[] = [];
   if (cluster.replicas > nodes.length)
     found.push({
       path: ['cluster', 'replicas'],
@@ -78,8 +78,8 @@ function countChecks({ cluster, nodes }: RawCluster, ackQuorum: number): CrossCo
   return found;
 }
 
-function duplicateChecks({ nodes }: RawCluster): CrossComplaint[] {
-  const found: CrossComplaint[] = [];
+function duplicateChecks({ nodes }: RawCluster): CrossDiagnostic[] {
+  const found: CrossDiagnostic[] = [];
   const ids = new Map<string, number>();
   const addresses = new Map<string, string>();
   for (const [index, node] of nodes.entries()) {
@@ -111,7 +111,7 @@ function httpPlace({ peer, http }: RawCluster['nodes'][number]): string {
   return (isWildcardHost(host) || isLoopback(host)) && !isLoopback(machine) ? `${http} on ${machine}` : http;
 }
 
-function placementChecks({ nodes }: RawCluster): CrossComplaint[] {
+function placementChecks({ nodes }: RawCluster): CrossDiagnostic[] {
   if (nodes.every((node) => node.placement === undefined)) return [];
   const chosen = nodes.filter((node) => node.placement === true).length;
   if (chosen >= 1 && chosen <= 7) return [];
@@ -138,8 +138,8 @@ const ORDERED: readonly (readonly [keyof Limits, keyof Limits, string])[] = [
   ['batchCommands', 'streamCommands', 'a stream must be able to accept one batch'],
 ];
 
-function limitChecks(limits: Limits): CrossComplaint[] {
-  const found: CrossComplaint[] = [];
+function limitChecks(limits: Limits): CrossDiagnostic[] {
+  const found: CrossDiagnostic[] = [];
   for (const [small, large, why] of ORDERED) {
     if (limits[small] > limits[large])
       found.push({ path: ['limits', small], message: `must not be above limits.${large}: ${why}` });

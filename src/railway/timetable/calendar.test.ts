@@ -29,9 +29,9 @@ describe('a cancelled day', () => {
     ['working,20261225,-', 'exception_type is "-", neither 1 (runs) nor 2 (does not run)'],
     [',20261225,2', 'no service_id'],
     ['Working,20261225,2', 'cancels service "Working", which never runs, but "working" does'],
-  ])('that is not understood keeps the timetable from being published: %s', async (row, complaint) => {
+  ])('that is not understood keeps the timetable from being published: %s', async (row, diagnostic) => {
     await expect(planOf(exceptions(row), CHRISTMAS)).rejects.toThrow(/^calendar_dates\.txt:3: /);
-    await expect(planOf(exceptions(row), CHRISTMAS)).rejects.toThrow(complaint);
+    await expect(planOf(exceptions(row), CHRISTMAS)).rejects.toThrow(diagnostic);
   });
 
   it.each(['working,20251225,-', ',20251225,2'])(
@@ -121,7 +121,9 @@ describe('a weekly service', () => {
     ['1,1,1,1,1,2,0', '20261201', '20261231', 'saturday is "2", neither 1 nor 0'],
     ['1,1,1,1,1,0,0', '01/12/2026', '01/01/2027', '"01/12/2026" may be 2026-12-01 or 2026-01-12'],
     ['1,1,1,1,1,0,0', '20261201', 'open', '"open" is not a valid date'],
-  ])('that is not understood is refused: %s from %s to %s', async (days, start, end, complaint) => {
-    await expect(planOf(weekly(days, start, end))).rejects.toThrow(`calendar.txt:2: BAD_VALUE: ${complaint}`);
+  ])('that is not understood is refused: %s from %s to %s', async (days, start, end, diagnostic) => {
+    await expect(planOf(weekly(days, start, end))).rejects.toThrow(
+      `calendar.txt:2: BAD_VALUE: ${diagnostic}`,
+    );
   });
 });

@@ -131,11 +131,11 @@ describe('dates', () => {
     ['2026-11-01,2026-12-06', 'until 2026-12-06, but the import ends on 2026-12-07'],
     ['20261202,', 'from 2026-12-02, but the import starts on 2026-12-01'],
     [',', undefined],
-  ])('outside the period %s of feed_info.txt are a warning', async (period, complaint) => {
+  ])('outside the period %s of feed_info.txt are a warning', async (period, diagnostic) => {
     const plan = await planOf({ 'feed_info.txt': `feed_lang,feed_start_date,feed_end_date\nde,${period}\n` });
     expect(plan.runCount).toBe(13);
     expect(plan.findings.map(({ message }) => message)).toEqual(
-      complaint === undefined ? [] : [`the timetable is valid only ${complaint}`],
+      diagnostic === undefined ? [] : [`the timetable is valid only ${diagnostic}`],
     );
   });
 
@@ -264,10 +264,10 @@ describe('a feed that cannot be used', () => {
       { 'agency.txt': 'agency_id,agency_name,agency_timezone\na,x,Europe/Berlin\nb,y,Europe/Paris\n' },
       'agency.txt:3: TIMEZONES_DIFFER',
     ],
-  ])('%s', async (_what, files, complaint) => {
+  ])('%s', async (_what, files, diagnostic) => {
     const failure = await planOf(files).catch((error: unknown) => error);
     expect(failure).toBeInstanceOf(TimetableError);
-    expect((failure as TimetableError).message).toContain(complaint);
+    expect((failure as TimetableError).message).toContain(diagnostic);
     expect((failure as TimetableError).findings[0]?.severity).toBe('error');
   });
 

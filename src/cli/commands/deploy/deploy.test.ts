@@ -412,10 +412,10 @@ describe('railkv deploy', () => {
       'backup.region: is not the code of a region',
     ],
     ['  snapshots:', '  snapshot:', '22:3 deploy.snapshot: is not a key'],
-  ])('refuses a file in which %j becomes %j, and writes nothing', async (from, to, complaint) => {
+  ])('refuses a file in which %j becomes %j, and writes nothing', async (from, to, diagnostic) => {
     const site = new TrialSite(FILE.replace(from, to));
     const ran = await site.run();
-    expect(ran.stderr).toContain(complaint);
+    expect(ran.stderr).toContain(diagnostic);
     expect([ran.code, existsSync(site.path('site'))]).toEqual([EXIT.usage, false]);
   });
 

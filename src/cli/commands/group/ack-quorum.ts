@@ -83,7 +83,7 @@ export function setAckQuorum(
 /** The result of a group's dry run: its plan, or the reason for the refusal. */
 type Asked = { readonly route: Route } & (
   | { readonly kind: 'same' | 'higher' | 'changes'; readonly plan: GroupChangeProgress }
-  | { readonly kind: 'refused'; readonly complaint: ErrorReport }
+  | { readonly kind: 'refused'; readonly errorReport: ErrorReport }
 );
 
 async function changeMany(
@@ -100,7 +100,7 @@ async function changeMany(
   });
   asked.sort((a, b) => a.route.group - b.route.group);
   const plans = asked.flatMap((one) => (one.kind === 'changes' ? [one] : []));
-  for (const one of asked) if (one.kind === 'refused') refused.set(one.route.group, one.complaint);
+  for (const one of asked) if (one.kind === 'refused') refused.set(one.route.group, one.errorReport);
   for (const text of summarise(asked)) invocation.note(`${text}\n`);
   let changed = 0;
   let begun = 0;
@@ -128,7 +128,7 @@ async function changeMany(
           if (last.done) changed += 1;
           else begun += 1;
         } catch (error) {
-          refused.set(route.group, complaintFor(error, true));
+          refused.set(route.group, errorReportFor(error, true));
         }
       },
     );
@@ -276,7 +276,7 @@ async function ask(
     if (plan.done) return { route, kind: 'same', plan };
     return { route, kind: onlyRaise && plan.now.ackQuorum > ackQuorum ? 'higher' : 'changes', plan };
   } catch (error) {
-    return { route, kind: 'refused', complaint: complaintFor(error, false) };
+    return { route, kind: 'refused', errorReport: errorReportFor(error, false) };
   }
 }
 
@@ -284,12 +284,12 @@ async function ask(
  * Turns a group's RailkvError into a report instead of throwing it, so that the other groups can continue. Any other error is a bug and
  * is rethrown.
  */
-function complaintFor(error: unknown, changes: boolean): ErrorReport {
+function errorReportFor(error: unknown, changes: boolean): ErrorReport {
   if (!(error instanceof RailkvError)) throw error;
-  const complaint = errorReportOf(error, changes);
+  const errorReport = errorReportOf(error, changes);
   return !changes && error.reason === 'DEADLINE_EXCEEDED'
-    ? { ...complaint, reason: 'NO_LEADER', message: 'no leader responded in time' }
-    : complaint;
+    ? { ...errorReport, reason: 'NO_LEADER', message: 'no leader responded in time' }
+    : errorReport;
 }
 
 interface Shape {

@@ -68,9 +68,9 @@ it.each<[string | Buffer, string]>([
   [Buffer.from('PK\x03\x04\0\0\xff', 'latin1'), ':1: the file is not plain text'],
   [Buffer.concat([Buffer.from('It’s on\n'), Buffer.from([0x92])]), ':2: the line is not UTF-8'],
   [iconv.encode('On\nВаши билеты', 'windows-1251'), ':2: the text is neither UTF-8 nor English'],
-])('the template %j is rejected with its line and cause', (content, complaint) => {
+])('the template %j is rejected with its line and cause', (content, diagnostic) => {
   save('en/sold.txt', content);
-  expect(() => rendered('en')).toThrow(`${join(own, 'en/sold.txt')}${complaint}`);
+  expect(() => rendered('en')).toThrow(`${join(own, 'en/sold.txt')}${diagnostic}`);
 });
 
 it.each(['gbk', 'utf-16'])('every built-in template reads the same if it is saved in %s', (encoding) => {

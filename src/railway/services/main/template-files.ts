@@ -20,19 +20,21 @@ export function readTemplates(shipped: string, own?: string): Templates {
 }
 
 function filesIn(folder: string): readonly TemplateFile[] {
-  const complaints: string[] = [];
+  const diagnostics: string[] = [];
   const files = new Map<string, TemplateFile>();
   for (const written of namesIn(folder)) {
     const path = join(folder, written);
     const name = standardName(written);
     const twin = files.get(name);
     if (!TEMPLATE_NAMES.includes(name))
-      complaints.push(`${path}: there is no such message: use one of the names ${TEMPLATE_NAMES.join(', ')}`);
+      diagnostics.push(
+        `${path}: there is no such message: use one of the names ${TEMPLATE_NAMES.join(', ')}`,
+      );
     else if (twin !== undefined)
-      complaints.push(`${path}: ${twin.path} is the same message: remove one of them`);
+      diagnostics.push(`${path}: ${twin.path} is the same message: remove one of them`);
     else files.set(name, { path, name, text: textOf(path, name) });
   }
-  if (complaints.length > 0) throw new FileError(complaints);
+  if (diagnostics.length > 0) throw new FileError(diagnostics);
   return [...files.values()];
 }
 

@@ -150,18 +150,18 @@ describe('message templates', () => {
   it('are refused with file, line and the known fields where one is misspelt or empty', () => {
     const own = (name: string, text: string) => ({ path: `/etc/messages/${name}`, name, text });
     const files = [own('en/sold.txt', 'Tickets\r\n\r\n{pirce} for {train}'), own('zh/sold.txt', '')];
-    const complaint = (): string => {
+    const diagnostic = (): string => {
       try {
         return String(new Templates(files));
       } catch (error) {
         return error instanceof FileError ? error.message : String(error);
       }
     };
-    expect(complaint()).toContain(
+    expect(diagnostic()).toContain(
       '/etc/messages/en/sold.txt:3: there is no field {pirce}: use one of {amount} {arrival}',
     );
-    expect(complaint()).toContain('/etc/messages/zh/sold.txt:1: the file is empty');
-    expect(complaint()).toContain('missing message templates: zh/refunded.txt');
+    expect(diagnostic()).toContain('/etc/messages/zh/sold.txt:1: the file is empty');
+    expect(diagnostic()).toContain('missing message templates: zh/refunded.txt');
   });
 });
 

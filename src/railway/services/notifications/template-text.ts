@@ -12,7 +12,7 @@ export interface ParsedTemplate {
   /** The subject, and then the lines of the body. */
   readonly lines: readonly (readonly Part[])[];
   /** One `path:line: cause` for each problem. */
-  readonly complaints: readonly string[];
+  readonly diagnostics: readonly string[];
 }
 
 const NAMES = Object.keys(FIELDS);
@@ -37,7 +37,10 @@ export function parseTemplate(path: string, text: string): ParsedTemplate {
     .replaceAll('\ufeff', '')
     .replace(/\p{Cc}+$/u, '') // Some programs end a file with NUL or Ctrl-Z.
     .split(/\r*\n|[\r\v\u0085\u2028\u2029]/);
-  const refused = (at: number, cause: string) => ({ lines: [], complaints: [`${path}:${at + 1}: ${cause}`] });
+  const refused = (at: number, cause: string) => ({
+    lines: [],
+    diagnostics: [`${path}:${at + 1}: ${cause}`],
+  });
   const first = all.findIndex((line) => line.trim() !== '');
   if (first === -1) return refused(0, 'the file is empty: its first line must be the subject');
   if (text.startsWith('{\\rtf'))
@@ -49,28 +52,28 @@ export function parseTemplate(path: string, text: string): ParsedTemplate {
       'the line has a control character or a garbled one: save it as plain text in UTF-8',
     );
 
-  const complaints: string[] = [];
+  const diagnostics: string[] = [];
   let isHead = true;
   const lines = all.slice(first).map((written, at) => {
-    const complain = (cause: string) => complaints.push(`${path}:${first + at + 1}: ${cause}`);
+    const report = (cause: string) => diagnostics.push(`${path}:${first + at + 1}: ${cause}`);
     const line = (at === 0 ? written.replace(SUBJECT_LABEL, '') : written).trimEnd();
-    if (at === 0 && line === '') complain('the subject is empty: write it on this line');
+    if (at === 0 && line === '') report('the subject is empty: write it on this line');
     isHead &&= line !== '';
     const [header] = (isHead && (HEADER.exec(line) ?? (at > 0 ? SUBJECT_LABEL.exec(line) : null))) || [];
     if (header !== undefined)
-      complain(
+      report(
         `"${header.trim()}" looks like a header: a template has only the subject on its first line, and then the text`,
       );
-    return partsOf(line, complain);
+    return partsOf(line, report);
   });
-  return { lines, complaints };
+  return { lines, diagnostics };
 }
 
-function partsOf(line: string, complain: (cause: string) => void): readonly Part[] {
+function partsOf(line: string, report: (cause: string) => void): readonly Part[] {
   return line.split(FIELD).map((piece, at): Part => {
     if (at % 2 === 0) {
       const cause = literalProblem(piece);
-      if (cause !== undefined) complain(cause);
+      if (cause !== undefined) report(cause);
       return piece;
     }
     const field = piece
@@ -78,7 +81,7 @@ function partsOf(line: string, complain: (cause: string) => void): readonly Part
       .replace(/^\$?\{+\s*|\s*\}+$/g, '')
       .toLowerCase();
     if (isField(field)) return { field };
-    complain(`there is no field ${piece}: use one of ${NAMES.map((name) => `{${name}}`).join(' ')}`);
+    report(`there is no field ${piece}: use one of ${NAMES.map((name) => `{${name}}`).join(' ')}`);
     return piece;
   });
 }

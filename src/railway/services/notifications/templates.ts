@@ -39,15 +39,15 @@ export class Templates {
    * @throws FileError that lists every problem, including templates that are missing for a language.
    */
   constructor(files: readonly TemplateFile[]) {
-    const complaints: string[] = [];
+    const diagnostics: string[] = [];
     for (const { path, name, text } of files) {
       const parsed = parseTemplate(path, text);
-      complaints.push(...parsed.complaints);
+      diagnostics.push(...parsed.diagnostics);
       this.#lines.set(name, parsed.lines);
     }
     const missing = TEMPLATE_NAMES.filter((name) => !this.#lines.has(name));
-    if (missing.length > 0) complaints.push(`missing message templates: ${missing.join(', ')}`);
-    if (complaints.length > 0) throw new FileError(complaints);
+    if (missing.length > 0) diagnostics.push(`missing message templates: ${missing.join(', ')}`);
+    if (diagnostics.length > 0) throw new FileError(diagnostics);
   }
 
   /** Control characters in the values are escaped, because a passenger id could otherwise break a line or reverse its text. */

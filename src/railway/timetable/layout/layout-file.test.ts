@@ -12,12 +12,12 @@ const file = (coaches: string, rules = '[{ layout: one }]'): string =>
   `layouts:\n  one:\n    coaches:\n      - ${coaches}\nrules: ${rules}\n`;
 const COACH = '{ coach: 1, class: second, rows: 2, letters: AB }';
 
-function complaints(text: string): readonly string[] {
+function diagnostics(text: string): readonly string[] {
   try {
     parseLayouts(text, 'l.yaml');
   } catch (error) {
     expect(error).toBeInstanceOf(FileError);
-    return (error as FileError).complaints;
+    return (error as FileError).diagnostics;
   }
   return [];
 }
@@ -153,12 +153,12 @@ describe('a layout file that is wrong', () => {
     ['is empty', '', 'l.yaml:1:1: the file: is not a YAML mapping: it is empty, or it is the wrong file'],
     ['is a table', 'stop_id,stop_name\nK,Ulm\n', 'it is empty, or it is the wrong file'],
     ['has a key twice', 'layouts: {}\nlayouts: {}\n', 'l.yaml:2:1: '],
-  ])('%s', (_what, text, complaint) => {
-    expect(complaints(text).join('\n')).toContain(complaint);
+  ])('%s', (_what, text, diagnostic) => {
+    expect(diagnostics(text).join('\n')).toContain(diagnostic);
   });
 
   it('reports all its errors together', () => {
-    expect(complaints(file('{ coach: 0, class: a b, rows: 2, letters: AB }'))).toHaveLength(2);
+    expect(diagnostics(file('{ coach: 0, class: a b, rows: 2, letters: AB }'))).toHaveLength(2);
   });
 });
 

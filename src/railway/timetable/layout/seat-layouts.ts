@@ -54,9 +54,9 @@ const COACHES_MAX = 32;
 /** These three limits match those that the state machine enforces for a run. */
 const COACH_NUMBER_MAX = 999;
 
-type Complain = (path: (string | number)[], message: string) => void;
-const complaints =
-  (context: z.RefinementCtx): Complain =>
+type Report = (path: (string | number)[], message: string) => void;
+const diagnostics =
+  (context: z.RefinementCtx): Report =>
   (path, message) =>
     context.addIssue({ code: 'custom', path, message });
 
@@ -95,38 +95,38 @@ const coach = z
       .optional(),
   })
   .superRefine((value, context) => {
-    const complain = complaints(context);
+    const report = diagnostics(context);
     const known = new Set(value.letters);
     const missing = new Set(value.missing);
     for (const key of ['letters', 'windows', 'aisles'] as const) {
       const named = [...(value[key] ?? '')];
       const strange = named.find((letter) => !known.has(letter));
-      if (new Set(named).size !== named.length) complain([key], `${value[key]} names a letter twice`);
-      if (strange !== undefined) complain([key], `${strange} is not among ${value.letters}`);
+      if (new Set(named).size !== named.length) report([key], `${value[key]} names a letter twice`);
+      if (strange !== undefined) report([key], `${strange} is not among ${value.letters}`);
     }
     for (const [at, seat] of (value.missing ?? []).entries()) {
       if (Number(seat.slice(0, -1)) > value.rows || !known.has(seat.slice(-1)))
-        complain(['missing', at], `this coach has no seat ${seat}`);
+        report(['missing', at], `this coach has no seat ${seat}`);
     }
-    if (missing.size >= value.rows * known.size) complain(['missing'], 'no seat is left in this coach');
+    if (missing.size >= value.rows * known.size) report(['missing'], 'no seat is left in this coach');
   });
 
 const layout = z
   .strictObject({ coaches: z.array(coach).min(1).max(COACHES_MAX) })
   .superRefine((value, context) => {
-    const complain = complaints(context);
+    const report = diagnostics(context);
     const seen = new Set<number>();
     let seats = 0;
     for (const [at, { coach: numbers, rows, letters: row }] of value.coaches.entries()) {
       const twice = numbers.find((number) => seen.has(number));
-      if (twice !== undefined) complain(['coaches', at, 'coach'], `coach ${twice} is defined twice`);
+      if (twice !== undefined) report(['coaches', at, 'coach'], `coach ${twice} is defined twice`);
       for (const number of numbers) seen.add(number);
       seats += numbers.length * rows * row.length;
     }
-    if (seen.size > COACHES_MAX) complain(['coaches'], `${seen.size} coaches, at most ${COACHES_MAX}`);
-    if (seats > RUN_SEATS_MAX) complain(['coaches'], `${seats} seats, at most ${RUN_SEATS_MAX}`);
+    if (seen.size > COACHES_MAX) report(['coaches'], `${seen.size} coaches, at most ${COACHES_MAX}`);
+    if (seats > RUN_SEATS_MAX) report(['coaches'], `${seats} seats, at most ${RUN_SEATS_MAX}`);
     const classes = new Set(value.coaches.map((kind) => kind.class)).size;
-    if (classes > CLASSES_MAX) complain(['coaches'], `${classes} classes, at most ${CLASSES_MAX}`);
+    if (classes > CLASSES_MAX) report(['coaches'], `${classes} classes, at most ${CLASSES_MAX}`);
   });
 
 const rule = z.strictObject({
