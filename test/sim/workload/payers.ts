@@ -50,14 +50,14 @@ export class Payers {
   ) {
     const ill = seededFaults(random.fork(), random.pick([0, 0.1, 0.3]));
     const now = (): FaultProfile => (world.calm ? noFaults : ill);
-    const mood: FaultProfile = {
+    const faults: FaultProfile = {
       call: () => now().call(),
       card: () => now().card(),
       webhook: () => now().webhook(),
     };
     const clock = world.clock();
     this.#clock = clock;
-    this.#bank = new BankInMemory(clock, (request) => this.#takeWebhook(request), mood);
+    this.#bank = new BankInMemory(clock, (request) => this.#takeWebhook(request), faults);
     this.#services = new ServiceProcesses(world, random.fork(), 'payments', (process) => {
       const options = { address: 'http://bank', secret: SECRET, notify: ['http://shop/webhooks/sandbox'] };
       const call = process.calling(async (request) => {

@@ -33,11 +33,11 @@ export class Webhooks {
 
   readonly post: HttpSend = async (request) => {
     const { world, random } = this;
-    const mood = this.#moodOf(request.url);
+    const faults = this.#moodOf(request.url);
     await pause(world, random.between(1, 20));
-    const arrived = TAKES.includes(mood);
-    world.emit({ kind: 'message', ...messageIn(request), arrived, answered: ANSWERS.includes(mood) });
-    return await this.#answer(mood);
+    const arrived = TAKES.includes(faults);
+    world.emit({ kind: 'message', ...messageIn(request), arrived, answered: ANSWERS.includes(faults) });
+    return await this.#answer(faults);
   };
 
   #moodOf(url: string): Mood {
@@ -45,23 +45,23 @@ export class Webhooks {
     if (world.calm) return 'well';
     if ((this.#awayUntilMs.get(url) ?? 0) > world.nowMs) return 'away';
     if (!random.chance(this.#trouble)) return 'well';
-    const mood = random.pick(TROUBLES);
-    if (mood === 'away') this.#awayUntilMs.set(url, world.nowMs + random.between(1, AWAY_MS_MAX));
-    return mood;
+    const faults = random.pick(TROUBLES);
+    if (faults === 'away') this.#awayUntilMs.set(url, world.nowMs + random.between(1, AWAY_MS_MAX));
+    return faults;
   }
 
   /** @throws Error if the simulated connection is refused, breaks or times out */
-  async #answer(mood: Mood): Promise<HttpResponse> {
+  async #answer(faults: Mood): Promise<HttpResponse> {
     const { world, random } = this;
-    if (mood === 'slow') await pause(world, random.between(100, PATIENCE_MS - 1_000));
-    if (mood === 'silent' || mood === 'deaf') {
+    if (faults === 'slow') await pause(world, random.between(100, PATIENCE_MS - 1_000));
+    if (faults === 'silent' || faults === 'deaf') {
       await pause(world, PATIENCE_MS);
       throw new Error('it did not answer in time');
     }
-    if (mood === 'away') throw new Error('nobody listens');
-    if (mood === 'cut') throw new Error('the connection ended');
-    const headers = mood === 'full' && random.chance(0.5) ? { 'retry-after': '1' } : {};
-    return { status: mood === 'full' ? 503 : 200, headers, body: '' };
+    if (faults === 'away') throw new Error('nobody listens');
+    if (faults === 'cut') throw new Error('the connection ended');
+    const headers = faults === 'full' && random.chance(0.5) ? { 'retry-after': '1' } : {};
+    return { status: faults === 'full' ? 503 : 200, headers, body: '' };
   }
 }
 

@@ -40,7 +40,7 @@ export class BankApi {
   constructor(
     private readonly bank: Bank,
     private readonly secret: string,
-    private readonly mood: FaultProfile,
+    private readonly faults: FaultProfile,
     private readonly clock: Clock,
     /** Returns the bank's public base URL, without a trailing slash. */
     private readonly address: () => string,
@@ -65,7 +65,7 @@ export class BankApi {
   }
 
   async #withFaults(answer: () => Promise<HttpResponse>): Promise<HttpResponse | typeof CUT> {
-    const how = this.mood.call();
+    const how = this.faults.call();
     if (how === 'busy') return json(503, { error: { code: 'BUSY', message: 'try again later' } });
     const answered = await answer();
     if (how === 'slow') await new Promise<void>((resolve) => this.clock.after(SLOW_MS, resolve));
@@ -117,7 +117,7 @@ export class BankApi {
       return wantsJson ? this.#shown(account) : await page(200, account);
     }
     const asked = new URLSearchParams(body).get('card') || 'good';
-    const card = asked === 'good' ? this.mood.card() : asked;
+    const card = asked === 'good' ? this.faults.card() : asked;
     try {
       const account = await this.bank.pay(payment, card);
       if (cardOf(card).silent === true) return CUT;

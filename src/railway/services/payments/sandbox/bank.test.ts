@@ -126,8 +126,8 @@ describe('the sandbox bank', () => {
 
   it('injects the same faults for the same seed', () => {
     const draw = (seed: number): unknown[] => {
-      const mood = seededFaults(seededRandom(seed), 0.5);
-      return Array.from({ length: 50 }, () => [mood.call(), mood.card(), mood.webhook()]);
+      const faults = seededFaults(seededRandom(seed), 0.5);
+      return Array.from({ length: 50 }, () => [faults.call(), faults.card(), faults.webhook()]);
     };
     expect(draw(7)).toEqual(draw(7));
     expect(new Set(draw(7).map((each) => JSON.stringify(each))).size).toBeGreaterThan(5);

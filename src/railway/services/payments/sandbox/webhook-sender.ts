@@ -32,7 +32,7 @@ export class WebhookSender {
     private readonly send: HttpSend,
     private readonly secret: string,
     private readonly clock: Clock,
-    private readonly mood: FaultProfile,
+    private readonly faults: FaultProfile,
     /** Called with the ledger line whose webhook was accepted. */
     private readonly delivered: (line: number) => void,
   ) {}
@@ -41,7 +41,7 @@ export class WebhookSender {
   schedule(line: number, account: Account): void {
     const isSilent = cardOf(account.card ?? '').silent === true && account.refunds.length === 0;
     if (isSilent || account.notify.length === 0) return;
-    for (const delayMs of this.mood.webhook())
+    for (const delayMs of this.faults.webhook())
       this.clock.after(delayMs, () => void this.#try(line, account, 0));
   }
 

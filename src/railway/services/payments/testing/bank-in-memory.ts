@@ -24,7 +24,7 @@ export class BankInMemory {
     private readonly clock: Clock,
     /** Receives the bank's webhooks. */
     private readonly shop: HttpSend = () => Promise.reject(new Error('no shop listens')),
-    private readonly mood: FaultProfile = noFaults,
+    private readonly faults: FaultProfile = noFaults,
   ) {
     const send: HttpSend = (request) => this.call(request);
     const options = { address: 'http://bank', secret: SECRET, notify: ['http://shop/webhooks/sandbox'] };
@@ -67,10 +67,10 @@ export class BankInMemory {
       synced: () => Promise.resolve(),
     };
     const bank = new Bank(book, journal, { clock: this.clock, random: seededRandom(book.lines + 1) });
-    const sender = new WebhookSender(this.shop, SECRET, this.clock, this.mood, (line) =>
+    const sender = new WebhookSender(this.shop, SECRET, this.clock, this.faults, (line) =>
       bank.webhookDelivered(line),
     );
     bank.begin((line, account) => sender.schedule(line, account));
-    return [bank, new BankApi(bank, SECRET, this.mood, this.clock, () => 'http://bank')];
+    return [bank, new BankApi(bank, SECRET, this.faults, this.clock, () => 'http://bank')];
   }
 }

@@ -69,12 +69,14 @@ export async function runBank(options: BankOptions, env: Omit<Env, 'log'>): Prom
   await checkAlone(options);
   const { book, journal } = await LedgerFile.open(directory, env);
   const bank = new Bank(book, journal, env);
-  const mood = trouble > 0 ? seededFaults(seededRandom(seed), trouble) : noFaults;
+  const faults = trouble > 0 ? seededFaults(seededRandom(seed), trouble) : noFaults;
   let address = '';
-  const api = new BankApi(bank, secret, mood, env.clock, () => options.publicUrl ?? address);
+  const api = new BankApi(bank, secret, faults, env.clock, () => options.publicUrl ?? address);
   const { server, port } = await listen(host, options.port, (request) => api.answer(request));
   address = `http://${host.includes(':') ? `[${host}]` : host}:${port}`;
-  const sender = new WebhookSender(httpSend, secret, env.clock, mood, (line) => bank.webhookDelivered(line));
+  const sender = new WebhookSender(httpSend, secret, env.clock, faults, (line) =>
+    bank.webhookDelivered(line),
+  );
   bank.begin((line, account) => sender.schedule(line, account));
   await writeFile(join(directory, ADDRESS_FILE), address);
   return {
