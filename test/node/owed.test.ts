@@ -56,12 +56,13 @@ class Teller {
   private constructor(readonly client: RailkvClient) {}
 
   static async start(name: string, options: Partial<FollowOptions> = {}, silent = false): Promise<Teller> {
-    const teller = new Teller(await connect(cluster, name));
-    teller.silent = silent;
-    teller.#following = teller.client.ledger.follow({ kinds: ['messages'], atOnce: 8, ...options }, (owed) =>
-      teller.#take(owed),
+    const notifier = new Teller(await connect(cluster, name));
+    notifier.silent = silent;
+    notifier.#following = notifier.client.ledger.follow(
+      { kinds: ['messages'], atOnce: 8, ...options },
+      (owed) => notifier.#take(owed),
     );
-    return teller;
+    return notifier;
   }
 
   async #take({ buyer: whom, order, again }: OwedOrder): Promise<void> {
@@ -119,9 +120,9 @@ describe('a pending outbox task', () => {
     await dying.client.close();
     await cluster.run(5_000);
     await buy(2);
-    const teller = await Teller.start('t2');
+    const notifier = await Teller.start('t2');
     await allTold(10_000);
-    expect([teller.told.length, teller.again.sort()]).toEqual([4, before.sort()]);
+    expect([notifier.told.length, notifier.again.sort()]).toEqual([4, before.sort()]);
   });
 
   it('goes to another consumer when one never responds, or to the same one again if there is no other', async () => {
@@ -145,9 +146,9 @@ describe('a pending outbox task', () => {
     await cluster.run(90_000);
     expect(asleep()).toBe(true);
     await silent.client.close();
-    const teller = await Teller.start('t2');
+    const notifier = await Teller.start('t2');
     await allTold(10_000);
-    expect(teller.told).toHaveLength(3);
+    expect(notifier.told).toHaveLength(3);
   });
 
   it('is dispatched by the next leader when the first one dies, and by a node that returns', async () => {
@@ -155,14 +156,14 @@ describe('a pending outbox task', () => {
     const sold = await buy(5);
     const leader = await cluster.waitForLeader(group);
     leader.kill();
-    const teller = await Teller.start('t1');
+    const notifier = await Teller.start('t1');
     sold.push(...(await buy(5)));
     await allTold();
-    expect(new Set(teller.told)).toEqual(new Set(sold));
+    expect(new Set(notifier.told)).toEqual(new Set(sold));
     await cluster.finish(leader.start());
     sold.push(...(await buy(1)));
     await allTold();
-    expect(teller.told).toHaveLength(11);
+    expect(notifier.told).toHaveLength(11);
   });
 
   it('waits for the ack quorum even if its leader has restarted from a checkpoint', async () => {
@@ -180,12 +181,12 @@ describe('a pending outbox task', () => {
       await cluster.finish(node.start());
     }
     await cluster.waitForLeader(group);
-    const teller = await Teller.start('t1');
+    const notifier = await Teller.start('t1');
     await cluster.run(10_000);
-    expect(teller.told).toEqual([]);
+    expect(notifier.told).toEqual([]);
     await cluster.finish(absent.start());
     await allTold();
-    expect(teller.told).toHaveLength(1);
+    expect(notifier.told).toHaveLength(1);
   });
 
   it('goes with its run through a split, a move to another node and a snapshot', async () => {
@@ -200,9 +201,9 @@ describe('a pending outbox task', () => {
     await changeGroup(cluster, moved, { transferLeader: { nodeId: free.id } });
     expect(cluster.leaderOf(moved)).toBe(free);
     expect(owedNow()).toBe(6);
-    const teller = await Teller.start('t1');
+    const notifier = await Teller.start('t1');
     await allTold();
-    expect(sorted(teller)).toEqual(sold.sort());
+    expect(sorted(notifier)).toEqual(sold.sort());
   });
 
   it('is still pending after a recovery from lost quorum', async () => {
@@ -214,9 +215,9 @@ describe('a pending outbox task', () => {
     await apply(cluster, await planned(cluster, lost));
     await cluster.waitForLeader(group);
     expect(survivor!.running.core.figures().owedMessages).toBe(4);
-    const teller = await Teller.start('t1');
+    const notifier = await Teller.start('t1');
     await allTold(60_000);
-    expect(sorted(teller)).toEqual(sold.sort());
+    expect(sorted(notifier)).toEqual(sold.sort());
   });
 
   it('is listed for administrators, oldest first, and counted by nodes', async () => {
@@ -274,7 +275,7 @@ describe('paid sales', () => {
 
 it('runs the outbox for an entry at the leader, and not for heartbeats or at followers', async () => {
   await toldSales();
-  const teller = await Teller.start('mail');
+  const notifier = await Teller.start('mail');
   const spies = cluster.live().map((node) => vi.spyOn(node.running.core.outbox, 'moved'));
   await cluster.run(1_000);
   const calls = () =>
@@ -282,7 +283,7 @@ it('runs the outbox for an entry at the leader, and not for heartbeats or at fol
   for (const spy of spies) spy.mockClear();
   await buy(1);
   await cluster.run(500);
-  expect(teller.told).toHaveLength(1);
+  expect(notifier.told).toHaveLength(1);
   const afterSale = calls();
   expect(afterSale.filter((count) => count > 0)).toHaveLength(1);
   await cluster.run(2_000);

@@ -62,14 +62,14 @@ export interface NotificationsParts {
 
 export class Notifications implements NotificationsService, Worker, HasMetrics, HasFaults {
   readonly #delivery: Delivery;
-  readonly #teller: Notifier;
+  readonly #notifier: Notifier;
   readonly #losses: LossNotifier | undefined;
 
   constructor(private readonly parts: NotificationsParts) {
     const { railkv, contacts, channels, queued, pauseMsMax, env } = parts;
     this.#delivery = new Delivery(channels, env.clock, env.log);
     this.#losses = parts.lossNotices && new LossNotifier(parts.lossNotices, contacts, this.#delivery, env);
-    this.#teller = new Notifier({
+    this.#notifier = new Notifier({
       ledger: queued ?? railkv.ledger,
       contacts,
       delivery: this.#delivery,
@@ -80,18 +80,18 @@ export class Notifications implements NotificationsService, Worker, HasMetrics, 
   }
 
   start(): void {
-    this.#teller.start();
+    this.#notifier.start();
     this.#losses?.start();
   }
 
   async stop(): Promise<void> {
-    await Promise.all([this.#teller.stop(), this.#losses?.stop()]);
+    await Promise.all([this.#notifier.stop(), this.#losses?.stop()]);
     for (const channel of this.parts.channels) channel.close?.();
   }
 
   figures(): readonly MetricSample[] {
     const { queued } = this.parts;
-    return [...this.#delivery.figures(), ...this.#teller.figures(), ...(queued?.figures() ?? [])];
+    return [...this.#delivery.figures(), ...this.#notifier.figures(), ...(queued?.figures() ?? [])];
   }
 
   faults(): readonly Fault[] {

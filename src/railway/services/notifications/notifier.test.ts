@@ -51,7 +51,7 @@ function world() {
     ['both', ALICE],
   ]);
   const env = { clock, random: seededRandom(1), log: silentLogger };
-  const teller = (pauseMsMax?: number) => {
+  const notifier = (pauseMsMax?: number) => {
     const get = async (buyer: string) => {
       if (buyer === 'garbled') throw new UnreadableContact(buyer);
       return contacts.get(buyer);
@@ -60,17 +60,17 @@ function world() {
     return new Notifier({ ledger, contacts: { get }, delivery, pauseMsMax, env });
   };
   const sold = (atMs = clock.wallMs()) => ({ kind: 'sold', atMs, amount: 110_600 });
-  return { clock, ledger, webhook, mail, contacts, teller, sold };
+  return { clock, ledger, webhook, mail, contacts, notifier, sold };
 }
 
 const REFERENCE = 'jinghu/G105/2026-12-22/o1';
 
 describe('deliveries under load', () => {
   async function sellSteadily(count: number) {
-    const { clock, ledger, webhook, teller, sold } = world();
+    const { clock, ledger, webhook, notifier, sold } = world();
     const recordedAtMs = new Set<number>();
     ledger.beforeTold = async () => void recordedAtMs.add(clock.monotonicMs());
-    const running = teller();
+    const running = notifier();
     running.start();
     for (let n = 1; n <= count; n += 1) {
       ledger.sell('alice', orderOf(`o${n}`, [sold()]));
@@ -95,8 +95,8 @@ describe('deliveries under load', () => {
 
 describe('a buyer', () => {
   it('is notified once of each relevant change, in order, with an id made of order and revision', async () => {
-    const { clock, ledger, webhook, teller, sold } = world();
-    teller().start();
+    const { clock, ledger, webhook, notifier, sold } = world();
+    notifier().start();
     const changes = [
       { kind: 'held', atMs: 0 },
       sold(),
@@ -113,11 +113,11 @@ describe('a buyer', () => {
   });
 
   it('is notified even if another buyer used the same key on the same train', async () => {
-    const { clock, ledger, mail, contacts, teller, sold } = world();
+    const { clock, ledger, mail, contacts, notifier, sold } = world();
     for (const buyer of ['bob', 'carol'])
       contacts.set(buyer, { email: `${buyer}@example.com`, language: 'en' });
     ledger.beforeTold = () => new Promise((resolve) => clock.after(SECOND, resolve));
-    teller().start();
+    notifier().start();
     for (const buyer of ['bob', 'carol']) {
       ledger.sell(buyer, orderOf('o1', [sold()]));
       await clock.advance(0);
@@ -126,8 +126,8 @@ describe('a buyer', () => {
   });
 
   it('without a contact is immediately recorded as "nobody to tell"', async () => {
-    const { clock, ledger, webhook, teller, sold } = world();
-    teller().start();
+    const { clock, ledger, webhook, notifier, sold } = world();
+    notifier().start();
     ledger.sell('bob', orderOf('o1', [sold()]));
     await clock.advance(0);
     expect(ledger.said).toEqual([[REFERENCE, { revision: 1, failure: 'nobody to tell' }]]);
@@ -135,8 +135,8 @@ describe('a buyer', () => {
   });
 
   it('with an invalid contact, or an unknown kind of change, is left to an operator', async () => {
-    const { clock, ledger, teller, sold } = world();
-    teller().start();
+    const { clock, ledger, notifier, sold } = world();
+    notifier().start();
     ledger.sell('garbled', orderOf('o1', [sold()]));
     ledger.sell('alice', orderOf('o2', [{ kind: 'train moved', atMs: 0 }]));
     await clock.advance(0);
@@ -147,9 +147,9 @@ describe('a buyer', () => {
   });
 
   it('gets each e-mail once even while the webhook is down', async () => {
-    const { clock, ledger, webhook, mail, teller, sold } = world();
+    const { clock, ledger, webhook, mail, notifier, sold } = world();
     webhook.answer = async () => ({ why: 'nobody listens there' });
-    teller().start();
+    notifier().start();
     ledger.sell('both', orderOf('o1', [sold(), { kind: 'refunded', atMs: clock.wallMs() }]));
     await clock.advance(80 * HOUR);
     expect(mail.tries.map(({ id }) => shortId(id))).toEqual([`${REFERENCE}#1`, `${REFERENCE}#2`]);
@@ -159,10 +159,10 @@ describe('a buyer', () => {
 
 describe('a message that does not arrive', () => {
   it('is retried according to its age for three days, then given up', async () => {
-    const { clock, ledger, webhook, teller, sold } = world();
+    const { clock, ledger, webhook, notifier, sold } = world();
     webhook.answer = async () => ({ why: 'it answered 500' });
     const startMs = clock.monotonicMs();
-    teller().start();
+    notifier().start();
     ledger.sell('alice', orderOf('o1', [sold()]));
     await clock.advance(100 * HOUR);
     const ages = webhook.tries.map(({ atMs }) => atMs - startMs);
@@ -187,13 +187,13 @@ describe('a message that does not arrive', () => {
   });
 
   it('waits at most the configured maximum backoff, unless its receiver asks for longer', async () => {
-    const { clock, ledger, webhook, teller, sold } = world();
+    const { clock, ledger, webhook, notifier, sold } = world();
     const failures: Failure[] = [
       { why: 'nobody listens there' },
       { why: 'it answered 429', pauseMs: 9 * SECOND },
     ];
     webhook.answer = async () => failures.shift();
-    teller(2 * SECOND).start();
+    notifier(2 * SECOND).start();
     ledger.sell('alice', orderOf('o1', [sold(clock.wallMs() - 6 * SECOND)]));
     await clock.advance(MINUTE);
     const [first = 0, ...later] = webhook.tries.map(({ atMs }) => atMs);
@@ -202,9 +202,9 @@ describe('a message that does not arrive', () => {
   });
 
   it('is given up after three days with shorter pauses too', async () => {
-    const { clock, ledger, webhook, teller, sold } = world();
+    const { clock, ledger, webhook, notifier, sold } = world();
     webhook.answer = async () => ({ why: 'it answered 500' });
-    teller(HOUR).start();
+    notifier(HOUR).start();
     ledger.sell('alice', orderOf('o1', [sold()]));
     await clock.advance(75 * HOUR);
     expect([webhook.tries.length > 70, ledger.said]).toEqual([true, []]);
@@ -213,7 +213,7 @@ describe('a message that does not arrive', () => {
   });
 
   it('counts its age from the delivery of the previous message, which had blocked it', async () => {
-    const { clock, ledger, webhook, teller, sold } = world();
+    const { clock, ledger, webhook, notifier, sold } = world();
     const failures = new Map([
       [1, 2],
       [2, 1],
@@ -223,23 +223,23 @@ describe('a message that does not arrive', () => {
       failures.set(revision, left - 1);
       return left > 0 ? { why: 'it answered 503' } : undefined;
     };
-    teller().start();
+    notifier().start();
     ledger.sell('alice', orderOf('o1', [sold(), { kind: 'refunded', atMs: clock.wallMs() }]));
     await clock.advance(8 * MINUTE);
     expect(ledger.said.map(([, { revision }]) => revision)).toEqual([1, 2]);
   });
 
   it('is tried once by a new process, which then continues the schedule at the right step', async () => {
-    const { clock, ledger, webhook, teller, sold } = world();
+    const { clock, ledger, webhook, notifier, sold } = world();
     webhook.answer = async () => ({ why: 'it answered 500' });
-    const first = teller();
+    const first = notifier();
     first.start();
     ledger.sell('alice', orderOf('o1', [sold()]));
     await clock.advance(10 * HOUR);
     await clock.run(first.stop());
     const before = webhook.tries.length;
     const startMs = clock.monotonicMs();
-    teller().start();
+    notifier().start();
     await clock.advance(10 * HOUR);
     const later = webhook.tries.slice(before).map(({ atMs }) => (atMs - startMs) / HOUR);
     expect(later).toHaveLength(2);
@@ -248,38 +248,38 @@ describe('a message that does not arrive', () => {
   });
 
   it('is not given up at its first failure, however old, because of outages and clock skew', async () => {
-    const { clock, ledger, webhook, teller, sold } = world();
+    const { clock, ledger, webhook, notifier, sold } = world();
     webhook.answer = async () => (webhook.tries.length < 3 ? { why: 'it answered 503' } : undefined);
     ledger.sell('alice', orderOf('o1', [sold(clock.wallMs() - 200 * HOUR)]));
-    teller().start();
+    notifier().start();
     await clock.advance(HOUR);
     expect(ledger.said).toEqual([[REFERENCE, { revision: 1 }]]);
   });
 
   it('is retried equally often if the local clock is behind the time of the order', async () => {
-    const { clock, ledger, webhook, teller, sold } = world();
+    const { clock, ledger, webhook, notifier, sold } = world();
     webhook.answer = async () => ({ why: 'it answered 500' });
     ledger.sell('alice', orderOf('o1', [sold(clock.wallMs() + 5 * HOUR)]));
-    teller().start();
+    notifier().start();
     await clock.advance(HOUR);
     expect(webhook.tries).toHaveLength(4);
   });
 
   it('is given up immediately after a permanent failure', async () => {
-    const { clock, ledger, mail, contacts, teller, sold } = world();
+    const { clock, ledger, mail, contacts, notifier, sold } = world();
     contacts.set('carol', { email: 'carol@alice.example', language: 'en' });
     mail.answer = async () => ({ why: '550 no such mailbox', final: true });
-    teller().start();
+    notifier().start();
     ledger.sell('carol', orderOf('o1', [sold()]));
     await clock.advance(0);
     expect(ledger.said).toEqual([[REFERENCE, { revision: 1, failure: 'e-mail: 550 no such mailbox' }]]);
   });
 
   it('is sent immediately when its buyer sets a new receiver', async () => {
-    const { clock, ledger, webhook, contacts, teller, sold } = world();
+    const { clock, ledger, webhook, contacts, notifier, sold } = world();
     webhook.answer = async () =>
       contacts.get('alice')?.webhook === ALICE.webhook ? { why: 'away' } : undefined;
-    teller().start();
+    notifier().start();
     ledger.sell('alice', orderOf('o1', [sold()]));
     await clock.advance(HOUR);
     expect(ledger.said).toEqual([]);
@@ -289,14 +289,14 @@ describe('a message that does not arrive', () => {
   });
 
   it('does not block others, whether its receiver hangs or it cannot be built', async () => {
-    const { clock, ledger, webhook, contacts, teller, sold } = world();
+    const { clock, ledger, webhook, contacts, notifier, sold } = world();
     contacts.set('dead', { webhook: 'https://dead.example/', language: 'en' });
     webhook.answer = async ({ buyer, order }) => {
       if (buyer === 'dead') await new Promise<void>((resolve) => clock.after(15 * SECOND, resolve));
       if (order.orderId === 'poison') throw new RangeError('Invalid time zone specified');
       return buyer === 'dead' ? { why: 'it did not answer within 15 s' } : undefined;
     };
-    teller().start();
+    notifier().start();
     for (let at = 0; at < 2_000; at += 1) ledger.sell('dead', orderOf(`d${at}`, [sold()]));
     ledger.sell('alice', orderOf('poison', [sold()]));
     ledger.sell('alice', orderOf('o1', [sold()]));
@@ -307,11 +307,11 @@ describe('a message that does not arrive', () => {
 
 describe('a receiver that asks for a pause', () => {
   it('gets no message of any order until it ends, and other addresses on its server wait only a minute', async () => {
-    const { clock, ledger, webhook, contacts, teller, sold } = world();
+    const { clock, ledger, webhook, contacts, notifier, sold } = world();
     contacts.set('bob', { webhook: `${ALICE.webhook}bob`, language: 'en' });
     const failures: Failure[] = [{ why: 'it answered 429', pauseMs: HOUR }];
     webhook.answer = async () => failures.shift();
-    teller().start();
+    notifier().start();
     for (const [at, buyer] of ['alice', 'alice', 'alice', 'bob'].entries()) {
       ledger.sell(buyer, orderOf(`o${at}`, [sold()]));
       await clock.advance(SECOND);
@@ -324,9 +324,9 @@ describe('a receiver that asks for a pause', () => {
   });
 
   it('again and again has all its messages given up in the end', async () => {
-    const { clock, ledger, webhook, teller, sold } = world();
+    const { clock, ledger, webhook, notifier, sold } = world();
     webhook.answer = async () => ({ why: 'it answered 429', pauseMs: 24 * HOUR });
-    teller().start();
+    notifier().start();
     for (let at = 0; at < 8; at += 1) {
       ledger.sell('alice', orderOf(`o${at}`, [sold()]));
       await clock.advance(SECOND);
@@ -338,10 +338,10 @@ describe('a receiver that asks for a pause', () => {
 
 describe('an e-mail that failed', () => {
   it('is sent to a corrected address without the backoff of the old one', async () => {
-    const { clock, ledger, mail, contacts, teller, sold } = world();
+    const { clock, ledger, mail, contacts, notifier, sold } = world();
     contacts.set('carol', { email: 'carl@a.example', language: 'en' });
     mail.answer = async () => ({ why: '550 unknown user' });
-    teller().start();
+    notifier().start();
     ledger.sell('carol', orderOf('o1', [sold()]));
     await clock.advance(HOUR);
     contacts.set('carol', { email: 'carol@a.example', language: 'en' });
@@ -351,10 +351,10 @@ describe('an e-mail that failed', () => {
   });
 
   it('is named in the stored failure even if the reason of the webhook is long', async () => {
-    const { clock, ledger, mail, webhook, teller, sold } = world();
+    const { clock, ledger, mail, webhook, notifier, sold } = world();
     webhook.answer = async () => ({ why: 'x'.repeat(300), final: true });
     mail.answer = async () => ({ why: '550 5.1.1', final: true });
-    teller().start();
+    notifier().start();
     ledger.sell('both', orderOf('o1', [sold()]));
     await clock.advance(0);
     expect(ledger.said[0]?.[1].failure).toBe(`webhook: ${'x'.repeat(90)}; e-mail: 550 5.1.1`);
@@ -363,13 +363,13 @@ describe('an e-mail that failed', () => {
 
 describe('a process that exits', () => {
   it('between sending and recording leaves the message to the next, which resends it with the same id', async () => {
-    const { clock, ledger, webhook, teller, sold } = world();
+    const { clock, ledger, webhook, notifier, sold } = world();
     ledger.beforeTold = () => new Promise(() => {}); // killed here
-    teller().start();
+    notifier().start();
     ledger.sell('alice', orderOf('o1', [sold()]));
     await clock.advance(SECOND);
     ledger.beforeTold = async () => {};
-    const next = teller();
+    const next = notifier();
     next.start();
     ledger.sell('alice', orderOf('o2', [sold()]));
     await clock.advance(SECOND);
@@ -382,12 +382,12 @@ describe('a process that exits', () => {
   });
 
   it('does not cause messages that were never sent or never delivered to count as repeats', async () => {
-    const { clock, ledger, contacts, mail, webhook, teller, sold } = world();
+    const { clock, ledger, contacts, mail, webhook, notifier, sold } = world();
     const repeated = (of: Notifier) =>
       of.figures().find(({ name }) => name === 'railkv_messages_maybe_repeated_total')?.value;
     for (let at = 0; at < 10; at += 1) ledger.sell('alice', orderOf(`o${at}`, [sold()]));
     await clock.advance(HOUR);
-    const first = teller();
+    const first = notifier();
     first.start();
     await clock.advance(SECOND);
     expect([repeated(first), webhook.tries.length]).toEqual([0, 10]);
@@ -395,19 +395,19 @@ describe('a process that exits', () => {
     mail.answer = async () => ({ why: 'it is full' });
     ledger.sell('carol', orderOf('o10', [sold()]));
     await clock.advance(SECOND);
-    const second = teller();
+    const second = notifier();
     second.start();
     await clock.advance(MINUTE);
     expect([repeated(second), mail.tries.length > 1]).toEqual([0, true]);
   });
 
   it('does not itself resend a message whose delivery the store failed to record', async () => {
-    const { clock, ledger, webhook, teller, sold } = world();
+    const { clock, ledger, webhook, notifier, sold } = world();
     let heard = false;
     ledger.beforeTold = async () => {
       if (!heard) throw new Error('no leader');
     };
-    teller().start();
+    notifier().start();
     ledger.sell('alice', orderOf('o1', [sold()]));
     await clock.advance(SECOND);
     heard = true;
@@ -416,9 +416,9 @@ describe('a process that exits', () => {
   });
 
   it('does not wait for a backoff to end', async () => {
-    const { clock, ledger, webhook, teller, sold } = world();
+    const { clock, ledger, webhook, notifier, sold } = world();
     webhook.answer = async () => ({ why: 'it answered 500' });
-    const first = teller();
+    const first = notifier();
     first.start();
     ledger.sell('alice', orderOf('o1', [sold()]));
     await clock.advance(SECOND);

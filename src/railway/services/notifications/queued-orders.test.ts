@@ -42,14 +42,14 @@ function world() {
       env,
     });
     const contacts = { get: async () => ({ language: 'en' as const }) };
-    const teller = new Notifier({
+    const notifier = new Notifier({
       ledger: queued,
       contacts,
       delivery: new Delivery([way], clock, env.log),
       env,
     });
-    teller.start();
-    return teller;
+    notifier.start();
+    return notifier;
   };
   const change = (kind: string) => ({ kind, atMs: clock.wallMs() });
   return { clock, ledger, queue, sent, webhook, startTeller, change };
