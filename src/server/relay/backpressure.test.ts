@@ -7,7 +7,7 @@ beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
 const MIB = 2 ** 20;
-const parcel = (byteLength: number): MessageBatch => ({ letters: [], bytes: { byteLength } as ArrayBuffer });
+const batch = (byteLength: number): MessageBatch => ({ items: [], bytes: { byteLength } as ArrayBuffer });
 
 /** Runs both sides in one thread. The node receives posted batches when the test asks, and while the listener waits. */
 function threads() {
@@ -33,12 +33,12 @@ function threads() {
 it('lets the listener continue while the node keeps up, even after the count has wrapped', () => {
   const { listener, deliver, wait } = threads();
   for (let i = 0; i < 300; i += 1) {
-    listener.postMessage(parcel(30 * MIB));
+    listener.postMessage(batch(30 * MIB));
     deliver();
     vi.advanceTimersByTime(1_000);
   }
   expect(wait).not.toHaveBeenCalled();
-  listener.postMessage(parcel(33 * MIB));
+  listener.postMessage(batch(33 * MIB));
   expect(wait).toHaveBeenCalled();
 });
 
@@ -52,7 +52,7 @@ it('blocks the listener of a hung node, even without calls', () => {
 
 it('delivers a flood of messages in order over several event loop turns', () => {
   const { listener, deliver, opened } = threads();
-  const flood = Array.from({ length: 20 }, (_, i) => parcel(65_536 + i));
+  const flood = Array.from({ length: 20 }, (_, i) => batch(65_536 + i));
   for (const each of flood) listener.postMessage(each);
   deliver();
   expect(opened).toHaveLength(4);

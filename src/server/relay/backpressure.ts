@@ -23,9 +23,9 @@ const UNTAKEN_MS_MAX = 1_000;
 const TURN_WEIGHT = 256 * 1_024;
 /** It also stops after it has spent this long on them, because some calls cost far more than their size suggests. */
 const TURN_MS = 25;
-const EMPTY: MessageBatch = { letters: [], bytes: new ArrayBuffer(0) };
+const EMPTY: MessageBatch = { items: [], bytes: new ArrayBuffer(0) };
 
-const weightOf = ({ letters, bytes }: MessageBatch): number => 16 * (letters.length + 1) + bytes.byteLength;
+const weightOf = ({ items, bytes }: MessageBatch): number => 16 * (items.length + 1) + bytes.byteLength;
 
 export const nothingTaken = (): Taken => new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
 
@@ -37,29 +37,29 @@ export function takenInTurns(port: Port, taken: Taken): Port {
   const queued: MessageBatch[] = [];
   let left = TURN_WEIGHT;
   let spentMs = 0;
-  const takeShare = (take: (parcel: MessageBatch) => void): void => {
+  const takeShare = (take: (batch: MessageBatch) => void): void => {
     while (left > 0 && spentMs < TURN_MS) {
-      const parcel = queued.shift();
-      if (parcel === undefined) return;
+      const batch = queued.shift();
+      if (batch === undefined) return;
       if (left === TURN_WEIGHT)
         setImmediate(() => {
           left = TURN_WEIGHT;
           spentMs = 0;
           takeShare(take);
         });
-      left -= weightOf(parcel);
-      Atomics.add(taken, 0, weightOf(parcel));
+      left -= weightOf(batch);
+      Atomics.add(taken, 0, weightOf(batch));
       Atomics.notify(taken, 0);
       const beganMs = performance.now();
-      take(parcel);
+      take(batch);
       spentMs += performance.now() - beganMs;
     }
   };
   return {
-    postMessage: (parcel) => port.postMessage(parcel),
+    postMessage: (batch) => port.postMessage(batch),
     on: (event, take) =>
-      port.on(event, (parcel) => {
-        queued.push(parcel);
+      port.on(event, (batch) => {
+        queued.push(batch);
         takeShare(take);
       }),
   };
@@ -72,9 +72,9 @@ export function withBackpressure(port: Port, taken: Taken): Port {
     for (let seen = Atomics.load(taken, 0); ((weight - seen) | 0) > 0; seen = Atomics.load(taken, 0))
       Atomics.wait(taken, 0, seen);
   };
-  const postMessage = (parcel: MessageBatch): void => {
-    port.postMessage(parcel);
-    posted = (posted + weightOf(parcel)) | 0;
+  const postMessage = (batch: MessageBatch): void => {
+    port.postMessage(batch);
+    posted = (posted + weightOf(batch)) | 0;
     waitUntilTaken(posted - UNTAKEN_MAX);
   };
   let due = 0;

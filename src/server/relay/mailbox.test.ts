@@ -16,8 +16,8 @@ it('delivers all messages in order, with their arguments', async () => {
     fc.double(),
     fc.string(),
   );
-  const letters = fc.array(fc.array(argument), { maxLength: 200, size: 'max' });
-  const arrive = fc.asyncProperty(letters, async (written) => {
+  const items = fc.array(fc.array(argument), { maxLength: 200, size: 'max' });
+  const arrive = fc.asyncProperty(items, async (written) => {
     const [here, there] = mailboxes();
     const write = here.writer<Letters>();
     for (const args of written) write('say', ...args);
@@ -31,7 +31,7 @@ it('delivers all messages in order, with their arguments', async () => {
 
 it('sends a shared Buffer once, and bounds the size of a batch', async () => {
   const parcels: MessageBatch[] = [];
-  const write = new Mailbox({ postMessage: (parcel) => parcels.push(parcel), on() {} }).writer<Letters>();
+  const write = new Mailbox({ postMessage: (batch) => parcels.push(batch), on() {} }).writer<Letters>();
   const same = Buffer.alloc(1_000);
   for (let i = 0; i < 50; i += 1) write('say', same);
   await new Promise(setImmediate);

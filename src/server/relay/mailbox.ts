@@ -5,9 +5,9 @@
 
 export interface MessageBatch {
   /** The messages, flattened. Each is a handler name, an argument count and the arguments. */
-  readonly letters: readonly unknown[];
+  readonly items: readonly unknown[];
   /**
-   * The contents of all Buffer arguments. In `letters`, each is represented by the marker BYTES, a start offset and an end
+   * The contents of all Buffer arguments. In `items`, each is represented by the marker BYTES, a start offset and an end
    * offset.
    */
   readonly bytes: ArrayBuffer;
@@ -15,8 +15,8 @@ export interface MessageBatch {
 
 /** The methods that a Worker and a MessagePort have in common. */
 export interface Port {
-  postMessage(parcel: MessageBatch): void;
-  on(event: 'message', take: (parcel: MessageBatch) => void): unknown;
+  postMessage(batch: MessageBatch): void;
+  on(event: 'message', take: (batch: MessageBatch) => void): unknown;
 }
 
 /** Handlers by name. An argument is a Buffer, or any value except null that `structuredClone` can copy. */
@@ -32,12 +32,12 @@ const FULL = { items: 512, bytes: 64 * 1_024 } as const;
 
 export class Mailbox {
   readonly #readers = new Map<unknown, (...args: unknown[]) => void>();
-  #letters: unknown[] = [];
+  #items: unknown[] = [];
   #buffers: Buffer[] = [];
   #bytes = 0;
 
   constructor(private readonly port: Port) {
-    port.on('message', (parcel) => this.#open(parcel));
+    port.on('message', (batch) => this.#open(batch));
   }
 
   /** Registers handlers for the messages that name them. */
@@ -52,13 +52,13 @@ export class Mailbox {
    */
   writer<T extends Handlers<T>>(): Write<T> {
     return (name, ...args) => {
-      if (this.#letters.length === 0) setImmediate(() => this.#post());
-      this.#letters.push(name, args.length);
+      if (this.#items.length === 0) setImmediate(() => this.#post());
+      this.#items.push(name, args.length);
       for (const argument of args as unknown[]) {
         if (argument instanceof Buffer) this.#enclose(argument);
-        else this.#letters.push(argument);
+        else this.#items.push(argument);
       }
-      if (this.#letters.length >= FULL.items || this.#bytes >= FULL.bytes) this.#post();
+      if (this.#items.length >= FULL.items || this.#bytes >= FULL.bytes) this.#post();
     };
   }
 
@@ -68,7 +68,7 @@ export class Mailbox {
       this.#buffers.push(buffer);
       this.#bytes += buffer.length;
     }
-    this.#letters.push(BYTES, this.#bytes - buffer.length, this.#bytes);
+    this.#items.push(BYTES, this.#bytes - buffer.length, this.#bytes);
   }
 
   /**
@@ -76,24 +76,24 @@ export class Mailbox {
    * a check to every access to all ArrayBuffers.
    */
   #post(): void {
-    if (this.#letters.length === 0) return;
+    if (this.#items.length === 0) return;
     const bytes = Buffer.allocUnsafeSlow(this.#bytes);
     let at = 0;
     for (const buffer of this.#buffers) {
       bytes.set(buffer, at);
       at += buffer.length;
     }
-    this.port.postMessage({ letters: this.#letters, bytes: bytes.buffer });
-    this.#letters = [];
+    this.port.postMessage({ items: this.#items, bytes: bytes.buffer });
+    this.#items = [];
     this.#buffers = [];
     this.#bytes = 0;
   }
 
-  #open({ letters, bytes }: MessageBatch): void {
+  #open({ items, bytes }: MessageBatch): void {
     let at = 0;
-    const next = (): unknown => letters[at++];
+    const next = (): unknown => items[at++];
     const enclosed = (from: number, to: number): Buffer => Buffer.from(bytes, from, to - from);
-    while (at < letters.length) {
+    while (at < items.length) {
       const name = next();
       const args: unknown[] = [];
       for (let left = next() as number; left > 0; left -= 1) {

@@ -14,8 +14,8 @@ export function mailboxes(): [Mailbox, Mailbox] {
   const between = new EventEmitter();
   const end = (own: string, other: string): Mailbox =>
     new Mailbox({
-      postMessage(parcel) {
-        const copy = structuredClone(parcel);
+      postMessage(batch) {
+        const copy = structuredClone(batch);
         setImmediate(() => between.emit(other, copy));
       },
       on: (_, take) => between.on(own, take),
