@@ -215,8 +215,8 @@ export class RailNode implements NodeRef {
     return this.core.isolation.isCutOff() || this.core.ownCondition.hasBetterPeer;
   }
 
-  figures(): Partial<ReturnType<NodeCore['figures']>> & { readonly waitingReads: number } {
-    return { ...this.#core?.figures(), waitingReads: this.#changes.waits.size };
+  stats(): Partial<ReturnType<NodeCore['stats']>> & { readonly waitingReads: number } {
+    return { ...this.#core?.stats(), waitingReads: this.#changes.waits.size };
   }
 
   get orderCounts(): OrderCounts | undefined {

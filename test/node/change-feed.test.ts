@@ -37,7 +37,7 @@ it('wakes no group while it follows 455 idle lines, and then delivers a sale', a
   const following = firstOrder();
   await cluster.time.runUntil(cluster.time.nowMs + 15_000, isAnyAwake); // longer than one waiting read
   expect(isAnyAwake()).toBe(false);
-  expect(cluster.nodes.reduce((sum, { running }) => sum + running.figures().waitingReads, 0)).toBe(
+  expect(cluster.nodes.reduce((sum, { running }) => sum + running.stats().waitingReads, 0)).toBe(
     lines.length,
   );
   await cluster.execute(groups[0]!, purchase(cluster.time.nowMs, 'sale'));

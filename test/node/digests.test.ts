@@ -70,7 +70,7 @@ describe('digests', () => {
     plant(wrong!, group);
     await sell(group, 2, 3);
     expect(damage(wrong!, group)).toContain('majority');
-    expect(wrong!.running.core.figures().groupsDamaged).toBe(1);
+    expect(wrong!.running.core.stats().groupsDamaged).toBe(1);
     for (const node of cluster.live()) if (node !== wrong) expect(node.running.core.damaged.size).toBe(0);
     const status = await wrong!.running.status(true);
     expect(status.groups?.find((each) => each.group === group)).toMatchObject({ role: 'damaged' });
@@ -104,7 +104,7 @@ describe('digests', () => {
     const leader = cluster.leaderOf(group)!;
     const refused = await buy(group, 'order-3');
     expect(refused.failure?.reason).toBe('REPLICA_DAMAGED');
-    expect(leader.running.core.figures().groupsDisputed).toBe(1);
+    expect(leader.running.core.stats().groupsDisputed).toBe(1);
     const status = await leader.running.status(true);
     expect(status.groups?.find((each) => each.group === group)?.dispute).toContain('no majority');
     await cluster.finish(away!.start());

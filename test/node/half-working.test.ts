@@ -43,7 +43,7 @@ it('an idle node whose disk hangs is named, counts for no quorum, and blocks the
     singlePointsOfFailure: ['n1', 'n2'],
     found: ['disk-hung n3'],
   });
-  expect(cluster.node('n3').running.figures()).toMatchObject({
+  expect(cluster.node('n3').running.stats()).toMatchObject({
     canAcknowledge: 0,
     shouldLead: 0,
     groupsLed: 0,
@@ -85,7 +85,7 @@ it('leaders leave a slow disk, stay away while it comes and goes, and return onc
   const slow = await begin();
   setSyncMs(slow, 2_000);
   await cluster.run(25_000);
-  expect(slow.running.figures().groupsLed).toBe(0);
+  expect(slow.running.stats().groupsLed).toBe(0);
   expect(await status()).toMatchObject({ singlePointsOfFailure: [], found: [`disk-slow ${slow.id}`] });
   const before = terms();
   for (let round = 0; round < 3; round += 1) {

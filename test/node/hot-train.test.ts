@@ -57,7 +57,7 @@ it('buyers are notified once or the duplicate is counted, and an order whose mes
   expect(ids.every((each) => new Set(each).size === 1)).toBe(true);
   const again = ids.reduce((sum, each) => sum + each.length - 1, 0);
   const counted = services
-    .flatMap((service) => service.figures())
+    .flatMap((service) => service.metrics())
     .filter(({ name }) => name === 'railkv_messages_maybe_repeated_total')
     .reduce((sum, { value }) => sum + value, 0);
   expect(again).toBeLessThanOrEqual(counted);

@@ -96,7 +96,7 @@ it('a message is resent with the same id if a service crashes before it records 
   await cluster.run(1_000);
   expect([sent.map(shortId), new Set(sent).size]).toEqual([[`${reference}#1`, `${reference}#1`], 1]);
   expect((await cluster.finish(buyer.tickets.order(reference))).told).toBe(1);
-  expect(other.notifications.figures()).toContainEqual(
+  expect(other.notifications.metrics()).toContainEqual(
     expect.objectContaining({ name: 'railkv_messages_maybe_repeated_total', value: 1 }),
   );
 });

@@ -81,7 +81,7 @@ class Teller {
 const owedNow = (): number =>
   cluster
     .live()
-    .map((node) => node.running.core.figures())
+    .map((node) => node.running.core.stats())
     .reduce((sum, { owedMessages }) => sum + owedMessages, 0);
 
 const allTold = (withinMs?: number): Promise<void> =>
@@ -214,7 +214,7 @@ describe('a pending outbox task', () => {
     await cluster.run(5_000);
     await apply(cluster, await planned(cluster, lost));
     await cluster.waitForLeader(group);
-    expect(survivor!.running.core.figures().owedMessages).toBe(4);
+    expect(survivor!.running.core.stats().owedMessages).toBe(4);
     const notifier = await Teller.start('t1');
     await allTold(60_000);
     expect(sorted(notifier)).toEqual(sold.sort());

@@ -69,7 +69,7 @@ async function open({ hasStream = true, limits, release = Promise.resolve() }: N
   return { client, server, runs };
 }
 
-const streams = ({ server }: { readonly server: TestServer }): number => server.server.figures().queryStreams;
+const streams = ({ server }: { readonly server: TestServer }): number => server.server.stats().queryStreams;
 
 it('queries of any kind share a stream once the node has announced support for it', async () => {
   const node = await open();

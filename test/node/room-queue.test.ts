@@ -326,7 +326,7 @@ describe('admission', () => {
     expect(scene.b.faults()).toMatchObject([
       { kind: 'room-stalled', cause: expect.stringMatching(/provider/) },
     ]);
-    expect(scene.b.figures()).toContainEqual(
+    expect(scene.b.metrics()).toContainEqual(
       expect.objectContaining({ name: 'railkv_room_open', value: 1, labels: { room: 'spring' } }),
     );
   });

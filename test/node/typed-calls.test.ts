@@ -423,7 +423,7 @@ describe('a node counts as cut off', () => {
 
 describe('a watch', () => {
   const waiting = (): number =>
-    cluster.nodes.reduce((sum, { running }) => sum + running.figures().waitingReads, 0);
+    cluster.nodes.reduce((sum, { running }) => sum + running.stats().waitingReads, 0);
 
   it('does not begin with a value that was already replaced', async () => {
     await start();

@@ -175,7 +175,7 @@ export async function serve(): Promise<Served> {
   });
   const address = await server.start('127.0.0.1:0');
   CLEANUP.push(() => server.stop());
-  return Object.assign(served, { address, connections: () => server.figures().connections });
+  return Object.assign(served, { address, connections: () => server.stats().connections });
 }
 
 export function transport(security: SecurityOptions = {}): ClientTransport {

@@ -88,7 +88,7 @@ class PeerNode {
   }
 
   get connected(): boolean {
-    return this.transport.figures().every(({ connected }) => connected);
+    return this.transport.stats().every(({ connected }) => connected);
   }
 
   said(pattern: RegExp): boolean {

@@ -149,7 +149,7 @@ export class CallListener {
     this.#stopped = true;
   }
 
-  figures(): { connections: number; turnedAway: number } {
+  stats(): { connections: number; turnedAway: number } {
     return { connections: this.#listener.connections, turnedAway: this.#listener.turnedAway };
   }
 

@@ -77,7 +77,7 @@ export interface MetricSample {
 }
 
 export interface HasMetrics {
-  figures(): readonly MetricSample[];
+  metrics(): readonly MetricSample[];
 }
 
 export const FAULT_KINDS = [

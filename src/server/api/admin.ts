@@ -26,14 +26,14 @@ import { confirm } from './reads.js';
 import { scrub } from './scrub.js';
 
 function owedStatus(core: NodeCore): pb.OwedFigures.$Properties {
-  const figures = outboxStats(core);
+  const stats = outboxStats(core);
   return {
-    money: figures.owedMoney,
-    messages: figures.owedMessages,
-    failedMoney: figures.owedFailedMoney,
-    untold: figures.owedUntold,
-    moneyWaitsMs: figures.owedMoneyMs,
-    messagesWaitMs: figures.owedMessagesMs,
+    money: stats.owedMoney,
+    messages: stats.owedMessages,
+    failedMoney: stats.owedFailedMoney,
+    untold: stats.owedUntold,
+    moneyWaitsMs: stats.owedMoneyMs,
+    messagesWaitMs: stats.owedMessagesMs,
     followers: core.outbox.consumers.all.size,
   };
 }
@@ -202,7 +202,7 @@ export class NodeAdminService implements AdminService {
       behindMost = Math.max(behindMost, replica.raft.commit - replica.applied.index);
     }
     return {
-      ...this.traffic.figures(),
+      ...this.traffic.stats(),
       orders: core.orderCounts.byState.get('sold') ?? 0,
       tickets: core.orderCounts.ticketsSold,
       ordersHeld: core.orderCounts.byState.get('held') ?? 0,

@@ -300,8 +300,8 @@ describe('the listener', () => {
     await call(server.client(), PLACEMENT.getCluster, {});
     const second = await failure(call(server.client(), PLACEMENT.getCluster, {}));
     expect(second.reason).toBe('UNREACHABLE');
-    expect(server.server.figures()).toMatchObject({ connections: 1 });
-    expect(server.server.figures().turnedAway).toBeGreaterThan(0);
+    expect(server.server.stats()).toMatchObject({ connections: 1 });
+    expect(server.server.stats().turnedAway).toBeGreaterThan(0);
   });
 
   it('closes a connection that sends nothing', async () => {
@@ -350,8 +350,8 @@ describe('the listener', () => {
     stream.send(1);
     await until(() => calls.length === 1);
     for (const end of ends) end.unpipe().pause(); // all traffic stops, and neither end is notified
-    await until(() => server?.server.figures().connections === 0);
-    expect(server.server.figures().streams).toBe(0);
+    await until(() => server?.server.stats().connections === 0);
+    expect(server.server.stats().streams).toBe(0);
     for (const end of ends) end.destroy();
     client.close();
     way.close();

@@ -87,9 +87,9 @@ export class ClientServer {
     await this.#listener.stop();
   }
 
-  figures(): { connections: number; turnedAway: number; streams: number; queryStreams: number } {
+  stats(): { connections: number; turnedAway: number; streams: number; queryStreams: number } {
     return {
-      ...this.#listener.figures(),
+      ...this.#listener.stats(),
       streams: this.#commands.count,
       queryStreams: this.#queries.count,
     };

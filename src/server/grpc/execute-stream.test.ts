@@ -183,6 +183,6 @@ describe('a stream of commands', () => {
     await until(() => server.ended.length === 1);
     batches[0]?.reply(answers([1, 2]));
     await until(() => server.admission.stats().inFlight === 0);
-    expect(server.server.figures().streams).toBe(0);
+    expect(server.server.stats().streams).toBe(0);
   });
 });

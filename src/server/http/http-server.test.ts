@@ -4,7 +4,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { until } from '../../../test/until.js';
 import { HttpServer } from '../../edge/http/http-server.js';
 import { CallMetrics } from './call-metrics.js';
-import { FIGURE_METRICS, NodeMetrics, type ScrapedFigures } from './metrics.js';
+import { NodeMetrics, type ScrapedStats, STATS_METRICS } from './metrics.js';
 
 let server: HttpServer | undefined;
 afterEach(async () => {
@@ -13,7 +13,7 @@ afterEach(async () => {
 });
 
 async function start(
-  figures: ScrapedFigures = {},
+  stats: ScrapedStats = {},
   notReady?: string,
 ): Promise<{ url: string; metrics: NodeMetrics; calls: CallMetrics }> {
   const metrics = new NodeMetrics();
@@ -21,7 +21,7 @@ async function start(
   server = new HttpServer({
     metrics: async () => ({
       contentType: metrics.contentType,
-      text: `${await metrics.text(figures)}${await calls.text()}`,
+      text: `${await metrics.text(stats)}${await calls.text()}`,
     }),
     notReady: () => notReady,
   });
@@ -123,7 +123,7 @@ describe('docs/metrics.md', () => {
     'railkv_orders_total',
   ];
 
-  it.each([...named, ...FIGURE_METRICS])('lists %s', (metric) => {
+  it.each([...named, ...STATS_METRICS])('lists %s', (metric) => {
     expect(text).toContain(`\`${metric}\``);
   });
 });

@@ -11,7 +11,7 @@ import { OrderCounts } from '../traffic/order-counts.js';
 import { LATENCY_BOUNDS_MS, type Latencies } from '../traffic/traffic.js';
 
 /** The values that are read during a scrape. An absent field is not exported. */
-export interface ScrapedFigures extends Partial<NodeStats> {
+export interface ScrapedStats extends Partial<NodeStats> {
   readonly diskFreeBytes?: number;
   readonly lowOnDisk?: number;
   readonly waitingReads?: number;
@@ -29,7 +29,7 @@ export interface ScrapedFigures extends Partial<NodeStats> {
 
 type MetricDefinition = readonly [metric: string, help: string, type?: 'counter'];
 
-const FIGURES: { readonly [name in keyof Required<ScrapedFigures>]: MetricDefinition } = {
+const DEFINITIONS: { readonly [name in keyof Required<ScrapedStats>]: MetricDefinition } = {
   groupsHosted: ['railkv_groups_hosted', 'Groups with a replica on this node'],
   groupsLed: ['railkv_groups_led', 'Groups whose leader is on this node'],
   groupsAsleep: ['railkv_groups_asleep', 'Quiesced groups, which are idle and send no heartbeats'],
@@ -229,8 +229,8 @@ export class NodeMetrics {
     return this.#registry.contentType;
   }
 
-  async text(figures: ScrapedFigures, commandLatency?: Latencies): Promise<string> {
-    return `${await this.#registry.metrics()}\n${figuresText(figures)}${commandLatency ? latencyText(commandLatency) : ''}`;
+  async text(stats: ScrapedStats, commandLatency?: Latencies): Promise<string> {
+    return `${await this.#registry.metrics()}\n${statsText(stats)}${commandLatency ? latencyText(commandLatency) : ''}`;
   }
 
   #exportCounts(name: string, help: string, label: string, counts: () => ReadonlyMap<string, number>): void {
@@ -247,13 +247,13 @@ export class NodeMetrics {
   }
 }
 
-/** The names of all metrics that come from `ScrapedFigures`. */
-export const FIGURE_METRICS: readonly string[] = Object.values(FIGURES).map(([metric]) => metric);
+/** The names of all metrics that come from `ScrapedStats`. */
+export const STATS_METRICS: readonly string[] = Object.values(DEFINITIONS).map(([metric]) => metric);
 
-function figuresText(figures: ScrapedFigures): string {
+function statsText(stats: ScrapedStats): string {
   const lines: string[] = [];
-  for (const [name, [metric, help, type = 'gauge']] of Object.entries(FIGURES)) {
-    const value = figures[name as keyof ScrapedFigures];
+  for (const [name, [metric, help, type = 'gauge']] of Object.entries(DEFINITIONS)) {
+    const value = stats[name as keyof ScrapedStats];
     if (value !== undefined)
       lines.push(
         `# HELP ${metric} ${help}`,

@@ -9,7 +9,7 @@ import type { AuditLine } from '../../edge/identity/audit.js';
 import type { TlsMaterial } from '../../edge/identity/tls-source.js';
 import type { Withdrawals } from '../../edge/identity/withdrawals.js';
 import type { Limits } from '../config/limits.js';
-import type { ScrapedFigures } from '../http/metrics.js';
+import type { ScrapedStats } from '../http/metrics.js';
 import type { Taken } from '../relay/backpressure.js';
 
 /** The `workerData` of the listener thread. */
@@ -31,7 +31,7 @@ export interface ListenerSetup {
 }
 
 export interface ListenerReport {
-  readonly figures: ScrapedFigures;
+  readonly stats: ScrapedStats;
   /** The call metrics in Prometheus text format. */
   readonly calls: string;
   /** The number of streamed commands that admission control rejected since the last report. */

@@ -95,15 +95,15 @@ const server = new ClientServer({
 
 async function report(): Promise<ListenerReport> {
   const { inFlight, limit } = admission.stats();
-  const { connections, turnedAway, streams } = server.figures();
-  const figures = {
+  const { connections, turnedAway, streams } = server.stats();
+  const stats = {
     inFlight,
     inFlightLimit: limit,
     clientConnections: connections,
     clientConnectionsRefused: turnedAway,
     commandStreams: streams,
   };
-  const counted = { figures, refusedCommands };
+  const counted = { stats, refusedCommands };
   refusedCommands = 0;
   return { ...counted, calls: await calls.text() };
 }

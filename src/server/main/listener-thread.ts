@@ -33,7 +33,7 @@ const YOUNG_MB = 24;
 const WATCHDOG_MS = 1_000;
 const SILENT_CHECKS_MAX = 20;
 
-const NO_REPORT: ListenerReport = { figures: {}, calls: '', refusedCommands: 0 };
+const NO_REPORT: ListenerReport = { stats: {}, calls: '', refusedCommands: 0 };
 
 export class ListenerThread {
   /** Resolves once the thread has loaded its code and can listen without delay. */

@@ -19,7 +19,7 @@ import { listenAddress } from '../config/listen-address.js';
 import { type ConfiguredNode, findNode, type StoreConfig } from '../config/store-config.js';
 import type { ClusterMemory } from '../host/cluster-memory.js';
 import type { NodeConfig, ProcessStats } from '../host/node-config.js';
-import { NodeMetrics, type ScrapedFigures } from '../http/metrics.js';
+import { NodeMetrics, type ScrapedStats } from '../http/metrics.js';
 import { type Services, THIS_NODE } from '../node-api.js';
 import type { PeerTransport } from '../peer-transport.js';
 import type { Answered } from '../relay/method-shapes.js';
@@ -78,7 +78,7 @@ export interface ServedNode {
   isCutOff?(): boolean;
   /** The time by this node's clock or, if that is suspect, by its peers' clocks. */
   peersWallMs?(): number;
-  figures?(): ScrapedFigures | undefined;
+  stats?(): ScrapedStats | undefined;
 }
 
 export type NodeFactory = (parts: {
@@ -342,16 +342,16 @@ class NodeRun {
   }
 
   async #scrape(): Promise<string> {
-    const { figures, calls, refusedCommands } = await this.#clients.report();
+    const { stats, calls, refusedCommands } = await this.#clients.report();
     this.#metrics.refused(refusedCommands);
-    return `${await this.#metrics.text({ ...figures, ...(await this.#figures()) }, this.#node.commandLatency)}${calls}`;
+    return `${await this.#metrics.text({ ...stats, ...(await this.#stats()) }, this.#node.commandLatency)}${calls}`;
   }
 
-  async #figures(): Promise<ScrapedFigures> {
+  async #stats(): Promise<ScrapedStats> {
     const { admin } = this.#node.services;
     const status =
       this.#phase === 'running' ? await admin.nodeStatus(THIS_NODE, {}, Number.POSITIVE_INFINITY) : {};
-    const peers = this.#transport.figures();
+    const peers = this.#transport.stats();
     return {
       groupsHosted: status.groupsHosted ?? 0,
       groupsLed: status.groupsLed ?? 0,
@@ -363,13 +363,13 @@ class NodeRun {
       peerQueueBytes: peers.reduce((sum, peer) => sum + peer.queuedBytes, 0),
       peerFramesDropped: peers.reduce((sum, peer) => sum + peer.dropped, 0),
       ...certificateDays(this.#credentials, this.env.clock.wallMs()),
-      ...this.#node.figures?.(),
+      ...this.#node.stats?.(),
     };
   }
 }
 
 /** Returns the days until each certificate expires. The value is negative after the expiry. */
-function certificateDays(credentials: CredentialFiles | undefined, nowMs: number): ScrapedFigures {
+function certificateDays(credentials: CredentialFiles | undefined, nowMs: number): ScrapedStats {
   const ends = credentials?.report().certificates ?? [];
   return Object.fromEntries(
     ends.map(({ use, notAfterMs }) => [`${use}CertificateDays`, Math.floor((notAfterMs - nowMs) / DAY_MS)]),

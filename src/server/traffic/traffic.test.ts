@@ -55,11 +55,11 @@ describe('traffic of a node', () => {
       { answer: { refusal: { reason: 'SOLD_OUT' } } },
       { failure: { reason: 'SERVER_BUSY' } },
     ]);
-    const figures = traffic.figures();
-    expect(figures).toMatchObject({
+    const stats = traffic.stats();
+    expect(stats).toMatchObject({
       outcomes: { DONE: 2, SOLD_OUT: 1, SERVER_BUSY: 1 },
     });
-    const bucket = (figures.commandLatency ?? []).indexOf(4);
+    const bucket = (stats.commandLatency ?? []).indexOf(4);
     expect(LATENCY_BOUNDS_MS[bucket]).toBeGreaterThanOrEqual(7);
     expect(LATENCY_BOUNDS_MS[bucket - 1]).toBeLessThan(7);
   });
@@ -73,8 +73,8 @@ describe('traffic of a node', () => {
           'seller',
           Array.from({ length: size }, () => ({ command: purchase('G7') })),
         );
-      const [hottest] = traffic.figures().trains ?? [];
-      const [line] = traffic.figures().lines ?? [];
+      const [hottest] = traffic.stats().trains ?? [];
+      const [line] = traffic.stats().lines ?? [];
       expect(hottest?.name).toBe('jinghu/G7/2026-12-01');
       expect(line?.name).toBe('jinghu');
       const told = (hottest?.milliPerSecond ?? 0) * (10 / Math.LN2 / 1_000);
@@ -85,8 +85,8 @@ describe('traffic of a node', () => {
   it('counts malformed commands without failing', () => {
     const traffic = new Traffic(clockAt());
     traffic.commands('x', [{ command: Uint8Array.of(255, 255) }, { command: null }]);
-    expect(traffic.figures().callers?.[0]?.name).toBe('x');
-    expect(traffic.figures().trains).toEqual([]);
+    expect(traffic.stats().callers?.[0]?.name).toBe('x');
+    expect(traffic.stats().trains).toEqual([]);
   });
 
   it('counts queries by line, failed ones too', async () => {
@@ -95,8 +95,8 @@ describe('traffic of a node', () => {
     const metered = meteredTickets(service().tickets, traffic, clock);
     await metered.queryLine(caller, { line: 'huning' }, 0);
     await expect(metered.getRun(caller, { run: { line: 'huning' } }, 0)).rejects.toThrow('not here');
-    expect(traffic.figures()).toMatchObject({ queries: 2, queriesFailed: 1 });
-    expect(traffic.figures().lines?.[0]?.name).toBe('huning');
+    expect(traffic.stats()).toMatchObject({ queries: 2, queriesFailed: 1 });
+    expect(traffic.stats().lines?.[0]?.name).toBe('huning');
   });
 
   it('puts every latency into a bucket whose bound is not below it', () => {

@@ -81,7 +81,7 @@ export class Traffic {
     if (line !== undefined && line !== '') this.#lines.add(line, 1, this.clock.monotonicMs());
   }
 
-  figures(): pb.NodeTrafficResponse.$Properties {
+  stats(): pb.NodeTrafficResponse.$Properties {
     const nowMs = this.clock.monotonicMs();
     const hot = (hitters: HeavyHitters): pb.HotName.$Properties[] =>
       hitters

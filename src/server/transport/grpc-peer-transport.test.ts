@@ -73,7 +73,7 @@ class TestNode {
   }
 
   get connected(): boolean {
-    return this.transport.figures().every((peer) => peer.connected);
+    return this.transport.stats().every((peer) => peer.connected);
   }
 }
 
@@ -116,7 +116,7 @@ describe('frames between nodes', () => {
     await b.transport.stop();
     a.transport.setPeers([{ nodeId: 'b', address: b.address }]);
     expect(a.transport.send('b', message(1))).toBe(false);
-    expect(a.transport.figures()).toMatchObject([{ peer: 'b', connected: false, dropped: 1 }]);
+    expect(a.transport.stats()).toMatchObject([{ peer: 'b', connected: false, dropped: 1 }]);
   });
 
   it('are dropped when the queue is full, heartbeats excepted', async () => {
@@ -176,7 +176,7 @@ describe('frames between nodes', () => {
     const closed = new Promise((resolve) => wall.close(resolve));
     for (const socket of through) socket.destroy();
     await closed;
-    await until(() => a.transport.figures()[0]?.connected === false);
+    await until(() => a.transport.stats()[0]?.connected === false);
     for (let group = 1; group <= 5; group += 1) {
       b.transport.send('a', message(group));
       await until(() => groups(a).includes(group));

@@ -150,7 +150,7 @@ export class GrpcPeerTransport implements PeerTransport {
     this.#pullClients.delete(node);
   }
 
-  figures(): PeerStats[] {
+  stats(): PeerStats[] {
     return [...this.#streams].map(([peer, stream]) => ({
       peer,
       connected: stream.isOpen,

@@ -125,8 +125,8 @@ export class ServicesServer {
     await this.#listener.stop();
   }
 
-  figures(): { connections: number; turnedAway: number } {
-    return this.#listener.figures();
+  stats(): { connections: number; turnedAway: number } {
+    return this.#listener.stats();
   }
 
   #orderHandlers(orders: OrdersService, servesPayments: boolean): Partial<ServedAll<typeof ORDERS>> {

@@ -13,9 +13,9 @@ export class ServicesMetrics {
   readonly #registry = new Registry();
   readonly #calls: Histogram<'method' | 'reason'>;
 
-  /** @param figures Returns the current values of the services' metrics. */
+  /** @param metrics Returns the current values of the services' metrics. */
   constructor(
-    private readonly figures: () => readonly MetricSample[],
+    private readonly metrics: () => readonly MetricSample[],
     credentials: () => ProcessCredentials | undefined = () => undefined,
   ) {
     registerCredentialMetrics(this.#registry, credentials);
@@ -40,7 +40,7 @@ export class ServicesMetrics {
   async text(): Promise<string> {
     const registry = new Registry();
     const made = new Map<string, Counter | Gauge>();
-    for (const { name, help, value, labels = {} } of this.figures()) {
+    for (const { name, help, value, labels = {} } of this.metrics()) {
       const options = { name, help, labelNames: Object.keys(labels), registers: [registry] };
       const metric = made.get(name) ?? (name.endsWith('_total') ? new Counter(options) : new Gauge(options));
       made.set(name, metric);

@@ -86,7 +86,7 @@ function recording(notes: string[]): ServiceFactories {
     orders: () =>
       part<Orders>('orders', {
         fares: async ({ id }: { id: string }) => ({ currency: `for ${id}`, journeys: [] }),
-        figures: () => [{ name: 'railkv_orders_placed_total', help: 'Orders', value: 3 }],
+        metrics: () => [{ name: 'railkv_orders_placed_total', help: 'Orders', value: 3 }],
       }),
     notifications: () =>
       part<Notifications>('notifications', { listMessages: async () => ({ messages: [] }) }),

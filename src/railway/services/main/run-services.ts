@@ -172,7 +172,7 @@ class ServicesRun {
   ) {
     const { clock, random } = env;
     this.#metrics = new ServicesMetrics(
-      () => this.#figures(),
+      () => this.#samples(),
       () => this.#credentials(),
     );
     this.#admission = new Admission({
@@ -343,9 +343,9 @@ class ServicesRun {
     return { ...own, ...mergeReports([own, this.#webhooks?.credentials()]) };
   }
 
-  #figures(): MetricSample[] {
+  #samples(): MetricSample[] {
     const { orders, rooms, payments, notifications } = this.#made;
-    const { connections, turnedAway } = this.#listener?.figures() ?? { connections: 0, turnedAway: 0 };
+    const { connections, turnedAway } = this.#listener?.stats() ?? { connections: 0, turnedAway: 0 };
     const { refused } = this.#admission.stats();
     return [
       { name: 'railkv_services_connections', help: 'Open client connections', value: connections },
@@ -360,7 +360,7 @@ class ServicesRun {
         value: this.#http.postsRefused + (this.#webhooks?.postsRefused ?? 0),
       },
       ...refusalSamples({ read: refused.query, order: refused.sale }),
-      ...[orders, rooms, payments, notifications].flatMap((each) => each?.figures?.() ?? []),
+      ...[orders, rooms, payments, notifications].flatMap((each) => each?.metrics?.() ?? []),
     ];
   }
 }

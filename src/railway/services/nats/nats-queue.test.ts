@@ -101,7 +101,7 @@ describe('a queue in NATS JetStream', () => {
     const following = queued.subscribe({ kinds: ['messages'], concurrency: 10 }, tell);
     const sell = (id: string) => ledger.sell('alice', orderOf(id, [{ kind: 'sold', atMs: Date.now() }]));
     for (let at = 0; at < 300; at += 1) sell(`o${at}`);
-    const put = () => queued.figures()[0]?.value;
+    const put = () => queued.metrics()[0]?.value;
     await until(
       () => put() === 300 && taken.length === 60,
       () => [put(), taken.length],

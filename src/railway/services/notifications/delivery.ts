@@ -115,7 +115,7 @@ export class Delivery implements HasMetrics {
     }
   }
 
-  figures(): readonly MetricSample[] {
+  metrics(): readonly MetricSample[] {
     const each = (counts: ReadonlyMap<string, number>, name: string, help: string): MetricSample[] =>
       [...counts].map(([channel, value]) => ({ name, help, value, labels: { way: channel } }));
     return [

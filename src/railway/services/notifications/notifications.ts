@@ -89,9 +89,9 @@ export class Notifications implements NotificationsService, Worker, HasMetrics, 
     for (const channel of this.parts.channels) channel.close?.();
   }
 
-  figures(): readonly MetricSample[] {
+  metrics(): readonly MetricSample[] {
     const { queued } = this.parts;
-    return [...this.#delivery.figures(), ...this.#notifier.figures(), ...(queued?.figures() ?? [])];
+    return [...this.#delivery.metrics(), ...this.#notifier.metrics(), ...(queued?.metrics() ?? [])];
   }
 
   faults(): readonly Fault[] {

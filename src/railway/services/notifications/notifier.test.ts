@@ -373,7 +373,7 @@ describe('a process that exits', () => {
     next.start();
     ledger.sell('alice', orderOf('o2', [sold()]));
     await clock.advance(SECOND);
-    expect(next.figures()).toContainEqual(
+    expect(next.metrics()).toContainEqual(
       expect.objectContaining({ name: 'railkv_messages_maybe_repeated_total', value: 1 }),
     );
     const ids = webhook.tries.map(({ id }) => id).filter((id) => id.startsWith(REFERENCE));
@@ -384,7 +384,7 @@ describe('a process that exits', () => {
   it('does not cause messages that were never sent or never delivered to count as repeats', async () => {
     const { clock, ledger, contacts, mail, webhook, notifier, sold } = world();
     const repeated = (of: Notifier) =>
-      of.figures().find(({ name }) => name === 'railkv_messages_maybe_repeated_total')?.value;
+      of.metrics().find(({ name }) => name === 'railkv_messages_maybe_repeated_total')?.value;
     for (let at = 0; at < 10; at += 1) ledger.sell('alice', orderOf(`o${at}`, [sold()]));
     await clock.advance(HOUR);
     const first = notifier();

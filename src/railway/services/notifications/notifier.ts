@@ -172,7 +172,7 @@ export class Notifier implements Worker, HasMetrics {
     this.parts.env.log.warn({ reference, revision, failure }, 'notification given up');
   }
 
-  figures(): readonly MetricSample[] {
+  metrics(): readonly MetricSample[] {
     return [
       {
         name: 'railkv_messages_maybe_repeated_total',

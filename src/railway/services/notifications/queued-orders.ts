@@ -173,7 +173,7 @@ export class QueuedOrders
     return this.parts.queue.faults?.() ?? [];
   }
 
-  figures(): readonly MetricSample[] {
+  metrics(): readonly MetricSample[] {
     return [
       {
         name: 'railkv_events_queued_total',

@@ -137,7 +137,7 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
     await Promise.all([this.#fareWatch.stop(), this.#admission.drain()]);
   }
 
-  figures(): readonly MetricSample[] {
+  metrics(): readonly MetricSample[] {
     return refusalSamples(this.#admission.refused);
   }
 

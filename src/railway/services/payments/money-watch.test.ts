@@ -86,7 +86,7 @@ it.each([
   };
   await runFor(ms);
   expect(await shop.faults()).toEqual(['reconciliation-stalled']);
-  const age = shop.service.figures().find(({ name }) => name === 'railkv_reconciliation_checkpoint_age_ms');
+  const age = shop.service.metrics().find(({ name }) => name === 'railkv_reconciliation_checkpoint_age_ms');
   expect(age?.value).toBe(ms - 30_000);
   await expect(shop.reconcile()).rejects.toBeInstanceOf(RailkvError);
   provider.list = list;

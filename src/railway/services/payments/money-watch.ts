@@ -107,7 +107,7 @@ export class MoneyWatch implements Worker, HasFaults, HasMetrics {
     return [...faults, ...reconciliations.flatMap((each) => stalled(each, this.env.clock.wallMs()))];
   }
 
-  figures(): readonly MetricSample[] {
+  metrics(): readonly MetricSample[] {
     const { differences, chargebacks, reconciliations } = this.#seen;
     return [
       {

@@ -74,7 +74,7 @@ export interface PaymentParts {
 
 type Counted = 'settled' | 'failed' | 'webhooks' | 'differences';
 
-const FIGURES: Readonly<Record<Counted, readonly [name: string, help: string]>> = {
+const COUNTERS: Readonly<Record<Counted, readonly [name: string, help: string]>> = {
   settled: [
     'railkv_payments_settled_total',
     'Orders whose pending payment closures and refunds were completed',
@@ -338,14 +338,14 @@ export class ProviderPayments
     return [...this.monitor.faults(), ...this.watch.faults()];
   }
 
-  figures(): readonly MetricSample[] {
+  metrics(): readonly MetricSample[] {
     const differences = this.#periodic.reduce((sum, periodic) => sum + periodic.differences, 0);
     const counts = { ...this.#counts, differences };
-    const counters = (Object.keys(FIGURES) as Counted[]).map((counted) => {
-      const [name, help] = FIGURES[counted];
+    const counters = (Object.keys(COUNTERS) as Counted[]).map((counted) => {
+      const [name, help] = COUNTERS[counted];
       return { name, help, value: counts[counted] };
     });
-    return [...counters, ...this.watch.figures()];
+    return [...counters, ...this.watch.metrics()];
   }
 
   /** Carries a disruption of one order to the rest of its booking. The task is completed last, so a crash repeats every step. */

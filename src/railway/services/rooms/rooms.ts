@@ -192,7 +192,7 @@ export class Rooms implements RoomsService, Worker, HasMetrics, HasFaults {
     });
   }
 
-  figures(): readonly MetricSample[] {
+  metrics(): readonly MetricSample[] {
     return this.#current().flatMap((queue) => {
       const { id, seed, joined, serving, waiting, rate } = roomFromWire(queue.view);
       const sample = (name: string, help: string, value: number, more = {}): MetricSample => ({

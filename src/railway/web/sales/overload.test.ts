@@ -123,7 +123,7 @@ it('limits the orders that bypass the gateway, and still takes their payments', 
   await sim.sleep(500);
   expect((await services.pay(order?.reference ?? '')).order?.money?.state).toBe('paid');
   expect(await flood).toEqual({ SOLD_OUT: 128, SERVER_BUSY: 22 });
-  expect(services.orders.figures()).toMatchObject([{ labels: { class: 'order' }, value: 22 }, { value: 0 }]);
+  expect(services.orders.metrics()).toMatchObject([{ labels: { class: 'order' }, value: 22 }, { value: 0 }]);
 });
 
 it('refuses nothing because the bank is slow', async () => {

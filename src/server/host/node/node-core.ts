@@ -184,7 +184,7 @@ export class NodeCore implements NodeComponents {
     return this.ownCondition.current;
   }
 
-  figures(): NodeStats {
+  stats(): NodeStats {
     return nodeStats(this);
   }
 

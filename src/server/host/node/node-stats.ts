@@ -96,7 +96,7 @@ export function nodeStats(core: StatsNode): NodeStats {
 }
 
 /** Sums the outbox statistics of the groups that this node leads. */
-export function outboxStats({ registry, env }: StatsNode): OwedFigures {
+export function outboxStats({ registry, env }: StatsNode): OutboxStats {
   const total = sumOf([...registry.led()].map(({ machine }) => owedTally(machine)));
   const waitedMs = (kind: OwedKind): number => {
     const sinceMs = sinceMsOf(total, kind);
@@ -112,7 +112,7 @@ export function outboxStats({ registry, env }: StatsNode): OwedFigures {
   };
 }
 
-type OwedFigures = Pick<
+type OutboxStats = Pick<
   NodeStats,
   'owedMoney' | 'owedMessages' | 'owedFailedMoney' | 'owedUntold' | 'owedMoneyMs' | 'owedMessagesMs'
 >;
