@@ -130,9 +130,9 @@ export class TicketState {
     this.outbox = new GroupOutbox(cache, () => this.runs.updateOutboxCounts());
     const isPinned = (bucket: BucketId): boolean => this.#pinned?.has(bucket) === true;
     const seed = (): number => (random() * 2 ** 32) | 0;
-    const noteOwes = (run: Run): void => this.#noteOwes(run);
+    const noteTasks = (run: Run): void => this.#noteTasks(run);
     const noteRevision = (run: Run): void => this.#noteRevision(run);
-    this.runs = new OpenRuns({ store, cache, owes: this.outbox, seed, isPinned, noteOwes, noteRevision });
+    this.runs = new OpenRuns({ store, cache, outbox: this.outbox, seed, isPinned, noteTasks, noteRevision });
     this.keys = new PlainKeys({ store, cache, isPinned, revisions: this.revisions }, this.#rangeStart);
   }
 
@@ -237,9 +237,9 @@ export class TicketState {
 
   #adoptLine(index: LineIndex): void {
     this.#lines.set(index.bucket, index);
-    for (const { bucket, deadlineMs, owes } of index.due.values()) {
+    for (const { bucket, deadlineMs, tasks } of index.due.values()) {
       this.dueRuns.set(bucket, deadlineMs || undefined);
-      this.outbox.setRun(bucket, owes);
+      this.outbox.setRun(bucket, tasks);
     }
   }
 
@@ -521,11 +521,11 @@ export class TicketState {
   }
 
   /** Copies the run's outbox counts to the index of its line, where they are found without opening the run. */
-  #noteOwes(run: Run): void {
+  #noteTasks(run: Run): void {
     const tally = run.isDeleting ? NO_TASKS : run.requests.tally();
     if (!this.outbox.setRun(run.bucket, tally)) return;
     const index = this.line(run.line);
-    index.setOwes(run.bucket, run.train, run.date, tally);
+    index.setTasks(run.bucket, run.train, run.date, tally);
     this.touch(index);
   }
 

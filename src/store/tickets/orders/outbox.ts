@@ -67,20 +67,20 @@ export function sumOf(tallies: Iterable<Tally>): Tally {
 
 export function pendingTasksOf(order: Order): number {
   const { money, history, links } = order;
-  let owes = 0;
+  let tasks = 0;
   if (money !== undefined) {
-    if (money.lateMs > 0) owes |= TASK_BITS.money;
-    if (links?.some(isPending) || awaitsReview(order)) owes |= TASK_BITS.money;
+    if (money.lateMs > 0) tasks |= TASK_BITS.money;
+    if (links?.some(isPending) || awaitsReview(order)) tasks |= TASK_BITS.money;
     for (const debt of money.debts) {
-      if (debt.state === OWED) owes |= TASK_BITS.money;
-      if (needsOperator(debt)) owes |= TASK_BITS.failedMoney;
+      if (debt.state === OWED) tasks |= TASK_BITS.money;
+      if (needsOperator(debt)) tasks |= TASK_BITS.failedMoney;
     }
   }
   if (history !== undefined) {
-    if (history.told < history.changes.length) owes |= TASK_BITS.messages;
-    if (history.untold.some(isGivenUp)) owes |= TASK_BITS.untold;
+    if (history.told < history.changes.length) tasks |= TASK_BITS.messages;
+    if (history.untold.some(isGivenUp)) tasks |= TASK_BITS.untold;
   }
-  return owes;
+  return tasks;
 }
 
 /** When the order's oldest pending task of this kind arose. */
@@ -111,11 +111,11 @@ const KINDS = Object.keys(TASK_BITS) as readonly OwedKind[];
 export function tallyOf(orders: readonly Order[]): Tally {
   const tallies: Tally[] = [];
   for (const order of orders) {
-    const owes = pendingTasksOf(order);
-    if (owes === 0) continue;
+    const tasks = pendingTasksOf(order);
+    if (tasks === 0) continue;
     tallies.push({
-      counts: BITS.map((bit) => (owes & bit ? 1 : 0)),
-      sinceMs: KINDS.map((kind) => (owes & TASK_BITS[kind] ? owedSinceMs(order, kind) : 0)),
+      counts: BITS.map((bit) => (tasks & bit ? 1 : 0)),
+      sinceMs: KINDS.map((kind) => (tasks & TASK_BITS[kind] ? owedSinceMs(order, kind) : 0)),
     });
   }
   return tallies.length === 0 ? NO_TASKS : sumOf(tallies);
@@ -129,13 +129,13 @@ export const hasDispatched = (tally: Tally): boolean =>
 
 /** The estimated memory use of a queue and of each of its entries. */
 const QUEUE_BYTES = 600;
-const OWING_BYTES = 250;
+const ENTRY_BYTES = 250;
 
 /** An order with tasks for a service, as of its last change. */
 export interface OutboxEntry {
   readonly run: BucketId;
   readonly key: RowKey;
-  readonly owes: number;
+  readonly tasks: number;
   /** A sequence number that increases across the whole group. */
   readonly number: number;
   /** A log index at or after the order's last change. */
@@ -203,9 +203,9 @@ export class GroupOutbox {
     else this.unlisted.delete(run);
   }
 
-  /** Requeues a changed order, or dequeues it if it has no task for a service. @param owes the bit mask from `pendingTasksOf` */
-  changed(run: BucketId, key: RowKey, owes: number): void {
-    const isQueued = (owes & DISPATCHED) !== 0;
+  /** Requeues a changed order, or dequeues it if it has no task for a service. @param tasks the bit mask from `pendingTasksOf` */
+  changed(run: BucketId, key: RowKey, tasks: number): void {
+    const isQueued = (tasks & DISPATCHED) !== 0;
     if (!isQueued && !this.queues.has(run)) return;
     const { orders } = this.queueOf(run);
     const known = orders.get(key);
@@ -213,16 +213,16 @@ export class GroupOutbox {
     orders.delete(key);
     if (!isQueued) return;
     this.#last += 1;
-    const owing: OutboxEntry = { run, key, owes, number: this.#last, index: this.index, isOver: false };
-    orders.set(key, owing);
-    this.#orders.push(owing);
+    const entry: OutboxEntry = { run, key, tasks, number: this.#last, index: this.index, isOver: false };
+    orders.set(key, entry);
+    this.#orders.push(entry);
   }
 
   queueOf(run: BucketId): RunQueue {
     let queue = this.queues.get(run);
     if (queue === undefined) {
       const orders = new Map<RowKey, OutboxEntry>();
-      const weigh = (): number => QUEUE_BYTES + OWING_BYTES * orders.size;
+      const weigh = (): number => QUEUE_BYTES + ENTRY_BYTES * orders.size;
       const cached = this.cache.add({ weigh, evict: () => this.#evict(run) }, 'outbox');
       queue = {
         orders,
@@ -246,14 +246,14 @@ export class GroupOutbox {
   drop(run: BucketId): void {
     const queue = this.queues.get(run);
     if (queue === undefined) return;
-    for (const owing of queue.orders.values()) this.#end(owing);
+    for (const entry of queue.orders.values()) this.#end(entry);
     queue.cached.remove();
     this.queues.delete(run);
     this.#updateUnlisted(run);
   }
 
-  #end(owing: OutboxEntry): void {
-    owing.isOver = true;
+  #end(entry: OutboxEntry): void {
+    entry.isOver = true;
     this.#over += 1;
     if (2 * this.#over <= this.#orders.length) return;
     this.#orders = this.#orders.filter(({ isOver }) => !isOver);
@@ -264,8 +264,8 @@ export class GroupOutbox {
   *after(number: number, kind: OwedKind): Generator<OutboxEntry> {
     const orders = this.#orders;
     for (let at = partitionPoint(orders, (each) => each.number <= number); at < orders.length; at += 1) {
-      const owing = orders[at]!;
-      if (!owing.isOver && (owing.owes & TASK_BITS[kind]) !== 0) yield owing;
+      const entry = orders[at]!;
+      if (!entry.isOver && (entry.tasks & TASK_BITS[kind]) !== 0) yield entry;
     }
   }
 }

@@ -63,7 +63,9 @@ export function listOwed({ state }: TicketMachine, bucket: BucketId): void {
   const requests = state.runs.open(bucket, 'orders')?.requests;
   if (requests === undefined) return;
   const queue = state.outbox.queueOf(bucket);
-  const rows = requests.rowsWith(({ owes }) => hasDispatched(owes)).filter(({ key }) => key > queue.listedTo);
+  const rows = requests
+    .rowsWith(({ tasks }) => hasDispatched(tasks))
+    .filter(({ key }) => key > queue.listedTo);
   rows.sort((a, b) => compareText(a.key, b.key));
   for (const row of rows.slice(0, LISTED_ROWS_MAX)) {
     for (const { key, outcome } of requests.ordersOf(row))
@@ -81,9 +83,9 @@ export function listOwed({ state }: TicketMachine, bucket: BucketId): void {
  */
 export function owedOfRun(run: Run, kind: OwedKind, max: number, fromMs = 0): readonly OwedTask[] {
   const rows = run.requests
-    .rowsWith(({ owes }) => countOf(owes, kind) > 0)
-    .sort((a, b) => sinceMsOf(a.summary.owes, kind) - sinceMsOf(b.summary.owes, kind));
-  const earlier = rows.filter(({ summary }) => sinceMsOf(summary.owes, kind) < fromMs).length;
+    .rowsWith(({ tasks }) => countOf(tasks, kind) > 0)
+    .sort((a, b) => sinceMsOf(a.summary.tasks, kind) - sinceMsOf(b.summary.tasks, kind));
+  const earlier = rows.filter(({ summary }) => sinceMsOf(summary.tasks, kind) < fromMs).length;
   return rows
     .slice(0, earlier + max)
     .flatMap((row) => run.requests.ordersOf(row))
@@ -102,8 +104,8 @@ export function owedOrders(
   max: number,
 ): readonly OwedOrder[] {
   const found: OwedOrder[] = [];
-  for (const owing of machine.state.outbox.after(after, kind)) {
-    const owed = describe(machine, kind, owing);
+  for (const entry of machine.state.outbox.after(after, kind)) {
+    const owed = describe(machine, kind, entry);
     if (owed !== undefined && found.push(owed) >= max) break;
   }
   return found;
@@ -115,14 +117,14 @@ export function owedOrder(
   kind: OwedKind,
   { run, key }: Pick<OwedOrder, 'run' | 'key'>,
 ): OwedOrder | undefined {
-  const owing = machine.state.outbox.queues.get(run)?.orders.get(key);
-  return owing !== undefined && (owing.owes & TASK_BITS[kind]) !== 0
-    ? describe(machine, kind, owing)
+  const entry = machine.state.outbox.queues.get(run)?.orders.get(key);
+  return entry !== undefined && (entry.tasks & TASK_BITS[kind]) !== 0
+    ? describe(machine, kind, entry)
     : undefined;
 }
 
-function describe({ state }: TicketMachine, kind: OwedKind, owing: OutboxEntry): OwedOrder | undefined {
-  const { run: bucket, key, number, index } = owing;
+function describe({ state }: TicketMachine, kind: OwedKind, entry: OutboxEntry): OwedOrder | undefined {
+  const { run: bucket, key, number, index } = entry;
   const run = state.runs.open(bucket, 'orders');
   if (run === undefined) {
     // The index of the run has become invalid. Without its queue, the run is loaded and listed again.

@@ -100,7 +100,7 @@ export class RecordRow {
       sweepMs = earlier(sweepMs, record.untilMs);
       holdMs = earlier(holdMs, holdMsOf(record));
     }
-    const owes = tallyOf(this.records.filter(isOrder).map(({ outcome }) => outcome.order));
-    return sweepMs === 0 && holdMs === 0 && owes === NO_TASKS ? NO_SUMMARY : { sweepMs, holdMs, owes };
+    const tasks = tallyOf(this.records.filter(isOrder).map(({ outcome }) => outcome.order));
+    return sweepMs === 0 && holdMs === 0 && tasks === NO_TASKS ? NO_SUMMARY : { sweepMs, holdMs, tasks };
   }
 }

@@ -144,7 +144,7 @@ export class RequestTable implements RequestLog {
   /** Counts the pending outbox tasks of all orders, including unflushed changes. */
   tally(): Tally {
     this.#summariseDirty();
-    return this.index.summary.owes;
+    return this.index.summary.tasks;
   }
 
   #summariseDirty(): void {

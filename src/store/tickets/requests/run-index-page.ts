@@ -18,10 +18,10 @@ export interface Summary {
   readonly sweepMs: number;
   /** The earliest time at which a hold in these records expires. */
   readonly holdMs: number;
-  readonly owes: Tally;
+  readonly tasks: Tally;
 }
 
-export const NO_SUMMARY: Summary = { sweepMs: 0, holdMs: 0, owes: NO_TASKS };
+export const NO_SUMMARY: Summary = { sweepMs: 0, holdMs: 0, tasks: NO_TASKS };
 
 /** The earlier of two times, where 0 means none. */
 export const earlier = (a: number, b: number): number => (a === 0 || (b !== 0 && b < a) ? b : a);
@@ -33,10 +33,10 @@ export function mergeSummaries(summaries: Iterable<Summary>): Summary {
   for (const summary of summaries) {
     sweepMs = earlier(sweepMs, summary.sweepMs);
     holdMs = earlier(holdMs, summary.holdMs);
-    if (summary.owes !== NO_TASKS) tallies.push(summary.owes);
+    if (summary.tasks !== NO_TASKS) tallies.push(summary.tasks);
   }
-  if (tallies.length > 0) return { sweepMs, holdMs, owes: sumOf(tallies) };
-  return sweepMs === 0 && holdMs === 0 ? NO_SUMMARY : { sweepMs, holdMs, owes: NO_TASKS };
+  if (tallies.length > 0) return { sweepMs, holdMs, tasks: sumOf(tallies) };
+  return sweepMs === 0 && holdMs === 0 ? NO_SUMMARY : { sweepMs, holdMs, tasks: NO_TASKS };
 }
 
 /** What the index knows about one row of request records. */
@@ -160,16 +160,16 @@ export class IndexPage {
 
 function encodeSummary(summary: Summary): pb.RunIndexSummary.$Properties | null {
   if (summary === NO_SUMMARY) return null;
-  const { sweepMs, holdMs, owes } = summary;
-  return { sweepMs, holdMs, owes: [...owes.counts], owedSinceMs: [...owes.sinceMs] };
+  const { sweepMs, holdMs, tasks } = summary;
+  return { sweepMs, holdMs, owes: [...tasks.counts], owedSinceMs: [...tasks.sinceMs] };
 }
 
 function decodeSummary(summary: pb.RunIndexSummary.$Properties | null | undefined): Summary {
   if (!summary) return NO_SUMMARY;
-  const owes = { counts: summary.owes ?? [], sinceMs: summary.owedSinceMs ?? [] };
+  const tasks = { counts: summary.owes ?? [], sinceMs: summary.owedSinceMs ?? [] };
   return {
     sweepMs: summary.sweepMs ?? 0,
     holdMs: summary.holdMs ?? 0,
-    owes: hasTasks(owes) ? owes : NO_TASKS,
+    tasks: hasTasks(tasks) ? tasks : NO_TASKS,
   };
 }

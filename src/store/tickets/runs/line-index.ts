@@ -55,7 +55,7 @@ export interface DueRun {
   /** When the run's first hold ends or its next orders are adjusted, or 0 if it has no such work. */
   readonly deadlineMs: number;
   /** The pending outbox tasks of its orders. */
-  readonly owes: Tally;
+  readonly tasks: Tally;
 }
 
 const byName = (a: Train, b: Train): number => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0);
@@ -131,7 +131,7 @@ export class LineIndex {
       train,
       date,
       deadlineMs: row.deadlineMs ?? 0,
-      owes: row.owes?.length ? { counts: row.owes, sinceMs: row.owedSinceMs ?? [] } : NO_TASKS,
+      tasks: row.owes?.length ? { counts: row.owes, sinceMs: row.owedSinceMs ?? [] } : NO_TASKS,
     });
   }
 
@@ -220,18 +220,18 @@ export class LineIndex {
   setDue(bucket: BucketId, train: string, date: string, deadlineMs = 0): void {
     const known = this.due.get(dueRow(train, date));
     if ((known?.deadlineMs ?? 0) !== deadlineMs)
-      this.#putDue({ bucket, train, date, deadlineMs, owes: known?.owes ?? NO_TASKS });
+      this.#putDue({ bucket, train, date, deadlineMs, tasks: known?.tasks ?? NO_TASKS });
   }
 
-  /** @param owes the pending outbox tasks of the run's orders */
-  setOwes(bucket: BucketId, train: string, date: string, owes: Tally): void {
+  /** @param tasks the pending outbox tasks of the run's orders */
+  setTasks(bucket: BucketId, train: string, date: string, tasks: Tally): void {
     const known = this.due.get(dueRow(train, date));
-    this.#putDue({ bucket, train, date, deadlineMs: known?.deadlineMs ?? 0, owes });
+    this.#putDue({ bucket, train, date, deadlineMs: known?.deadlineMs ?? 0, tasks });
   }
 
   #putDue(due: DueRun): void {
     const key = dueRow(due.train, due.date);
-    if (due.deadlineMs === 0 && !hasTasks(due.owes)) this.due.delete(key);
+    if (due.deadlineMs === 0 && !hasTasks(due.tasks)) this.due.delete(key);
     else this.due.set(key, due);
     this.#dirtyDue.add(key);
   }
@@ -298,8 +298,8 @@ export class LineIndex {
   }
 }
 
-function encodeDue({ train, date, deadlineMs, owes }: DueRun): Uint8Array {
-  const owed = hasTasks(owes) ? { owes: [...owes.counts], owedSinceMs: [...owes.sinceMs] } : {};
+function encodeDue({ train, date, deadlineMs, tasks }: DueRun): Uint8Array {
+  const owed = hasTasks(tasks) ? { owes: [...tasks.counts], owedSinceMs: [...tasks.sinceMs] } : {};
   return pb.DueRow.encode({ train, date, deadlineMs, ...owed }).finish();
 }
 

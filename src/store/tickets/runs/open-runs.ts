@@ -16,7 +16,7 @@ export interface OpenRunsParts extends RunParts {
   /** Whether the bucket must stay in memory, because a log entry needs it and is still waiting for other buckets to load. */
   isPinned(bucket: BucketId): boolean;
   /** Brings the outbox counts of the run in its line's index up to date. */
-  noteOwes(run: Run): void;
+  noteTasks(run: Run): void;
   /** Brings the run's revision in its line's index, and the group's removal mark, up to date. */
   noteRevision(run: Run): void;
 }
@@ -147,7 +147,7 @@ export class OpenRuns {
   }
 
   #updateCounts(run: Run): void {
-    this.parts.noteOwes(run);
+    this.parts.noteTasks(run);
     this.#staleCounts.delete(run);
   }
 

@@ -37,7 +37,7 @@ import { Run } from './run.js';
 export interface RunParts {
   readonly store: PagedStore;
   readonly cache: CacheOwner;
-  readonly owes: GroupOutbox;
+  readonly outbox: GroupOutbox;
   /** Returns a random hash seed for a new or rebuilt order index. */
   seed(): number;
 }
@@ -78,8 +78,8 @@ export type RunDepth = 'scan' | 'seats' | 'orders';
  */
 export function openRun(parts: RunParts, bucket: BucketId, depth: RunDepth): Run | undefined {
   return unlessCorrupt(() => {
-    const { store, owes } = parts;
-    const run = new Run(new PagedBucket(store, bucket), owes);
+    const { store, outbox } = parts;
+    const run = new Run(new PagedBucket(store, bucket), outbox);
     const head = readHead(store, run.rows);
     if (head === undefined || !openSeats(store, run, head)) return undefined;
     if (depth === 'orders') run.table = openTable(parts, run, head);
@@ -134,7 +134,7 @@ const decodePlan = (run: Run, row: Uint8Array | undefined): RunPlan | undefined 
  * @throws StoreError DAMAGED if the rows contradict each other
  */
 export function* rebuildRun(parts: RunParts, bucket: BucketId, rows: Rows): Generator<number, Run> {
-  const run = new Run(new PagedBucket(parts.store, bucket, EMPTY_BUCKET), parts.owes);
+  const run = new Run(new PagedBucket(parts.store, bucket, EMPTY_BUCKET), parts.outbox);
   const plan = decodePlan(run, rows.get(ROW_RUN));
   for (const [name, layout] of plan?.layouts ?? [])
     run.classes.set(name, new Inventory(layout, plan?.segments ?? 0));

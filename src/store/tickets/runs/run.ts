@@ -376,7 +376,7 @@ export class Run {
     this.#dirtyClasses.add(order.className);
     this.requests.add(record, sharesRow);
     if (order.states[0] === HELD) this.noteHold(record);
-    this.#noteOwes(record);
+    this.#noteTasks(record);
   }
 
   /** Gives seats to a waiter, which makes it an ordinary hold. */
@@ -424,7 +424,7 @@ export class Run {
     this.lastHeldMs = Math.max(this.lastHeldMs, createdMs, money?.lateMs ?? 0);
   }
 
-  #noteOwes({ key, outcome: { order } }: OrderRecord): void {
+  #noteTasks({ key, outcome: { order } }: OrderRecord): void {
     if (order.money !== undefined || order.history !== undefined)
       this.outbox.changed(this.bucket, key, pendingTasksOf(order));
   }
@@ -443,7 +443,7 @@ export class Run {
         const { order } = record.outcome;
         if (order.states[0] !== HELD || !restartHold(order, nowMs)) continue;
         this.noteHold(record);
-        this.#noteOwes(record);
+        this.#noteTasks(record);
         this.requests.changed(record);
         found.push(order);
       }
@@ -521,12 +521,12 @@ export class Run {
    */
   changed(record: OrderRecord, nowMs: number, refundedKeptMs: number, keepsFailed = false): void {
     const { order } = record.outcome;
-    this.#noteOwes(record);
-    const owes = pendingTasksOf(order);
-    const lives = order.states.some(isLive) || (owes & TASK_BITS.money) !== 0;
+    this.#noteTasks(record);
+    const tasks = pendingTasksOf(order);
+    const isActive = order.states.some(isLive) || (tasks & TASK_BITS.money) !== 0;
     const sharesPayment = order.links !== undefined && order.money?.state === PAID;
     const settledMs = order.money?.debts.length || sharesPayment ? refundedKeptMs : ENDED_ORDER_KEPT_MS;
-    const keptMs = owes === 0 ? settledMs : GIVEN_UP_KEPT_MS;
+    const keptMs = tasks === 0 ? settledMs : GIVEN_UP_KEPT_MS;
     const linkedMs = order.links === undefined ? 0 : lastPaidDepartureMs(order.links);
     this.noteLinkedDeparture(linkedMs);
     if (!this.hasConnections && (order.links?.[0]?.arriveByMs || order.links?.[0]?.transferTimes)) {
@@ -534,7 +534,7 @@ export class Run {
       this.#dirtyPlan = true;
     }
     const neededUntilMs = linkedMs > 0 ? linkedMs + PRIMARY_KEPT_MS : 0;
-    const isKept = lives || (keepsFailed && (owes & TASK_BITS.failedMoney) !== 0);
+    const isKept = isActive || (keepsFailed && (tasks & TASK_BITS.failedMoney) !== 0);
     this.requests.keep(record, isKept ? 0 : Math.max(record.notAfterMs, nowMs + keptMs, neededUntilMs));
   }
 
