@@ -154,8 +154,8 @@ export function reconcile(
   let recoveries = mergeRecoveries(view.recoveries, own);
   for (const { node } of members)
     recoveries = mergeRecoveries(recoveries, recoveriesFromWire(latestReports.node(node)?.report.recoveries));
-  const news = recoveries === view.recoveries ? undefined : recoveriesToWire(recoveries);
-  const command = news && { noteRecoveries: { recoveries: news } };
+  const updated = recoveries === view.recoveries ? undefined : recoveriesToWire(recoveries);
+  const command = updated && { noteRecoveries: { recoveries: updated } };
   if (epoch <= reconciledEpoch) return { command, waitsFor: '' };
   const missing: string[] = [];
   for (const { node } of members) {
@@ -167,5 +167,5 @@ export function reconcile(
       missing.push(`the leader of group ${unknown.join(', ')}, which has a replica on ${node}`);
   }
   if (missing.length > 0) return { command, waitsFor: `waiting for reports from: ${missing.join('; ')}` };
-  return { command: { noteRecoveries: { recoveries: news ?? [], allHeard: true } }, waitsFor: '' };
+  return { command: { noteRecoveries: { recoveries: updated ?? [], allHeard: true } }, waitsFor: '' };
 }

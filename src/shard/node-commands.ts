@@ -298,7 +298,7 @@ export function markNodes(
   asked: pb.MarkNodes.$Properties,
   { timeMs }: EntryEnvelope,
 ): PlacementAnswer {
-  const news: PlacedNode[] = [];
+  const updated: PlacedNode[] = [];
   for (const mark of asked.marks ?? []) {
     const held = state.view.node(mark.nodeId ?? '');
     const health = NODE_HEALTHS[mark.health ?? 0];
@@ -309,11 +309,11 @@ export function markNodes(
     const stays = held.peerAddress === peerAddress && held.clientAddress === clientAddress;
     if (held.health === health && held.version === version && stays) continue;
     const healthSinceMs = held.health === health ? held.healthSinceMs : timeMs;
-    news.push({ ...held, health, version, healthSinceMs, peerAddress, clientAddress });
+    updated.push({ ...held, health, version, healthSinceMs, peerAddress, clientAddress });
   }
-  if (news.length > 0) {
+  if (updated.length > 0) {
     const revision = state.touch();
-    for (const node of news) state.putNode({ ...node, revision });
+    for (const node of updated) state.putNode({ ...node, revision });
   }
   return { kind: 'marked', revision: state.head.revision };
 }

@@ -213,8 +213,8 @@ export function updateOperators(
   for (const update of asked.updates ?? []) {
     const [doing, waitsFor] = [update.doing ?? '', update.waitsFor ?? ''];
     if (!isText(doing, TEXT_BYTES_MAX) || !isText(waitsFor, TEXT_BYTES_MAX)) continue;
-    const news = { step: update.step ?? 0, doing, waitsFor };
-    const operator = state.operators.update(update.operatorId ?? 0, news, timeMs);
+    const progress = { step: update.step ?? 0, doing, waitsFor };
+    const operator = state.operators.update(update.operatorId ?? 0, progress, timeMs);
     const step = operator?.steps[operator.step];
     if (operator !== undefined && step !== undefined) prefer(state, operator.group, step);
   }

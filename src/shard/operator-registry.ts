@@ -116,15 +116,17 @@ export class OperatorRegistry {
    */
   update(
     id: number,
-    news: Pick<PlacedOperator, 'step' | 'doing' | 'waitsFor'>,
+    progress: Pick<PlacedOperator, 'step' | 'doing' | 'waitsFor'>,
     timeMs: number,
   ): PlacedOperator | undefined {
     const held = this.#running.get(id);
-    if (held === undefined || news.step < held.step || news.step > held.steps.length) return undefined;
-    const same = news.step === held.step && news.doing === held.doing && news.waitsFor === held.waitsFor;
+    if (held === undefined || progress.step < held.step || progress.step > held.steps.length)
+      return undefined;
+    const same =
+      progress.step === held.step && progress.doing === held.doing && progress.waitsFor === held.waitsFor;
     if (same) return undefined;
-    const stepSinceMs = news.step > held.step ? timeMs : held.stepSinceMs;
-    const { step, doing, waitsFor } = news;
+    const stepSinceMs = progress.step > held.step ? timeMs : held.stepSinceMs;
+    const { step, doing, waitsFor } = progress;
     const operator = { ...held, step, doing, waitsFor, stepSinceMs };
     this.#put(operator);
     this.#changed(id);

@@ -106,15 +106,17 @@ export class LiveView {
     const lost = new Set(lostNodes(this.facts.view.recoveries));
     for (const placed of this.facts.view.nodes()) {
       const held = this.cluster.node(placed.node)?.node;
-      const news = viewNode(placed, this.latestReports, lost);
+      const updated = viewNode(placed, this.latestReports, lost);
       const damaged = new Set(this.latestReports.node(placed.node)?.report.damagedGroups);
       for (const group of differences(this.#damaged.get(placed.node) ?? NONE, damaged)) groups.add(group);
       this.#damaged.set(placed.node, damaged);
       const same =
-        held?.lowOnDisk === news.lowOnDisk && held.lost === news.lost && factsOf(held) === factsOf(news);
+        held?.lowOnDisk === updated.lowOnDisk &&
+        held.lost === updated.lost &&
+        factsOf(held) === factsOf(updated);
       if (same && !changed.has(placed.node)) continue;
       some = true;
-      this.cluster.putNode(news);
+      this.cluster.putNode(updated);
       for (const group of this.cluster.node(placed.node)?.carried ?? NONE) {
         groups.add(group); // the changed node may be its leader
         this.workLists.touch(group);

@@ -37,7 +37,7 @@ export class DrivenCluster implements LatestReports {
   readonly #reports = new Map<string, { report: pb.NodeReport.$Properties; atMs: number }>();
   readonly #groups = new Map<GroupId, Heard>();
   readonly #answers = new Map<GroupId, pb.StepReport.$Properties>();
-  #news = new Set<GroupId>();
+  #changedGroups = new Set<GroupId>();
 
   constructor(public machine: PlacementMachine) {
     this.driver = this.newDriver();
@@ -54,9 +54,9 @@ export class DrivenCluster implements LatestReports {
     return this.#groups.get(id);
   }
   takeChangedGroups(): ReadonlySet<GroupId> {
-    const news = this.#news;
-    this.#news = new Set();
-    return news;
+    const changedGroups = this.#changedGroups;
+    this.#changedGroups = new Set();
+    return changedGroups;
   }
 
   get wallMs(): number {
@@ -122,10 +122,10 @@ export class DrivenCluster implements LatestReports {
       step: this.#answers.get(group.group) ?? null,
     };
     this.#groups.set(group.group, { node: leader.node, figures, atMs: this.nowMs });
-    this.#news.add(group.group);
+    this.#changedGroups.add(group.group);
   }
 
-  #report(group: PlacedGroup, news: pb.GroupReport.$Properties): void {
+  #report(group: PlacedGroup, fields: pb.GroupReport.$Properties): void {
     const replicas = group.replicas.map(({ replica, node, learner }) => ({
       replicaId: replica,
       nodeId: node,
@@ -138,7 +138,7 @@ export class DrivenCluster implements LatestReports {
       ackQuorum: group.ackQuorum,
       leaderReplicaId: group.leader.replica,
       leaderTerm: group.leader.term,
-      ...news,
+      ...fields,
     };
     this.apply({ reportGroups: { reports: [report] } });
   }

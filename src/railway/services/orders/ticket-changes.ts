@@ -148,8 +148,11 @@ export class TicketChanges {
     const link = payerLink(order);
     if (link === undefined) return;
     try {
-      const news = { reference: order.reference, amount: 0, lastDepartureMs };
-      const payer = await this.steps.parts.railkv.ledger.linked(link.reference, news, { ...call, buyer });
+      const linkUpdate = { reference: order.reference, amount: 0, lastDepartureMs };
+      const payer = await this.steps.parts.railkv.ledger.linked(link.reference, linkUpdate, {
+        ...call,
+        buyer,
+      });
       await this.#keepPayers(payer, lastDepartureMs, buyer, call);
     } catch (error) {
       if (!isOrderGone(error) && !isRetired(error)) throw error;

@@ -51,34 +51,38 @@ export function updatesFor(booking: Booking, payment: ProviderPayment): readonly
   const recorded = recordedMoney(order, id);
   const isKnown =
     recorded.amount > 0 && (recorded.amount >= (paid?.amount ?? 0) || recorded.currency !== paid?.currency);
-  const news: OrderUpdate[] = [];
-  if (paid !== undefined && !isKnown) news.push({ kind: 'paid', money: paid });
+  const updates: OrderUpdate[] = [];
+  if (paid !== undefined && !isKnown) updates.push({ kind: 'paid', money: paid });
   else if (state === 'closed' && isOwn && (money.state === 'open' || money.state === 'closing'))
-    news.push({ kind: 'unpaid', payment: id });
+    updates.push({ kind: 'unpaid', payment: id });
   const { covers, rests } = coverageOf(booking, payment);
   // A refund without an owner was made outside railkv. The request then ends, and only the remainder is paid out.
   if (isOwn && order.waiting && money.state === 'paid' && rests.some(({ owner }) => owner === undefined))
-    news.push({ kind: 'prepayment returned' });
+    updates.push({ kind: 'prepayment returned' });
   for (const cover of covers) {
     const { number, state: known } = cover.debt;
     const outcome = outcomeOf(cover, payment);
     if (outcome === undefined || outcome.state === 'pending') continue;
     if (known !== (outcome.state === 'made' ? 'back' : 'failed'))
-      news.push({ kind: 'money back', reference: cover.order.reference, result: resultOf(number, outcome) });
+      updates.push({
+        kind: 'money back',
+        reference: cover.order.reference,
+        result: resultOf(number, outcome),
+      });
   }
-  return news;
+  return updates;
 }
 
-export function describeUpdate(news: OrderUpdate): string {
-  switch (news.kind) {
+export function describeUpdate(update: OrderUpdate): string {
+  switch (update.kind) {
     case 'paid':
-      return `${formatAmount(news.money.amount, news.money.currency)} was received, but the order had not recorded it`;
+      return `${formatAmount(update.money.amount, update.money.currency)} was received, but the order had not recorded it`;
     case 'prepayment returned':
       return 'money was returned at the provider, but the order was still on the waitlist';
     case 'unpaid':
       return 'the payment is closed, but the order was still waiting for it';
     case 'money back': {
-      const { debt, failure } = news.result;
+      const { debt, failure } = update.result;
       return failure === undefined
         ? `the refund was made, but the order had not recorded it (refund record ${debt})`
         : `the refund failed, but the order had not recorded that (refund record ${debt}): ${failure}`;

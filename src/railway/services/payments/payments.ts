@@ -255,21 +255,21 @@ export class Payments implements PaymentSteps {
       await this.lists?.ensure(buyer, order);
     const current = await this.confirmed(booking, payment);
     let updated = current.booking;
-    for (const news of updatesFor(current.booking, current.payment)) {
+    for (const update of updatesFor(current.booking, current.payment)) {
       // Recording a payment that buys no tickets would refund it, so reconciliation must look in the archive first.
       if (
-        news.kind === 'paid' &&
+        update.kind === 'paid' &&
         !canBuy(updated.order, current.payment) &&
         (await this.guard?.mayBeArchived(payment))
       )
         return withOrder(updated, await this.store.ledger.unpaid(order.reference, payment.id, { buyer }));
       if (
-        news.kind === 'paid' &&
+        update.kind === 'paid' &&
         (returnedBy(current.payment) > 0 || (await this.#lacksLeg(updated, payment)))
       )
         return withOrder(updated, await this.#recordRefunded(updated, current.payment));
-      updated = withOrder(updated, await this.#record(order.reference, buyer, news));
-      if (news.kind === 'paid' && isPaidWaiter(updated.order))
+      updated = withOrder(updated, await this.#record(order.reference, buyer, update));
+      if (update.kind === 'paid' && isPaidWaiter(updated.order))
         await this.links.reportPrepayment(updated.order, buyer);
     }
     return updated;
@@ -390,17 +390,17 @@ export class Payments implements PaymentSteps {
     );
   }
 
-  #record(reference: string, buyer: string, news: OrderUpdate): Promise<Order> {
+  #record(reference: string, buyer: string, update: OrderUpdate): Promise<Order> {
     const { ledger } = this.store;
-    switch (news.kind) {
+    switch (update.kind) {
       case 'paid':
-        return ledger.paid(reference, news.money, { buyer });
+        return ledger.paid(reference, update.money, { buyer });
       case 'prepayment returned':
         return this.links.endHold(reference, buyer);
       case 'unpaid':
-        return ledger.unpaid(reference, news.payment, { buyer });
+        return ledger.unpaid(reference, update.payment, { buyer });
       case 'money back':
-        return ledger.recordRefund(news.reference, news.result, { buyer });
+        return ledger.recordRefund(update.reference, update.result, { buyer });
     }
   }
 }

@@ -138,15 +138,15 @@ export class Reconciliation {
     if (found === undefined || isOfLostOrder(found.order, listed, pass))
       return await this.#lost.compare(listed, pass);
     const { booking, payment } = await payments.confirmed(found, listed);
-    const news = updatesFor(booking, payment).map(describeUpdate);
+    const descriptions = updatesFor(booking, payment).map(describeUpdate);
     const isDry = pass.repairScope === 'nothing';
-    const updates = news.map((what) => ({
+    const updates = descriptions.map((what) => ({
       what,
       mended: !isDry,
       ...(isDry && { remedy: 'the order is updated' }),
     }));
-    if (isDry && news.length > 0) return { findings: updates };
-    const updated = news.length > 0 ? await unlessGone(payments.update(booking, payment)) : booking;
+    if (isDry && descriptions.length > 0) return { findings: updates };
+    const updated = descriptions.length > 0 ? await unlessGone(payments.update(booking, payment)) : booking;
     // The first command on a run deletes its orders that ended long ago, so the update itself may have deleted this one.
     if (updated === undefined) return await this.#lost.compare(listed, pass);
     const { findings, open } = await this.#compareArchive(updated, payment, pass);

@@ -155,10 +155,10 @@ export class RealtimeFollower {
       }));
       const { stopsReached } = progressAt({ ...planned, delays: { stops } }, atMs);
       const [sent, delays] = [this.#sent.get(name), delaysS.join()];
-      const isNews = sent?.delays !== delays;
-      if (!isNews && (!this.amends || sent.stopsReached === stopsReached)) return;
+      const hasNewDelays = sent?.delays !== delays;
+      if (!hasNewDelays && (!this.amends || sent.stopsReached === stopsReached)) return;
       await this.#onRun(planned.run, round, async () => {
-        if (await updateDelays(tickets, state, atMs, { isNews, recordsProgress: this.amends }))
+        if (await updateDelays(tickets, state, atMs, { hasNewDelays, recordsProgress: this.amends }))
           round.delays += 1;
         this.#sent.set(name, { delays, stopsReached });
       });

@@ -80,7 +80,7 @@ function delaysAfter(run: RunDetail, state: RunState, asOfMs: number): StopDelay
 
 /**
  * Sets the delays of a run.
- * @param isNews false if the feed's delays were sent before. The stored delays are then kept, because staff may have corrected them.
+ * @param hasNewDelays false if the feed's delays were sent before. The stored delays are then kept, because staff may have corrected them.
  * @param recordsProgress whether to renew an unchanged report once the train has reached another stop. The time of the report then
  *   shows which journeys have ended, if the feed cancels the trip later.
  * @returns whether the delays changed
@@ -89,12 +89,12 @@ export async function updateDelays(
   tickets: Tickets,
   state: RunState,
   asOfMs: number,
-  { isNews, recordsProgress }: { readonly isNews: boolean; readonly recordsProgress: boolean },
+  { hasNewDelays, recordsProgress }: { readonly hasNewDelays: boolean; readonly recordsProgress: boolean },
 ): Promise<boolean> {
   const run = await tickets.run(state.planned.run, { read: 'linearizable' });
   if (run.cancelled) return false;
   const stored = storedDelays(run);
-  const stops = isNews ? delaysAfter(run, state, asOfMs) : stored;
+  const stops = hasNewDelays ? delaysAfter(run, state, asOfMs) : stored;
   const differs = stops.some(
     ({ arrivalS, departureS }, at) =>
       arrivalS !== stored[at]?.arrivalS || departureS !== stored[at].departureS,

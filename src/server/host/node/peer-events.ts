@@ -41,9 +41,9 @@ export function peerHandlers(core: NodeCore, forwarding: Forwarding): PeerHandle
     }),
     checkHello: (hello) => neighbours.checkHello(hello),
     refused: (byNode, refusal) => {
-      const isNews = refusals.get(byNode) !== refusal.message;
+      const isNew = refusals.get(byNode) !== refusal.message;
       refusals.set(byNode, refusal.message);
-      wasRefused(core, byNode, refusal, isNews);
+      wasRefused(core, byNode, refusal, isNew);
     },
     ended: (node) => peerEnded(core, node),
     frame: (fromNode, incarnation, frame) => takeFrame(core, forwarding, fromNode, incarnation, frame),
@@ -56,18 +56,18 @@ export function peerHandlers(core: NodeCore, forwarding: Forwarding): PeerHandle
  * Handles a peer's rejection of this node's Hello (the handshake message). The process exits if the peer has seen more of this
  * node than its disk has, which means that this disk is an old image. It also exits if the cluster was recovered without this node. In both
  * cases the disk may lack votes and acknowledgements that the node has given, so continuing would be unsafe.
- * @param isNews true if the rejection differs from the previous one. Only then is it logged, because the Hello is retried every
+ * @param isNew true if the rejection differs from the previous one. Only then is it logged, because the Hello is retried every
  *   few seconds.
  */
 function wasRefused(
   { env, neighbours, oldCopies }: NodeCore,
   byNode: string,
   { reason, message }: HelloRefusal,
-  isNews: boolean,
+  isNew: boolean,
 ): void {
   // A rejection by a node that is not a known member is logged but has no effect.
   const known = neighbours.peers.includes(byNode);
-  if (isNews) env.log.warn({ byNode, known, reason, why: message }, 'a peer rejected this node');
+  if (isNew) env.log.warn({ byNode, known, reason, why: message }, 'a peer rejected this node');
   if (!known) return;
   if (reason === 'OLD_COPY') oldCopies.stop(`node ${byNode} refuses this node: ${message}`);
   if (reason === 'NODE_LOST') endProcess(env, `node ${byNode} refuses this node: ${message}`);
@@ -88,7 +88,7 @@ function takeFrame(
   const { heartbeat, messages, amIMember, removed } = frame;
   if (heartbeat && !oldCopies.takeHeartbeat(fromNode, incarnation, heartbeat)) return;
   const isKnown = liveness.incarnation(fromNode) > 0;
-  const news = liveness.heard(
+  const event = liveness.heard(
     fromNode,
     incarnation,
     heartbeat == null
@@ -105,8 +105,8 @@ function takeFrame(
         },
   );
   // A restarted node leads nothing, so the groups that its previous process led need new leaders.
-  if (news === 'newIncarnation' && isKnown) replaceLeadersOn(host.replicas(), fromNode, liveness);
-  if (news !== undefined) wakeGroupsOf(host.replicas(), fromNode);
+  if (event === 'newIncarnation' && isKnown) replaceLeadersOn(host.replicas(), fromNode, liveness);
+  if (event !== undefined) wakeGroupsOf(host.replicas(), fromNode);
   if (heartbeat) {
     agent.heard(heartbeat.placementRevision ?? 0, fromNode);
     for (const group of heartbeat.damagedGroups ?? []) wakeUnder(host.get(group), fromNode);

@@ -128,7 +128,7 @@ export class PeerLiveness {
     const nowMs = this.clock.monotonicMs();
     const peer = this.#peer(nodeId);
     if (incarnation < peer.incarnation) return undefined;
-    const news: PeerEvent =
+    const event: PeerEvent =
       peer.incarnation !== incarnation ? 'newIncarnation' : peer.silent ? 'heardAgain' : undefined;
     if (peer.incarnation !== incarnation) {
       peer.samples.length = 0;
@@ -153,7 +153,7 @@ export class PeerLiveness {
       if (peer.samples.length > SAMPLES) peer.samples.shift();
       this.#clockStep.accept(nowMs, this.clock.wallMs());
     }
-    return news;
+    return event;
   }
 
   /**

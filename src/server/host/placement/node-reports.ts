@@ -61,7 +61,7 @@ interface Rate {
   readonly shown: number;
 }
 
-interface News {
+interface Updates {
   readonly figures: pb.GroupFigures.$Properties[];
   readonly reports: pb.GroupReport.$Properties[];
 }
@@ -120,7 +120,7 @@ export class NodeReports {
    * @param regular sample every group that this node leads, not only the changed ones
    * @param whole include unchanged statistics too
    */
-  #collect(nowMs: number, regular: boolean, whole: boolean): News {
+  #collect(nowMs: number, regular: boolean, whole: boolean): Updates {
     const elapsedMs = nowMs - (this.#sampledMs ?? nowMs);
     if (regular) this.#sampledMs = nowMs;
     const figures: pb.GroupFigures.$Properties[] = [];

@@ -27,7 +27,7 @@ export class ReceivedReports {
   readonly #nodes = new Map<string, ReceivedNodeReport>();
   readonly #groups = new Map<GroupId, ReceivedGroupStats>();
   /** The groups with new statistics since the last call of `takeChangedGroups`. */
-  #news = new Set<GroupId>();
+  #changedGroups = new Set<GroupId>();
 
   readonly #entries: ReportEntries;
   readonly #requests: RequestEntries;
@@ -48,7 +48,7 @@ export class ReceivedReports {
       if (held !== undefined && (held.figures.leaderTerm ?? 0) > (figures.leaderTerm ?? 0)) continue;
       const splitKey = figures.splitKey?.length ? Uint8Array.from(figures.splitKey) : null; // copied, to not retain the frame
       this.#groups.set(group, { node: fromNode, figures: { ...figures, splitKey }, atMs });
-      this.#news.add(group);
+      this.#changedGroups.add(group);
     }
   }
 
@@ -65,8 +65,8 @@ export class ReceivedReports {
   }
 
   takeChangedGroups(): ReadonlySet<GroupId> {
-    const news = this.#news;
-    this.#news = new Set();
-    return news;
+    const changedGroups = this.#changedGroups;
+    this.#changedGroups = new Set();
+    return changedGroups;
   }
 }

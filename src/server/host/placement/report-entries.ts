@@ -44,7 +44,7 @@ export class ReportEntries {
     this.#proposing = true;
     let placement: PlacementReplica | undefined = first;
     while (placement?.isCurrentLeader === true) {
-      const reports = this.#takeNews(placement);
+      const reports = this.#takeUpdates(placement);
       if (reports.length === 0) break;
       const deadlineMs = env.clock.monotonicMs() + ENTRY_MS;
       try {
@@ -60,7 +60,7 @@ export class ReportEntries {
   }
 
   /** Dequeues one entry's worth of reports, and returns those that would change the state of group 0. */
-  #takeNews({ machine, meta }: PlacementReplica): pb.GroupReport.$Properties[] {
+  #takeUpdates({ machine, meta }: PlacementReplica): pb.GroupReport.$Properties[] {
     const { view, defaultAckQuorum } = machine;
     const reports: pb.GroupReport.$Properties[] = [];
     for (const sent of [...this.#waiting.values()].slice(0, REPORTS_PER_ENTRY_MAX)) {

@@ -160,8 +160,8 @@ function notify(at: Applying, run: Run, record: OrderRecord): void {
   const journey = journeyOf(order, isSold, plan, run.delays);
   const told = suspensionsOf(order);
   if (suspension !== undefined) {
-    const isNews = !told.isOpen && told.count < SUSPENSION_MESSAGES_MAX;
-    if (isNews && isSuspended(journey, isSold, suspension)) changed(at, run, record, CHANGES.suspended);
+    const isNew = !told.isOpen && told.count < SUSPENSION_MESSAGES_MAX;
+    if (isNew && isSuspended(journey, isSold, suspension)) changed(at, run, record, CHANGES.suspended);
     return;
   }
   if (told.isOpen) changed(at, run, record, CHANGES.resumed);

@@ -50,7 +50,7 @@ export function decodeOrder(row: pb.OrderRow.$Properties): Order {
     seats,
     states,
     money: row.money ? decodeMoney(row.money, states.length) : undefined,
-    history: row.changes && row.changes.length > 0 ? decodeNews(row) : undefined,
+    history: row.changes && row.changes.length > 0 ? decodeHistory(row) : undefined,
     amended: row.amended ? decodeAmended(row.amended) : undefined,
     choices: row.choices?.length ? row.choices.map(decodeChoice) : undefined,
     revision: row.revision ?? 0,
@@ -139,7 +139,7 @@ function decodeDebt(row: pb.DebtRow.$Properties): Debt {
   };
 }
 
-function decodeNews({ changes, told, untold }: pb.OrderRow.$Properties): OrderHistory {
+function decodeHistory({ changes, told, untold }: pb.OrderRow.$Properties): OrderHistory {
   return {
     changes: (changes ?? []).map(decodeChange),
     told: told ?? 0,

@@ -28,12 +28,12 @@ function correction(view: View, { id, order, links }: BuyerOrder): Html | undefi
 const ordersOf = ({ order, booking }: BuyerOrder): readonly Order[] =>
   booking?.reference === order.reference ? booking.orders : [order];
 
-/** @param news The notices about the railway's changes to the train. */
+/** @param changeNotices The notices about the railway's changes to the train. */
 export async function paymentPage(
   view: View,
   buyer: Buyer,
   placed: BuyerOrder,
-  news: Html,
+  changeNotices: Html,
   failure: RailkvError | undefined,
 ): Promise<Response> {
   const { texts } = view;
@@ -65,7 +65,7 @@ export async function paymentPage(
   const content = html`<div class="wrap page stack">
 ${steps(view, 'stepPayment')}
 <h1>${title}</h1>
-${failure && errorNotice(view, failure)}${news}${missing > 0 && notice('warn', texts.ordersUnanswered(missing))}
+${failure && errorNotice(view, failure)}${changeNotices}${missing > 0 && notice('warn', texts.ordersUnanswered(missing))}
 ${order.waiting && notice('plain', texts.waitlistIntro)}
 ${old && money && (replaced?.order.withdrawn === undefined ? notice('plain', texts.paysInFull(view.format.money(old.refund ?? 0, money.currency))) : notice('warn', texts.oldTrainCancelled))}
 <div class="columns paying">${reservation(view, placed)}${payment(view, placed, contact, card !== undefined)}${card}</div>
