@@ -16,5 +16,5 @@ export function loweredConnections({ node: { nodeId }, status }: NodeView): Prob
 }
 
 /** Whether a process accepted the connection and then closed it, as a full listener does. A stopped node refuses it instead. */
-export const wasTurnedAway = (error: { readonly message: string } | undefined): boolean =>
+export const wasRejectedByListener = (error: { readonly message: string } | undefined): boolean =>
   error?.message.includes('the connection was lost') === true;

@@ -11,7 +11,7 @@ import { electionQuorumOf } from '../proto/selling-quorum.js';
 import { leaderNodeOf } from './availability.js';
 import { isCallerRefused } from './caller-refused.js';
 import { type ClusterView, conditionOf, type GroupView, laggingOf, type NodeView } from './cluster-view.js';
-import { wasTurnedAway } from './connections.js';
+import { wasRejectedByListener } from './connections.js';
 import { hasExpiredCertificate } from './credentials.js';
 import { startNode } from './jobs.js';
 import { declaredLost, refusedNodes } from './lost-nodes.js';
@@ -146,7 +146,7 @@ export class Remedies {
       };
     if (hasExpiredCertificate(silence)) return { action: 'renew-certificate', nodes: one };
     if (isCallerRefused(silence)) return { action: 'share-credentials', nodes: one };
-    if (wasTurnedAway(silence)) return { action: 'free-connections', nodes: one };
+    if (wasRejectedByListener(silence)) return { action: 'free-connections', nodes: one };
     return {
       action: 'repair-route',
       nodes: hidden.map((each) => each.node.nodeId),

@@ -3,7 +3,7 @@
  * type ensures that every reason has an entry.
  */
 
-import { wasTurnedAway } from '../../health/connections.js';
+import { wasRejectedByListener } from '../../health/connections.js';
 import { tryServices } from '../../health/outbox.js';
 import { describeStep, FREE_CONNECTIONS, NO_NODE_RESPONDS } from '../../health/step.js';
 import type { RailkvError, Reason } from '../../proto/errors.js';
@@ -155,7 +155,7 @@ export function nextStepOf({ reason, metadata, message }: RailkvError): string {
   if (cause === 'restore') return 'see the restore procedure in docs/backup.md#restoring';
   if (suspended !== undefined)
     return 'choose another train; if this one does run, staff can resume it: railkv run resume --train TRAIN --date DATE';
-  if (reason === 'UNREACHABLE' && wasTurnedAway({ message })) return FREE_CONNECTIONS;
+  if (reason === 'UNREACHABLE' && wasRejectedByListener({ message })) return FREE_CONNECTIONS;
   if (reason !== 'SERVICES_AWAY' || clusterId === undefined) return NEXT_STEPS[reason];
   return `check the log of the services for connection errors; or start them with a test bank: ${tryServices(clusterId)}`;
 }

@@ -149,8 +149,11 @@ export class CallListener {
     this.#stopped = true;
   }
 
-  stats(): { connections: number; turnedAway: number } {
-    return { connections: this.#listener.connections, turnedAway: this.#listener.turnedAway };
+  stats(): { connections: number; rejectedConnections: number } {
+    return {
+      connections: this.#listener.connections,
+      rejectedConnections: this.#listener.rejectedConnections,
+    };
   }
 
   #checkOpen(): void {

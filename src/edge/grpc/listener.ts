@@ -70,7 +70,7 @@ export class GrpcListener {
   readonly #shown = new Map<string, { readonly socket: Socket; readonly shown: PresentedCertificate }>();
   #onEmpty: (() => void) | undefined;
   /** The number of connections that were closed immediately because the connection limit was reached. */
-  turnedAway = 0;
+  rejectedConnections = 0;
   #warnedMs = -Infinity;
 
   constructor(
@@ -192,11 +192,11 @@ export class GrpcListener {
   #turnAway(socket: Socket): void {
     const { env, next } = this.whenFull;
     const nowMs = env.clock.monotonicMs();
-    this.turnedAway += 1;
+    this.rejectedConnections += 1;
     if (nowMs - this.#warnedMs >= FULL_WARNING_MS) {
       this.#warnedMs = nowMs;
       env.log.warn(
-        { port: socket.localPort, limit: this.limits.connections, refused: this.turnedAway, next },
+        { port: socket.localPort, limit: this.limits.connections, refused: this.rejectedConnections, next },
         'connection limit reached: new connections are closed',
       );
     }

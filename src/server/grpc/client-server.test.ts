@@ -301,7 +301,7 @@ describe('the listener', () => {
     const second = await failure(call(server.client(), PLACEMENT.getCluster, {}));
     expect(second.reason).toBe('UNREACHABLE');
     expect(server.server.stats()).toMatchObject({ connections: 1 });
-    expect(server.server.stats().turnedAway).toBeGreaterThan(0);
+    expect(server.server.stats().rejectedConnections).toBeGreaterThan(0);
   });
 
   it('closes a connection that sends nothing', async () => {

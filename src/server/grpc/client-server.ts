@@ -87,7 +87,7 @@ export class ClientServer {
     await this.#listener.stop();
   }
 
-  stats(): { connections: number; turnedAway: number; streams: number; queryStreams: number } {
+  stats(): { connections: number; rejectedConnections: number; streams: number; queryStreams: number } {
     return {
       ...this.#listener.stats(),
       streams: this.#commands.count,

@@ -95,12 +95,12 @@ const server = new ClientServer({
 
 async function report(): Promise<ListenerReport> {
   const { inFlight, limit } = admission.stats();
-  const { connections, turnedAway, streams } = server.stats();
+  const { connections, rejectedConnections, streams } = server.stats();
   const stats = {
     inFlight,
     inFlightLimit: limit,
     clientConnections: connections,
-    clientConnectionsRefused: turnedAway,
+    clientConnectionsRefused: rejectedConnections,
     commandStreams: streams,
   };
   const counted = { stats, refusedCommands };

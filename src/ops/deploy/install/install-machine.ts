@@ -154,7 +154,7 @@ export async function installMachine(options: InstallOptions): Promise<InstallRe
     if (step.action === 'joined')
       await cluster.join(node, manifest, target.at(`${PLACES.config}/cluster.yaml`), step.token);
     if (!sources.installed.includes(node.id)) {
-      if (node.joins) target.giveAway(step.directory);
+      if (node.joins) target.chownToServiceUser(step.directory);
       record.nodes = [...record.nodes, { id: node.id, clusterId }];
       save();
     }

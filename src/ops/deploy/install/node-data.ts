@@ -130,7 +130,7 @@ export async function installInitialData(
   rmSync(partial, { recursive: true, force: true });
   target.makePrivateDirectory(partial);
   cpSync(join(folder, initialDataOf(manifest.clusterId, node.id)), partial, { recursive: true });
-  target.giveAway(partial);
+  target.chownToServiceUser(partial);
   syncTree(partial);
   const aside =
     replaces && `${directory}.replaced-${new Date(nowMs).toISOString().replaceAll(/[-:]|\.\d+/g, '')}`;

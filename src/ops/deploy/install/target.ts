@@ -95,12 +95,12 @@ export class Target {
   }
 
   /** Gives a directory and everything in it to the user railkv. */
-  giveAway(path: string): void {
+  chownToServiceUser(path: string): void {
     const { owner } = this;
     if (owner === undefined) return;
     lchownSync(path, owner.uid, owner.gid);
     for (const entry of readdirSync(path, { withFileTypes: true })) {
-      if (entry.isDirectory()) this.giveAway(join(path, entry.name));
+      if (entry.isDirectory()) this.chownToServiceUser(join(path, entry.name));
       else lchownSync(join(path, entry.name), owner.uid, owner.gid);
     }
   }

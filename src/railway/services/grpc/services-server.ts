@@ -125,7 +125,7 @@ export class ServicesServer {
     await this.#listener.stop();
   }
 
-  stats(): { connections: number; turnedAway: number } {
+  stats(): { connections: number; rejectedConnections: number } {
     return this.#listener.stats();
   }
 

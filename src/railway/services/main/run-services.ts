@@ -345,14 +345,17 @@ class ServicesRun {
 
   #samples(): MetricSample[] {
     const { orders, rooms, payments, notifications } = this.#made;
-    const { connections, turnedAway } = this.#listener?.stats() ?? { connections: 0, turnedAway: 0 };
+    const { connections, rejectedConnections } = this.#listener?.stats() ?? {
+      connections: 0,
+      rejectedConnections: 0,
+    };
     const { refused } = this.#admission.stats();
     return [
       { name: 'railkv_services_connections', help: 'Open client connections', value: connections },
       {
         name: 'railkv_services_connections_refused_total',
         help: 'Connections closed immediately because the connection limit was reached',
-        value: turnedAway,
+        value: rejectedConnections,
       },
       {
         name: 'railkv_payment_webhooks_refused_total',
