@@ -51,9 +51,9 @@ async function called(fates: readonly (Error | 'ok')[], wishes: Wishes = {}): Pr
         send: async ({ timeoutMs }) => {
           attempts.push({ address, atMs: clock.monotonicMs(), timeoutMs });
           if (attempts.length > ATTEMPTS_MAX) throw new Error('it asks for ever'); // which no retry is for
-          const fate = fates[Math.min(attempts.length, fates.length) - 1];
+          const behaviour = fates[Math.min(attempts.length, fates.length) - 1];
           await pass(wishes.takesMs ?? 0);
-          if (fate instanceof Error) throw fate;
+          if (behaviour instanceof Error) throw behaviour;
           return `from ${address}`;
         },
         learn: () => wishes.learns === true,

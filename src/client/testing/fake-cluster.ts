@@ -23,7 +23,7 @@ import type { VirtualClock } from './virtual-clock.js';
  * neither executes nor responds, and `executeInSilence` executes without responding. An error is returned as the command's
  * failure.
  */
-export type Fate = 'execute' | 'lose' | 'executeAndLose' | 'silence' | 'executeInSilence' | RailkvError;
+export type Behaviour = 'execute' | 'lose' | 'executeAndLose' | 'silence' | 'executeInSilence' | RailkvError;
 
 export interface CommandRecord {
   readonly address: string;
@@ -66,7 +66,7 @@ export class FakeCluster implements ClientTransport {
   closed = false;
   readonly #unary = new Map<string, Unary>();
   readonly #streams = new Set<FakeStream>();
-  #fate: (record: CommandRecord, attempt: number) => Fate = () => 'execute';
+  #behaviour: (record: CommandRecord, attempt: number) => Behaviour = () => 'execute';
 
   /** How far the nodes' clocks are ahead of the client's. */
   aheadMs = 0;
@@ -111,9 +111,9 @@ export class FakeCluster implements ClientTransport {
     this.#unary.set(method.path, answer);
   }
 
-  /** @param fate Decides what happens to a command, given the number of earlier attempts with its request id. */
-  intercept(fate: (record: CommandRecord, attempt: number) => Fate): void {
-    this.#fate = fate;
+  /** @param behaviour Decides what happens to a command, given the number of earlier attempts with its request id. */
+  intercept(behaviour: (record: CommandRecord, attempt: number) => Behaviour): void {
+    this.#behaviour = behaviour;
   }
 
   get openStreams(): number {
@@ -193,12 +193,12 @@ export class FakeCluster implements ClientTransport {
     for (const stream of [...this.#streams]) stream.cancel();
   }
 
-  /** Records a command and decides what the fake node does with it (see `Fate`). */
-  judge(record: CommandRecord): Fate {
+  /** Records a command and decides what the fake node does with it (see `Behaviour`). */
+  judge(record: CommandRecord): Behaviour {
     const id = record.command.requestId;
     const before = this.commands.filter(({ command }) => command.requestId === id).length;
     this.commands.push(record);
-    return this.#fate(record, before);
+    return this.#behaviour(record, before);
   }
 
   /** @throws RailkvError The routing error that a real node would return. */
@@ -311,15 +311,15 @@ class FakeStream {
         command: pb.Command.decode(copy),
         routed: routed ?? {},
       };
-      const fate = this.cluster.judge(record);
-      if (fate instanceof RailkvError) {
-        outcomes.push({ sequence: sequence ?? 0, failure: failureFromError(fate) });
+      const behaviour = this.cluster.judge(record);
+      if (behaviour instanceof RailkvError) {
+        outcomes.push({ sequence: sequence ?? 0, failure: failureFromError(behaviour) });
         continue;
       }
-      lost = fate === 'lose' || fate === 'executeAndLose';
-      if (fate === 'lose' || fate === 'silence') continue;
+      lost = behaviour === 'lose' || behaviour === 'executeAndLose';
+      if (behaviour === 'lose' || behaviour === 'silence') continue;
       const outcome = this.#outcome(record);
-      if (fate === 'execute') outcomes.push({ sequence: sequence ?? 0, ...outcome });
+      if (behaviour === 'execute') outcomes.push({ sequence: sequence ?? 0, ...outcome });
     }
     if (outcomes.length > 0) this.#soon(() => this.send(outcomes));
     if (lost) this.#soon(() => this.break());

@@ -273,23 +273,26 @@ describe('a journey of several trains', () => {
     expect((await alice.press(en.refundNow)).text).toContain('Refunded −¥1,106.00');
   });
 
-  it.each(['late', 'cancelled'])('charges no fee to the only passenger whose train is %s', async (fate) => {
-    sim.services.payments.start();
-    sim.services.rules = { ...sim.services.rules, ...readRules('freeRefund: { aDay: 0 }', 'rules.yaml') };
-    const url = await buy(CONNECTION, COUPLE);
-    await (await (await alice.follow('G5')).follow('Change tickets')).press('Find trains', { ticket: '0' });
-    await (await alice.follow('G7 Second class')).press('Change now');
-    const run = { ...runOf('G1'), train: 'G7' };
-    const stops = Array.from({ length: 4 }, () => ({ arrivalS: 9_000, departureS: 9_000 }));
-    if (fate === 'late') await sim.railway.tickets.setDelays(run, { stops });
-    else await sim.railway.tickets.cancelRun({ run, reason: 'Storm' });
-    await sim.cluster.run(3_000);
-    // The other passenger pays 10 % on each of two tickets.
-    expect((await alice.open(`${url}/refund?ticket=0&ticket=1`)).text).toContain('Refund fee ¥110.60');
-    await alice.press(en.refundNow);
-    await sim.cluster.run(3_000);
-    expect((await alice.open(url)).text).toContain('Refunded −¥2,101.40');
-  });
+  it.each(['late', 'cancelled'])(
+    'charges no fee to the only passenger whose train is %s',
+    async (behaviour) => {
+      sim.services.payments.start();
+      sim.services.rules = { ...sim.services.rules, ...readRules('freeRefund: { aDay: 0 }', 'rules.yaml') };
+      const url = await buy(CONNECTION, COUPLE);
+      await (await (await alice.follow('G5')).follow('Change tickets')).press('Find trains', { ticket: '0' });
+      await (await alice.follow('G7 Second class')).press('Change now');
+      const run = { ...runOf('G1'), train: 'G7' };
+      const stops = Array.from({ length: 4 }, () => ({ arrivalS: 9_000, departureS: 9_000 }));
+      if (behaviour === 'late') await sim.railway.tickets.setDelays(run, { stops });
+      else await sim.railway.tickets.cancelRun({ run, reason: 'Storm' });
+      await sim.cluster.run(3_000);
+      // The other passenger pays 10 % on each of two tickets.
+      expect((await alice.open(`${url}/refund?ticket=0&ticket=1`)).text).toContain('Refund fee ¥110.60');
+      await alice.press(en.refundNow);
+      await sim.cluster.run(3_000);
+      expect((await alice.open(url)).text).toContain('Refunded −¥2,101.40');
+    },
+  );
 
   it('links a cancelled leg to the search for its stretch', async () => {
     const url = await buy();

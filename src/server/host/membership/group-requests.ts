@@ -147,10 +147,10 @@ export class GroupRequests {
     const step = this.#plan(settled, asked);
     if (step.kind === 'refused') throw new RailkvError(step.reason, step.message);
     if (asked.kind === 'transferLeader') this.checkLeaderZone(replica, asked.node);
-    const fate = last && this.#fateOf(replica, last);
+    const status = last && this.#statusOf(replica, last);
     const { voters, ackQuorum } = settled.configuration;
     const before =
-      (fate === 'done' ? last?.wanted : last?.before) ??
+      (status === 'done' ? last?.wanted : last?.before) ??
       (placed ? wantedOf(placed, config.defaultReplicas) : wantedState(voters.length, ackQuorum));
     const { isNeeded, ...plan } = planRequest(settled, asked, {
       before,
@@ -164,13 +164,14 @@ export class GroupRequests {
     const doing = doingOf(this.#plan(groupView, asked));
     const preview = { ...this.#votes(groupView, asked), doing, request: { ...plan, operatorId: 0, direct } };
     // During a joint configuration, the change was planned on the result of the unfinished request.
-    const isContested = last !== undefined && fate !== 'done' && !isJoint(groupView) && mayUndo(last, asked);
+    const isContested =
+      last !== undefined && status !== 'done' && !isJoint(groupView) && mayUndo(last, asked);
     if (!isNeeded && !isContested) return { ...preview, done: !isJoint(groupView) };
     // Without a leader of group 0, a request that only group 0 has recorded makes no progress, so it cannot be waited for.
     const isLogged = last !== undefined && last.operatorId === 0;
     const splitting = changes.splitting(group);
     if (splitting !== undefined) throw changePending(group, splitting);
-    if (last !== undefined && fate === 'running' && (isLogged || !direct)) {
+    if (last !== undefined && status === 'running' && (isLogged || !direct)) {
       // A request that copies no data ends within moments, so the call waits for its turn.
       if (last.steps.some(({ kind }) => kind === 'catchUp')) throw changePending(group, last.text);
       return { sent: false, waitsFor: last.text, refusal: changePending(group, last.text) };
@@ -186,11 +187,11 @@ export class GroupRequests {
       intentVersion: placed?.intent?.version ?? 0,
       epoch: { ...meta.epoch, confVersion: settled.confVersion },
       earlier: isLogged
-        ? [...last.earlier, ended(last, fate === 'done', describeChange(asked))].slice(1 - REQUESTS_KEPT)
+        ? [...last.earlier, ended(last, status === 'done', describeChange(asked))].slice(1 - REQUESTS_KEPT)
         : [],
     };
     if (direct) return this.#log(replica, request);
-    if (placed?.intent === undefined || isLogged || fate === 'done')
+    if (placed?.intent === undefined || isLogged || status === 'done')
       return { sent: false, waitsFor: 'group 0 has not recorded the latest state of the group' };
     if (hasPendingChange(replica)) return { sent: false, waitsFor: 'an earlier change is not committed yet' };
     this.node.reports.request(requestToWire(request));
@@ -198,7 +199,7 @@ export class GroupRequests {
   }
 
   /** A request is `stuck` if it waits for a node that may never return or recover. A new request supersedes it. */
-  #fateOf(replica: HostedReplica, request: GroupRequest): 'done' | 'running' | 'stuck' {
+  #statusOf(replica: HostedReplica, request: GroupRequest): 'done' | 'running' | 'stuck' {
     const change = changeRequested(request);
     if (change === undefined) return 'stuck';
     const groupView = leaderView(this.node, replica, change);
