@@ -11,7 +11,7 @@ import { dateIn } from '../../../text/time-zones.js';
 import type { FeedSource } from '../feed-source.js';
 import { Findings } from '../finding.js';
 import { groupBy } from '../group-by.js';
-import { NEAR_S, publishedNumbers } from '../match/likeness.js';
+import { NEAR_S, publishedNumbers } from '../match/similarity.js';
 import { readAgencies, readRoutes } from '../routes.js';
 import { dayStartMs } from '../service-day.js';
 import { type FeedStation, readStations } from '../stations.js';

@@ -4,8 +4,8 @@
  */
 import { groupBy } from '../group-by.js';
 import type { PlannedRun } from '../timetable-plan.js';
-import { type Call, shiftOf } from './likeness.js';
 import type { FeedRun, PublishedRun } from './match-runs.js';
+import { type Call, shiftOf } from './similarity.js';
 
 /** Returns the trains of each such run, in order of travel. */
 export function joinedRuns<Train extends FeedRun>(

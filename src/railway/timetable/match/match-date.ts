@@ -20,11 +20,11 @@ import { timeOf } from '../run-names.js';
 import { dayStartMs } from '../service-day.js';
 import type { PlannedRun, PlannedTrip, TimetablePlan } from '../timetable-plan.js';
 import { appendRun, joinedRuns } from './joined-runs.js';
-import { NEAR_S, publishedNumbers } from './likeness.js';
 import type { MatchedLines } from './match-lines.js';
 import { type DayOptions, type FeedRun, matchDay, type PublishedRun } from './match-runs.js';
 import { type Candidate, freeId, Pairs } from './pairs.js';
 import type { Published } from './published.js';
+import { NEAR_S, publishedNumbers } from './similarity.js';
 
 const LAYOUTS_MAX = 16;
 

@@ -12,8 +12,8 @@
 import type { RunSummary } from '../../../client/index.js';
 import { groupBy } from '../group-by.js';
 import type { PlannedRun } from '../timetable-plan.js';
-import { type Call, type Likeness, likenessOf, NEAR_S, publishedNumbers, shiftOf } from './likeness.js';
 import { type Candidate, Pairs } from './pairs.js';
+import { type Call, NEAR_S, publishedNumbers, type Similarity, shiftOf, similarityOf } from './similarity.js';
 
 /** In the choice between two near trains, a stop that only one train has weighs as much as this shift in time. */
 const STOP_COST_S = 120;
@@ -54,7 +54,7 @@ export interface MatchedDay {
   readonly ambiguous: ReadonlyMap<FeedRun, readonly PublishedRun[]>;
 }
 
-interface Evidence extends Candidate<FeedRun, PublishedRun>, Likeness {
+interface Evidence extends Candidate<FeedRun, PublishedRun>, Similarity {
   readonly isExact: boolean;
   readonly isNear: boolean;
   readonly byName: boolean;
@@ -140,7 +140,7 @@ class DayMatcher {
   #compare(feed: FeedRun, published: PublishedRun): Evidence {
     const { summary, calls } = published;
     const served = calls.filter(({ isDropped }) => !isDropped);
-    const likeness = likenessOf(feed.plan.stops, calls);
+    const similarity = similarityOf(feed.plan.stops, calls);
     const isSame = (own: readonly Call[]): boolean =>
       own.length === feed.plan.stops.length &&
       feed.plan.stops.every((stop, at) => stop.station === own[at]?.station && shiftOf(stop, own[at]) === 0);
@@ -153,9 +153,9 @@ class DayMatcher {
     return {
       feed,
       published,
-      ...likeness,
+      ...similarity,
       isExact,
-      isNear: likeness.shared > 1 && likeness.shiftS <= NEAR_S,
+      isNear: similarity.shared > 1 && similarity.shiftS <= NEAR_S,
       byName: summary.run.train === feed.plan.run.train,
       byNumber: names.some((name) => numbers.includes(name)),
     };
@@ -280,7 +280,7 @@ class DayMatcher {
   /** An unpublished part is left out if it overlaps another part, because their common section would be sold twice. */
   #partsToKeep({ parts }: FeedRun): FeedRun[] {
     const overlaps = (part: FeedRun): boolean =>
-      parts.some((other) => other !== part && likenessOf(part.plan.stops, other.plan.stops).shared > 1);
+      parts.some((other) => other !== part && similarityOf(part.plan.stops, other.plan.stops).shared > 1);
     return parts.filter((part) => this.#pairs.ofFeed.has(part) || !overlaps(part));
   }
 
@@ -324,11 +324,11 @@ class DayMatcher {
     const [train, run] = [this.#pairs.ofPublished.get(published), this.#pairs.ofFeed.get(feed)];
     if (shared < 2 || shiftS > 0 || !published.isOwn || (train === undefined) === (run === undefined))
       return false;
-    if (train !== undefined && likenessOf(train.plan.stops, feed.plan.stops).shared < 2) {
+    if (train !== undefined && similarityOf(train.plan.stops, feed.plan.stops).shared < 2) {
       this.#doubts.push(this.#compare(train, published));
       return true;
     }
-    if (run === undefined || !this.options.isWhole || likenessOf(run.calls, published.calls).shared > 1)
+    if (run === undefined || !this.options.isWhole || similarityOf(run.calls, published.calls).shared > 1)
       return false;
     this.#doubts.push(this.#compare(feed, run));
     return true;

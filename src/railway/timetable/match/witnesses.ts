@@ -9,8 +9,8 @@ import { numbersOf } from '../../../proto/train-names.js';
 import { groupBy } from '../group-by.js';
 import { dayStartMs, weekday } from '../service-day.js';
 import type { PlannedRun, TimetablePlan } from '../timetable-plan.js';
-import { publishedNumbers } from './likeness.js';
 import { COMPARED_DATES } from './published.js';
+import { publishedNumbers } from './similarity.js';
 
 export interface Witness {
   readonly planned: PlannedRun;

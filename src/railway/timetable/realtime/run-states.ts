@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { RunKey } from '../../../client/index.js';
 import { DELAY_S_MAX } from '../../../proto/run-limits.js';
 import { groupBy } from '../group-by.js';
-import { NEAR_S } from '../match/likeness.js';
+import { NEAR_S } from '../match/similarity.js';
 import { gtfsTime } from '../service-day.js';
 import type { PlannedRun, PlannedTrip, TimetablePlan } from '../timetable-plan.js';
 import { matchStops, only } from './stop-matching.js';

@@ -11,7 +11,7 @@ export interface Call {
   readonly departureS: number;
 }
 
-export interface Likeness {
+export interface Similarity {
   /** The number of stations at which both trains call in the same order. */
   readonly shared: number;
   /** The number of calls that only one of the trains has. */
@@ -20,7 +20,7 @@ export interface Likeness {
   readonly shiftS: number;
 }
 
-export function likenessOf(one: readonly Call[], other: readonly Call[]): Likeness {
+export function similarityOf(one: readonly Call[], other: readonly Call[]): Similarity {
   // This finds the longest common subsequence, and among several the one with the smallest shift.
   const NONE = { shared: 0, sumS: 0 };
   type Best = typeof NONE;
