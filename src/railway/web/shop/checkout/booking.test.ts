@@ -18,7 +18,7 @@ import type { Buyer, Identity } from '../../gateway.js';
 import type { SessionKeys } from '../../identity/signed-cookie.js';
 import { shopApp } from '../app.js';
 import { Visitor } from '../testing/visitor.js';
-import { placeDelayMs } from './waiting-outlook.js';
+import { placeDelayMs } from './wait-status.js';
 
 const TRAINS = `/en/trains?${new URLSearchParams(JOURNEY)}`;
 const RESERVE = 'Reserve and continue';

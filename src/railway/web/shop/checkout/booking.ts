@@ -31,7 +31,7 @@ import { isSameForm } from './draft-store.js';
 import type { Draft } from './draft-types.js';
 import { passengersPage } from './passengers.js';
 import { earlierFallback, fallbackOf, isSeatGone } from './seat-fallback.js';
-import { isAheadOfPlace, isTemporary } from './waiting-outlook.js';
+import { isAheadOfPlace, isTemporary } from './wait-status.js';
 import { leftWaitNotice, pendingPage, successorLink } from './waiting-page.js';
 import { joinEarly, offersOf, placeWithPass } from './waiting-room.js';
 

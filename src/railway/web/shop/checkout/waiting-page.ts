@@ -11,7 +11,7 @@ import type { Html, View } from '../view.js';
 import { trainList, withSeats } from './alternatives.js';
 import { draftFields, errorOf, formOf, hasChosenSeats } from './draft.js';
 import type { Draft } from './draft-types.js';
-import { type Outlook, outlookOf } from './waiting-outlook.js';
+import { type WaitStatus, waitStatusOf } from './wait-status.js';
 
 /** The least pause before a page sends its order again. The gateway's caches may allow an order that the service has just refused. */
 const RESUBMIT_MS = 1_000;
@@ -60,12 +60,12 @@ export async function showStanding(view: View): Promise<Response> {
   const drafts = shop.drafts.ofForm(context, form);
   const draft = drafts.find(({ pending, waitId }) => pending && waitId === wait);
   if (wait && !draft && drafts[0]) return await leave(successorLink(view, drafts[0]));
-  const outlook = await outlookOf(view, draft?.rides ?? ridesOf(form), draft?.room ?? room);
-  if (outlook.lost) return await leave(draftLink(view, form, '/wait'));
-  if (draft) shop.drafts.prolong(context, draft, outlook.opensMs);
-  await view.translate(outlook.offers.flatMap(({ from, to }) => [from, to]));
+  const waitStatus = await waitStatusOf(view, draft?.rides ?? ridesOf(form), draft?.room ?? room);
+  if (waitStatus.lost) return await leave(draftLink(view, form, '/wait'));
+  if (draft) shop.drafts.prolong(context, draft, waitStatus.opensMs);
+  await view.translate(waitStatus.offers.flatMap(({ from, to }) => [from, to]));
   return await context.html(
-    html`${stepMarkup(nextStep(view, outlook), warnings(view, outlook))}${trains(view, outlook)}`,
+    html`${stepMarkup(nextStep(view, waitStatus), warnings(view, waitStatus))}${trains(view, waitStatus)}`,
   );
 }
 
@@ -74,38 +74,38 @@ export async function pendingPage(view: View, draft: Draft): Promise<Response> {
   const { texts, format, context } = view;
   const { room, waitId } = draft;
   if (room === undefined) return await retryPage(view, draft);
-  const outlook = await outlookOf(view, draft.rides ?? ridesOf(draft), room);
+  const waitStatus = await waitStatusOf(view, draft.rides ?? ridesOf(draft), room);
   // An order with an unknown outcome is sent again in any case, because it may exist.
-  if (outlook.lost && !draft.uncertain) return await lostPage(view, draft, outlook.lost);
+  if (waitStatus.lost && !draft.uncertain) return await lostPage(view, draft, waitStatus.lost);
   // A POST has just stored the draft.
-  if (context.req.method === 'GET') view.shop.drafts.prolong(context, draft, outlook.opensMs);
-  await view.translate(outlook.offers.flatMap(({ from, to }) => [from, to]));
-  const offer = kindOf(draft) !== 'itinerary' && outlook.offers[0];
+  if (context.req.method === 'GET') view.shop.drafts.prolong(context, draft, waitStatus.opensMs);
+  await view.translate(waitStatus.offers.flatMap(({ from, to }) => [from, to]));
+  const offer = kindOf(draft) !== 'itinerary' && waitStatus.offers[0];
   const content = html`<div class="wrap narrow page stack">
 ${steps(view, 'stepPassengers')}
 <h1>${texts.waitingRoom}</h1>
 <form class="card stack" method="post" action="${draftLink(view, draft)}" data-checkout data-queue="${draftLink(view, draft, '/queue', { room, ...(waitId && { wait: waitId }) })}">
-<div role="status">${stepMarkup(stepAfterAttempt(view, draft, outlook), warnings(view, outlook))}</div>
+<div role="status">${stepMarkup(stepAfterAttempt(view, draft, waitStatus), warnings(view, waitStatus))}</div>
 <div data-retrying hidden>${notice('warn', texts.stillTrying)}</div>
 <p class="with-script"><b>${texts.roomAutomatic}</b></p><p class="without-script"><b>${texts.roomManual}</b></p>
 ${hasChosenSeats(draft) && html`<p class="hint">${texts.seatsAreWish}</p>`}
 <div class="row actions"><button class="button primary">${texts.checkAgain}</button><a class="button" href="${draftLink(view, draft)}">${texts.changePassengers}</a></div>
 <div data-fields hidden>${draftFields(draft)}${waitId && hidden('wait', waitId)}</div>
 </form>
-<section class="card stack">${trains(view, outlook)}
+<section class="card stack">${trains(view, waitStatus)}
 <p class="row spread hint">${offer && `${format.seatClass(draft.class)} · `}${texts.passengerCount(draft.travellers.length)}${offer && html`<a class="link" href="${trainsLink(view, offer)}">${texts.otherTrains}</a>`}</p></section>
 </div>`;
   return await render(view, { title: texts.waitingRoom, content, needs: ['checkout'] });
 }
 
-const trains = (view: View, { offers }: Outlook): Html =>
+const trains = (view: View, { offers }: WaitStatus): Html =>
   html`<div class="stack" data-trains>${offers.map((offer) => html`<h2>${view.format.date(departureDate(offer))}</h2>${timeline(view, offer)}${remarks(view, offer)}`)}</div>`;
 
 /** Reports that a train can no longer be ordered, and offers others. Their forms use the same pass and passengers. */
 async function lostPage(
   view: View,
   draft: Draft,
-  { ride, error }: NonNullable<Outlook['lost']>,
+  { ride, error }: NonNullable<WaitStatus['lost']>,
 ): Promise<Response> {
   const { texts } = view;
   const { run, from } = tripOfOfferId(draft.offer);
@@ -150,39 +150,39 @@ function retryPage(view: View, draft: Draft): Response | Promise<Response> {
 const figure = (name: string, value: string | number): Html =>
   html`<div><dt>${name}</dt><dd>${typeof value === 'number' ? value.toLocaleString('en') : value}</dd></div>`;
 
-const moment = ({ format }: View, { latest }: Outlook, ms: number): string =>
+const moment = ({ format }: View, { latest }: WaitStatus, ms: number): string =>
   latest ? format.moment(timezoneOf(latest), ms) : `${format.moment('UTC', ms)} UTC`;
 
-const isStopped = ({ offers }: Outlook): boolean =>
+const isStopped = ({ offers }: WaitStatus): boolean =>
   offers.some(({ sale, suspension }) => sale === 'closed' || suspension !== undefined);
 
-const endsEarly = ({ queue, opensMs }: Outlook): boolean =>
+const endsEarly = ({ queue, opensMs }: WaitStatus): boolean =>
   typeof queue === 'string' ? queue === 'ended' : queue.room.endsMs <= opensMs;
 
-function warnings({ texts, nowMs }: View, outlook: Outlook): Html[] {
+function warnings({ texts, nowMs }: View, waitStatus: WaitStatus): Html[] {
   return [
-    ...outlook.offers.map(({ amended }) => amended && texts.waitAmended(amended)),
-    isStopped(outlook) && texts.waitStopped,
-    nowMs < outlook.opensMs && endsEarly(outlook) && texts.roomEndsEarly,
+    ...waitStatus.offers.map(({ amended }) => amended && texts.waitAmended(amended)),
+    isStopped(waitStatus) && texts.waitStopped,
+    nowMs < waitStatus.opensMs && endsEarly(waitStatus) && texts.roomEndsEarly,
   ].flatMap((text) => (text ? [notice('warn', text)] : []));
 }
 
 /** Like `nextStep`, but it reports the failure of the last attempt, and pauses before the next one. */
-function stepAfterAttempt(view: View, { pending }: Draft, outlook: Outlook): Step {
+function stepAfterAttempt(view: View, { pending }: Draft, waitStatus: WaitStatus): Step {
   const { texts } = view;
-  const step = nextStep(view, outlook);
+  const step = nextStep(view, waitStatus);
   const failure = pending && pending.reason !== 'NOT_YOUR_TURN' ? errorOf(pending) : undefined;
   const retryMs = Math.max(pending && failure ? pending.retryAtMs - view.nowMs : 0, RESUBMIT_MS);
-  if (outlook.lost || (failure && !isRefusal(failure)))
+  if (waitStatus.lost || (failure && !isRefusal(failure)))
     return { content: notice('warn', texts.stillTrying), waitMs: retryMs, submits: true };
   if (!step.submits || step.waitMs > 0) return step;
   const isClosed = failure?.reason === 'SALE_CLOSED' || failure?.reason === 'VERSION_TOO_OLD';
   return { ...step, waitMs: retryMs, ...(isClosed && { content: notice('warn', texts.waitStopped) }) };
 }
 
-function nextStep(view: View, outlook: Outlook): Step {
+function nextStep(view: View, waitStatus: WaitStatus): Step {
   const { texts, format, nowMs } = view;
-  const { queue, offers, latest, opensMs, sendMs } = outlook;
+  const { queue, offers, latest, opensMs, sendMs } = waitStatus;
   if (queue === 'unknown')
     return { content: notice('warn', texts.stillTrying), waitMs: SOON_MS, submits: nowMs >= sendMs };
   // Sending the order joins the queue again.
@@ -192,11 +192,11 @@ function nextStep(view: View, outlook: Outlook): Step {
       ? latest?.classes.find((each) => each.class === formOf(view).class)?.seatsLeft
       : undefined;
   const seats = seatsLeft !== undefined && figure(texts.seatsRemaining, seatsLeft);
-  const opening = figure(texts.roomOpensAt, moment(view, outlook, opensMs));
+  const opening = figure(texts.roomOpensAt, moment(view, waitStatus, opensMs));
   const later =
     latest &&
     sendMs > nowMs &&
-    !endsEarly(outlook) &&
+    !endsEarly(waitStatus) &&
     html`<p class="lead">${texts.opensLater(view.nameOf(latest.from))}</p>`;
   if (queue !== 'ended' && queue.standing.state !== 'admitted') {
     const { room, standing } = queue;
@@ -204,7 +204,7 @@ function nextStep(view: View, outlook: Outlook): Step {
       return {
         waitMs: standing.pollMs,
         content: html`<dl class="figures">${opening}${seats}</dl>
-<p class="lead">${opensMs > room.opensMs ? texts.roomDrawAt(moment(view, outlook, room.opensMs)) : texts.roomDraw}</p>${later}${room.paused && html`<p class="lead">${texts.roomPaused}</p>`}`,
+<p class="lead">${opensMs > room.opensMs ? texts.roomDrawAt(moment(view, waitStatus, room.opensMs)) : texts.roomDraw}</p>${later}${room.paused && html`<p class="lead">${texts.roomPaused}</p>`}`,
       };
     const waitMs = Math.max(standing.waitMs ?? 0, sendMs - nowMs);
     const wait =
@@ -220,7 +220,7 @@ function nextStep(view: View, outlook: Outlook): Step {
   const leftMs = sendMs - nowMs;
   const content = html`<dl class="figures">${leftMs > 0 && opening}${seats}</dl>${later}`;
   if (leftMs > 2 * SOON_MS) return { content, waitMs: Math.min(leftMs - SOON_MS, POLL_MS_MAX) };
-  if (isStopped(outlook)) return { content, waitMs: SOON_MS };
+  if (isStopped(waitStatus)) return { content, waitMs: SOON_MS };
   if (leftMs > 0) return { content, waitMs: leftMs, submits: true };
   return { content: html`<h2>${texts.roomYourTurn}</h2>`, waitMs: 0, submits: true };
 }

@@ -14,7 +14,7 @@ const SPREAD_MS_MAX = 30_000;
 /** The buyer's place, or why there is none: the room has ended, the pass is not of this room, or the room cannot be read. */
 type Queue = PassState | 'ended' | 'no-pass' | 'unknown';
 
-export interface Outlook {
+export interface WaitStatus {
   /** The trains that could be read. */
   readonly offers: readonly OfferDetail[];
   /** Present if one of the trains can never be ordered. */
@@ -36,7 +36,7 @@ export const isTemporary = ({ reason, metadata }: RailkvError): boolean =>
 export const placeDelayMs = (place: number, joined: number): number =>
   (place - 1) * Math.min(PLACE_MS, SPREAD_MS_MAX / Math.max(place, joined));
 
-export async function outlookOf(view: View, rides: readonly Ride[], room: string): Promise<Outlook> {
+export async function waitStatusOf(view: View, rides: readonly Ride[], room: string): Promise<WaitStatus> {
   const trains = await Promise.all(rides.map((ride) => readTrain(view, ride)));
   const offers = trains.flatMap((train) => (train instanceof RailkvError ? [] : train));
   const [lost] = trains.flatMap((error, at) =>
