@@ -9,7 +9,7 @@ import { currencyOfChange } from '../../client/currency.js';
 import type { Order, OrderChange, OrderLink, PlacedOrder, RefundRecord, Ticket } from '../../client/index.js';
 import { hasDeparted } from '../../proto/expected-times.js';
 import { legShares, payerLink } from '../../proto/order-links.js';
-import { movableUntilMs } from './booking/breakage.js';
+import { movableUntilMs } from './booking/itinerary-breaks.js';
 import { hasChangeLeft } from './booking/links.js';
 import { type OrderStatus, statusOf } from './booking/status.js';
 import { type PromisedRefund, promisedRefund, waivedUntilMs } from './rules/free-refund.js';

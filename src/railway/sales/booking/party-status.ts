@@ -24,8 +24,8 @@ export async function partyWarnings(orders: readonly Order[], nowMs: number): Pr
   const leg = orders.find(({ links }) => links?.some(({ kind }) => kind === 'leg'));
   const brokenAt = new Map<string, Order | undefined>();
   for (const passenger of party) {
-    const breakage = leg && (await reader.breakage(leg, [passenger]));
-    if (breakage?.free.length) brokenAt.set(passenger, breakage.breaks[0]?.at);
+    const broken = leg && (await reader.itineraryBreaks(leg, [passenger]));
+    if (broken?.free.length) brokenAt.set(passenger, broken.breaks[0]?.at);
   }
   const broken = orders.map(
     (at): PartyWarning => ({ kind: 'broken', at, passengers: party.filter((id) => brokenAt.get(id) === at) }),

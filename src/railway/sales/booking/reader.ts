@@ -8,7 +8,7 @@ import { RailkvError } from '../../../proto/errors.js';
 import { CHANGES_MAX } from '../rules/booking-limits.js';
 import { waivedUntilMs } from '../rules/free-refund.js';
 import { soldTickets } from '../rules/refund-quote.js';
-import { type Breakage, breakageOf, movableUntilMs } from './breakage.js';
+import { type ItineraryBreaks, itineraryBreaksOf, movableUntilMs } from './itinerary-breaks.js';
 import type { Legs } from './legs.js';
 import { changedFrom, changedTo, placedLinks, standsAlone } from './links.js';
 import type { TransferTime } from './older-orders.js';
@@ -40,18 +40,18 @@ export class BookingReader {
     this.call = { ...call, timeoutMs: Math.min(call.timeoutMs ?? LINKED_READ_MS, LINKED_READ_MS) };
   }
 
-  /** Returns the breakage of the first of these passengers whose itinerary is broken, as far as the legs can be read. */
-  async breakage(
+  /** Returns the breaks of the first of these passengers whose itinerary is broken, as far as the legs can be read. */
+  async itineraryBreaks(
     order: Order,
     party = order.state === 'sold'
       ? soldTickets(order, [])
       : order.tickets.map(({ passengerId }) => passengerId),
-  ): Promise<Breakage> {
+  ): Promise<ItineraryBreaks> {
     for (const passenger of party) {
       const booking = await this.legs(order, passenger);
       if (booking?.kind !== 'itinerary') break;
-      const breakage = await breakageOf(booking.legs, passenger, this.nowMs, this.byRules);
-      if (breakage.breaks.length > 0) return breakage;
+      const itineraryBreaks = await itineraryBreaksOf(booking.legs, passenger, this.nowMs, this.byRules);
+      if (itineraryBreaks.breaks.length > 0) return itineraryBreaks;
     }
     return { breaks: [], free: [] };
   }
@@ -67,7 +67,7 @@ export class BookingReader {
     for (const passenger of soldTickets(order, asked)) {
       const booking = await this.itinerary(order, passenger);
       if (booking === undefined) return undefined;
-      const { free } = await this.breakage(order, [passenger]);
+      const { free } = await this.itineraryBreaks(order, [passenger]);
       const untilMs = free.find((leg) => leg.order.reference === order.reference)?.untilMs ?? 0;
       standing = {
         reference: booking.reference,

@@ -14,7 +14,7 @@ export async function storeWaivers(
 ): Promise<void> {
   const announced = new Set<string>();
   for (const { passengerId } of order.tickets) {
-    const { breaks, free } = await reader.breakage(order, [passengerId]);
+    const { breaks, free } = await reader.itineraryBreaks(order, [passengerId]);
     reader.checkAllRead();
     for (const { at, cause } of breaks) {
       const brokenAt = at.reference;

@@ -16,7 +16,7 @@ import { DEFAULT_RULES } from '../../sales/rules/rules.js';
 import type { TransferRules } from '../../sales/rules/transfer-rules.js';
 import type { Contact, Contacts } from '../contacts.js';
 import type { LossNotice } from '../loss-notices.js';
-import { bookingReader, shownBreakage } from '../orders/booking-reader.js';
+import { bookingReader, shownBreaks } from '../orders/booking-reader.js';
 import type {
   Fault,
   HasFaults,
@@ -212,7 +212,7 @@ export class Notifications implements NotificationsService, Worker, HasMetrics, 
     const reader = bookingReader(railkv.tickets, rules?.() ?? DEFAULT_RULES, env.clock.wallMs(), {
       buyer,
     });
-    let freeLegs = (await shownBreakage(reader, order))?.free.map((leg) => leg.order);
+    let freeLegs = (await shownBreaks(reader, order))?.free.map((leg) => leg.order);
     if (kind === 'connection broken' && !freeLegs?.length)
       freeLegs = (await reader.legs(order))?.legs
         .flatMap((leg) => leg.order ?? [])

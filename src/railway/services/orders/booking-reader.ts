@@ -3,7 +3,7 @@ import type { LedgerApi, Order, TicketsApi } from '../../../client/index.js';
 import { messageOf } from '../../../client/tickets/ticket-results.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
-import type { Breakage } from '../../sales/booking/breakage.js';
+import type { ItineraryBreaks } from '../../sales/booking/itinerary-breaks.js';
 import type { BuyerCall } from '../../sales/booking/read.js';
 import { BookingReader } from '../../sales/booking/reader.js';
 import { storeWaivers } from '../../sales/booking/waivers.js';
@@ -24,8 +24,8 @@ export function bookingReader(
 }
 
 /** Returns undefined if the stations cannot be read, because a page or a message must not wait for them. */
-export const shownBreakage = (reader: BookingReader, order: Order): Promise<Breakage | undefined> =>
-  reader.breakage(order).catch((error: unknown) => {
+export const shownBreaks = (reader: BookingReader, order: Order): Promise<ItineraryBreaks | undefined> =>
+  reader.itineraryBreaks(order).catch((error: unknown) => {
     if (error instanceof RailkvError) return undefined;
     throw error;
   });
@@ -56,7 +56,7 @@ export async function placedBooking(
   const { kind, reference, legs } = booking;
   const orders = legs.flatMap((leg) => leg.order ?? []);
   const returnFrom = legs.filter((leg) => leg.order).findIndex(({ returning }) => returning);
-  const broken = await shownBreakage(reader, order);
+  const broken = await shownBreaks(reader, order);
   const states = new Set(orders.map(({ state }) => state));
   return {
     ...placedOrder(order),

@@ -16,21 +16,21 @@ export interface Break {
   readonly cause: 'cancelled' | 'missed' | 'given up';
 }
 
-export interface Breakage {
+export interface ItineraryBreaks {
   /** In the order of the legs. It is empty if the itinerary can be travelled. */
   readonly breaks: readonly Break[];
   /** The legs that these breaks make free to refund or change, each with the time at which that right ends. */
   readonly free: readonly { readonly order: Order; readonly untilMs: number }[];
 }
 
-export async function breakageOf(
+export async function itineraryBreaksOf(
   legs: readonly Leg[],
   passenger: string,
   nowMs: number,
   byRules?: TransferTime,
-): Promise<Breakage> {
+): Promise<ItineraryBreaks> {
   const breaks: Break[] = [];
-  const unused: Breakage['free'][number][] = [];
+  const unused: ItineraryBreaks['free'][number][] = [];
   const strandedWays = new Set<boolean>();
   let previous: Leg | undefined;
   for (const leg of legs) {
