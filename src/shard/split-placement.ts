@@ -60,10 +60,10 @@ export function afterSplit(
   report: pb.GroupReport.$Properties,
   known: { readonly node: (id: string) => unknown; readonly group: (id: GroupId) => unknown },
 ): { readonly parent: PlacedGroup; readonly child?: PlacedGroup } | undefined {
-  const born = birthFromWire(report.born);
+  const lastSplit = birthFromWire(report.born);
   const range = rangeFromWire(report.range);
-  if (born === undefined || range === undefined) return undefined;
-  const { rangeVersion } = born;
+  if (lastSplit === undefined || range === undefined) return undefined;
+  const { rangeVersion } = lastSplit;
   if (report.epoch?.rangeVersion !== rangeVersion || rangeVersion <= held.epoch.rangeVersion)
     return undefined;
   const { split: _done, ...rest } = held;
@@ -72,21 +72,21 @@ export function afterSplit(
     return { parent: { ...rest, epoch } };
   const cutsInTwo =
     sameKey(range.start, held.range.start) &&
-    sameKey(range.end, born.range.start) &&
-    compareEnds(born.range.end, held.range.end) === 0;
-  if (!cutsInTwo || isEmptyRange(range) || isEmptyRange(born.range)) return undefined;
+    sameKey(range.end, lastSplit.range.start) &&
+    compareEnds(lastSplit.range.end, held.range.end) === 0;
+  if (!cutsInTwo || isEmptyRange(range) || isEmptyRange(lastSplit.range)) return undefined;
   if (
-    known.group(born.child) !== undefined ||
-    born.replicas.some(({ node }) => known.node(node) === undefined)
+    known.group(lastSplit.child) !== undefined ||
+    lastSplit.replicas.some(({ node }) => known.node(node) === undefined)
   )
     return undefined;
   const parent = { ...rest, range, epoch };
   const child: PlacedGroup = {
-    group: born.child,
-    range: born.range,
+    group: lastSplit.child,
+    range: lastSplit.range,
     // This confVersion is lower than any that the child's leader will report.
     epoch: { confVersion: 0, rangeVersion },
-    replicas: leaderFirst(held, report, born.replicas),
+    replicas: leaderFirst(held, report, lastSplit.replicas),
     ackQuorum: report.ackQuorum ?? held.ackQuorum,
     revision: held.revision,
     createdAtMs: held.createdAtMs,
@@ -96,7 +96,7 @@ export function afterSplit(
     // The child inherits the learners that the placement driver added to the parent. The driver cleans up only the learners in this
     // list, so without it they would stay forever.
     placementLearners: held.placementLearners.filter((node) =>
-      born.replicas.some((replica) => replica.node === node && replica.learner),
+      lastSplit.replicas.some((replica) => replica.node === node && replica.learner),
     ),
     ...(held.keptAckQuorum !== undefined && { keptAckQuorum: held.keptAckQuorum }),
   };

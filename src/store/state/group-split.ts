@@ -80,17 +80,17 @@ export async function split(
     ops.push(digestOp(digestKey(cut, old), part.stays));
     if (chain !== undefined) ops.push(digestOp(digestKey(cut, child.range), part.moves));
   }
-  let born: GroupMeta | undefined;
+  let childMeta: GroupMeta | undefined;
   if (chain !== undefined) {
     const first = firstRows(request.rows, child.group, child.range, ops);
-    born = { ...child, applied, chain, digest: addDigest(moved, first) };
-    ops.push(metaOp(born));
+    childMeta = { ...child, applied, chain, digest: addDigest(moved, first) };
+    ops.push(metaOp(childMeta));
   }
   await parent.finishCheckpoint({ ...meta, digest: subtractDigest(meta.digest, moved) }, ops);
   parent.narrow();
   state.adopt(parent.meta);
-  if (born !== undefined) {
-    state.adopt(born);
+  if (childMeta !== undefined) {
+    state.adopt(childMeta);
     return;
   }
   // Claim the range until it is cleared. Otherwise a replica that is installed there meanwhile would lose its rows.

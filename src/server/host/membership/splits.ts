@@ -75,15 +75,15 @@ export class Splits {
       const { meta, machine, state } = parent;
       const request = prepareSplit(meta, machine, order, applied);
       const { group } = request.child;
-      const born = await this.store.splitGroup(state, request);
+      const childMeta = await this.store.splitGroup(state, request);
       this.made += 1;
       const led = parent.isLeader;
       if (!parent.closed) parent.splitDone();
       env.log.info(
-        { group: meta.group, child: group, index: applied.index, born: born !== undefined, led },
+        { group: meta.group, child: group, index: applied.index, born: childMeta !== undefined, led },
         'group split',
       );
-      if (born !== undefined && !this.node.stopping) this.#startChild(parent, group, led);
+      if (childMeta !== undefined && !this.node.stopping) this.#startChild(parent, group, led);
     } finally {
       release();
     }

@@ -17,18 +17,18 @@ export function siblingRoutes(
   replica: HostedReplica,
   here: { get(group: GroupId): HostedReplica | undefined },
 ): pb.Route.$Properties[] {
-  const born = lastSplitOf(replica.meta);
-  if (born === undefined) return [routeOf(replica)];
-  const child = here.get(born.child ?? 0);
+  const lastSplit = lastSplitOf(replica.meta);
+  if (lastSplit === undefined) return [routeOf(replica)];
+  const child = here.get(lastSplit.child ?? 0);
   if (child !== undefined) return [routeOf(replica), routeOf(child)];
-  const { rangeVersion } = born;
+  const { rangeVersion } = lastSplit;
   return [
     routeOf(replica),
     {
-      group: born.child ?? 0,
-      range: born.range ?? null,
+      group: lastSplit.child ?? 0,
+      range: lastSplit.range ?? null,
       epoch: { confVersion: 0, rangeVersion: rangeVersion ?? 0 },
-      replicas: born.replicas ?? [],
+      replicas: lastSplit.replicas ?? [],
       leaderReplicaId: 0,
       ackQuorum: replica.meta.configuration.ackQuorum,
     },
