@@ -11,7 +11,7 @@ import { purchase } from '../sim/sample-commands.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
 
 const SALES = 4 * DEFERRED_MAX.entries;
-const NEVER_LOADED: Place = { taken: new Promise(() => undefined), hurry() {}, leave() {} };
+const NEVER_LOADED: Place = { taken: new Promise(() => undefined), raisePriority() {}, leave() {} };
 
 /**
  * Restarts a follower that has missed many sales.

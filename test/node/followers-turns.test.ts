@@ -128,7 +128,7 @@ describe('a follower that gets a read', () => {
     const { cluster, group, node, follower } = await inSale();
     await cluster.execute(group, publish(cluster.time.nowMs, { ...RUN, train: 'G9' }, 5));
     await cluster.run(HEARD_MS);
-    const never = { taken: new Promise<void>(() => undefined), hurry() {}, leave() {} };
+    const never = { taken: new Promise<void>(() => undefined), raisePriority() {}, leave() {} };
     vi.spyOn(node.running.core.host.loads, 'enter').mockReturnValue(never);
     const bytes = await cluster.finish(
       node.services.tickets.getRun(OPERATOR, { routed: { group }, run: RUN }, FOREVER),

@@ -50,8 +50,8 @@ export class OrderCommands {
     // Reject passenger ids that contain copy-and-paste artefacts, such as invisible characters. If the caller supplied a request
     // id, leave this check to the leader. The call may then be the retry of an existing order, whose passenger ids must still be
     // accepted.
-    const spoiled = request.requestId === undefined ? passengerIdRefusal(passengers) : undefined;
-    if (spoiled !== undefined) throw spoiled;
+    const idRefusal = request.requestId === undefined ? passengerIdRefusal(passengers) : undefined;
+    if (idRefusal !== undefined) throw idRefusal;
     const deadline = this.context.commandDeadline(request);
     const trip = 'offer' in request ? request.offer : await this.#find(request, deadline.remainingMs);
     const { line, train, date } = trip.run;

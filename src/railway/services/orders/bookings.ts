@@ -102,8 +102,8 @@ export class Bookings {
     const { payments, clock, railkv } = this.steps.parts;
     const { passengers, price } = intents[0]!;
     await payments.checkSalesOpen();
-    const spoiled = passengerIdRefusal(passengers);
-    if (spoiled !== undefined) throw spoiled;
+    const idRefusal = passengerIdRefusal(passengers);
+    if (idRefusal !== undefined) throw idRefusal;
     const outward = request.itinerary?.legs?.length ?? 0;
     const rides = intents.map(rideOf);
     const times =

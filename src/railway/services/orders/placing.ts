@@ -90,8 +90,8 @@ export class Placing {
     let order: Order | undefined;
     try {
       await this.steps.parts.payments.checkSalesOpen();
-      const spoiled = passengerIdRefusal(intent.passengers);
-      if (spoiled !== undefined) throw spoiled;
+      const idRefusal = passengerIdRefusal(intent.passengers);
+      if (idRefusal !== undefined) throw idRefusal;
       const nowMs = this.steps.parts.clock.wallMs();
       if (intent.replaces !== '') {
         const old = await this.steps.find(intent.replaces, buyer, call);

@@ -47,7 +47,7 @@ export class ProviderMonitor implements Worker, HasFaults {
 
   /** Probes every provider as early as the minimum interval allows. */
   probeSoon(): void {
-    for (const prober of this.#probers) prober.hurry();
+    for (const prober of this.#probers) prober.probeSoon();
   }
 
   /** Awaits work that calls a provider, and causes a probe if the work is slow, or fails in a way that a provider may have caused. */
@@ -114,7 +114,7 @@ class Prober {
     this.#timer?.cancel();
   }
 
-  hurry(): void {
+  probeSoon(): void {
     if (!this.isResting) return;
     this.stop();
     const { clock } = this.env;

@@ -88,7 +88,7 @@ export class BucketLoads<Answer> {
   #join(bucket: BucketId, forEntry: boolean): Promise<void> {
     const loading = this.#loading.get(bucket);
     if (loading === undefined) return this.#begin(bucket, forEntry);
-    if (forEntry) loading.place.hurry();
+    if (forEntry) loading.place.raisePriority();
     return loading.done;
   }
 

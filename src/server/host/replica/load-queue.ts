@@ -22,7 +22,7 @@ export interface Place {
   /** Resolves when the load may start. */
   readonly taken: Promise<void>;
   /** Raises the load's priority, because a log entry now needs the same bucket. */
-  hurry(): void;
+  raisePriority(): void;
   /** Frees the slot. Call it exactly once, after `taken` has resolved. */
   leave(): void;
 }
@@ -46,7 +46,7 @@ export class LoadQueue {
     this.#fill();
     return {
       taken,
-      hurry: () => {
+      raisePriority: () => {
         if (!this.#forReads.delete(take)) return;
         this.#forEntries.add(take);
         this.#fill();

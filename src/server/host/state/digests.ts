@@ -23,7 +23,7 @@ interface Compared {
   readonly replica: HostedReplica;
   readonly tally: DigestTally;
   last: pb.DigestReport.$Properties | undefined;
-  readonly convicted: Set<ReplicaId>;
+  readonly divergedReplicas: Set<ReplicaId>;
 }
 
 /**
@@ -133,7 +133,7 @@ export class Digests {
       replica,
       tally: new DigestTally(replica.id),
       last: undefined,
-      convicted: new Set<number>(),
+      divergedReplicas: new Set<number>(),
     };
     this.#groups.set(replica.group, made);
     return made;
@@ -170,11 +170,11 @@ export class Digests {
   }
 
   #settle(compared: Compared, { outvoted }: DigestVerdict & { kind: 'fine' }): void {
-    const { replica, convicted } = compared;
+    const { replica, divergedReplicas } = compared;
     const { group } = replica;
     for (const { replica: other, index } of outvoted) {
-      if (convicted.has(other)) continue;
-      convicted.add(other);
+      if (divergedReplicas.has(other)) continue;
+      divergedReplicas.add(other);
       this.differences += 1;
       const peer = replica.members.get(other)?.node;
       this.node.env.log.error(
