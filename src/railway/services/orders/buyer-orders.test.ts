@@ -55,7 +55,8 @@ async function addUpToLimit(
   limits: Partial<Rules>,
   stateOf: (number: number) => OrderState,
 ): Promise<number> {
-  const read = async (reference: string) => ({ state: stateOf(Number(reference.slice(1))) }) as Order;
+  const read = async (reference: string) =>
+    ({ reference, state: stateOf(Number(reference.slice(1))) }) as Order;
   for (let added = 0; added < 400; added += 1) {
     const rules = { ...DEFAULT_RULES, ...limits };
     const page = await checkLimits(await newest(), rules, 1_000, read).catch(() => undefined);

@@ -20,7 +20,7 @@ function check(
   return checkLimits(page, DEFAULT_RULES, nowMs, async (reference) => {
     const state = states[Number(reference)];
     if (state === 'away') throw new RailkvError('NO_LEADER', 'nobody leads');
-    return state === 'gone' ? undefined : ({ state } as Order);
+    return state === 'gone' ? undefined : ({ reference, state } as Order);
   });
 }
 
