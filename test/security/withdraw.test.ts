@@ -65,6 +65,17 @@ it('asks before it withdraws an identity of the cluster itself', async () => {
   expect([...list().keys()]).toEqual(['services']);
 });
 
+it.each(['operator', 'reader'])(
+  'asks before it withdraws the %s of railkv start, and names the way back',
+  async (role) => {
+    await cert('client', role, '--role', role);
+    const { code, stderr } = await cert('withdraw', role);
+    expect(code).not.toBe(EXIT.ok);
+    expect(stderr).toContain(`railkv cert client ${role} --role ${role} --force --dir `);
+    expect(existsSync(at('withdrawn.txt'))).toBe(false);
+  },
+);
+
 it('points out a name without a certificate, which may be a typing error', async () => {
   expect((await cert('withdraw', 'anna')).stdout).toContain('has no certificate of anna');
 });

@@ -38,7 +38,8 @@ export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
   INVALID_REQUEST: "correct the value that the message names; the command's --help lists its arguments",
   MESSAGE_TOO_LARGE:
     'send less at a time, or raise limits.clientMessage (between nodes: limits.peerMessage) in cluster.yaml',
-  UNAUTHENTICATED: 'authenticate with --cert FILE or --token FILE (without TLS: --as CALLER)',
+  UNAUTHENTICATED:
+    'authenticate with --cert FILE or --token FILE, or with a new one if that was refused (without TLS: --as CALLER)',
   TOKEN_EXPIRED: 'create a new token: railkv cert token CALLER --role ROLE --out FILE',
   TLS_REQUIRED: 'pass the CA of the cluster: --ca FILE, or --config with its cluster file',
   PERMISSION_DENIED:
@@ -106,7 +107,7 @@ export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
   PASSENGER_HOLDS_TRAIN:
     'a passenger may have only one seat per train and date: refund or cancel the other order first',
   ORDER_NOT_FOUND:
-    'check the order reference and --as; staff name the owner with --buyer, which railkv order REFERENCE shows them',
+    'check the order reference, and that the order is your own; for another buyer, staff and sellers add --buyer, and an agency sees only its own customers',
   NOT_A_HOLD: 'check the order: railkv order REFERENCE',
   HOLD_EXPIRED: 'the seats were released: buy or hold them again',
   ALREADY_CANCELLED: 'nothing is left to do; to check the order: railkv order REFERENCE',

@@ -33,7 +33,7 @@ export function actingFor(caller: Actor, buyer: string | null | undefined): Prin
   if ((role === 'shop' || role === 'agency') && !buyer)
     throw new RailkvError(
       'INVALID_REQUEST',
-      `${role === 'shop' ? 'a shop' : 'an agency'} has no orders of its own: name the buyer in every call`,
+      `${role === 'shop' ? 'a shop' : 'an agency'} has no orders of its own: name the buyer in every call, in the CLI with --buyer`,
       {
         metadata: { field: 'buyer' },
       },

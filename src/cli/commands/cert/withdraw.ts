@@ -31,7 +31,7 @@ export function addCertWithdraw(parent: Command, cli: Cli): void {
         if (isOwnIdentity(caller, role, isDeployed)) {
           const renewal = isDeployed
             ? 'railkv deploy issues that'
-            : `issue it with railkv cert client ${shellWord(caller)} --role ${role} --force`;
+            : `issue it with railkv cert client ${shellWord(caller)} --role ${role} --force --dir ${shellWord(dir)}`;
           const warning = `${caller} is one of the cluster's own identities, and whatever uses it fails until it has a new certificate: ${renewal}.`;
           if (yes === true) invocation.note(`warning: ${warning}\n`);
           else await confirm(invocation, warning);
@@ -46,7 +46,7 @@ export function addCertWithdraw(parent: Command, cli: Cli): void {
             : '';
         return {
           human: `  ${path}  refuses the credentials of ${caller} from before ${withdrawn}\n${unknown}`,
-          next: `${isDeployed ? 'run railkv deploy and install the folder of every machine' : 'copy the file beside the client-ca.crt of every node, service process and gateway'}; then check: railkv status`,
+          next: `${isDeployed ? 'run railkv deploy and install the folder of every machine' : 'copy the file beside the client-ca.crt of every node, service process and gateway that reads another folder'}; then check: railkv status`,
           json: { caller, withdrawn, file: path },
         };
       }),

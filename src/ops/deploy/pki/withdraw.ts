@@ -69,9 +69,14 @@ export function certificateOf(
 /** The names that `railkv deploy` gives to the certificates of its processes, jobs and operator. */
 const DEPLOYED_NAME = /^(operator$|(services|shop|console)\d*-|timetable-|jobs-)/;
 
+/** The names of the other certificates with which `railkv start --secure` runs its cluster. */
+const STARTED_NAME = /^(operator|reader)$/;
+
 /** Whether one of the cluster's own processes uses the caller's certificate. */
 export const isOwnIdentity = (caller: string, role: CallerRole | undefined, isDeployed: boolean): boolean =>
-  role === 'service' || role === 'shop' || (role !== undefined && isDeployed && DEPLOYED_NAME.test(caller));
+  role === 'service' ||
+  role === 'shop' ||
+  (role !== undefined && (isDeployed ? DEPLOYED_NAME : STARTED_NAME).test(caller));
 
 /**
  * Checks the list before it is distributed.
