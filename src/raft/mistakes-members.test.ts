@@ -267,7 +267,7 @@ describe('a transfer of leadership', () => {
   test.each([
     ['itself', 1, 'toSelf'],
     ['a learner', 4, 'learner'],
-    ['a stranger', 9, 'notMember'],
+    ['an unknown replica', 9, 'notMember'],
   ])('to %s is refused with the reason', (_, to, reason) => {
     const solo = new Solo(configurationOf([1, 2, 3], 2, [4]));
     solo.lead();

@@ -84,7 +84,7 @@ describe('operators', () => {
     ['the kind of a request', plan(1, 'admin', move('n2', 'n4')), 'INVALID_REQUEST'],
     ['a group that is not', plan(77, 'repair', move('n2', 'n4')), 'GROUP_NOT_FOUND'],
     ['a node that is not', plan(1, 'repair', move('n9', 'n4')), 'NODE_NOT_FOUND'],
-    ['an older picture', plan(1, 'repair', move('n2', 'n4'), { confVersion: 7 }), 'CHANGE_PENDING'],
+    ['an older configuration', plan(1, 'repair', move('n2', 'n4'), { confVersion: 7 }), 'CHANGE_PENDING'],
     ['no steps', plan(1, 'repair', []), 'INVALID_REQUEST'],
     ['a step of a later version', plan(1, 'repair', [{}]), 'INVALID_REQUEST'],
     ['a deadline that has passed', plan(1, 'repair', move('n2', 'n4'), { deadlineMs: 5 }), 'INVALID_REQUEST'],

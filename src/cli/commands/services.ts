@@ -46,7 +46,7 @@ export function addServices(parent: Command, cli: Cli): void {
     .option('--bank-secret <file>', "file with the bank's secret")
     .option(
       '--sandbox',
-      'for trials: use the sample fares and a bank that takes no real money, unless others are configured',
+      'for trials: use the sample fares, high order limits and a bank that takes no real money, unless others are configured',
     )
     .option('--smtp <url>', 'the mail server: smtps://NAME@mail.example.com')
     .option('--smtp-password-from <source>', "file with the mail server's password, or env:NAME")

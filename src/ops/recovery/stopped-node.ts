@@ -14,6 +14,8 @@ import { CommandFailed } from '../../text/command-failed.js';
 import { whyUnreadable } from '../../text/why-unreadable.js';
 import { actAsOwner } from './as-owner.js';
 
+export { identityJson } from '../../store/directory/identity.js';
+
 export type { AuditedGroup, AuditFinding, DumpedRow };
 
 export interface AuditedNode {

@@ -63,7 +63,8 @@ export class TestReplica {
       maxApplyBytes: 64 << 20,
       stepDownOnRemoval: true,
       encodeConfChange,
-      firstReadPosition: this.#boots * 2 ** 32,
+      // The positions rise and fall from one start to the next, as those of a node do.
+      firstReadPosition: (this.#boots ^ 1) * 2 ** 32,
       ...this.#options,
       id: this.id,
       storage: this.storage,

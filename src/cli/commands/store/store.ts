@@ -9,10 +9,10 @@ import {
   auditNode,
   type DumpedRow,
   dumpNode,
+  identityJson,
 } from '../../../ops/recovery/stopped-node.js';
 import { storeDirectories, storeDirectory } from '../../../ops/recovery/store-directories.js';
 import { EXIT } from '../../../proto/exit-codes.js';
-import { identityJson } from '../../../store/directory/identity.js';
 import { plural } from '../../../text/format.js';
 import { type Cli, examples } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
