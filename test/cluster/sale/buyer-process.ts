@@ -130,12 +130,16 @@ class Buyers {
   /** Retries with the same request id until the result is final or `patienceMs` has passed. */
   async #untilTold(ask: (timeoutMs: number) => Promise<Order>): Promise<Order> {
     const deadline = performance.now() + this.orders.patienceMs;
+    let unknown: RailkvError | undefined;
     for (;;) {
       const leftMs = deadline - performance.now();
       try {
         return await ask(Math.max(leftMs, 1_000));
       } catch (error) {
+        // A timeout means that this call had no effect. It does not settle an earlier call whose outcome is unknown.
+        if (error instanceof RailkvError && error.reason === 'DEADLINE_EXCEEDED') throw unknown ?? error;
         if (!(error instanceof RailkvError) || error.retry === 'never' || leftMs <= 0) throw error;
+        if (error.reason === 'UNKNOWN') unknown = error;
         await sleep(PATIENCE_STEP_MS * Math.random());
       }
     }
