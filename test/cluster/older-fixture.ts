@@ -4,6 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, vi } from 'vitest';
+import { connect } from '../../src/client/index.js';
 import { restoreKey } from '../../src/proto/restore-record.js';
 import { railkvInProcess } from './faults/in-process.js';
 import { NodeProcesses } from './node-processes.js';
@@ -104,6 +105,14 @@ export class OlderFixture {
   async serve(): Promise<void> {
     this.cluster.startAll();
     await this.cluster.ready();
+    // A ready node may not have applied the end of its logs yet, and the replayed commands read at the level `session`.
+    const client = await connect({ seeds: this.cluster.seeds, caller: 'fixture', readTimeoutMs: 60_000 });
+    try {
+      for (const { line } of await client.tickets.lines())
+        for await (const _ of client.tickets.runs(line, { read: 'linearizable' }));
+    } finally {
+      await client.close();
+    }
   }
 
   async restoreSnapshot(): Promise<void> {
