@@ -107,7 +107,7 @@ export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
   PASSENGER_HOLDS_TRAIN:
     'a passenger may have only one seat per train and date: refund or cancel the other order first',
   ORDER_NOT_FOUND:
-    'check the order reference, and that the order is your own; for another buyer, staff and sellers add --buyer, and an agency sees only its own customers',
+    'check the order reference, and that the order is your own (without TLS: --as); for another buyer, staff and sellers add --buyer, and an agency sees only its own customers',
   NOT_A_HOLD: 'check the order: railkv order REFERENCE',
   HOLD_EXPIRED: 'the seats were released: buy or hold them again',
   ALREADY_CANCELLED: 'nothing is left to do; to check the order: railkv order REFERENCE',
