@@ -105,7 +105,10 @@ export class OlderFixture {
   async serve(): Promise<void> {
     this.cluster.startAll();
     await this.cluster.ready();
-    // A ready node may not have applied the end of its logs yet, and the replayed commands read at the level `session`.
+  }
+
+  /** A ready node may not have applied the end of its lines' logs yet, and a read at the level `session` does not wait for that. */
+  async untilLogsAreApplied(): Promise<void> {
     const client = await connect({ seeds: this.cluster.seeds, caller: 'fixture', readTimeoutMs: 60_000 });
     try {
       for (const { line } of await client.tickets.lines())

@@ -23,6 +23,7 @@ async function sellOut(old: OlderFixture): Promise<void> {
 
 async function expectWhole(old: OlderFixture): Promise<void> {
   await old.serve();
+  await old.untilLogsAreApplied();
   // Replay the reads before any write, because a write removes its run's orders that ended more than a day ago.
   await old.replay(script.reads);
   // Repeat one request id that is stored in the checkpoint and one that is only in the log. Neither may sell a seat again.
