@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { runWith } from '../src/cli/testing/fakes.js';
 import { PROBLEM_KINDS } from '../src/health/problem.js';
 import { FAULT_KINDS } from '../src/railway/services/services.js';
 import { splitCommands } from '../src/text/suggested-commands.js';
@@ -30,12 +31,16 @@ describe('every alert', () => {
     expect(new Set(manual.match(/\bRailkv[A-Z]\w+/g))).toEqual(new Set(names));
   });
 
-  it('has a remedy with a command', () => {
-    for (const { alert, annotations } of ALERTS)
-      expect(
-        splitCommands(annotations.remedy).some(({ isCommand }) => isCommand),
-        alert,
-      ).toBe(true);
+  it('has a remedy with a command that the CLI knows', async () => {
+    const suggested = ALERTS.flatMap(({ alert, annotations }) => {
+      const commands = splitCommands(annotations.remedy).filter(({ isCommand }) => isCommand);
+      expect(commands, alert).not.toEqual([]);
+      return commands.map(({ text }) => /^railkv ([a-z]+(?: [a-z]+)*)/.exec(text)?.[1] ?? '');
+    });
+    for (const command of new Set(suggested))
+      expect((await runWith([...command.split(' '), '--help'])).stdout).toContain(
+        `Usage: railkv ${command} `,
+      );
   });
 
   it('names only kinds of problems that exist', () => {
