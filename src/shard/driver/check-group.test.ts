@@ -33,6 +33,31 @@ describe('a running operator', () => {
     sim.putNode(simNode('n1', { state: 'draining' }));
     expect(sim.decide()).toMatchObject([{ kind: 'drain', replaces: 7 }]);
   });
+
+  it.each([
+    [4, [{ kind: 'repair', replaces: 7, steps: moveSteps('n6', 'n5') }]],
+    [3, []],
+  ])(
+    'that removes a corrupt voter yields only if an ack quorum of %i would not remain',
+    (ackQuorum, next) => {
+      const steps = [{ kind: 'joint', add: '', remove: 'n5' } as const, ...moveSteps('n5', '')];
+      const operator = { id: 7, kind: 'repair', steps, doing: '' } as const;
+      const group = simGroup(1, [...THREE, 'n4', 'n5'], { ackQuorum, operator });
+      const members = group.members.map((member) => ({ ...member, damaged: member.node === 'n5' }));
+      const sim = clusterOf(nodes(6), [{ ...group, members }]);
+      expect(sim.decide()).toEqual([]);
+      sim.putNode(simNode('n3', { health: 'down' }));
+      expect(sim.decide()).toMatchObject(next);
+    },
+  );
+
+  it('that lowers the ack quorum with its removal does not yield', () => {
+    const steps = [{ kind: 'joint', add: '', remove: 'n5', ackQuorum: 3 } as const];
+    const operator = { id: 7, kind: 'admin', steps, doing: '' } as const;
+    const sim = clusterOf(nodes(6), [simGroup(1, [...THREE, 'n4', 'n5'], { ackQuorum: 4, operator })]);
+    sim.putNode(simNode('n3', { health: 'down' }));
+    expect(sim.decide()).toEqual([]);
+  });
 });
 
 describe('a repair', () => {

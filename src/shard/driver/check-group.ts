@@ -3,6 +3,8 @@
  * act decides, so a rule that only waits does not hide the ones after it. All functions are pure.
  */
 
+import { PLACEMENT_GROUP } from '../../proto/keys.js';
+import type { OperatorStep } from '../../proto/operator-steps.js';
 import type { OperatorKind } from '../../proto/placement-names.js';
 import { targets } from '../operator.js';
 import type { PlacementSettings } from '../placement-settings.js';
@@ -111,9 +113,26 @@ function supersedes(
 ): boolean {
   const isStalled = ({ steps }: Pick<Proposal, 'steps'>): boolean =>
     targets(steps).some((node) => cluster.node(node)?.node.health !== 'up') ||
-    whyNoVoter(cluster, newVoterOf(group, steps) ?? '') !== '';
+    whyNoVoter(cluster, newVoterOf(group, steps) ?? '') !== '' ||
+    steps.some((step) => leavesTooFew(cluster, group, step));
   if ((URGENCY[proposal.kind] ?? 0) > (URGENCY[running.kind] ?? 0)) return true;
   return isStalled(running) && !isStalled(proposal);
+}
+
+/**
+ * Whether the step removes a voter without a replacement, although the others are no ack quorum. For example, a corrupt replica of
+ * five with an ack quorum of 4 is to be rebuilt on its node, and another node dies first. The leader refuses the removal, and only a
+ * move to a sixth node lets the group sell again.
+ */
+function leavesTooFew(cluster: SchedulerView, group: ViewGroup, step: OperatorStep): boolean {
+  if (step.kind !== 'joint' || step.add !== '') return false;
+  const voters = votersOf(group);
+  const others = voters.filter(({ node }) => node !== step.remove);
+  const live = others.filter((member) => isLive(memberRank(cluster, member))).length;
+  // The ack quorum of group 0 is always a majority, so it shrinks with the voters.
+  const needed =
+    group.group === PLACEMENT_GROUP ? Math.floor(others.length / 2) + 1 : (step.ackQuorum ?? group.ackQuorum);
+  return others.length < voters.length && live < needed;
 }
 
 /** Returns the verdict of every checker, to explain a group to an administrator. */
