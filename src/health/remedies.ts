@@ -240,19 +240,16 @@ export class Remedies {
       (each) => !voters.includes(each.node.nodeId) && this.#isSpare(each, group),
     );
     if (missing > spares.length) return { action: 'add-nodes', nodes, count: missing - spares.length };
-    if (missing > 0) {
-      const { on, repairs } = this.placement?.maintenance ?? {};
-      // A move off a full disk does not count as a repair.
-      return on && (!repairs || full.length > 0)
-        ? { action: 'end-maintenance', nodes }
-        : { action: 'wait', until: 'moved', nodes, group };
-    }
-    // A slow voter may never catch up, so its cause comes before any wait.
-    const slow = voters.filter((id) => this.#can(id).leads === 'slowly');
+    const { on, repairs } = this.placement?.maintenance ?? {};
+    // A move off a full disk does not count as a repair.
+    if (missing > 0 && on && (!repairs || full.length > 0)) return { action: 'end-maintenance', nodes };
+    // A slow voter comes before any wait, because it may never catch up, and a leader that needs it may not last for a whole move.
+    const slow = voters.filter((id) => !nodes.includes(id) && this.#can(id).leads === 'slowly');
     const slowDisks = slow.filter((id) => hasFault(conditionOf(this.view, id), 'disk-slow'));
     if (slowDisks.length > 0)
       return { action: 'repair-disk', nodes: slowDisks, ...this.#directoryOf(slowDisks) };
     if (slow.length > 0) return { action: 'check-machine', nodes: slow };
+    if (missing > 0) return { action: 'wait', until: 'moved', nodes, group };
     const lagging = laggingOf(view);
     return lagging.length > 0
       ? { action: 'wait', until: 'caught-up', nodes: lagging, group }
