@@ -99,6 +99,21 @@ it('the only slow node transfers its leaderships to the others, and gets them ba
   await cluster.until(() => ledBy(node).length >= led.length, 'it leads again', 120_000);
 });
 
+it.each([
+  [5, ['n1']],
+  // Two nodes cannot know which of them is the slow one.
+  [3, []],
+])('of %i nodes, a peer that receives nothing has no say in which one is slow', async (nodes, slow) => {
+  isOver = false;
+  cluster = await Cluster.start({ seed: 11, nodes });
+  await cluster.run(5_000);
+  for (const { id } of cluster.nodes) if (id !== 'n3') cluster.network.cutOneWay(id, 'n3');
+  starve(cluster.node('n1'), 1_500, 1_800);
+  await cluster.run(30_000);
+  const found = cluster.nodes.filter(({ running }) => running.core.liveness.isSlowAlone());
+  expect(found.map(({ id }) => id)).toEqual(slow);
+});
+
 it('leaderships that must move go to a fast node, not to a slow one', async () => {
   await start();
   const [slow, quick, leaving] = cluster.nodes;

@@ -211,9 +211,11 @@ export class PeerLiveness {
     return (this.timeoutFactor(nodeId) ?? 1) >= SLOW;
   }
 
-  /** True if at least one peer responds within the configured timeouts. */
+  /** True if at least one peer responds within the configured timeouts. A peer that only sends does not count. */
   isQuick(): boolean {
-    return [...this.#peers.keys()].some((nodeId) => this.timeoutFactor(nodeId) === 1);
+    return [...this.#peers.keys()].some(
+      (nodeId) => this.timeoutFactor(nodeId) === 1 && this.isInContact(nodeId),
+    );
   }
 
   /** True if the timeouts of no reachable peer are stretched. */
@@ -224,12 +226,15 @@ export class PeerLiveness {
   /**
    * True if this node, and not its peers, is the cause of slow round trips, so that the peers would be better leaders. Two things
    * must hold for every reachable peer: our round trips to it have exceeded an election timeout for a while, and it reports quick
-   * round trips to some node.
+   * round trips to some node. A peer that receives nothing is ignored, because it has no round trips to compare.
    */
   isSlowAlone(): boolean {
     const sinceMs = this.clock.monotonicMs() - SLOW_ALONE_TIMEOUTS * this.#silenceMs;
-    const heard = [...this.#peers.values()].filter(({ heardMs, silent }) => heardMs !== undefined && !silent);
-    return heard.length > 0 && heard.every(({ quick, inTimeMs }) => quick && inTimeMs < sinceMs);
+    const heard = [...this.#peers].filter(
+      ([nodeId, { heardMs, silent, quick }]) =>
+        heardMs !== undefined && !silent && (quick || this.isInContact(nodeId)),
+    );
+    return heard.length > 0 && heard.every(([, { quick, inTimeMs }]) => quick && inTimeMs < sinceMs);
   }
 
   /**
