@@ -31,6 +31,8 @@ interface Scene {
   readonly hidden?: readonly string[];
   /** The node whose log of the line ends before those of its peers begin. */
   readonly behind?: string;
+  /** The node that has closed its replica of the line to install a snapshot. */
+  readonly installing?: string;
   readonly services?: Readonly<Record<string, object>>;
   /** Service processes whose streams to the nodes have broken. */
   readonly disconnected?: Readonly<Record<string, object | undefined>>;
@@ -65,6 +67,7 @@ function clusterOf(scene: Scene) {
     };
     const log = scene.behind !== undefined && scene.behind !== id && { firstIndex: 42, lastIndex: 90 };
     const groups = [sampleGroup(0, replica, 1), sampleGroup(2, replica, 1, { range, ...refusal, ...log })];
+    if (scene.installing === id) groups.pop();
     return Promise.resolve(
       sampleNode(id, groups, { peers, disconnectedServices: Object.keys(disconnected), ...disk }),
     );
@@ -106,6 +109,11 @@ async function statusIn(scene: Scene) {
   const found = json.problems.map(({ kind, subject }) => `${kind} ${subject}`);
   return { stdout, code, found, json, first: stdout.split('\n')[0] };
 }
+
+it('counts a voter that installs a snapshot as no spare, even if its leader does not know that yet', async () => {
+  const { json } = await statusIn({ installing: 'n3' });
+  expect(json.availability).toMatchObject({ canBuy: 'yes', singlePointsOfFailure: ['n1', 'n2'] });
+});
 
 describe('status with full disks', () => {
   it('counts a full node as no spare for a sale', async () => {

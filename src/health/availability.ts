@@ -45,7 +45,10 @@ export function availabilityOf(view: SalesView, problems: readonly Problem[]): A
   // Sales continue without the placement driver.
   const groups = view.groups.filter(({ group }) => group !== PLACEMENT_GROUP);
   const cluster = clusterFacts(view, network);
-  const selling = sellingGroups({ ...view, groups }).map((group) => groupFacts(group, network));
+  const selling = sellingGroups({ ...view, groups }).map((group) => ({
+    ...groupFacts(group, network),
+    lagging: [...laggingOf(group), ...membersWithoutReplica(view, group)],
+  }));
   const cause = groups.some(lacksSpace) ? ' (disks are full)' : '';
   const pools = servicePools(view, network);
   const textFor = (texts: Readonly<Record<string, string>>): string | undefined =>
@@ -93,6 +96,17 @@ export function availabilityOf(view: SalesView, problems: readonly Problem[]): A
     summary: `${state}; ${margin}`,
   };
 }
+
+/**
+ * Returns the members whose nodes responded without a replica of the group, as they do while they install a snapshot. They are no
+ * spares, and a new leader needs several seconds to notice that they lag.
+ */
+const membersWithoutReplica = ({ nodes }: ClusterView, { members, replicas }: GroupView): string[] =>
+  members.filter(
+    (id) =>
+      !replicas.some(({ nodeId }) => nodeId === id) &&
+      nodes.some(({ node, status }) => node.nodeId === id && status !== undefined),
+  );
 
 const noServiceCause = ({ services }: SalesView): string =>
   services.some(({ silence }) => hasExpiredCertificate(silence))
