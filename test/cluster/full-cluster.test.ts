@@ -32,6 +32,7 @@ class Filler {
   /** Writes until `keys` have been tried, or every writer has been refused for several seconds. */
   async fill(keys = Number.POSITIVE_INFINITY): Promise<void> {
     const write = async (): Promise<void> => {
+      let wasAbandoned = false;
       while (this.#next < keys) {
         const at = this.#next++;
         try {
@@ -40,8 +41,11 @@ class Filler {
           });
           this.stored += 1;
         } catch (error) {
-          if (error instanceof RailkvError && error.metadata['fullDisks'] !== undefined) return;
-          throw error;
+          if (!(error instanceof RailkvError)) throw error;
+          if (error.metadata['fullDisks'] !== undefined) return;
+          // A write is abandoned if one attempt got no response and the others were refused. That is allowed once.
+          if (error.reason !== 'ABANDONED' || wasAbandoned) throw error;
+          wasAbandoned = true;
         }
       }
     };
