@@ -58,6 +58,25 @@ describe('a running operator', () => {
     sim.putNode(simNode('n3', { health: 'down' }));
     expect(sim.decide()).toEqual([]);
   });
+
+  it('that removes a chosen voter does not yield to the removal of one that restarts', () => {
+    const operator = {
+      id: 7,
+      kind: 'admin',
+      steps: [{ kind: 'joint', add: '', remove: 'n4' }],
+      doing: '',
+    } as const;
+    const sim = clusterOf(nodes(4), [simGroup(1, [...THREE, 'n4'], { wanted: 3, ackQuorum: 3, operator })]);
+    sim.putNode(simNode('n3', { health: 'disconnected' }));
+    expect(sim.decide()).toEqual([]);
+  });
+
+  it('that moves a working voter yields to the repair without which it cannot finish', () => {
+    const operator = { id: 7, kind: 'admin', steps: moveSteps('n4', 'n2'), doing: '' } as const;
+    const sim = clusterOf(nodes(5), [simGroup(1, THREE, { ackQuorum: 3, operator })]);
+    sim.putNode(simNode('n3', { health: 'down' }));
+    expect(sim.decide()).toMatchObject([{ kind: 'repair', replaces: 7 }]);
+  });
 });
 
 describe('a repair', () => {
@@ -68,6 +87,19 @@ describe('a repair', () => {
     sim.putNode(simNode('n3', { zone: 'c', health: 'down' }));
     sim.putNode(simNode('n6', { zone: 'c', lowOnDisk: true }));
     expect(sim.decide()).toMatchObject([{ kind: 'repair', steps: moveSteps('n4', 'n3') }]);
+  });
+
+  it('accepts a shared zone rather than rebuild a corrupt replica without an ack quorum', () => {
+    const six = ['a', 'b', 'c', 'd', 'e', 'a'].map((zone, at) => simNode(`n${at + 1}`, { zone }));
+    const group = simGroup(1, [...THREE, 'n4', 'n5'], { ackQuorum: 4 });
+    const members = group.members.map((member) => ({
+      ...member,
+      damaged: member.node === 'n5',
+      unreachable: member.node === 'n3',
+    }));
+    expect(clusterOf(six, [{ ...group, members }]).decide()).toMatchObject([
+      { steps: moveSteps('n6', 'n5') },
+    ]);
   });
 
   it('promotes a learner of unknown purpose only if no other node is free, and never a wanted one', () => {

@@ -17,7 +17,7 @@ import { checkRepair, whyUnchangeable } from './check-repair.js';
 import { checkSpace } from './check-space.js';
 import { whyCannotStart } from './could-move.js';
 import type { SchedulerView, ViewGroup, ViewOperator } from './scheduler-view.js';
-import { memberRank, votersOf } from './steps.js';
+import { acknowledges, memberRank, votersOf } from './steps.js';
 import { newVoterOf, whyNoVoter } from './target.js';
 import { fine, type PlacementVerdict, type Proposal, queued, waits } from './verdict.js';
 
@@ -104,7 +104,10 @@ function mayPass(
 
 const URGENCY: Partial<Record<OperatorKind, number>> = { admin: 3, repair: 2, drain: 1 };
 
-/** A repair or a drain supersedes a less urgent operator, and any operator that waits for a node that is not up or is faulty. */
+/**
+ * A repair or a drain supersedes a less urgent operator, and any operator that waits for a node that is not up or is faulty. If its
+ * new voter restores the ack quorum, it also supersedes an operator that cannot finish without that quorum.
+ */
 function supersedes(
   cluster: SchedulerView,
   group: ViewGroup,
@@ -113,26 +116,29 @@ function supersedes(
 ): boolean {
   const isStalled = ({ steps }: Pick<Proposal, 'steps'>): boolean =>
     targets(steps).some((node) => cluster.node(node)?.node.health !== 'up') ||
-    whyNoVoter(cluster, newVoterOf(group, steps) ?? '') !== '' ||
+    whyNoVoter(cluster, newVoterOf(group, steps) ?? '') !== '';
+  const lacksVoters = ({ steps }: Pick<Proposal, 'steps'>): boolean =>
     steps.some((step) => leavesTooFew(cluster, group, step));
   if ((URGENCY[proposal.kind] ?? 0) > (URGENCY[running.kind] ?? 0)) return true;
-  return isStalled(running) && !isStalled(proposal);
+  if (isStalled(proposal)) return false;
+  const restoresQuorum = newVoterOf(group, proposal.steps) !== undefined && !lacksVoters(proposal);
+  return isStalled(running) || (lacksVoters(running) && restoresQuorum);
 }
 
 /**
- * Whether the step removes a voter without a replacement, although the others are no ack quorum. For example, a corrupt replica of
- * five with an ack quorum of 4 is to be rebuilt on its node, and another node dies first. The leader refuses the removal, and only a
- * move to a sixth node lets the group sell again.
+ * Whether the step has yet to remove a voter, and the voters that would then work are no ack quorum. For example, a corrupt replica
+ * of five with an ack quorum of 4 is to be rebuilt on its node, and another node dies first. The leader refuses the removal, and only
+ * a move to a sixth node lets the group sell again.
  */
 function leavesTooFew(cluster: SchedulerView, group: ViewGroup, step: OperatorStep): boolean {
-  if (step.kind !== 'joint' || step.add !== '') return false;
   const voters = votersOf(group);
+  if (step.kind !== 'joint' || !voters.some(({ node }) => node === step.remove)) return false;
   const others = voters.filter(({ node }) => node !== step.remove);
-  const live = others.filter((member) => isLive(memberRank(cluster, member))).length;
-  // The ack quorum of group 0 is always a majority, so it shrinks with the voters.
-  const needed =
-    group.group === PLACEMENT_GROUP ? Math.floor(others.length / 2) + 1 : (step.ackQuorum ?? group.ackQuorum);
-  return others.length < voters.length && live < needed;
+  const added = Number(step.add !== '');
+  // The ack quorum of group 0 is always a majority, so it changes with the voters.
+  const majority = Math.floor((others.length + added) / 2) + 1;
+  const needed = group.group === PLACEMENT_GROUP ? majority : (step.ackQuorum ?? group.ackQuorum);
+  return others.filter((member) => acknowledges(cluster, member)).length + added < needed;
 }
 
 /** Returns the verdict of every checker, to explain a group to an administrator. */

@@ -10,7 +10,7 @@ import type { PlacementSettings } from '../placement-settings.js';
 import { isLive, RANK } from '../replica-ranking.js';
 import { colocation } from './isolation.js';
 import type { SchedulerView, ViewGroup, ViewMember } from './scheduler-view.js';
-import { leavingSteps, liveVotersOf, memberRank, moveSteps, votersOf } from './steps.js';
+import { acknowledges, leavingSteps, liveVotersOf, memberRank, moveSteps, votersOf } from './steps.js';
 import { chooseVoter, couldTake, noTarget, places, whyNotNow } from './target.js';
 import { blocked, fine, listed, type PlacementVerdict, queued, waits, wants } from './verdict.js';
 
@@ -141,7 +141,7 @@ function replace(
     couldTake(entry) &&
     entry.node.health === 'up' &&
     sound.length === voters.length - 1 &&
-    group.ackQuorum <= sound.length;
+    group.ackQuorum <= sound.filter((member) => acknowledges(cluster, member)).length;
   const again: OperatorStep[] = [{ kind: 'joint', add: '', remove: lost.node }, ...moveSteps(lost.node, '')];
   if (target.kind === 'node') {
     const worse = entry !== undefined && target.colocation > colocation(entry.node, places(cluster, staying));

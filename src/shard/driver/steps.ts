@@ -11,6 +11,7 @@ import { changeQuorum, whyTooFewStore } from '../faulty-members.js';
 import {
   canElect,
   canSurelyElect,
+  isLive,
   type LiveVoters,
   lacksLinks,
   liveVoters,
@@ -141,6 +142,11 @@ export const liveVotersOf = (cluster: SchedulerView, group: ViewGroup): LiveVote
     votersOf(group).map((member) => memberRank(cluster, member)),
     group.ackQuorum,
   );
+
+/** Whether the replica responds, and its node still appends entries. */
+export const acknowledges = (cluster: SchedulerView, member: ViewMember): boolean =>
+  isLive(memberRank(cluster, member)) &&
+  capabilitiesOf(cluster.node(member.node)?.node.condition).acknowledges !== 'nothing';
 
 /** Returns why faults keep the voters from storing a change of the members, or '' if they do not. */
 export function whyCannotStore(cluster: SchedulerView, group: ViewGroup): string {
