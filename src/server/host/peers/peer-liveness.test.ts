@@ -40,6 +40,15 @@ describe('peer liveness', () => {
     expect(peers(3_100).sweep()).toEqual(['n3']);
   });
 
+  it('does not blame itself for the slowness of its only peer in contact', () => {
+    const peers = watching();
+    for (let nowMs = 3_000; nowMs <= 20_000; nowMs += 500) {
+      peers(nowMs).heard('n2', 1, { ...beat(), sentMs: nowMs, echoMs: nowMs - 2_000, quick: true });
+      peers(nowMs).heard('n3', 1, { ...beat(), sentMs: nowMs, echoMs: 1, quick: false });
+    }
+    expect(peers(20_000).isSlowAlone()).toBe(false);
+  });
+
   it('marks an exited peer unresponsive immediately, and reports it once', () => {
     const peers = watching();
     expect(peers(0).ended('n2')).toBe(false);

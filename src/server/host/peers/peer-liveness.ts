@@ -226,15 +226,15 @@ export class PeerLiveness {
   /**
    * True if this node, and not its peers, is the cause of slow round trips, so that the peers would be better leaders. Two things
    * must hold for every reachable peer: our round trips to it have exceeded an election timeout for a while, and it reports quick
-   * round trips to some node. A peer that receives nothing is ignored, because it has no round trips to compare.
+   * round trips to some node. A peer that receives nothing is ignored, because it has no round trips to compare. Two
+   * other peers must remain for that, because a single one may be the slow node itself.
    */
   isSlowAlone(): boolean {
     const sinceMs = this.clock.monotonicMs() - SLOW_ALONE_TIMEOUTS * this.#silenceMs;
-    const heard = [...this.#peers].filter(
-      ([nodeId, { heardMs, silent, quick }]) =>
-        heardMs !== undefined && !silent && (quick || this.isInContact(nodeId)),
-    );
-    return heard.length > 0 && heard.every(([, { quick, inTimeMs }]) => quick && inTimeMs < sinceMs);
+    const heard = [...this.#peers].filter(([, { heardMs, silent }]) => heardMs !== undefined && !silent);
+    const inContact = heard.filter(([nodeId]) => this.isInContact(nodeId));
+    const compared = inContact.length >= 2 ? inContact : heard;
+    return compared.length > 0 && compared.every(([, { quick, inTimeMs }]) => quick && inTimeMs < sinceMs);
   }
 
   /**
