@@ -45,10 +45,12 @@ export function availabilityOf(view: SalesView, problems: readonly Problem[]): A
   // Sales continue without the placement driver.
   const groups = view.groups.filter(({ group }) => group !== PLACEMENT_GROUP);
   const cluster = clusterFacts(view, network);
-  const selling = sellingGroups({ ...view, groups }).map((group) => ({
-    ...groupFacts(group, network),
-    lagging: [...laggingOf(group), ...membersWithoutReplica(view, group)],
-  }));
+  const selling = sellingGroups({ ...view, groups }).map((group) => {
+    const facts = groupFacts(group, network);
+    const stricter = { ...facts, lagging: [...facts.lagging, ...membersWithoutReplica(view, group)] };
+    // The followers of a new group may have responded just before they created their replicas.
+    return sellsNow(cluster, stricter) ? stricter : facts;
+  });
   const cause = groups.some(lacksSpace) ? ' (disks are full)' : '';
   const pools = servicePools(view, network);
   const textFor = (texts: Readonly<Record<string, string>>): string | undefined =>

@@ -69,10 +69,14 @@ export class Remedies {
     const last = isRecovered ? this.#recovery(group, absent) : this.#replacement(group, within(absent), full);
     // A replica can move only to a node that the leader and the placement driver reach.
     const linked = last.action === 'wait' && last.until === 'moved' ? [...this.#nodes.keys()] : scope;
+    const staying = voters.filter(
+      (id) => !absent.includes(id) && !full.includes(id) && !isCorruptOn(group, id),
+    );
+    const final = last.action === 'wait' ? this.#speedUp(staying, last) : last;
     return (
       this.#connection(linked.filter((id) => !absent.includes(id))) ??
       this.#clocks(voters) ??
-      this.#start(within(this.#stopped), this.#repairDisks(within(this.#hung), this.#freeSpace(full, last)))
+      this.#start(within(this.#stopped), this.#repairDisks(within(this.#hung), this.#freeSpace(full, final)))
     );
   }
 
@@ -127,6 +131,14 @@ export class Remedies {
     return nodes.length === 0
       ? otherwise
       : { action: 'free-space', nodes, ...this.#directoryOf(nodes), otherwise };
+  }
+
+  /** A slow voter comes before any wait, because it may never catch up, and a leader that needs it may not last for a whole move. */
+  #speedUp(voters: readonly string[], wait: Step): Step {
+    const slow = voters.filter((id) => this.#can(id).leads === 'slowly');
+    const disks = slow.filter((id) => hasFault(conditionOf(this.view, id), 'disk-slow'));
+    if (disks.length > 0) return { action: 'repair-disk', nodes: disks, ...this.#directoryOf(disks) };
+    return slow.length > 0 ? { action: 'check-machine', nodes: slow } : wait;
   }
 
   /** Returns the step for those of the nodes that run, but that the caller cannot use. */
@@ -240,16 +252,13 @@ export class Remedies {
       (each) => !voters.includes(each.node.nodeId) && this.#isSpare(each, group),
     );
     if (missing > spares.length) return { action: 'add-nodes', nodes, count: missing - spares.length };
-    const { on, repairs } = this.placement?.maintenance ?? {};
-    // A move off a full disk does not count as a repair.
-    if (missing > 0 && on && (!repairs || full.length > 0)) return { action: 'end-maintenance', nodes };
-    // A slow voter comes before any wait, because it may never catch up, and a leader that needs it may not last for a whole move.
-    const slow = voters.filter((id) => !nodes.includes(id) && this.#can(id).leads === 'slowly');
-    const slowDisks = slow.filter((id) => hasFault(conditionOf(this.view, id), 'disk-slow'));
-    if (slowDisks.length > 0)
-      return { action: 'repair-disk', nodes: slowDisks, ...this.#directoryOf(slowDisks) };
-    if (slow.length > 0) return { action: 'check-machine', nodes: slow };
-    if (missing > 0) return { action: 'wait', until: 'moved', nodes, group };
+    if (missing > 0) {
+      const { on, repairs } = this.placement?.maintenance ?? {};
+      // A move off a full disk does not count as a repair.
+      return on && (!repairs || full.length > 0)
+        ? { action: 'end-maintenance', nodes }
+        : { action: 'wait', until: 'moved', nodes, group };
+    }
     const lagging = laggingOf(view);
     return lagging.length > 0
       ? { action: 'wait', until: 'caught-up', nodes: lagging, group }
