@@ -113,6 +113,21 @@ describe('digests', () => {
     await sell(group, 3, 1);
   });
 
+  it('that differ do not lengthen a log that cannot commit, because a recovery plan names its end', async () => {
+    const group = await withTrain({ nodes: 2, replicas: 2, ackQuorum: 2 });
+    await sell(group, 1, 1);
+    const [wrong] = followers(group);
+    const leader = cluster.leaderOf(group)!.replica(group)!;
+    plant(wrong!, group);
+    await buy(group, 'order-2');
+    await cluster.until(() => leader.divergence !== undefined, 'a dispute');
+    wrong!.kill();
+    await cluster.run(15_000);
+    const { lastIndex } = leader.raft;
+    await cluster.run(60_000);
+    expect(leader.raft.lastIndex).toBe(lastIndex);
+  });
+
   it('that differ while the third replica is still empty wait for an administrator to choose the replica to remove', async () => {
     const group = await withTrain({ limits: { ...LIMITS, logKeepEntries: 1, checkpointAgeMs: 500 } });
     await ask(cluster, (operations, caller) => operations.setMaintenance(caller, { on: true }, 1e15));

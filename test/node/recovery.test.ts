@@ -29,6 +29,20 @@ async function withTrain(options: Partial<ClusterOptions> = {}): Promise<void> {
 
 const FIVE = { nodes: 5, replicas: 3, ackQuorum: 3 };
 
+it('a plan stays valid while the survivor of two nodes still leads group 0', async () => {
+  await withTrain({ nodes: 2, replicas: 2, ackQuorum: 2 });
+  await sale.buy(2);
+  const survivor = await cluster.waitForLeader(0);
+  const lost = lose(...cluster.nodes.filter((node) => node !== survivor));
+  await cluster.run(30_000);
+  const plan = await planned(cluster, lost);
+  await cluster.run(120_000);
+  expect(survivor.replica(0)?.isLeader).toBe(true);
+  await apply(cluster, plan);
+  await sale.expectKept();
+  await sale.buy(1);
+});
+
 describe('a line that lost two of three disks', () => {
   it('continues from the third with every sale that all three acknowledged, and grows back', async () => {
     await withTrain(FIVE);

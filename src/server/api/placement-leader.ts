@@ -54,7 +54,7 @@ export async function changePlacement<K extends Kind>(
   const deadline = monotonicDeadline(env.clock, deadlineMs);
   const answer = await proposePlacement(
     placementLeader(core),
-    env,
+    core,
     caller.id,
     command,
     deadline,

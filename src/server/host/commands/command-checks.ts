@@ -20,6 +20,7 @@ import { routeToWire } from '../../../shard/descriptor.js';
 import { levelNeeded } from '../../../store/tickets/commands/command-levels.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
+import { respondingVoters } from '../replica/responding-voters.js';
 import { siblingRoutes } from '../replica/siblings.js';
 import { appendRefusal, newDataRefusal, type SpaceView } from './space-check.js';
 
@@ -46,7 +47,7 @@ export class CommandChecks {
     if (stopping) return new RailkvError('SHUTTING_DOWN', 'this node is shutting down: try another node');
     if (replica.divergence !== undefined)
       return new RailkvError('REPLICA_DAMAGED', `${replica.divergence}: nothing was done`);
-    const { group, members, raft } = replica;
+    const { group, raft } = replica;
     const { configuration } = raft;
     if (!this.node.ownCondition.can.votes)
       return new RailkvError(
@@ -54,11 +55,7 @@ export class CommandChecks {
         `the disk of ${config.nodeId}, which leads group ${group}, does not complete its writes: nothing was done`,
         { retryAfterMs: 1_000 },
       );
-    let responding = 0;
-    for (const voter of configuration.voters) {
-      const node = members.get(voter)?.node ?? '';
-      if (liveness.responds(node, group) && liveness.conditionOf(node).can.votes) responding += 1;
-    }
+    const responding = respondingVoters(liveness, replica);
     if (responding < configuration.ackQuorum)
       return new RailkvError(
         'ACK_QUORUM_AWAY',

@@ -123,7 +123,7 @@ export class PlacementDriving {
         const deadlineMs = env.clock.monotonicMs() + ENTRY_MS;
         answer = await proposePlacement(
           placement,
-          env,
+          this.node,
           '',
           command,
           deadlineMs,

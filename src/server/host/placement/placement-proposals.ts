@@ -1,5 +1,4 @@
 /** Proposes commands to group 0. They are few and small, so they are not batched: each has its own entry and its own promise. */
-import type { Env } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import { levelFromWire } from '../../../proto/versions.js';
@@ -9,6 +8,7 @@ import { encodePlacementEntry } from '../../../shard/placement-entry.js';
 import type { PlacementMachine } from '../../../shard/placement-machine.js';
 import type { NodeView } from '../node-view.js';
 import type { Replica } from '../replica/replica.js';
+import { respondingVoters } from '../replica/responding-voters.js';
 
 export type PlacementReplica = Readonly<Replica<PlacementAnswer, PlacementMachine>>;
 
@@ -19,7 +19,7 @@ export interface PlacementNode extends NodeView {
 
 export function proposePlacement(
   replica: PlacementReplica,
-  env: Env,
+  { env, liveness }: Pick<NodeView, 'env' | 'liveness'>,
   caller: string,
   command: pb.PlacementCommand.$Properties,
   /** On the monotonic clock. */
@@ -32,6 +32,19 @@ export function proposePlacement(
   const { recoveryEpoch } = replica.meta;
   const tooOld = refusedAt(level, command, view.nodes(), recoveryEpoch);
   if (tooOld !== undefined) return Promise.reject(new RailkvError(tooOld.reason, tooOld.message));
+  // With half of its voters, such as one of two, a leader stays but commits nothing. Each retry would lengthen its log, and a recovery
+  // plan would be stale before an administrator had read it. Callers get the same reason as when a minority has no leader.
+  if (
+    replica.inFlight.unapplied > 0 &&
+    respondingVoters(liveness, replica) < replica.raft.configuration.ackQuorum
+  )
+    return Promise.reject(
+      new RailkvError(
+        'NO_LEADER',
+        'too few replicas of group 0 respond to its leader: railkv status says which',
+        { retryAfterMs: 200 },
+      ),
+    );
   return new Promise((resolve, reject) => {
     const timeMs = Math.floor(wallMs);
     const fail = (why: string): void =>

@@ -16,7 +16,7 @@ export class PlacementTurns implements ProposalSource {
 
   constructor(
     private readonly replica: PlacementReplica,
-    private readonly node: Pick<NodeView, 'env' | 'config'>,
+    private readonly node: Pick<NodeView, 'env' | 'config' | 'liveness'>,
     private readonly agent: PlacementAgent,
   ) {}
 
@@ -31,7 +31,7 @@ export class PlacementTurns implements ProposalSource {
     this.#bootstrapping = true;
     try {
       const command = { bootstrap: bootstrapOf(config) };
-      const answer = await proposePlacement(this.replica, env, '', command, Number.POSITIVE_INFINITY);
+      const answer = await proposePlacement(this.replica, this.node, '', command, Number.POSITIVE_INFINITY);
       if (answer.kind === 'refused')
         env.log.error({ reason: answer.reason, why: answer.message }, 'bootstrap refused');
       else env.log.info({}, 'cluster bootstrapped');

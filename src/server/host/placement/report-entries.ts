@@ -48,7 +48,7 @@ export class ReportEntries {
       if (reports.length === 0) break;
       const deadlineMs = env.clock.monotonicMs() + ENTRY_MS;
       try {
-        await proposePlacement(placement, env, '', { reportGroups: { reports } }, deadlineMs);
+        await proposePlacement(placement, this.node, '', { reportGroups: { reports } }, deadlineMs);
       } catch (error) {
         env.log.debug({ error: describe(error) }, 'failed to record group reports');
         this.#waiting.clear();

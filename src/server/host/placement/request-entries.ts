@@ -26,7 +26,7 @@ export class RequestEntries {
     const deadlineMs = env.clock.monotonicMs() + ENTRY_MS;
     void proposePlacement(
       placement,
-      env,
+      this.node,
       caller,
       { changeGroup: requestToWire(request) },
       deadlineMs,

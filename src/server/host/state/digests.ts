@@ -115,7 +115,8 @@ export class Digests {
       if (replica.closed || replica.divergence === undefined) continue;
       this.#unjudged.add(group);
       this.#queueReport(compared);
-      if (name && replica.isLeader) this.#proposeDigestPoint(replica);
+      // A leader without a quorum would otherwise lengthen its log, which makes every recovery plan stale.
+      if (name && replica.isLeader && replica.inFlight.unapplied === 0) this.#proposeDigestPoint(replica);
     }
   }
 
