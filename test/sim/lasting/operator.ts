@@ -17,6 +17,8 @@ import type { Site } from './site.js';
 const DECLARED_AFTER_MS = 25_000;
 /** The time in which the survivors notice that a node was turned off. */
 const NOTICED_MS = 15_000;
+/** The manual tells the operator to read a recovery plan before applying it. */
+const READING_MS = 20_000;
 
 /** A step cannot be taken as the status describes it. */
 export class ImpossibleStep extends Error {}
@@ -159,6 +161,7 @@ export class Operator {
       throw new ImpossibleStep(refusal.message);
     });
     if (plan.groups.length === 0) throw new ImpossibleStep('the plan finds nothing to recover');
+    await cluster.run(READING_MS);
     await apply(cluster, plan);
     return true;
   }
