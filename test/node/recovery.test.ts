@@ -13,7 +13,7 @@ import { changeGroup } from '../sim/change-group.js';
 import { Cluster, type ClusterOptions } from '../sim/cluster.js';
 import { ask } from '../sim/operators.js';
 import { apply, planned } from '../sim/recover.js';
-import { LINE, lineEntry } from '../sim/sample-commands.js';
+import { LINE, lineEntry, purchase } from '../sim/sample-commands.js';
 import { AnsweredSales, lose } from './answered-sales.js';
 
 let cluster: Cluster;
@@ -34,13 +34,29 @@ it('a plan stays valid while the survivor of two nodes still leads group 0', asy
   await sale.buy(2);
   const survivor = await cluster.waitForLeader(0);
   const lost = lose(...cluster.nodes.filter((node) => node !== survivor));
-  await cluster.run(30_000);
+  await cluster.run(5_000);
   const plan = await planned(cluster, lost);
   await cluster.run(120_000);
   expect(survivor.replica(0)?.isLeader).toBe(true);
   await apply(cluster, plan);
   await sale.expectKept();
   await sale.buy(1);
+});
+
+it('a plan stays valid when a hold expires at a leader that cannot commit', async () => {
+  await withTrain({ nodes: 2, replicas: 2, ackQuorum: 2 });
+  const held = await cluster.execute(group, purchase(cluster.time.nowMs, 'held', { holdMs: 60_000 }));
+  expect(held.answer?.order).toBeTruthy();
+  const survivor = await cluster.waitForLeader(group);
+  const lost = lose(...cluster.nodes.filter((node) => node !== survivor));
+  await cluster.run(5_000);
+  const plan = await planned(cluster, lost);
+  await cluster.run(120_000);
+  const deadline = () => survivor.replica(group)!.machine.nextDeadlineMs();
+  const before = deadline();
+  await apply(cluster, plan);
+  await cluster.run(10_000);
+  expect(deadline()).not.toBe(before);
 });
 
 describe('a line that lost two of three disks', () => {

@@ -6,6 +6,7 @@
 import type { GroupId } from '../../../raft/ids.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
+import { canCommit } from '../replica/responding-voters.js';
 import { DeadlineHeap } from './deadline-heap.js';
 import { NO_WAITER } from './entry-waiter.js';
 import { appendRefusal, type SpaceView } from './space-check.js';
@@ -62,6 +63,7 @@ export class HoldDeadlines {
     const wait =
       this.node.liveness.clockSuspect() ||
       replica.inFlight.unapplied > 0 ||
+      !canCommit(this.node.liveness, replica) ||
       appendRefusal(this.node, replica) !== undefined;
     const proposed = !wait && replica.propose(replica.machine.expireEntry(wallMs), NO_WAITER) === 'ok';
     if (!proposed) this.#ordered.set(group, nowMs + RETRY_MS);

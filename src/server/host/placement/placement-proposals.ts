@@ -8,7 +8,7 @@ import { encodePlacementEntry } from '../../../shard/placement-entry.js';
 import type { PlacementMachine } from '../../../shard/placement-machine.js';
 import type { NodeView } from '../node-view.js';
 import type { Replica } from '../replica/replica.js';
-import { respondingVoters } from '../replica/responding-voters.js';
+import { canCommit } from '../replica/responding-voters.js';
 
 export type PlacementReplica = Readonly<Replica<PlacementAnswer, PlacementMachine>>;
 
@@ -32,12 +32,8 @@ export function proposePlacement(
   const { recoveryEpoch } = replica.meta;
   const tooOld = refusedAt(level, command, view.nodes(), recoveryEpoch);
   if (tooOld !== undefined) return Promise.reject(new RailkvError(tooOld.reason, tooOld.message));
-  // With half of its voters, such as one of two, a leader stays but commits nothing. Each retry would lengthen its log, and a recovery
-  // plan would be stale before an administrator had read it. Callers get the same reason as when a minority has no leader.
-  if (
-    replica.inFlight.unapplied > 0 &&
-    respondingVoters(liveness, replica) < replica.raft.configuration.ackQuorum
-  )
+  // Callers get the same reason as from a minority that has no leader.
+  if (bootstrapped && !canCommit(liveness, replica))
     return Promise.reject(
       new RailkvError(
         'NO_LEADER',

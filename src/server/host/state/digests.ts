@@ -16,6 +16,7 @@ import type { PeerTransport } from '../../peer-transport.js';
 import { NO_WAITER } from '../commands/entry-waiter.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
+import { canCommit } from '../replica/responding-voters.js';
 import { DigestTally, type DigestVerdict } from './digest-tally.js';
 
 interface Compared {
@@ -115,15 +116,14 @@ export class Digests {
       if (replica.closed || replica.divergence === undefined) continue;
       this.#unjudged.add(group);
       this.#queueReport(compared);
-      // A leader without a quorum would otherwise lengthen its log, which makes every recovery plan stale.
-      if (name && replica.isLeader && replica.inFlight.unapplied === 0) this.#proposeDigestPoint(replica);
+      if (name && replica.isLeader) this.#proposeDigestPoint(replica);
     }
   }
 
   /** Proposes an entry without commands that is a digest point. @returns whether the proposal was accepted */
   #proposeDigestPoint(replica: HostedReplica): boolean {
     const wallMs = Math.floor(this.node.env.clock.wallMs());
-    if (this.node.liveness.clockSuspect()) return false;
+    if (this.node.liveness.clockSuspect() || !canCommit(this.node.liveness, replica)) return false;
     return replica.propose(replica.machine.expireEntry(wallMs, true), NO_WAITER) === 'ok';
   }
 
