@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { FIT } from '../peers/node-condition.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { type ExpiringNode, HoldDeadlines } from './hold-deadlines.js';
 
@@ -9,7 +10,8 @@ function group() {
   const replica = {
     group: 3,
     isLeader: true,
-    raft: { configuration: { voters: [] } },
+    raft: { configuration: { voters: [1], ackQuorum: 1 } },
+    members: new Map([[1, { node: 'n1' }]]),
     inFlight: { unapplied: 0 },
     machine: { nextDeadlineMs: () => 10_000, expireEntry: (wallMs: number) => wallMs },
     propose: (wallMs: number) => {
@@ -19,9 +21,10 @@ function group() {
   } as unknown as HostedReplica;
   const node = {
     env: { clock: { monotonicMs: () => clock.nowMs, wallMs: () => clock.nowMs + clock.aheadMs } },
+    config: { nodeId: 'n1' },
     disk: { exhausted: false },
     host: { get: () => replica },
-    liveness: { clockSuspect: () => clock.aheadMs > 0 },
+    liveness: { responds: () => true, conditionOf: () => FIT, clockSuspect: () => clock.aheadMs > 0 },
   };
   const deadlines = new HoldDeadlines(node as unknown as ExpiringNode);
   deadlines.tick([replica]);

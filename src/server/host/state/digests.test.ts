@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { testEnv } from '../../../store/testing/world.js';
 import { HOST_LIMITS } from '../node-config.js';
 import type { NodeView } from '../node-view.js';
+import { FIT } from '../peers/node-condition.js';
 import { DigestTurn } from '../replica/digest-turn.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { Digests } from './digests.js';
@@ -18,6 +19,8 @@ function quiet() {
     asleep: false,
     isCurrentLeader: true,
     digestTurn,
+    raft: { configuration: { voters: [1], ackQuorum: 1 } },
+    members: new Map([[1, { node: 'n1' }]]),
     machine: { expireEntry: () => new Uint8Array(0) },
     propose: () => {
       if (world.answer === 'ok') world.proposed += 1;
@@ -27,7 +30,7 @@ function quiet() {
   const node = {
     env: testEnv(),
     host: { get: () => replica, replicas: () => [replica] },
-    liveness: { clockSuspect: () => world.clockSuspect },
+    liveness: { responds: () => true, conditionOf: () => FIT, clockSuspect: () => world.clockSuspect },
   };
   const digests = new Digests(node as unknown as NodeView, { send: () => true });
   return { world, digests };
