@@ -53,14 +53,18 @@ export class ManualReader {
   ) {}
 
   async follow(blocks: readonly CodeBlock[]): Promise<void> {
-    for (const { language, code } of blocks) {
-      if (language === 'sh') for (const line of code.trim().split('\n')) await this.run(line);
+    for (const [at, { language, code }] of blocks.entries()) {
+      const next = blocks[at + 1];
+      const quoted = next?.language === 'text' ? next.code : undefined;
+      const lines = language === 'sh' ? code.trim().split('\n') : [];
+      for (const line of lines) await this.run(line, line === lines.at(-1) ? quoted : undefined);
       if (language === 'js') this.#save(code);
       if (language === 'text') await this.#see(code);
     }
   }
 
-  async run(line: string): Promise<void> {
+  /** @param quoted The output that the manual shows for this line. */
+  async run(line: string, quoted?: string): Promise<void> {
     const command = this.withFreePorts(line)
       .replace(/^(npm ci && )?npm start$/, START)
       .replace('REFERENCE', this.#reference)
@@ -80,10 +84,13 @@ export class ManualReader {
       return;
     }
     const code = Number(/# exits with code (\d+)/.exec(command)?.[1] ?? 0);
-    // The status follows a node's death or return only after a moment, so a reader would repeat the command too.
+    // The status follows a node's death or return only after a moment, so a reader would repeat the command too. The exit code
+    // is not enough, because it is already 0 while a returning node is connected to only one of its peers.
     if (command.startsWith('npx railkv status')) {
       await until(
-        async () => (await this.#open(withoutNpx(command)).ended).code === code,
+        async () =>
+          (await this.#open(withoutNpx(command)).ended).code === code &&
+          (quoted === undefined || patternOf(quoted).test(this.#printed)),
         () => this.#printed,
       );
       return;
