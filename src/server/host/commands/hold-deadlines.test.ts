@@ -10,7 +10,7 @@ function group() {
   const replica = {
     group: 3,
     isLeader: true,
-    raft: { configuration: { voters: [1], ackQuorum: 1 } },
+    raft: { configuration: { voters: [1], votersOutgoing: [], ackQuorum: 1 } },
     members: new Map([[1, { node: 'n1' }]]),
     inFlight: { unapplied: 0 },
     machine: { nextDeadlineMs: () => 10_000, expireEntry: (wallMs: number) => wallMs },

@@ -1,13 +1,18 @@
 /** Counts the voters that could store a new entry now, so that a leader proposes nothing that would only wait in its log. */
+import type { ReplicaId } from '../../../raft/ids.js';
 import { changeQuorum } from '../../../shard/faulty-members.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from './hosted-replica.js';
 
 type Leader = Pick<HostedReplica, 'group' | 'members' | 'raft'>;
 
-export function respondingVoters(liveness: NodeView['liveness'], { group, members, raft }: Leader): number {
+export function respondingVoters(
+  liveness: NodeView['liveness'],
+  { group, members, raft }: Leader,
+  voters: readonly ReplicaId[] = raft.configuration.voters,
+): number {
   let responding = 0;
-  for (const voter of raft.configuration.voters) {
+  for (const voter of voters) {
     const node = members.get(voter)?.node ?? '';
     if (liveness.responds(node, group) && liveness.conditionOf(node).can.votes) responding += 1;
   }
@@ -19,6 +24,10 @@ export function respondingVoters(liveness: NodeView['liveness'], { group, member
  * It must not lengthen its log then, because a recovery plan names the log's end, and would be stale before it had been read.
  */
 export function canCommit(liveness: NodeView['liveness'], leader: Leader): boolean {
-  const { voters, ackQuorum } = leader.raft.configuration;
-  return respondingVoters(liveness, leader) >= changeQuorum(voters.length, ackQuorum);
+  const { voters, ackQuorum, votersOutgoing, ackQuorumOutgoing } = leader.raft.configuration;
+  const commits = (half: readonly ReplicaId[], acks: number): boolean =>
+    respondingVoters(liveness, leader, half) >= changeQuorum(half.length, acks);
+  return (
+    commits(voters, ackQuorum) && (votersOutgoing.length === 0 || commits(votersOutgoing, ackQuorumOutgoing))
+  );
 }

@@ -19,7 +19,7 @@ function quiet() {
     asleep: false,
     isCurrentLeader: true,
     digestTurn,
-    raft: { configuration: { voters: [1], ackQuorum: 1 } },
+    raft: { configuration: { voters: [1], votersOutgoing: [], ackQuorum: 1 } },
     members: new Map([[1, { node: 'n1' }]]),
     machine: { expireEntry: () => new Uint8Array(0) },
     propose: () => {
@@ -28,12 +28,16 @@ function quiet() {
     },
   } as unknown as HostedReplica;
   const node = {
-    env: testEnv(),
+    env: { ...testEnv(), clock: { monotonicMs: () => nowMs, wallMs: () => nowMs } },
     host: { get: () => replica, replicas: () => [replica] },
     liveness: { responds: () => true, conditionOf: () => FIT, clockSuspect: () => world.clockSuspect },
   };
   const digests = new Digests(node as unknown as NodeView, { send: () => true });
-  return { world, digests };
+  const sweepAfter = (ms: number): void => {
+    nowMs += ms;
+    digests.sweep();
+  };
+  return { world, digests, replica, sweepAfter };
 }
 
 it('the last change of an idle group is compared once the clock is trusted and the log accepts an entry', () => {
@@ -49,4 +53,17 @@ it('the last change of an idle group is compared once the clock is trusted and t
   expect(world.proposed).toBe(1);
   digests.sweep();
   expect(world.proposed).toBe(1);
+});
+
+it('the leader of a disputed group proposes another comparison only after it has applied the previous one', () => {
+  const { world, digests, replica, sweepAfter } = quiet();
+  sweepAfter(0);
+  const inFlight = { unapplied: 1 };
+  Object.assign(replica, { id: 1, isLeader: true, divergence: 'the rows differ', inFlight });
+  digests.took(replica, 1, { high: 1, low: 1 });
+  sweepAfter(60_000);
+  expect(world.proposed).toBe(1);
+  inFlight.unapplied = 0;
+  sweepAfter(60_000);
+  expect(world.proposed).toBe(2);
 });

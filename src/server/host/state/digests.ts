@@ -116,7 +116,8 @@ export class Digests {
       if (replica.closed || replica.divergence === undefined) continue;
       this.#unjudged.add(group);
       this.#queueReport(compared);
-      if (name && replica.isLeader) this.#proposeDigestPoint(replica);
+      // Only one entry waits at a time, because a voter that responds may still store nothing, for example with a full disk.
+      if (name && replica.isLeader && replica.inFlight.unapplied === 0) this.#proposeDigestPoint(replica);
     }
   }
 
