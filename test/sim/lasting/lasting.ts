@@ -44,15 +44,16 @@ class LastingScene extends Scene {
     this.#isBusy = random.chance(0.5);
     const buying = Promise.all(this.#attempts.groups.map((group) => this.#keepBuying(group)));
     await cluster.run(JUDGED_AFTER_MS);
+    // The terms are read first, because a leader can be elected while the status waits for a slow node.
+    const terms = this.#terms();
     let status = await cluster.finish(askStatus(this.#client, {}));
     this.#checkNames(status);
-    const terms = this.#terms();
     this.#isBusy = false;
     await cluster.finish(buying);
     const selling = await this.#attempts.selling();
     const truth = selling.length === 0 ? 'no' : selling.length < leaders.size ? 'partly' : 'yes';
     if (truth !== status.availability.canBuy && this.#terms() !== terms) {
-      this.happened('verdict: asked again, because a leader was elected during the attempts');
+      this.happened('verdict: asked again, because a leader was elected meanwhile');
       status = await cluster.finish(askStatus(this.#client, {}));
     }
     this.happened(`verdict: canBuy is ${status.availability.canBuy}`);
