@@ -138,10 +138,10 @@ export function passStanding(room: Room, pass: string, nowMs: number): PassStand
   if (place === undefined) {
     // The buyer's hash chooses a moment within the announcement, so that the crowd's requests are spread evenly.
     const share = Buffer.from(fields.lot, 'base64url').readUInt16BE() / 2 ** 16;
-    return {
-      state: 'early',
-      pollMs: pollMsWithin(room.opensMs + share * announcementMs(room.joined) - nowMs),
-    };
+    const spreadMs = announcementMs(room.joined);
+    const leftMs = room.opensMs + share * spreadMs - nowMs;
+    // If the lottery is late, the polls back off, because the whole crowd would otherwise ask every second.
+    return { state: 'early', pollMs: pollMsWithin(leftMs < 0 ? Math.min(-leftMs, spreadMs) : leftMs) };
   }
   const distance = place - room.serving;
   if (distance <= 0) return { state: 'admitted', place };

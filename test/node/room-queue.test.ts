@@ -152,6 +152,12 @@ it('serves 100,000 buyers fairly although one of two processes dies at the openi
   }
   expect(mean(pollsBySecond) * 31).toBeCloseTo(10_000);
   expect(Math.max(...pollsBySecond)).toBeLessThan(10_000 / 30 + 80);
+  // If an outage delays the lottery, a crowd polls no faster than during the announcement, and a few buyers poll every second.
+  const overdue = (joined: number) =>
+    passStanding({ ...early, joined }, waves[0]![0]!, early.opensMs + 60_000);
+  expect([overdue(90_000), overdue(5_000), overdue(400)]).toMatchObject(
+    [30_000, 10_000, 1_000].map((pollMs) => ({ pollMs })),
+  );
   expect(await scene.admit(scene.a, 'wave0-0', waves[0]![0])).toBe('NOT_YOUR_TURN');
 
   // The process dies as soon as its lottery seed is stored, before it has received the store's response.

@@ -34,8 +34,8 @@ import type {
 /** How long browsers and proxies may keep stations and offers. */
 export const STATIONS_MS = 60_000;
 export const OFFERS_MS = 1_000;
-/** An older state of a waiting room is not shown, because the place in its queue would seem not to move. */
-const ROOM_AGE_MS_MAX = 10_000;
+/** An older state of a waiting room is out of date, and the places in its queue would seem not to move. */
+export const ROOM_AGE_MS_MAX = 10_000;
 
 export class Catalogue {
   /** The stations that the view has, which cost no read. */
@@ -147,6 +147,13 @@ export class Catalogue {
     const room = (await this.#either(found, () => this.#direct.rooms())).find(isWanted);
     if (room !== undefined) return room;
     throw new RailkvError('ROOM_NOT_FOUND', 'no waiting room has this id, or the room has ended');
+  }
+
+  /** Returns the last known state of a room that has not reached its end, however old that state is. It costs no read. */
+  lastKnownRoom(id: string): Room | undefined {
+    const { rooms, wallMs, monotonicMs } = this.view.present;
+    const room = rooms.find((each) => each.id === id && wallMs < each.endsMs);
+    return room && { ...room, ageMs: room.ageMs + monotonicMs - this.view.rooms.readMs };
   }
 
   /** True if the view has too few seats for the order. It only chooses the order's class of admission, because the view may be out of date. */

@@ -159,6 +159,18 @@ describe('in a waiting room', () => {
     });
   });
 
+  it('keeps the intervals of polls while the services do not respond, until the room ends', async () => {
+    const far = (await join('bob')).split('.').with(2, '99999').join('.');
+    const standingOf = async (pass: string) => (await sim.sales.rooms.standing('spring', pass)).standing;
+    vi.spyOn(sim.gateway.railkv.rooms, 'list').mockRejectedValue(new RailkvError('UNREACHABLE', 'down'));
+    await sim.sleep(15_000);
+    expect(await standingOf(far)).toMatchObject({ state: 'waiting', place: 99_999, pollMs: 30_000 });
+    expect(await standingOf(passes.get('crowd-0')!)).toMatchObject({ state: 'admitted' });
+    const { clock } = sim.gateway;
+    vi.spyOn(clock, 'wallMs').mockReturnValue(clock.wallMs() + 600_000);
+    await expect(standingOf(far)).rejects.toMatchObject({ reason: 'UNREACHABLE' });
+  });
+
   it('serves an admitted buyer through a flood of orders with a copy of the pass', async () => {
     const pass = await join('bob');
     await sim.sleep(3_000);

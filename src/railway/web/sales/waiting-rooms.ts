@@ -9,7 +9,7 @@ import type { PassState } from './types.js';
 export class WaitingRooms {
   constructor(
     private readonly gateway: Pick<Gateway, 'railkv' | 'clock'>,
-    private readonly catalogue: Pick<Catalogue, 'room'>,
+    private readonly catalogue: Pick<Catalogue, 'room' | 'lastKnownRoom'>,
   ) {}
 
   /**
@@ -32,11 +32,16 @@ export class WaitingRooms {
   }
 
   /**
-   * Returns the place of a pass, from the cached state of its room. Only an order checks the signature of a pass.
+   * Returns the place of a pass, from the last known state of its room. Only an order checks the signature of a pass.
+   *
+   * An old state is better than a failure, because callers repeat a failed poll within seconds. A crowd that polls every 30 s would
+   * then send many times as many requests, and keep a gateway that has fallen behind from catching up.
    * @throws RailkvError ROOM_NOT_FOUND, or PASS_REQUIRED if the pass is malformed or belongs to another room.
    */
   async standing(id: string, pass: string): Promise<PassState> {
-    return this.#stateOf(await this.get(id), pass);
+    const known = this.catalogue.lastKnownRoom(id);
+    const isOfPass = known !== undefined && known.serial === parsePass(pass)?.serial;
+    return this.#stateOf(isOfPass ? known : await this.get(id), pass);
   }
 
   /**

@@ -272,6 +272,18 @@ describe('a waiting room', () => {
     expect((await alice.press('Check again')).text).toContain('seat 4C');
   });
 
+  it('shows the last known place with a warning while the services do not respond, and sends no order', async () => {
+    await (await openForm()).press(RESERVE, { document: 'AAAAA1' });
+    await sim.railway.rooms.pause('spring');
+    await sim.cluster.run(25_000);
+    expect(await poll(alice)).not.toContain('we keep trying');
+    vi.spyOn(sim.gateway.railkv.rooms, 'list').mockRejectedValue(failure('UNREACHABLE'));
+    await sim.cluster.run(15_000);
+    const markup = await poll(alice);
+    expect(markup).not.toContain('data-submit');
+    expect(markup).toMatch(/we keep trying.*Your place/s);
+  });
+
   it('is named in the list of trains, with its opening until it has opened', async () => {
     const { opensMs } = await sim.sales.rooms.get('spring');
     const opening = `Sold through a queue from ${FORMAT_IN.en.moment('Asia/Shanghai', opensMs)}`;

@@ -1,6 +1,7 @@
 /** The pages of an order that waits for its turn or must be sent again, and the responses to their script's polls. */
 import { html } from 'hono/html';
 import { tripOfOfferId } from '../../../sales/ids.js';
+import { ROOM_AGE_MS_MAX } from '../../sales/catalogue.js';
 import { kindOf, outwardOf, ridesOf } from '../booking-form.js';
 import { pageStatusOf } from '../pages/errors.js';
 import { draftLink } from '../parts/booking-link.js';
@@ -210,9 +211,10 @@ function nextStep(view: View, waitStatus: WaitStatus): Step {
     const wait =
       !room.paused &&
       figure(texts.estimatedWait, waitMs < 60_000 ? texts.underAMinute : format.duration(waitMs));
+    const outdated = room.ageMs > ROOM_AGE_MS_MAX && notice('warn', texts.stillTrying);
     return {
       waitMs: standing.pollMs,
-      content: html`<dl class="figures">${figure(texts.yourPlace, standing.ahead + 1)}${nowMs < opensMs && opening}${wait}${seats}</dl>
+      content: html`${outdated}<dl class="figures">${figure(texts.yourPlace, standing.ahead + 1)}${nowMs < opensMs && opening}${wait}${seats}</dl>
 <progress class="progress" max="${standing.place}" value="${room.serving}" aria-hidden="true"></progress>
 <p class="lead">${room.paused ? texts.roomPaused : texts.roomInOrder}</p>${later}`,
     };
