@@ -26,6 +26,9 @@ interface HttpOrder {
 }
 
 export class People {
+  /** How long each admitted person waited for the response that announced the turn. Scripts overtake a person during that time. */
+  readonly turnDelaysMs: number[] = [];
+
   constructor(
     private readonly crowd: Crowd,
     private readonly gateways: Gateways,
@@ -58,17 +61,20 @@ export class People {
     const poll = { what: 'poll', path: `/rooms/${ROOM}/standing?pass=${first.pass}` };
     buyer.isEarly = first.state === 'early';
     buyer.sees(`joined ${buyer.isEarly ? 'before' : 'after'} the opening`);
+    let askedMs = Date.now();
     for (let standing = first; ; standing = await this.gateways.call(buyer, poll)) {
       const { state, place, waitSeconds, pollSeconds = 1 } = standing;
       if (state === 'waiting' && buyer.place === undefined)
         buyer.sees(`place ${place}, about ${waitSeconds} s to wait`);
       buyer.place = place;
       if (state === 'admitted') {
+        this.turnDelaysMs.push(Date.now() - askedMs);
         buyer.sees(`it is the turn of place ${place}`);
         return;
       }
       await sleep(1_000 * pollSeconds);
       if (this.crowd.isOver) return;
+      askedMs = Date.now();
     }
   }
 

@@ -216,6 +216,11 @@ class Rush {
       for (const { atMs, text } of buyer.story) say(`${this.#time(atMs)} ${text}`);
     };
     say(`the last seat was sold ${((lastSeatMs - this.#opensMs) / 1_000).toFixed(1)} s after the opening`);
+    const delays = people.turnDelaysMs.toSorted((a, b) => a - b);
+    const [median, p90, longest] = [0.5, 0.9, 1].map((share) =>
+      ((delays[Math.ceil(share * delays.length) - 1] ?? 0) / 1_000).toFixed(1),
+    );
+    say(`the polls that announced a turn took ${median} s (median), ${p90} s (p90) and at most ${longest} s`);
     const isPerson = ({ isScript }: Buyer): boolean => !isScript;
     const lastWinner = crowd.winners.findLast(isPerson);
     if (lastWinner !== undefined) tell('the last person to get a seat', lastWinner);
