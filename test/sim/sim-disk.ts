@@ -280,20 +280,21 @@ const STAGED_TABLE = 4;
 const RECORD_TABLE = 2;
 const ENTRY_TABLE = 3;
 
-/** Decodes a write batch of the log database into each group's metadata record and entries. */
-function groupsOf(ops: readonly Op[]): DurableGroup[] {
-  const entries = new Map<number, EntrySeen[]>();
+/**
+ * Decodes a write batch of the log database into each group's metadata record and entries. As in the database, the last write of a
+ * key wins, because one batch can append an entry and replace it with that of a newer leader.
+ */
+export function groupsOf(ops: readonly Op[]): DurableGroup[] {
+  const entries = new Map<number, Map<number, EntrySeen>>();
   const groups: DurableGroup[] = [];
   for (const op of ops) {
     if (op.type !== 'put' || op.key[0] !== ENTRY_TABLE) continue;
     const position = decodeEntryKey(op.key);
     if (position === undefined) continue;
-    let list = entries.get(position.group);
-    if (list === undefined) {
-      list = [];
-      entries.set(position.group, list);
-    }
-    list.push({ index: position.index, term: readU53(op.value, 0), hash: entryHashOfRow(op.value) });
+    const { group, index } = position;
+    const byIndex = entries.get(group) ?? new Map<number, EntrySeen>();
+    entries.set(group, byIndex);
+    byIndex.set(index, { index, term: readU53(op.value, 0), hash: entryHashOfRow(op.value) });
   }
   for (const op of ops) {
     if (op.type !== 'put' || op.key[0] !== RECORD_TABLE) continue;
@@ -308,9 +309,9 @@ function groupsOf(ops: readonly Op[]): DurableGroup[] {
       hardState: record.hardState,
       start: { index: record.start.index, term: record.start.term },
       last: record.last,
-      entries: (entries.get(place.group) ?? []).filter(
-        ({ index }) => index > record.start.index && index <= record.last,
-      ),
+      entries: [...(entries.get(place.group)?.values() ?? [])]
+        .filter(({ index }) => index > record.start.index && index <= record.last)
+        .sort((a, b) => a.index - b.index),
     });
   }
   return groups;
