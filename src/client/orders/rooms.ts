@@ -28,7 +28,7 @@ import type { ServiceCalls } from './service-calls.js';
 /** How long `create` waits for each node to learn of the room, and how often it asks. */
 const CONFIRM_MS = 3_000;
 const CONFIRM_POLL_MS = 50;
-/** How long `waitForTurn` pauses after a failed read. */
+/** How long `waitForTurn` pauses after a failed read. Further failures back off to the last interval, so that an outage adds no load. */
 const OUTAGE_POLL_MS = 2_000;
 
 export class Rooms implements RoomsApi {
@@ -113,8 +113,10 @@ export class Rooms implements RoomsApi {
   async waitForTurn(pass: string, { signal, onProgress }: WaitForTurnOptions = {}): Promise<void> {
     const call = signal ? { signal } : {};
     const id = parsePass(pass)?.room;
+    let failures = 0;
+    let intervalMs = 0;
     while (id !== undefined) {
-      let pollMs = OUTAGE_POLL_MS;
+      let pollMs = Math.min(OUTAGE_POLL_MS * 2 ** failures, Math.max(OUTAGE_POLL_MS, intervalMs));
       try {
         const room = await this.get(id, call);
         const standing = passStanding(room, pass, this.context.env.clock.wallMs());
@@ -122,7 +124,10 @@ export class Rooms implements RoomsApi {
         onProgress?.(standing, room);
         if (standing.state === 'admitted') return;
         ({ pollMs } = standing);
+        intervalMs = pollMs;
+        failures = 0;
       } catch (error) {
+        failures += 1;
         if (!(error instanceof RailkvError)) throw error;
         if (error.reason === 'ROOM_NOT_FOUND') return;
         if (error.retry === 'never' && error.reason !== 'DEADLINE_EXCEEDED') throw error;

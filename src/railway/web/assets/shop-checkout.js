@@ -199,12 +199,18 @@ async function countDown(timer) {
   location.replace(location.pathname);
 }
 
-/** Shows the buyer's place as it changes, and submits the prepared order at the buyer's turn until it is placed or refused. */
+/**
+ * Shows the buyer's place as it changes, and submits the prepared order at the buyer's turn until it is placed or refused.
+ * A failed poll is repeated soon, because the turn may have come. Further failures back off to the interval that the server last
+ * gave, so that a lasting outage does not multiply the crowd's requests.
+ */
 async function awaitTurn(form) {
   const status = form.querySelector('[role=status]');
   let { dataset } = status.firstElementChild;
+  let failures = 0;
   for (;;) {
-    await sleep(Number(dataset.pollMs));
+    const pollMs = Number(dataset.pollMs);
+    await sleep(failures ? Math.min(RETRY_MS * 2 ** (failures - 1), Math.max(RETRY_MS, pollMs)) : pollMs);
     if (isLeaving) return;
     let page;
     if ('submit' in dataset) {
@@ -222,7 +228,9 @@ async function awaitTurn(form) {
     const next = page?.querySelector('[data-poll-ms]');
     // A screen reader reads the status aloud each time that it is replaced.
     if (next?.textContent && next.textContent !== status.textContent) status.replaceChildren(next);
-    dataset = next?.dataset ?? { ...dataset, pollMs: RETRY_MS };
+    dataset = next?.dataset ?? dataset;
+    failures = next ? 0 : failures + 1;
+    form.querySelector('[data-retrying]').hidden = failures < 2;
   }
 }
 

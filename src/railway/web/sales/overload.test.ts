@@ -171,6 +171,21 @@ describe('in a waiting room', () => {
     await expect(standingOf(far)).rejects.toMatchObject({ reason: 'UNREACHABLE' });
   });
 
+  it("lets the SDK's failed polls back off to their last interval", async () => {
+    const { railkv, clock } = sim.gateway;
+    const far = (await join('bob')).split('.').with(2, '99999').join('.');
+    // The turn can come in 10 s at the earliest.
+    const room = { ...(await railkv.rooms.get('spring')), rate: 400, rateMax: 400, serving: 95_999 };
+    const timesMs: number[] = [];
+    vi.spyOn(railkv.rooms, 'get').mockImplementation(async () => {
+      if (timesMs.push(clock.monotonicMs()) === 1) return room;
+      throw new RailkvError(timesMs.length < 7 ? 'UNREACHABLE' : 'ROOM_NOT_FOUND', 'no room');
+    });
+    await railkv.rooms.waitForTurn(far);
+    const pauses = timesMs.slice(1).map((ms, at) => Math.round((ms - timesMs[at]!) / 1_000));
+    expect(pauses).toEqual([10, 2, 4, 8, 10, 10]);
+  });
+
   it('serves an admitted buyer through a flood of orders with a copy of the pass', async () => {
     const pass = await join('bob');
     await sim.sleep(3_000);

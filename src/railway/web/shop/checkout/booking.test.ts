@@ -272,16 +272,19 @@ describe('a waiting room', () => {
     expect((await alice.press('Check again')).text).toContain('seat 4C');
   });
 
-  it('shows the last known place with a warning while the services do not respond, and sends no order', async () => {
+  it.each([
+    ['before', 0, /we keep trying.*by lot/s],
+    ['after', 25_000, /we keep trying.*Your place/s],
+  ])('warns and sends no order if the services fail %s the lottery', async (_, afterMs, shown) => {
     await (await openForm()).press(RESERVE, { document: 'AAAAA1' });
     await sim.railway.rooms.pause('spring');
-    await sim.cluster.run(25_000);
+    await sim.cluster.run(afterMs);
     expect(await poll(alice)).not.toContain('we keep trying');
     vi.spyOn(sim.gateway.railkv.rooms, 'list').mockRejectedValue(failure('UNREACHABLE'));
-    await sim.cluster.run(15_000);
+    await sim.cluster.run(25_000);
     const markup = await poll(alice);
     expect(markup).not.toContain('data-submit');
-    expect(markup).toMatch(/we keep trying.*Your place/s);
+    expect(markup).toMatch(shown);
   });
 
   it('is named in the list of trains, with its opening until it has opened', async () => {

@@ -201,17 +201,17 @@ function nextStep(view: View, waitStatus: WaitStatus): Step {
     html`<p class="lead">${texts.opensLater(view.nameOf(latest.from))}</p>`;
   if (queue !== 'ended' && queue.standing.state !== 'admitted') {
     const { room, standing } = queue;
+    const outdated = room.ageMs > ROOM_AGE_MS_MAX && notice('warn', texts.stillTrying);
     if (standing.state === 'early')
       return {
         waitMs: standing.pollMs,
-        content: html`<dl class="figures">${opening}${seats}</dl>
+        content: html`${outdated}<dl class="figures">${opening}${seats}</dl>
 <p class="lead">${opensMs > room.opensMs ? texts.roomDrawAt(moment(view, waitStatus, room.opensMs)) : texts.roomDraw}</p>${later}${room.paused && html`<p class="lead">${texts.roomPaused}</p>`}`,
       };
     const waitMs = Math.max(standing.waitMs ?? 0, sendMs - nowMs);
     const wait =
       !room.paused &&
       figure(texts.estimatedWait, waitMs < 60_000 ? texts.underAMinute : format.duration(waitMs));
-    const outdated = room.ageMs > ROOM_AGE_MS_MAX && notice('warn', texts.stillTrying);
     return {
       waitMs: standing.pollMs,
       content: html`${outdated}<dl class="figures">${figure(texts.yourPlace, standing.ahead + 1)}${nowMs < opensMs && opening}${wait}${seats}</dl>
