@@ -1,5 +1,5 @@
 /** Probes the nodes continuously, so that a service process or a gateway knows whether it is ready, and which nodes it cannot use. */
-import type { Env, Timer } from '../../env/env.js';
+import type { Clock, Env, Timer } from '../../env/env.js';
 import type { RailkvError } from '../../proto/errors.js';
 import type { ClusterApi } from '../api.js';
 
@@ -7,6 +7,8 @@ import type { ClusterApi } from '../api.js';
 const PAUSE_MS = { calm: 2_000, failing: 500 } as const;
 /** A node is lost once its probes have failed for this long, so that a restart or one slow response does not count. */
 const LOST_MS = 4_000;
+/** This process has stalled if a timer of this length takes twice as long. */
+const TICK_MS = 500;
 
 export interface LostNode {
   readonly nodeId: string;
@@ -43,9 +45,17 @@ export class ClusterWatch {
   async #probe(): Promise<void> {
     const { clock, log } = this.env;
     const beganMs = clock.monotonicMs();
+    const endStallCheck = beginStallCheck(clock);
     const probes = await this.cluster.probe();
+    const hasStalled = endStallCheck();
     if (this.#stopped) return;
-    const failing = probes.flatMap(({ error, ...node }) => (error ? [{ ...node, error }] : []));
+    // An overloaded process times out before it reads the responses. If it blamed the nodes, it would refuse all requests, and its
+    // load balancer would move its load to the other processes. After a stall, only the nodes that were lost before therefore count.
+    const counts = (node: LostNode): boolean =>
+      !hasStalled || isForeign(node) || this.lost.some(({ nodeId }) => nodeId === node.nodeId);
+    const failing = probes
+      .flatMap(({ error, ...node }) => (error ? [{ ...node, error }] : []))
+      .filter(counts);
     const sinceMs = ({ nodeId }: LostNode): number => this.#failingSinceMs.get(nodeId) ?? beganMs;
     const wasForeign = this.lost.some(isForeign);
     this.lost = failing.filter((node) => isForeign(node) || clock.monotonicMs() - sinceMs(node) >= LOST_MS);
@@ -57,6 +67,26 @@ export class ClusterWatch {
     this.notReady = notReady;
     this.start();
   }
+}
+
+/** Returns a function that ends the check, and reports whether this process has stalled since its beginning. */
+function beginStallCheck(clock: Clock): () => boolean {
+  let tickMs = clock.monotonicMs();
+  let hasStalled = false;
+  const check = (): boolean => {
+    const nowMs = clock.monotonicMs();
+    hasStalled ||= nowMs - tickMs > 2 * TICK_MS;
+    tickMs = nowMs;
+    return hasStalled;
+  };
+  const tick = (): void => {
+    if (!check()) timer = clock.after(TICK_MS, tick);
+  };
+  let timer = clock.after(TICK_MS, tick);
+  return () => {
+    timer.cancel();
+    return check();
+  };
 }
 
 export const isForeign = ({ error }: LostNode): boolean => error.reason === 'WRONG_CLUSTER';

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { ClusterWatch } from '../../../client/admin/cluster-watch.js';
+import type { NodeProbe } from '../../../client/index.js';
 import { addressOf, NODES } from '../../../client/testing/fake-cluster.js';
 import { testClient } from '../../../client/testing/test-client.js';
-import { silentLogger } from '../../../env/env.js';
+import { type Clock, silentLogger } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { PLACEMENT } from '../../../proto/services.js';
 import { Readiness } from './readiness.js';
@@ -32,6 +33,31 @@ test('a process reports each node that it has lost, and is ready while it reache
     undefined,
     undefined,
     [],
+  ]);
+});
+
+test('a process does not blame the nodes for timeouts during its own pauses', async () => {
+  const { clock } = await testClient();
+  const error = new RailkvError('DEADLINE_EXCEEDED', 'no response');
+  const probe = () =>
+    new Promise<NodeProbe[]>((resolve) =>
+      clock.after(2_000, () => resolve([{ nodeId: 'n1', address: addressOf('n1'), error }])),
+    );
+  let lateMs = 1_500;
+  const after: Clock['after'] = (delayMs, callback) => clock.after(delayMs + lateMs, callback);
+  const lagging = Object.assign(Object.create(clock), { after, monotonicMs: () => clock.monotonicMs() });
+  const watch = new ClusterWatch({ probe }, { clock: lagging, log: silentLogger });
+  watch.start();
+  const isReadyAfter = async (late: number) => {
+    lateMs = late;
+    await clock.advance(20_000);
+    return watch.notReady === undefined;
+  };
+  // A pause does not bring a lost cluster back either.
+  expect([await isReadyAfter(1_500), await isReadyAfter(0), await isReadyAfter(1_500)]).toEqual([
+    true,
+    false,
+    false,
   ]);
 });
 
