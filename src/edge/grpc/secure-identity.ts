@@ -55,8 +55,11 @@ function idOf(key: KeyObject): string {
 
 /** The scheme name is case-insensitive (RFC 9110, section 11.1). */
 const SCHEME = /^Bearer +/i;
-/** The size of the cache of verified tokens. Verifying a signature takes 0.1 ms, and callers send the same token with every call. */
-const REMEMBERED_MAX = 10_000;
+/**
+ * The size of the cache of verified tokens, because verifying a signature takes 0.1 ms or more. The buyers in a waiting room poll in turn,
+ * so all of them miss a cache that is smaller than their number. One gateway can serve about 30,000 of them.
+ */
+const REMEMBERED_MAX = 50_000;
 const WARNING_INTERVAL_MS = 60_000;
 
 export class SecureIdentity {
