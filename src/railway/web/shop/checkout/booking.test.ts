@@ -287,6 +287,12 @@ describe('a waiting room', () => {
     expect(markup).toMatch(shown);
   });
 
+  it('fails the poll at a gateway that has never read the room, so that the page backs off and sends no order', async () => {
+    await (await openForm()).press(RESERVE, { document: 'AAAAA1' });
+    vi.spyOn(sim.sales.rooms, 'standing').mockRejectedValue(failure('UNREACHABLE'));
+    expect(await poll(alice)).not.toContain('data-poll-ms');
+  });
+
   it('is named in the list of trains, with its opening until it has opened', async () => {
     const { opensMs } = await sim.sales.rooms.get('spring');
     const opening = `Sold through a queue from ${FORMAT_IN.en.moment('Asia/Shanghai', opensMs)}`;

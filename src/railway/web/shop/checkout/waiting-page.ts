@@ -64,6 +64,8 @@ export async function showStanding(view: View): Promise<Response> {
   const waitStatus = await waitStatusOf(view, draft?.rides ?? ridesOf(form), draft?.room ?? room);
   if (waitStatus.lost) return await leave(draftLink(view, form, '/wait'));
   if (draft) shop.drafts.prolong(context, draft, waitStatus.opensMs);
+  // A failed poll makes the page keep its place and back off, whereas a step would make the whole crowd send its orders.
+  if (waitStatus.queue === 'unknown') return context.text(view.texts.stillTrying, 503);
   await view.translate(waitStatus.offers.flatMap(({ from, to }) => [from, to]));
   return await context.html(
     html`${stepMarkup(nextStep(view, waitStatus), warnings(view, waitStatus))}${trains(view, waitStatus)}`,
