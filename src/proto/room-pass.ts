@@ -11,7 +11,7 @@ import { type RoomSettings, roomSettingsFromWire } from './rooms.js';
 
 const PASS_SHAPE = /^([\w-]{1,32})\.([1-9]\d{0,15})\.([1-9]\d{0,14})\.([\w-]{16})\.[\w-]{22}$/;
 const POLL_MS_MIN = 1_000;
-const POLL_MS_MAX = 30_000;
+export const POLL_MS_MAX = 30_000;
 /** After the lottery, this many buyers a second are expected to ask for their place. */
 const ANNOUNCED_PER_SECOND = 500;
 

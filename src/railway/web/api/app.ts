@@ -55,7 +55,8 @@ export function apiApp(gateway: Gateway, sales: Sales, identity: Identity, keys?
  */
 export function refusalProblem(gateway: Gateway, { cause, status, error }: Refusal): Response {
   const headers = cause === 'rate' || cause === 'busy' || cause === 'cluster' ? CORS : {};
-  return problemResponse(gateway, new RequestError(error.reason, error.message, { status }), headers);
+  const { reason, message, retryAfterMs } = error;
+  return problemResponse(gateway, new RequestError(reason, message, { status, retryAfterMs }), headers);
 }
 
 /** A document is rendered on its first request, so that it does not delay the start of the gateway. */

@@ -1,4 +1,4 @@
-/** Refuses the excess of a flood of orders from a glance at the body, at a fraction of the cost of routing, authentication and validation. */
+/** Recognises the requests that an overloaded gateway refuses first, at a fraction of the cost of routing, authentication and validation. */
 import { z } from 'zod';
 import type { Sales } from '../sales/sales.js';
 
@@ -18,4 +18,11 @@ export function refusesOrderEarly(sales: Sales, url: string, body: Buffer): bool
     // The operation explains an invalid request.
     return false;
   }
+}
+
+const POLL = /^\/v1\/rooms\/[\w-]+\/standing\?pass=([\w.-]+)$/;
+
+export function isDistantApiPoll(sales: Sales, url: string): boolean {
+  const pass = POLL.exec(url)?.[1];
+  return pass !== undefined && sales.rooms.isDistant(pass);
 }

@@ -15,9 +15,13 @@ export class RequestError extends PublicError {
   constructor(
     reason: Reason,
     message: string,
-    readonly http: { readonly status?: number; readonly errors?: Problem['errors'] } = {},
+    readonly http: {
+      readonly status?: number;
+      readonly errors?: Problem['errors'];
+      readonly retryAfterMs?: number;
+    } = {},
   ) {
-    super(reason, message);
+    super(reason, message, { retryAfterMs: http.retryAfterMs ?? 0 });
   }
 }
 

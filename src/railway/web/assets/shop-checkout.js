@@ -202,15 +202,21 @@ async function countDown(timer) {
 /**
  * Shows the buyer's place as it changes, and submits the prepared order at the buyer's turn until it is placed or refused.
  * A failed poll is repeated soon, because the turn may have come. Further failures back off to the interval that the server last
- * gave, so that a lasting outage does not multiply the crowd's requests.
+ * gave, so that a lasting outage does not multiply the crowd's requests. A busy gateway can ask for a longer pause.
  */
 async function awaitTurn(form) {
   const status = form.querySelector('[role=status]');
   let { dataset } = status.firstElementChild;
   let failures = 0;
+  let retryAfterMs = 0;
+  const onRefused = (ms) => {
+    retryAfterMs = ms;
+  };
   for (;;) {
     const pollMs = Number(dataset.pollMs);
-    await sleep(failures ? Math.min(RETRY_MS * 2 ** (failures - 1), Math.max(RETRY_MS, pollMs)) : pollMs);
+    const backoffMs = Math.min(RETRY_MS * 2 ** (failures - 1), Math.max(RETRY_MS, pollMs));
+    await sleep(failures ? Math.max(backoffMs, retryAfterMs) : pollMs);
+    retryAfterMs = 0;
     if (isLeaving) return;
     let page;
     if ('submit' in dataset) {
@@ -220,7 +226,7 @@ async function awaitTurn(form) {
       // The fields have a new idempotency key if the old one was refused.
       const fields = page?.querySelector('[data-fields]');
       if (fields) form.querySelector('[data-fields]').replaceWith(fields);
-    } else page = await fetchPage(form.dataset.queue);
+    } else page = await fetchPage(form.dataset.queue, onRefused);
     const leave = page?.querySelector('[data-leave]');
     if (leave) return openPage(leave.dataset.leave);
     const trains = page?.querySelector('[data-trains]');

@@ -13,11 +13,13 @@ const backOff = () => sleep(RETRY_MS * (0.5 + Math.random()));
 
 const parsePage = async (response) => new DOMParser().parseFromString(await response.text(), 'text/html');
 
-/** Fetches a page of the shop, or returns undefined if it did not come. */
-async function fetchPage(url) {
+/** Fetches a page of the shop, or returns undefined if it did not come. @param onRefused Receives the `Retry-After` of a refusal in milliseconds. */
+async function fetchPage(url, onRefused) {
   try {
     const response = await fetch(url);
-    return response.ok ? await parsePage(response) : undefined;
+    if (response.ok) return await parsePage(response);
+    onRefused?.(1_000 * Number(response.headers.get('retry-after')) || 0);
+    return undefined;
   } catch {
     return undefined;
   }

@@ -43,8 +43,13 @@ export interface Refusal {
   readonly form?: URLSearchParams;
 }
 
-function refusal(cause: Refusal['cause'], status: number, reason: Reason, message: string): Refusal {
-  const retryAfterMs = status === 429 || status === 503 ? 1_000 : 0;
+function refusal(
+  cause: Refusal['cause'],
+  status: number,
+  reason: Reason,
+  message: string,
+  retryAfterMs = status === 429 || status === 503 ? 1_000 : 0,
+): Refusal {
   return { cause, status, error: new RailkvError(reason, message, { retryAfterMs }) };
 }
 
@@ -77,6 +82,14 @@ export const SEARCH_SHED = refusal(
   503,
   'SERVER_BUSY',
   'the gateway receives more searches than it can answer: try again in a second',
+);
+/** The turn was at least 30 s away when the poll arrived. The delay is shorter, because the poll may have waited before its refusal. */
+export const POLL_SHED = refusal(
+  'busy',
+  503,
+  'SERVER_BUSY',
+  'the gateway is busy, and your turn is not near: keep your pass, and poll again in 25 seconds',
+  25_000,
 );
 
 export const HEADERS_TOO_LARGE = refusal(

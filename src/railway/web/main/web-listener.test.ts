@@ -345,6 +345,23 @@ describe('a search', () => {
   });
 });
 
+it('lets other requests overtake the poll for a distant turn, and refuses further ones while it waits', async () => {
+  const steps: (() => void)[] = [];
+  const shop: Partial<Mount> = { isDistantPoll: (_, cookies) => cookies === 'distant' };
+  const { send, text, state, metrics } = await serve({ soon: (step) => void steps.push(step), shop });
+  const waiting = text('/?q=1', { cookie: 'distant' });
+  await until(() => steps.length > 0);
+  state.nowMs += 1_000;
+  expect(await text('/?q=2', { cookie: 'near' })).toBe('200 home 2');
+  expect(await send('/', { cookie: 'distant' })).toMatchObject({
+    status: 503,
+    headers: { 'retry-after': '25' },
+  });
+  steps[0]?.();
+  expect(await waiting).toBe('200 home 1');
+  expect(await metrics()).toContain('railkv_web_refused_total{class="room-poll"} 1');
+});
+
 describe('a connection', () => {
   it('may send a request target in absolute form, whose host counts instead of the Host header', async () => {
     const { send } = await serve();

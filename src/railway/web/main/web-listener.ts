@@ -27,6 +27,7 @@ import {
   BUSY,
   HEADERS_TOO_LARGE,
   isSafeMethod,
+  POLL_SHED,
   type Refusal,
   RequestGuard,
   SEARCH_SHED,
@@ -73,6 +74,8 @@ export interface Mount {
   readonly blocker?: () => Refusal | undefined;
   /** Returns true if the application is too busy for a change, which is then refused without calling it. */
   readonly refusesEarly?: (url: string, body: Buffer) => boolean;
+  /** Returns true for a poll of a waiting room whose buyer's turn is distant. It gives way to other requests, as a search does. */
+  readonly isDistantPoll?: (url: string, cookies: string | undefined) => boolean;
   /** Renders a refusal in the application's own format. It is called once for each kind of refusal, and for each refused form. The default is plain text. */
   readonly refusal?: (refusal: Refusal) => Response | Promise<Response>;
 }
@@ -84,7 +87,7 @@ export interface ListenerEvents {
   replayed(app: string, route: string): void;
   refused(cause: Refusal['cause'] | 'connections'): void;
   /** A request was refused because of overload. It is also reported to `refused`. */
-  shed(work: Work): void;
+  shed(work: Work | 'room-poll'): void;
 }
 
 /** The default backlog of Node.js. */
@@ -102,7 +105,7 @@ const ADAPTER = { autoCleanupIncoming: false } as const;
 /** The listener logs at most one warning in this time, because any visitor can cause one. */
 const WARNING_INTERVAL_MS = 60_000;
 const TEXT = 'text/plain; charset=utf-8';
-/** Waiting searches and waiting handshakes each hold at most this share of the connections, so that a buyer can still connect to pay. */
+/** Waiting searches, polls and handshakes each hold at most this share of the connections, so that a buyer can still connect to pay. */
 const WAITING_SHARE = 0.25;
 
 type Handler = (request: IncomingMessage, response: ServerResponse) => Promise<void>;
@@ -125,6 +128,7 @@ export class WebListener {
   readonly #guard: RequestGuard;
   readonly #replays: ReplayCache;
   readonly #searches: SliceQueue;
+  readonly #polls: SliceQueue;
   readonly #headers: ReturnType<typeof securityHeaders>;
   #mounts: readonly Mounted[] = [];
   readonly #inProgress: ClassShares<Work>;
@@ -183,6 +187,7 @@ export class WebListener {
     this.#replays = new ReplayCache(clock);
     const newQueue = (): SliceQueue => new SliceQueue(clock, Math.ceil(limits.connections * WAITING_SHARE));
     this.#searches = newQueue();
+    this.#polls = newQueue();
     this.#inProgress = new ClassShares(ROUTE_CLASSES, limits.requestsInProgress);
     this.#headers = securityHeaders(publicUrl);
     server.on('request', (request, response) => this.#receive(request, response));
@@ -239,7 +244,10 @@ export class WebListener {
     const untilMs = this.clock.monotonicMs() + graceMs;
     // The loop waits at least once, so that responses that have just ended are written to their sockets.
     do await new Promise<void>((resolve) => this.clock.after(20, resolve));
-    while (this.#inProgress.total + this.#searches.length > 0 && this.clock.monotonicMs() < untilMs);
+    while (
+      this.#inProgress.total + this.#searches.length + this.#polls.length > 0 &&
+      this.clock.monotonicMs() < untilMs
+    );
     this.server.closeAllConnections();
   }
 
@@ -292,8 +300,17 @@ export class WebListener {
     const startedMs = this.clock.monotonicMs();
     const [verb, pattern, work = isSafeMethod(method) ? 'read' : 'sale'] =
       mount.app.routeOf(method, url) ?? [];
+    if (work === 'read' && mount.isDistantPoll?.(url, request.headers.cookie)) {
+      // Unlike a search, an excess poll is refused without waiting, because its client does not return for 25 s.
+      const isServed = !this.#polls.isCongested && (await turnIn(this.#polls));
+      if (request.socket.destroyed) return;
+      if (!isServed) {
+        this.events.shed('room-poll');
+        return this.#refuse(request, response, POLL_SHED, mount);
+      }
+    }
     const isSearch = work === 'query';
-    const hasTurn = !isSearch || (await new Promise<boolean>((decide) => this.#searches.add(decide)));
+    const hasTurn = !isSearch || (await turnIn(this.#searches));
     if (isSearch && request.socket.destroyed) return;
     if (!hasTurn || !this.#inProgress.tryBegin(work)) {
       this.events.shed(work);
@@ -346,6 +363,9 @@ export class WebListener {
       .catch(() => response.destroy());
   }
 }
+
+/** Resolves with false if the queue sheds the request. */
+const turnIn = (queue: SliceQueue): Promise<boolean> => new Promise((decide) => queue.add(decide));
 
 async function render(refusal: Refusal, mount: Mount | undefined): Promise<RenderedRefusal> {
   const { status, error } = refusal;

@@ -7,7 +7,7 @@ import type { ListenerEvents } from './web-listener.js';
 
 const SECONDS = [0.001, 0.005, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10];
 /** These two classes were released under other labels. */
-const LABELS: Partial<Record<Work, string>> = { sale: 'order', query: 'search' };
+const LABELS: Partial<Record<string, string>> = { sale: 'order', query: 'search' };
 
 export class WebMetrics implements ListenerEvents {
   readonly registry = new Registry();
@@ -40,7 +40,7 @@ export class WebMetrics implements ListenerEvents {
   #replays = 0;
 
   constructor() {
-    for (const work of [...ROUTE_CLASSES, 'sold-out'] as const) this.shed(work, 0);
+    for (const work of [...ROUTE_CLASSES, 'sold-out', 'room-poll'] as const) this.shed(work, 0);
     for (const result of SIGN_IN_RESULTS) this.#signIns.inc({ result }, 0);
     collectDefaultMetrics({ register: this.registry });
     // promtool rejects gauges whose names end in `_total`. The gauges without that suffix have the same counts, by type.
@@ -86,7 +86,7 @@ export class WebMetrics implements ListenerEvents {
     this.responded(app, route, 200, 0);
   }
 
-  shed(work: Work, count = 1): void {
+  shed(work: Work | 'room-poll', count = 1): void {
     this.#shed.inc({ class: LABELS[work] ?? work }, count);
   }
 

@@ -10,9 +10,11 @@ import {
 import { RailkvError } from '../../../client/index.js';
 import { pb } from '../../../proto/index.js';
 import { offerIdOf, tripOfOfferId } from '../../sales/ids.js';
-import { apiApp } from '../api/app.js';
-import { refusesOrderEarly } from '../api/early-refusal.js';
+import { apiApp, refusalProblem } from '../api/app.js';
+import { isDistantApiPoll, refusesOrderEarly } from '../api/early-refusal.js';
+import { POLL_SHED } from '../http/request-guard.js';
 import { shopApp } from '../shop/app.js';
+import { isDistantPagePoll } from '../shop/checkout/waiting-room.js';
 import { Visitor } from '../shop/testing/visitor.js';
 import { Catalogue } from './catalogue.js';
 import type { BuyerOrder } from './sales.js';
@@ -157,6 +159,26 @@ describe('in a waiting room', () => {
       SOLD_OUT: 128,
       SERVER_BUSY: 22,
     });
+  });
+
+  it('lets a poll give way only if its turn cannot come within 30 s', async () => {
+    const own = await join('bob');
+    const { serving } = await sim.sales.rooms.get('spring');
+    const [near, far] = [serving + 1_000, serving + 3_000].map((at) =>
+      own.split('.').with(2, `${at}`).join('.'),
+    );
+    const ofOtherRoom = far!.split('.').with(1, '999').join('.');
+    const kinds = (pass = '') => [
+      isDistantApiPoll(sim.sales, `/v1/rooms/spring/standing?pass=${pass}`),
+      isDistantPagePoll(
+        sim,
+        `/en/book/${offer}/queue?class=second&room=spring`,
+        `a=b; railkv-pass-spring=${pass}`,
+      ),
+    ];
+    expect(kinds(far)).toEqual([true, true]);
+    expect([own, near, ofOtherRoom, 'malformed', ''].flatMap(kinds)).not.toContain(true);
+    expect(refusalProblem(sim.gateway, POLL_SHED).headers.get('retry-after')).toBe('25');
   });
 
   it('keeps the intervals of polls while the services do not respond, until the room ends', async () => {

@@ -1,6 +1,6 @@
 /** The waiting rooms as the gateway offers them: with cached states, and with the check that a room admits a seller. */
 import { passStanding, RailkvError, type Room } from '../../../client/index.js';
-import { parsePass } from '../../../proto/room-pass.js';
+import { POLL_MS_MAX, parsePass } from '../../../proto/room-pass.js';
 import { PublicError } from '../../sales/public-error.js';
 import type { Buyer, Gateway } from '../gateway.js';
 import type { Catalogue } from './catalogue.js';
@@ -42,6 +42,13 @@ export class WaitingRooms {
     const known = this.catalogue.lastKnownRoom(id);
     const isOfPass = known !== undefined && known.serial === parsePass(pass)?.serial;
     return this.#stateOf(isOfPass ? known : await this.get(id), pass);
+  }
+
+  /** Whether the turn of a pass cannot come within the longest interval of polls. Its poll may then give way to other requests. */
+  isDistant(pass: string): boolean {
+    const room = this.catalogue.lastKnownRoom(parsePass(pass)?.room ?? '');
+    const standing = room && passStanding(room, pass, this.gateway.clock.wallMs());
+    return standing !== undefined && 'pollMs' in standing && standing.pollMs >= POLL_MS_MAX;
   }
 
   /**

@@ -4,12 +4,13 @@
  * therefore orders as fast as a program does.
  */
 import { deleteCookie, getCookie, setCookie } from 'hono/cookie';
+import { parse as parseCookies } from 'hono/utils/cookie';
 import { passStanding, RailkvError, type Room } from '../../../../client/index.js';
 import { isPassOf } from '../../../../proto/room-pass.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder, OfferDetail } from '../../sales/sales.js';
 import { ridesOf } from '../booking-form.js';
-import { optional, type View } from '../view.js';
+import { optional, type Shop, type View } from '../view.js';
 import { placeDraft } from './draft.js';
 import type { Draft } from './draft-types.js';
 
@@ -19,7 +20,7 @@ const PASSES_MAX = 8;
 const COOKIE_S = 365 * 86_400;
 
 /** Each room has its own cookie, because a buyer may queue for an outward and a return journey. */
-const cookieName = ({ shop }: View, room: string): string =>
+const cookieName = ({ shop }: { readonly shop: Pick<Shop, 'gateway'> }, room: string): string =>
   `${shop.gateway.publicUrl.startsWith('https:') ? '__Host-' : ''}railkv-pass-${room}`;
 
 /** The passes that a request has obtained by joining, by room. The request's own cookies do not have them yet. */
@@ -27,6 +28,16 @@ const newPasses = new WeakMap<View, Map<string, string>>();
 
 export const keptPass = (view: View, room: string): string | undefined =>
   newPasses.get(view)?.get(room) ?? getCookie(view.context, cookieName(view, room));
+
+const POLL = /^\/\w+\/book\/[^/?]+\/queue\?(?:.*&)?room=([\w-]+)/;
+
+/** Whether a request is the waiting page's poll for a distant turn. It reads only the URL and the `Cookie` header, so that a refusal costs little. */
+export function isDistantPagePoll(shop: Pick<Shop, 'gateway' | 'sales'>, url: string, cookies = ''): boolean {
+  const room = POLL.exec(url)?.[1];
+  if (room === undefined) return false;
+  const name = cookieName({ shop }, room);
+  return shop.sales.rooms.isDistant(parseCookies(cookies, name)[name] ?? '');
+}
 
 async function join(view: View, buyer: Buyer, id: string): Promise<string> {
   const { pass } = await view.shop.sales.rooms.join(buyer, id);

@@ -8,11 +8,12 @@ const pageWith = (selector: string, dataset: object) => ({
   querySelector: (wanted: string) => (wanted === selector ? { dataset } : null),
 });
 
-it("the waiting page's failed polls back off to the last interval, and warn until one succeeds", async () => {
+it("the waiting page's failed polls back off to the last interval or to Retry-After, and warn until one succeeds", async () => {
   const pages = [
     ...Array.from({ length: 6 }, () => undefined),
     pageWith('[data-poll-ms]', { pollMs: '1000' }),
     undefined,
+    25_000,
     undefined,
     pageWith('[data-leave]', { leave: '/wait' }),
   ];
@@ -28,7 +29,12 @@ it("the waiting page's failed polls back off to the last interval, and warn unti
     BEHAVIOURS: {},
     RETRY_MS: 3_000,
     sleep: (ms: number) => pauses.push(`${ms / 1_000}${notice.hidden ? '' : ' warns'}`),
-    fetchPage: () => pages.shift(),
+    fetchPage: (_: string, onRefused: (retryAfterMs: number) => void) => {
+      const page = pages.shift();
+      return typeof page === 'number' ? onRefused(page) : page;
+    },
   });
-  expect(pauses.join(', ')).toBe('30, 3, 6 warns, 12 warns, 24 warns, 30 warns, 30 warns, 1, 3, 3 warns');
+  expect(pauses.join(', ')).toBe(
+    '30, 3, 6 warns, 12 warns, 24 warns, 30 warns, 30 warns, 1, 3, 25 warns, 3 warns',
+  );
 });
