@@ -1,13 +1,12 @@
 /** Runs two gateways, and sends the buyers' HTTP requests to them as a load balancer does. */
 
-import { Agent } from 'node:http';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ConnectionPool, exchange, IDLE_MS_MAX } from '../../../src/railway/services/http/exchange.js';
 import { mainOf } from '../node-processes.js';
 import type { Stage } from '../orders/stage.js';
 import { RailwayProcesses } from '../railway-processes.js';
 import type { ServerProcess } from '../server-process.js';
+import { send } from './connections.js';
 import type { Buyer, Crowd } from './crowd.js';
 
 export interface Call {
@@ -34,21 +33,6 @@ export class Refusal extends Error {
 
 const REQUEST_TIMEOUT = 408;
 const RETRY_MS = 1_000;
-/** Polls need far more connections than other calls. At 700 polls a second, 64 connections build a queue in this process above 90 ms of latency. */
-const CONNECTIONS = { poll: 512, other: 64 } as const;
-
-const pools = new Map<string, ConnectionPool>();
-
-/** Real buyers do not share connections. Each kind of call therefore has its own, so that a payment does not wait behind polls or orders. */
-function poolFor(what: string): ConnectionPool {
-  const known = pools.get(what);
-  if (known !== undefined) return known;
-  const maxSockets = what === 'poll' ? CONNECTIONS.poll : CONNECTIONS.other;
-  const agent = new Agent({ keepAlive: true, maxSockets, timeout: IDLE_MS_MAX });
-  const pool = { plain: agent, secure: agent, timeoutMs: 60_000, responseBytesMax: 1 << 20 };
-  pools.set(what, pool);
-  return pool;
-}
 
 export class Gateways {
   private constructor(
@@ -93,8 +77,8 @@ export class Gateways {
     };
     const request = { method: body ? 'POST' : 'GET', headers, body: body ? JSON.stringify(body) : '' };
     for (let broken = 0; ; ) {
-      const url = new URL(`http://${this.addresses[(gateway + broken) % this.addresses.length]}/v1${path}`);
-      const response = await exchange(poolFor(what), url, request).catch(() => undefined);
+      const url = `http://${this.addresses[(gateway + broken) % this.addresses.length]}/v1${path}`;
+      const response = await send({ what, url, ...request });
       // The gateway closes a connection with 408 and no body if this process stalls between connecting and sending.
       if (response === undefined || response.status === REQUEST_TIMEOUT) {
         this.crowd.refused(what, 'broken connection');
@@ -102,13 +86,13 @@ export class Gateways {
         if (broken > 1) await sleep(RETRY_MS);
         continue;
       }
-      if (!response.body?.length) throw new Error(`${what}: status ${response.status} without a body`);
-      const value: unknown = JSON.parse(String(response.body));
+      if (response.body === '') throw new Error(`${what}: status ${response.status} without a body`);
+      const value: unknown = JSON.parse(response.body);
       if (response.status < 300) return value as Response;
       const problem = value as Problem;
       this.crowd.refused(what, problem.reason);
       if (problem.retry === 'never') throw new Refusal(problem);
-      await sleep(1_000 * Number(response.headers['retry-after']) || RETRY_MS);
+      await sleep(1_000 * response.retryAfterS || RETRY_MS);
     }
   }
 }
@@ -116,6 +100,5 @@ export class Gateways {
 /** Submits a good card on the page of the sandbox bank. A repeated submission is harmless. */
 export async function payAtBank(url: string): Promise<void> {
   const request = { method: 'POST', headers: { accept: 'application/json' }, body: 'card=good' };
-  while (!(await exchange(poolFor('bank'), new URL(url), request).catch(() => undefined)))
-    await sleep(RETRY_MS);
+  while (!(await send({ what: 'bank', url, ...request }))) await sleep(RETRY_MS);
 }

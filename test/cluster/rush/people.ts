@@ -3,7 +3,9 @@
  * intervals, and submits the prepared order at its turn. One early person in 40 cancels the order instead of paying.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { POLL_MS_MAX } from '../../../src/proto/room-pass.js';
 import { RENEW_MS } from '../../../src/railway/services/rooms/waitlist.js';
+import { DISTANT_POLL } from './connections.js';
 import { type Buyer, CLASS, type Crowd, ROOM } from './crowd.js';
 import { type Gateways, payAtBank, Refusal } from './gateways.js';
 
@@ -58,11 +60,11 @@ export class People {
   }
 
   async #wait(buyer: Buyer, first: Standing): Promise<void> {
-    const poll = { what: 'poll', path: `/rooms/${ROOM}/standing?pass=${first.pass}` };
+    const path = `/rooms/${ROOM}/standing?pass=${first.pass}`;
     buyer.isEarly = first.state === 'early';
     buyer.sees(`joined ${buyer.isEarly ? 'before' : 'after'} the opening`);
     let askedMs = Date.now();
-    for (let standing = first; ; standing = await this.gateways.call(buyer, poll)) {
+    for (let standing = first; ; ) {
       const { state, place, waitSeconds, pollSeconds = 1 } = standing;
       if (state === 'waiting' && buyer.place === undefined)
         buyer.sees(`place ${place}, about ${waitSeconds} s to wait`);
@@ -75,6 +77,8 @@ export class People {
       await sleep(1_000 * pollSeconds);
       if (this.crowd.isOver) return;
       askedMs = Date.now();
+      const what = state === 'early' || 1_000 * pollSeconds >= POLL_MS_MAX ? DISTANT_POLL : 'poll';
+      standing = await this.gateways.call(buyer, { what, path });
     }
   }
 
