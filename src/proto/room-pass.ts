@@ -155,7 +155,7 @@ export function passStanding(room: Room, pass: string, nowMs: number): PassStand
 }
 
 /** Returns the least time in which the room can admit `distance` more places, if its rate grows without interruption. */
-function soonestTurnMs({ rate, rateMax }: Room, distance: number): number {
+export function soonestTurnMs({ rate, rateMax }: Room, distance: number): number {
   // Below 1 / RATE_GROWTH the rate grows by 1 a second, which is faster than the formula assumes, so it starts from there.
   const growingS = Math.log1p((distance * RATE_GROWTH) / Math.max(rate, 1 / RATE_GROWTH)) / RATE_GROWTH;
   return 1_000 * Math.max(growingS, distance / rateMax);

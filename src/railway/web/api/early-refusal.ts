@@ -22,7 +22,8 @@ export function refusesOrderEarly(sales: Sales, url: string, body: Buffer): bool
 
 const POLL = /^\/v1\/rooms\/[\w-]+\/standing\?pass=([\w.-]+)$/;
 
-export function isDistantApiPoll(sales: Sales, url: string): boolean {
+/** Returns `WaitingRooms.distantTurnMs` if the request is a poll. */
+export function distantTurnOfApiPoll(sales: Sales, url: string): number | undefined {
   const pass = POLL.exec(url)?.[1];
-  return pass !== undefined && sales.rooms.isDistant(pass);
+  return pass === undefined ? undefined : sales.rooms.distantTurnMs(pass);
 }

@@ -83,14 +83,23 @@ export const SEARCH_SHED = refusal(
   'SERVER_BUSY',
   'the gateway receives more searches than it can answer: try again in a second',
 );
-/** The turn was at least 30 s away when the poll arrived. The delay is shorter, because the poll may have waited before its refusal. */
-export const POLL_SHED = refusal(
-  'busy',
-  503,
-  'SERVER_BUSY',
-  'the gateway is busy, and your turn is not near: keep your pass, and poll again in 25 seconds',
-  25_000,
+
+/** A poll may wait for some seconds before it is refused, so its client returns this long before the earliest turn. */
+const POLL_MARGIN_MS = 5_000;
+/** There are only a few delays, because the listener renders each refusal once. */
+const POLLS_SHED = [115, 55, 25].map((seconds) =>
+  refusal(
+    'busy',
+    503,
+    'SERVER_BUSY',
+    `the gateway is busy, and your turn is not near: keep your pass, and poll again in ${seconds} seconds`,
+    1_000 * seconds,
+  ),
 );
+
+/** Returns the refusal of a poll whose turn is at least `turnMs` away. A longer wait gets a longer delay, so that refusals lower the load. */
+export const pollShed = (turnMs: number): Refusal =>
+  POLLS_SHED.find(({ error }) => error.retryAfterMs + POLL_MARGIN_MS <= turnMs) ?? BUSY;
 
 export const HEADERS_TOO_LARGE = refusal(
   'headers',

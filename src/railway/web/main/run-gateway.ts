@@ -13,7 +13,7 @@ import type { ProcessCredentials } from '../../../edge/identity/credential-watch
 import type { Env } from '../../../env/env.js';
 import type { Brand } from '../../sales/brand.js';
 import { apiApp, refusalProblem } from '../api/app.js';
-import { isDistantApiPoll, refusesOrderEarly } from '../api/early-refusal.js';
+import { distantTurnOfApiPoll, refusesOrderEarly } from '../api/early-refusal.js';
 import { KeyAccess } from '../api/key-access.js';
 import { consoleApp } from '../console/app.js';
 import { registerProblemMetrics } from '../console/metrics.js';
@@ -29,7 +29,7 @@ import { Catalogue } from '../sales/catalogue.js';
 import { Sales } from '../sales/sales.js';
 import { SearchView } from '../search/view.js';
 import { shopApp } from '../shop/app.js';
-import { isDistantPagePoll } from '../shop/checkout/waiting-room.js';
+import { distantTurnOfPagePoll } from '../shop/checkout/waiting-room.js';
 import { refusalPage } from '../shop/pages/errors.js';
 import { staffApp } from '../staff/app.js';
 import { readAssets } from './asset-files.js';
@@ -224,7 +224,7 @@ class GatewayRun {
         app: apiApp(gateway, sales, identity, this.#keyAccess()),
         forPrograms: true,
         refusesEarly: (url, body) => refusesOrderEarly(sales, url, body),
-        isDistantPoll: (url) => isDistantApiPoll(sales, url),
+        distantTurnMs: (url) => distantTurnOfApiPoll(sales, url),
         blocker,
         refusal: (refused) => refusalProblem(gateway, refused),
       },
@@ -233,7 +233,7 @@ class GatewayRun {
         name: 'shop',
         prefix: '',
         app: shopApp(gateway, sales, identity, auth && this.options.sessionKeys),
-        isDistantPoll: (url, cookies) => isDistantPagePoll({ gateway, sales }, url, cookies),
+        distantTurnMs: (url, cookies) => distantTurnOfPagePoll({ gateway, sales }, url, cookies),
         blocker,
         refusal: (refused) => refusalPage(gateway, refused),
       },

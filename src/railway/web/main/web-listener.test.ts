@@ -347,7 +347,9 @@ describe('a search', () => {
 
 it('lets other requests overtake the poll for a distant turn, and refuses further ones while it waits', async () => {
   const steps: (() => void)[] = [];
-  const shop: Partial<Mount> = { isDistantPoll: (_, cookies) => cookies === 'distant' };
+  const shop: Partial<Mount> = {
+    distantTurnMs: (_, cookies) => (cookies === 'distant' ? 30_000 : undefined),
+  };
   const { send, text, state, metrics } = await serve({ soon: (step) => void steps.push(step), shop });
   const waiting = text('/?q=1', { cookie: 'distant' });
   await until(() => steps.length > 0);

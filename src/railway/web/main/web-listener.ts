@@ -27,7 +27,7 @@ import {
   BUSY,
   HEADERS_TOO_LARGE,
   isSafeMethod,
-  POLL_SHED,
+  pollShed,
   type Refusal,
   RequestGuard,
   SEARCH_SHED,
@@ -74,8 +74,8 @@ export interface Mount {
   readonly blocker?: () => Refusal | undefined;
   /** Returns true if the application is too busy for a change, which is then refused without calling it. */
   readonly refusesEarly?: (url: string, body: Buffer) => boolean;
-  /** Returns true for a poll of a waiting room whose buyer's turn is distant. It gives way to other requests, as a search does. */
-  readonly isDistantPoll?: (url: string, cookies: string | undefined) => boolean;
+  /** For a poll of a waiting room whose buyer's turn is distant, returns the least time until that turn. Such a poll gives way to other requests. */
+  readonly distantTurnMs?: (url: string, cookies: string | undefined) => number | undefined;
   /** Renders a refusal in the application's own format. It is called once for each kind of refusal, and for each refused form. The default is plain text. */
   readonly refusal?: (refusal: Refusal) => Response | Promise<Response>;
 }
@@ -300,13 +300,14 @@ export class WebListener {
     const startedMs = this.clock.monotonicMs();
     const [verb, pattern, work = isSafeMethod(method) ? 'read' : 'sale'] =
       mount.app.routeOf(method, url) ?? [];
-    if (work === 'read' && mount.isDistantPoll?.(url, request.headers.cookie)) {
-      // Unlike a search, an excess poll is refused without waiting, because its client does not return for 25 s.
+    const turnMs = work === 'read' ? mount.distantTurnMs?.(url, request.headers.cookie) : undefined;
+    if (turnMs !== undefined) {
+      // Unlike a search, an excess poll is refused without waiting, because its client does not return soon.
       const isServed = !this.#polls.isCongested && (await turnIn(this.#polls));
       if (request.socket.destroyed) return;
       if (!isServed) {
         this.events.shed('room-poll');
-        return this.#refuse(request, response, POLL_SHED, mount);
+        return this.#refuse(request, response, pollShed(turnMs), mount);
       }
     }
     const isSearch = work === 'query';

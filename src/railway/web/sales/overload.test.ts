@@ -11,10 +11,10 @@ import { RailkvError } from '../../../client/index.js';
 import { pb } from '../../../proto/index.js';
 import { offerIdOf, tripOfOfferId } from '../../sales/ids.js';
 import { apiApp, refusalProblem } from '../api/app.js';
-import { isDistantApiPoll, refusesOrderEarly } from '../api/early-refusal.js';
-import { POLL_SHED } from '../http/request-guard.js';
+import { distantTurnOfApiPoll, refusesOrderEarly } from '../api/early-refusal.js';
+import { pollShed } from '../http/request-guard.js';
 import { shopApp } from '../shop/app.js';
-import { isDistantPagePoll } from '../shop/checkout/waiting-room.js';
+import { distantTurnOfPagePoll } from '../shop/checkout/waiting-room.js';
 import { Visitor } from '../shop/testing/visitor.js';
 import { Catalogue } from './catalogue.js';
 import type { BuyerOrder } from './sales.js';
@@ -169,16 +169,19 @@ describe('in a waiting room', () => {
     );
     const ofOtherRoom = far!.split('.').with(1, '999').join('.');
     const kinds = (pass = '') => [
-      isDistantApiPoll(sim.sales, `/v1/rooms/spring/standing?pass=${pass}`),
-      isDistantPagePoll(
+      distantTurnOfApiPoll(sim.sales, `/v1/rooms/spring/standing?pass=${pass}`),
+      distantTurnOfPagePoll(
         sim,
         `/en/book/${offer}/queue?class=second&room=spring`,
         `a=b; railkv-pass-spring=${pass}`,
       ),
     ];
-    expect(kinds(far)).toEqual([true, true]);
-    expect([own, near, ofOtherRoom, 'malformed', ''].flatMap(kinds)).not.toContain(true);
-    expect(refusalProblem(sim.gateway, POLL_SHED).headers.get('retry-after')).toBe('25');
+    expect(kinds(far).map((ms = 0) => Math.round(ms / 10_000))).toEqual([4, 4]);
+    expect([own, near, ofOtherRoom, 'malformed', ''].flatMap(kinds).filter(Boolean)).toEqual([]);
+    const delays = [30_000, 59_999, 60_000, 120_000, 999_000].map((turnMs) =>
+      refusalProblem(sim.gateway, pollShed(turnMs)).headers.get('retry-after'),
+    );
+    expect(delays).toEqual(['25', '25', '55', '115', '115']);
   });
 
   it('keeps the intervals of polls while the services do not respond, until the room ends', async () => {

@@ -1,6 +1,6 @@
 /** The waiting rooms as the gateway offers them: with cached states, and with the check that a room admits a seller. */
 import { passStanding, RailkvError, type Room } from '../../../client/index.js';
-import { POLL_MS_MAX, parsePass } from '../../../proto/room-pass.js';
+import { POLL_MS_MAX, parsePass, soonestTurnMs } from '../../../proto/room-pass.js';
 import { PublicError } from '../../sales/public-error.js';
 import type { Buyer, Gateway } from '../gateway.js';
 import type { Catalogue } from './catalogue.js';
@@ -44,11 +44,18 @@ export class WaitingRooms {
     return this.#stateOf(isOfPass ? known : await this.get(id), pass);
   }
 
-  /** Whether the turn of a pass cannot come within the longest interval of polls. Its poll may then give way to other requests. */
-  isDistant(pass: string): boolean {
+  /**
+   * Returns the least time until the turn of a pass, in milliseconds, if that turn is distant: it cannot come within the longest interval
+   * of polls. The poll of such a pass may give way to other requests.
+   */
+  distantTurnMs(pass: string): number | undefined {
     const room = this.catalogue.lastKnownRoom(parsePass(pass)?.room ?? '');
-    const standing = room && passStanding(room, pass, this.gateway.clock.wallMs());
-    return standing !== undefined && 'pollMs' in standing && standing.pollMs >= POLL_MS_MAX;
+    if (room === undefined) return undefined;
+    const standing = passStanding(room, pass, this.gateway.clock.wallMs());
+    if (!('pollMs' in standing) || standing.pollMs < POLL_MS_MAX) return undefined;
+    if (standing.state === 'early') return standing.pollMs;
+    const soonestMs = soonestTurnMs(room, standing.ahead + 1) - room.ageMs;
+    return Math.max(standing.pollMs, Math.min(soonestMs, room.endsMs - this.gateway.clock.wallMs()));
   }
 
   /**

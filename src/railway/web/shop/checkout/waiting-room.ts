@@ -31,12 +31,16 @@ export const keptPass = (view: View, room: string): string | undefined =>
 
 const POLL = /^\/\w+\/book\/[^/?]+\/queue\?(?:.*&)?room=([\w-]+)/;
 
-/** Whether a request is the waiting page's poll for a distant turn. It reads only the URL and the `Cookie` header, so that a refusal costs little. */
-export function isDistantPagePoll(shop: Pick<Shop, 'gateway' | 'sales'>, url: string, cookies = ''): boolean {
+/** Returns `WaitingRooms.distantTurnMs` if the request is the waiting page's poll. It needs no `View`, so that a refusal costs little. */
+export function distantTurnOfPagePoll(
+  shop: Pick<Shop, 'gateway' | 'sales'>,
+  url: string,
+  cookies = '',
+): number | undefined {
   const room = POLL.exec(url)?.[1];
-  if (room === undefined) return false;
+  if (room === undefined) return undefined;
   const name = cookieName({ shop }, room);
-  return shop.sales.rooms.isDistant(parseCookies(cookies, name)[name] ?? '');
+  return shop.sales.rooms.distantTurnMs(parseCookies(cookies, name)[name] ?? '');
 }
 
 async function join(view: View, buyer: Buyer, id: string): Promise<string> {
