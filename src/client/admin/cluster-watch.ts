@@ -7,6 +7,11 @@ import type { ClusterApi } from '../api.js';
 const PAUSE_MS = { calm: 2_000, failing: 500 } as const;
 /** A node is lost once its probes have failed for this long, so that a restart or one slow response does not count. */
 const LOST_MS = 4_000;
+/**
+ * The same for timeouts while this process stalls, because an overloaded process times out before it reads the responses. It would
+ * otherwise refuse all requests although the nodes are healthy.
+ */
+const STALLED_LOST_MS = 30_000;
 /** This process has stalled if a timer of this length takes twice as long. */
 const TICK_MS = 500;
 
@@ -49,16 +54,15 @@ export class ClusterWatch {
     const probes = await this.cluster.probe();
     const hasStalled = endStallCheck();
     if (this.#stopped) return;
-    // An overloaded process times out before it reads the responses. If it blamed the nodes, it would refuse all requests, and its
-    // load balancer would move its load to the other processes. After a stall, only the nodes that were lost before therefore count.
-    const counts = (node: LostNode): boolean =>
-      !hasStalled || isForeign(node) || this.lost.some(({ nodeId }) => nodeId === node.nodeId);
-    const failing = probes
-      .flatMap(({ error, ...node }) => (error ? [{ ...node, error }] : []))
-      .filter(counts);
+    const failing = probes.flatMap(({ error, ...node }) => (error ? [{ ...node, error }] : []));
     const sinceMs = ({ nodeId }: LostNode): number => this.#failingSinceMs.get(nodeId) ?? beganMs;
     const wasForeign = this.lost.some(isForeign);
-    this.lost = failing.filter((node) => isForeign(node) || clock.monotonicMs() - sinceMs(node) >= LOST_MS);
+    const isLost = (node: LostNode): boolean => {
+      if (isForeign(node) || this.lost.some(({ nodeId }) => nodeId === node.nodeId)) return true;
+      const isInDoubt = hasStalled && node.error.reason === 'DEADLINE_EXCEEDED';
+      return clock.monotonicMs() - sinceMs(node) >= (isInDoubt ? STALLED_LOST_MS : LOST_MS);
+    };
+    this.lost = failing.filter(isLost);
     this.#failingSinceMs = new Map(failing.map((node) => [node.nodeId, sinceMs(node)]));
     const notReady = this.lost.length === probes.length ? whyNotReady(this.lost) : undefined;
     if (notReady !== undefined && (this.notReady === undefined || this.lost.some(isForeign) !== wasForeign))

@@ -36,30 +36,29 @@ test('a process reports each node that it has lost, and is ready while it reache
   ]);
 });
 
-test('a process does not blame the nodes for timeouts during its own pauses', async () => {
-  const { clock } = await testClient();
-  const error = new RailkvError('DEADLINE_EXCEEDED', 'no response');
-  const probe = () =>
-    new Promise<NodeProbe[]>((resolve) =>
-      clock.after(2_000, () => resolve([{ nodeId: 'n1', address: addressOf('n1'), error }])),
-    );
-  let lateMs = 1_500;
-  const after: Clock['after'] = (delayMs, callback) => clock.after(delayMs + lateMs, callback);
-  const lagging = Object.assign(Object.create(clock), { after, monotonicMs: () => clock.monotonicMs() });
-  const watch = new ClusterWatch({ probe }, { clock: lagging, log: silentLogger });
-  watch.start();
-  const isReadyAfter = async (late: number) => {
-    lateMs = late;
-    await clock.advance(20_000);
-    return watch.notReady === undefined;
-  };
-  // A pause does not bring a lost cluster back either.
-  expect([await isReadyAfter(1_500), await isReadyAfter(0), await isReadyAfter(1_500)]).toEqual([
-    true,
-    false,
-    false,
-  ]);
-});
+test.each([
+  ['DEADLINE_EXCEEDED', 1_500, [true, false]],
+  ['DEADLINE_EXCEEDED', 0, [false, false]],
+  ['UNREACHABLE', 1_500, [false, false]],
+] as const)(
+  'after 20 s and 40 s of %s with timers %i ms late, readiness is %j',
+  async (reason, lateMs, expected) => {
+    const { clock } = await testClient();
+    const error = new RailkvError(reason, 'no response');
+    const probe = () =>
+      new Promise<NodeProbe[]>((resolve) =>
+        clock.after(2_000, () => resolve([{ nodeId: 'n1', address: addressOf('n1'), error }])),
+      );
+    const after: Clock['after'] = (delayMs, callback) => clock.after(delayMs + lateMs, callback);
+    const lagging = Object.assign(Object.create(clock), { after, monotonicMs: () => clock.monotonicMs() });
+    const watch = new ClusterWatch({ probe }, { clock: lagging, log: silentLogger });
+    watch.start();
+    for (const isReady of expected) {
+      await clock.advance(20_000);
+      expect(watch.notReady === undefined).toBe(isReady);
+    }
+  },
+);
 
 test('a node that was removed or is only busy is no fault', async () => {
   const { cluster, clock, readiness } = await watched();
