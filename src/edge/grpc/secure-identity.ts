@@ -57,7 +57,7 @@ function idOf(key: KeyObject): string {
 const SCHEME = /^Bearer +/i;
 /**
  * The size of the cache of verified tokens, because verifying a signature takes 0.1 ms or more. The buyers in a waiting room poll in turn,
- * so all of them miss a cache that is smaller than their number. One gateway can serve about 30,000 of them.
+ * so all of them miss a cache that is smaller than their number. A larger crowd therefore costs a verification for each poll.
  */
 const REMEMBERED_MAX = 50_000;
 const WARNING_INTERVAL_MS = 60_000;

@@ -199,6 +199,9 @@ async function countDown(timer) {
   location.replace(location.pathname);
 }
 
+/** The longest delay that a gateway asks for. A proxy's error page may ask for hours, in which the turn would pass. */
+const RETRY_AFTER_MS_MAX = 115_000;
+
 /**
  * Shows the buyer's place as it changes, and submits the prepared order at the buyer's turn until it is placed or refused.
  * A failed poll is repeated soon, because the turn may have come. Further failures back off to the interval that the server last
@@ -207,16 +210,15 @@ async function countDown(timer) {
 async function awaitTurn(form) {
   const status = form.querySelector('[role=status]');
   let { dataset } = status.firstElementChild;
+  let pauseMs = Number(dataset.pollMs);
   let failures = 0;
-  let retryAfterMs = 0;
-  const onRefused = (ms) => {
-    retryAfterMs = ms;
-  };
+  let backoffMs = RETRY_MS;
   for (;;) {
-    const pollMs = Number(dataset.pollMs);
-    const backoffMs = Math.min(RETRY_MS * 2 ** (failures - 1), Math.max(RETRY_MS, pollMs));
-    await sleep(failures ? Math.max(backoffMs, retryAfterMs) : pollMs);
-    retryAfterMs = 0;
+    await sleep(pauseMs);
+    let retryAfterMs = 0;
+    const onRefused = (ms) => {
+      retryAfterMs = Math.min(ms, RETRY_AFTER_MS_MAX);
+    };
     if (isLeaving) return;
     let page;
     if ('submit' in dataset) {
@@ -237,6 +239,10 @@ async function awaitTurn(form) {
     dataset = next?.dataset ?? dataset;
     failures = next ? 0 : failures + 1;
     form.querySelector('[data-retrying]').hidden = failures < 2;
+    const pollMs = Number(dataset.pollMs);
+    pauseMs = next ? pollMs : Math.max(retryAfterMs, Math.min(backoffMs, Math.max(RETRY_MS, pollMs)));
+    // A long Retry-After is no outage, so a failure after it is repeated soon again.
+    backoffMs = next || retryAfterMs > RETRY_MS ? RETRY_MS : 2 * backoffMs;
   }
 }
 

@@ -74,7 +74,7 @@ export interface Mount {
   readonly blocker?: () => Refusal | undefined;
   /** Returns true if the application is too busy for a change, which is then refused without calling it. */
   readonly refusesEarly?: (url: string, body: Buffer) => boolean;
-  /** For a poll of a waiting room whose buyer's turn is distant, returns the least time until that turn. Such a poll gives way to other requests. */
+  /** For a poll of a waiting room whose buyer's turn is distant, returns the least time until that turn. Such a poll has a low priority. */
   readonly distantTurnMs?: (url: string, cookies: string | undefined) => number | undefined;
   /** Renders a refusal in the application's own format. It is called once for each kind of refusal, and for each refused form. The default is plain text. */
   readonly refusal?: (refusal: Refusal) => Response | Promise<Response>;

@@ -161,7 +161,7 @@ describe('in a waiting room', () => {
     });
   });
 
-  it('lets a poll give way only if its turn cannot come within 30 s', async () => {
+  it('gives a poll a low priority only if its turn cannot come within 30 s', async () => {
     const own = await join('bob');
     const { serving } = await sim.sales.rooms.get('spring');
     const [near, far] = [serving + 1_000, serving + 3_000].map((at) =>
@@ -178,10 +178,25 @@ describe('in a waiting room', () => {
     ];
     expect(kinds(far).map((ms = 0) => Math.round(ms / 10_000))).toEqual([4, 4]);
     expect([own, near, ofOtherRoom, 'malformed', ''].flatMap(kinds).filter(Boolean)).toEqual([]);
+    vi.spyOn(sim.gateway.railkv.rooms, 'list').mockRejectedValue(new RailkvError('UNREACHABLE', 'down'));
+    await sim.sleep(20_000);
+    expect(kinds(far), 'the queue may have advanced').toEqual([undefined, undefined]);
     const delays = [30_000, 59_999, 60_000, 120_000, 999_000].map((turnMs) =>
       refusalProblem(sim.gateway, pollShed(turnMs)).headers.get('retry-after'),
     );
     expect(delays).toEqual(['25', '25', '55', '115', '115']);
+  });
+
+  it('reads the room even if each response is late', async () => {
+    const { rooms } = sim.gateway.railkv;
+    const list = rooms.list.bind(rooms);
+    vi.spyOn(rooms, 'list').mockImplementation(async ({ timeoutMs = 0 } = {}) => {
+      await sim.sleep(Math.min(timeoutMs, 3_000));
+      if (timeoutMs < 3_000) throw new RailkvError('DEADLINE_EXCEEDED', 'too late');
+      return await list();
+    });
+    await sim.sleep(30_000);
+    expect(sim.catalogue.lastKnownRoom('spring')?.ageMs).toBeLessThan(10_000);
   });
 
   it('keeps the intervals of polls while the services do not respond, until the room ends', async () => {

@@ -46,16 +46,21 @@ export class WaitingRooms {
 
   /**
    * Returns the least time until the turn of a pass, in milliseconds, if that turn is distant: it cannot come within the longest interval
-   * of polls. The poll of such a pass may give way to other requests.
+   * of polls. The poll of such a pass has a low priority.
    */
   distantTurnMs(pass: string): number | undefined {
     const room = this.catalogue.lastKnownRoom(parsePass(pass)?.room ?? '');
     if (room === undefined) return undefined;
-    const standing = passStanding(room, pass, this.gateway.clock.wallMs());
-    if (!('pollMs' in standing) || standing.pollMs < POLL_MS_MAX) return undefined;
-    if (standing.state === 'early') return standing.pollMs;
-    const soonestMs = soonestTurnMs(room, standing.ahead + 1) - room.ageMs;
-    return Math.max(standing.pollMs, Math.min(soonestMs, room.endsMs - this.gateway.clock.wallMs()));
+    const nowMs = this.gateway.clock.wallMs();
+    const standing = passStanding(room, pass, nowMs);
+    if (!('pollMs' in standing)) return undefined;
+    // The queue may have advanced since its state was read.
+    const turnMs =
+      standing.state === 'early'
+        ? room.opensMs - nowMs
+        : soonestTurnMs(room, standing.ahead + 1) - room.ageMs;
+    const leastMs = Math.min(turnMs, room.endsMs - nowMs);
+    return leastMs >= POLL_MS_MAX ? leastMs : undefined;
   }
 
   /**

@@ -20,7 +20,8 @@ import { TimetableIndex } from './timetable-index.js';
 
 const BYTES_DEFAULT = 256 * 1_024 * 1_024;
 const POLL_MS = 250;
-const ROOMS = { everyMs: 500, timeoutMs: 2_000 } as const;
+/** Each failed read doubles the timeout, because an overloaded gateway would otherwise never receive a response in time. */
+const ROOMS = { everyMs: 500, timeoutMs: 2_000, timeoutMsMax: 16_000 } as const;
 /** By default, a gateway is ready after this long, even if its first dates have not loaded. */
 const START_MS_DEFAULT = 60_000;
 /** The start waits this long for lines whose timetable cannot be read. */
@@ -59,6 +60,7 @@ export class SearchView {
     max: AVAILABILITY_MAX.dates,
     memoMethod: (date) => new TravelDate(date),
   });
+  #roomsTimeoutMs: number = ROOMS.timeoutMs;
   #timetableReadMs = -Infinity;
   #timetableChangedMs = -Infinity;
   /** Defined until the first dates have loaded. */
@@ -229,7 +231,8 @@ export class SearchView {
 
   async #refreshRooms(): Promise<void> {
     const { railkv, clock, log } = this.gateway;
-    const list = await orUndefined(railkv.rooms.list({ timeoutMs: ROOMS.timeoutMs }), log);
+    const list = await orUndefined(railkv.rooms.list({ timeoutMs: this.#roomsTimeoutMs }), log);
+    this.#roomsTimeoutMs = list ? ROOMS.timeoutMs : Math.min(2 * this.#roomsTimeoutMs, ROOMS.timeoutMsMax);
     if (list !== undefined) this.rooms = { list, readMs: clock.monotonicMs() };
   }
 }

@@ -291,6 +291,7 @@ describe('a waiting room', () => {
     await (await openForm()).press(RESERVE, { document: 'AAAAA1' });
     vi.spyOn(sim.sales.rooms, 'standing').mockRejectedValue(failure('UNREACHABLE'));
     expect(await poll(alice)).not.toContain('data-poll-ms');
+    expect((await alice.press('Check again')).markup).toMatch(/data-poll-ms="5000" >/);
   });
 
   it('is named in the list of trains, with its opening until it has opened', async () => {

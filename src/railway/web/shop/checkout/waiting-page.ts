@@ -64,7 +64,7 @@ export async function showStanding(view: View): Promise<Response> {
   const waitStatus = await waitStatusOf(view, draft?.rides ?? ridesOf(form), draft?.room ?? room);
   if (waitStatus.lost) return await leave(draftLink(view, form, '/wait'));
   if (draft) shop.drafts.prolong(context, draft, waitStatus.opensMs);
-  // A failed poll makes the page keep its place and back off, whereas a step would make the whole crowd send its orders.
+  // The poll fails, so that the page keeps the last known place and backs off.
   if (waitStatus.queue === 'unknown') return context.text(view.texts.stillTrying, 503);
   await view.translate(waitStatus.offers.flatMap(({ from, to }) => [from, to]));
   return await context.html(
@@ -186,8 +186,7 @@ function stepAfterAttempt(view: View, { pending }: Draft, waitStatus: WaitStatus
 function nextStep(view: View, waitStatus: WaitStatus): Step {
   const { texts, format, nowMs } = view;
   const { queue, offers, latest, opensMs, sendMs } = waitStatus;
-  if (queue === 'unknown')
-    return { content: notice('warn', texts.stillTrying), waitMs: SOON_MS, submits: nowMs >= sendMs };
+  if (queue === 'unknown') return { content: notice('warn', texts.stillTrying), waitMs: SOON_MS };
   // Sending the order joins the queue again.
   if (queue === 'no-pass') return { content: notice('plain', texts.roomRejoining), waitMs: 0, submits: true };
   const seatsLeft =

@@ -14,6 +14,7 @@ it("the waiting page's failed polls back off to the last interval or to Retry-Af
     pageWith('[data-poll-ms]', { pollMs: '1000' }),
     undefined,
     25_000,
+    3_600_000,
     undefined,
     pageWith('[data-leave]', { leave: '/wait' }),
   ];
@@ -35,6 +36,6 @@ it("the waiting page's failed polls back off to the last interval or to Retry-Af
     },
   });
   expect(pauses.join(', ')).toBe(
-    '30, 3, 6 warns, 12 warns, 24 warns, 30 warns, 30 warns, 1, 3, 25 warns, 3 warns',
+    '30, 3, 6 warns, 12 warns, 24 warns, 30 warns, 30 warns, 1, 3, 25 warns, 115 warns, 3 warns',
   );
 });
