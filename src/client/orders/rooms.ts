@@ -89,7 +89,8 @@ export class Rooms implements RoomsApi {
   }
 
   async list(options: ListRoomsOptions = {}): Promise<readonly Room[]> {
-    const { rooms } = await this.services.ask(ROOMS.list, { fresh: options.fresh ?? false }, options);
+    const { fresh = false, overloaded = false } = options;
+    const { rooms } = await this.services.ask(ROOMS.list, { fresh, overloaded }, options);
     return rooms.map(roomFromWire);
   }
 

@@ -8146,6 +8146,9 @@ export namespace railkv {
             /** ListRoomsRequest fresh. */
             fresh: boolean;
 
+            /** ListRoomsRequest overloaded. */
+            overloaded: boolean;
+
             /**
              * Creates a new ListRoomsRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -8180,6 +8183,9 @@ export namespace railkv {
 
                 /** ListRoomsRequest fresh */
                 fresh?: (boolean|null);
+
+                /** ListRoomsRequest overloaded */
+                overloaded?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -1,7 +1,7 @@
 /**
- * Detects from the calls of this process whether the waiting rooms admit buyers too fast. It watches three kinds of overload:
+ * Detects from the calls of this process whether the waiting rooms admit buyers too fast. It watches four kinds of overload:
  * slow or failing orders of admitted buyers (the store is overloaded), slow or failing creation of payments (the provider is
- * overloaded), and orders that this process rejects as busy (the service is overloaded).
+ * overloaded), a gateway's report that it is overloaded, and orders that this process rejects as busy (the service is overloaded).
  */
 import type { Clock } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
@@ -71,8 +71,10 @@ export class LoadWatch {
   readonly payments: RecentCalls;
   #arrived = 0;
   #refused = 0;
+  /** When a gateway last reported its overload, on the monotonic clock. */
+  #gatewayMs = Number.NEGATIVE_INFINITY;
 
-  constructor(clock: Clock) {
+  constructor(private readonly clock: Clock) {
     this.orders = new RecentCalls(clock, ORDER_SLOW_MS, isStoreBusy);
     this.payments = new RecentCalls(clock, PAYMENT_SLOW_MS, ({ retry }) => retry !== 'never');
   }
@@ -83,6 +85,10 @@ export class LoadWatch {
     if (result === 'SERVER_BUSY') this.#refused += 1;
   }
 
+  gatewayOverloaded(): void {
+    this.#gatewayMs = this.clock.monotonicMs();
+  }
+
   /** Returns the present overload, if any. Call it once a second, because it also discards old samples. */
   check(): Overload | undefined {
     const [store, provider] = [this.orders.areOverloaded(), this.payments.areOverloaded()];
@@ -90,6 +96,7 @@ export class LoadWatch {
     [this.#arrived, this.#refused] = [0, 0];
     if (store) return 'store';
     if (provider) return 'provider';
+    if (this.clock.monotonicMs() - this.#gatewayMs < CALM_MS) return 'gateway';
     return service ? 'service' : undefined;
   }
 }

@@ -10,14 +10,24 @@ import { RATE_GROWTH } from '../../../proto/room-pass.js';
 
 /** The rates are in buyers per second. */
 export const RATE_START = 25;
-export const RATE_MIN = 1;
 /** After a slowdown the rate stays unchanged for this long, because the buyers who were admitted before it are still ordering. */
 export const CALM_MS = 5_000;
 /** One step admits buyers for at most this long, so that an outage is not followed by a burst. */
 export const STEP_MS_MAX = 2_000;
 
-export const OVERLOADS = ['store', 'provider', 'service'] as const;
+export const OVERLOADS = ['store', 'provider', 'gateway', 'service'] as const;
 export type Overload = (typeof OVERLOADS)[number];
+
+/**
+ * The lowest rate for each cause. Any caller can overload a service, so that cause cannot slow a room much. A flood can overload a
+ * gateway too, but the room must then slow down, because people cannot order while scripts that call the service can.
+ */
+export const RATES_MIN: Readonly<Record<Overload, number>> = {
+  store: 1,
+  provider: 1,
+  gateway: 5,
+  service: RATE_START,
+};
 
 // Unknown fields are kept, so that a process does not delete the fields of a newer version.
 const schema = z.looseObject({
@@ -75,12 +85,9 @@ export function stepped(state: QueueState, joined: number, elapsedMs: number, ra
   };
 }
 
-/**
- * Halves the admission rate, unless it was halved within the last CALM_MS. An overload of the service itself does not lower the
- * rate below RATE_START, because any caller can cause such an overload by flooding the service.
- */
+/** Halves the admission rate, unless it was halved within the last CALM_MS. */
 export function slowed(state: QueueState, overload: Overload): QueueState {
-  const least = overload === 'service' ? RATE_START : RATE_MIN;
+  const least = RATES_MIN[overload];
   if (state.calmMs > 0 || state.rate <= least) return state;
   return { ...state, rate: Math.max(least, state.rate / 2), calmMs: CALM_MS };
 }

@@ -42,7 +42,7 @@ export type QueueKv = Pick<KvApi, 'get' | 'compareAndSet' | 'decrement'>;
 export class RoomQueue {
   readonly waitlist: Waitlist;
   /** How often this process has halved the rate, by cause. */
-  readonly slowdowns: Record<Overload, number> = { store: 0, provider: 0, service: 0 };
+  readonly slowdowns: Record<Overload, number> = { store: 0, provider: 0, gateway: 0, service: 0 };
   /** The overload that this process sees at present. */
   overload: Overload | undefined;
   /** When `settings` were read, on the monotonic clock. */

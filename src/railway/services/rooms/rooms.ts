@@ -19,7 +19,7 @@ import type { Fault, HasFaults, HasMetrics, MetricSample, RoomsService, Worker }
 import { SharedCall } from '../shared-call.js';
 import { LoadWatch } from './load-watch.js';
 import type { ClaimStore } from './order-claims.js';
-import { OVERLOADS, type Overload, RATE_MIN } from './queue-state.js';
+import { OVERLOADS, type Overload, RATES_MIN } from './queue-state.js';
 import { deleteEndedRooms, prefixOf } from './room-keys.js';
 import { COPY_MS_MAX, type QueueKv, RoomQueue } from './room-queue.js';
 import { Turn } from './turn.js';
@@ -36,10 +36,11 @@ const STALLED_MS = 15_000;
  */
 export const CLEAN_UP_AFTER_MS = 20 * 60_000;
 
-const OVERLOAD_TEXTS: Readonly<Record<Overload, string>> = {
-  store: 'orders are slow or refused as busy',
-  provider: 'the payment provider is slow or fails',
-  service: 'the order service refuses calls as busy',
+/** An overloaded service is absent, because it cannot slow a room below its starting rate. */
+const OVERLOAD_TEXTS: Readonly<Partial<Record<Overload, readonly [cause: string, next: string]>>> = {
+  store: ['orders are slow or refused as busy', 'check the load with railkv top'],
+  provider: ['the payment provider is slow or fails', 'check the payment provider'],
+  gateway: ['a web gateway is overloaded', 'add a gateway on a free core, or give the gateways more CPU'],
 };
 
 export interface RoomsStore extends ClaimStore {
@@ -89,9 +90,10 @@ export class Rooms implements RoomsService, Worker, HasMetrics, HasFaults {
   }
 
   async list(
-    _caller: Caller,
-    { fresh }: pb.ListRoomsRequest.$Properties,
+    { role }: Caller,
+    { fresh, overloaded }: pb.ListRoomsRequest.$Properties,
   ): Promise<pb.ListRoomsResponse.$Properties> {
+    if (overloaded && (role === 'shop' || role === 'operator')) this.#load.gatewayOverloaded();
     if (fresh || this.#known.revision === 0) await this.refresh();
     const queues = this.#current();
     const unread = queues.filter((queue) => fresh || !queue.wasRead);
@@ -181,12 +183,13 @@ export class Rooms implements RoomsService, Worker, HasMetrics, HasFaults {
             next: 'resolve the other problems that railkv status lists; the queue then continues where it stopped',
           },
         ];
-      if (overload === undefined || waiting === 0 || rate > 2 * RATE_MIN) return [];
+      const texts = overload && OVERLOAD_TEXTS[overload];
+      if (!texts || waiting === 0 || rate > 2 * RATES_MIN[overload]) return [];
       return [
         {
           kind: 'room-stalled',
-          cause: `waiting room ${id} has slowed to its lowest rate, because ${OVERLOAD_TEXTS[overload]}`,
-          next: `check ${overload === 'provider' ? 'the payment provider' : 'the load with railkv top'}; the rate rises again by itself`,
+          cause: `waiting room ${id} has slowed to its lowest rate, because ${texts[0]}`,
+          next: `${texts[1]}; the rate rises again by itself`,
         },
       ];
     });

@@ -19,7 +19,7 @@ export interface NewOrder {
 const ORDERS = { floor: 16, targetMs: 100, waitingMax: 512, waitMsMax: 2_000, congestedMs: 1_500 } as const;
 /**
  * Buyers whom a waiting room has admitted get the limit of the order service. With a tighter one, scripts that call the service
- * directly would overtake them, and the room would not slow down, because it reacts only to the load that reaches a service.
+ * directly would overtake them, and the room would not slow down, because it does not see the orders that a gateway refuses.
  */
 const ADMITTED = { ...ORDERS, floor: 128, targetMs: 800 } as const;
 const SOLD_OUT = { floor: 32, targetMs: 25, waitingMax: 32, waitMsMax: 1_000 } as const;

@@ -187,6 +187,27 @@ describe('in a waiting room', () => {
     expect(delays).toEqual(['25', '25', '55', '115', '115']);
   });
 
+  it('slows the admission while the gateway is late, which a buyer cannot claim', async () => {
+    const { clock } = sim.gateway;
+    const { rooms } = sim.services;
+    await crowd(900, (name) => join(`more-${name}`));
+    const rateAfter = async (ms: number) => {
+      await sim.sleep(ms);
+      return (await sim.sales.rooms.get('spring')).rate;
+    };
+    await rooms.list({ id: 'bob', role: 'buyer' }, { overloaded: true });
+    expect(await rateAfter(2_000)).toBeGreaterThan(25);
+    const after = clock.after.bind(clock);
+    const lag = vi.spyOn(clock, 'after').mockImplementation((ms, run) => after(ms === 500 ? 800 : ms, run));
+    expect(await rateAfter(30_000)).toBeLessThan(7);
+    expect(rooms.faults()).toMatchObject([
+      { kind: 'room-stalled', next: expect.stringMatching(/add a gateway/) },
+    ]);
+    lag.mockRestore();
+    expect(await rateAfter(20_000)).toBeGreaterThan(12);
+    expect(rooms.faults()).toEqual([]);
+  });
+
   it('reads the room even if each response is late', async () => {
     const { rooms } = sim.gateway.railkv;
     const list = rooms.list.bind(rooms);

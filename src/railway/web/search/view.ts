@@ -3,7 +3,7 @@
  * not searches arrive, and searches only read it. A value is replaced and never expires first, so trouble causes no additional reads.
  */
 import { LRUCache } from 'lru-cache';
-import type { Room, RunKey } from '../../../client/index.js';
+import type { RunKey } from '../../../client/index.js';
 import { PeriodicTask } from '../../../env/periodic-task.js';
 import { AVAILABILITY_MAX } from '../../../proto/stop-pairs.js';
 import { isCalendarDate } from '../../../text/dates.js';
@@ -15,13 +15,12 @@ import { type DatedRuns, FareMirror } from './fare-mirror.js';
 import { type FollowedDate, FollowedDates } from './followed-dates.js';
 import { hasTables, type LineRuns, type LiveRun, TravelDate } from './line-runs.js';
 import type { Present } from './live-offer.js';
+import { ROOMS_POLL_MS, RoomMirror } from './room-mirror.js';
 import { SeatMirror } from './seat-mirror.js';
 import { TimetableIndex } from './timetable-index.js';
 
 const BYTES_DEFAULT = 256 * 1_024 * 1_024;
 const POLL_MS = 250;
-/** Each failed read doubles the timeout, because an overloaded gateway would otherwise never receive a response in time. */
-const ROOMS = { everyMs: 500, timeoutMs: 2_000, timeoutMsMax: 16_000 } as const;
 /** By default, a gateway is ready after this long, even if its first dates have not loaded. */
 const START_MS_DEFAULT = 60_000;
 /** The start waits this long for lines whose timetable cannot be read. */
@@ -50,7 +49,7 @@ export class SearchView {
   readonly fares: FareMirror;
   /** Undefined until the timetable has been read. */
   timetable: (CachedTimetable & { readonly index: TimetableIndex }) | undefined;
-  rooms: { readonly list: readonly Room[]; readonly readMs: number } = { list: [], readMs: -Infinity };
+  readonly rooms: RoomMirror;
   readonly #timetables: TimetableCache;
   readonly #dates: FollowedDates;
   readonly #seats: SeatMirror;
@@ -60,7 +59,6 @@ export class SearchView {
     max: AVAILABILITY_MAX.dates,
     memoMethod: (date) => new TravelDate(date),
   });
-  #roomsTimeoutMs: number = ROOMS.timeoutMs;
   #timetableReadMs = -Infinity;
   #timetableChangedMs = -Infinity;
   /** Defined until the first dates have loaded. */
@@ -73,6 +71,7 @@ export class SearchView {
   ) {
     const { railkv, clock } = gateway;
     this.fares = new FareMirror(gateway);
+    this.rooms = new RoomMirror(gateway);
     this.#timetables = new TimetableCache(railkv, gateway);
     this.#dates = new FollowedDates(clock, bytesMax);
     this.#seats = new SeatMirror(gateway, this.#dates, this.#timetables, {
@@ -90,7 +89,7 @@ export class SearchView {
       new PeriodicTask(clock, POLL_MS, () => this.#refreshTimetable()),
       new PeriodicTask(clock, POLL_MS, () => this.#refreshSeats()),
       new PeriodicTask(clock, POLL_MS, () => this.fares.refresh(runs)),
-      new PeriodicTask(clock, ROOMS.everyMs, () => this.#refreshRooms()),
+      new PeriodicTask(clock, ROOMS_POLL_MS, () => this.rooms.refresh(this.#starting === undefined)),
     ];
   }
 
@@ -227,12 +226,5 @@ export class SearchView {
   *#runsOn(date: string): Generator<LiveRun> {
     for (const { lines } of this.#seats.groups.all)
       for (const runs of lines.values()) yield* runs.on(date).filter(hasTables);
-  }
-
-  async #refreshRooms(): Promise<void> {
-    const { railkv, clock, log } = this.gateway;
-    const list = await orUndefined(railkv.rooms.list({ timeoutMs: this.#roomsTimeoutMs }), log);
-    this.#roomsTimeoutMs = list ? ROOMS.timeoutMs : Math.min(2 * this.#roomsTimeoutMs, ROOMS.timeoutMsMax);
-    if (list !== undefined) this.rooms = { list, readMs: clock.monotonicMs() };
   }
 }
