@@ -8,8 +8,8 @@ const PAUSE_MS = { calm: 2_000, failing: 500 } as const;
 /** A node is lost once its probes have failed for this long, so that a restart or one slow response does not count. */
 const LOST_MS = 4_000;
 /**
- * The same for timeouts while this process stalls, because an overloaded process times out before it reads the responses. It would
- * otherwise refuse all requests although the nodes are healthy.
+ * Timeouts count only from the last stall of this process, because an overloaded process times out before it reads the responses. It would
+ * otherwise refuse all requests although the nodes are healthy. After this long, a node is lost in any case.
  */
 const STALLED_LOST_MS = 30_000;
 /** This process has stalled if a timer of this length takes twice as long. */
@@ -28,6 +28,8 @@ export class ClusterWatch {
   notReady: string | undefined;
   /** For each failing node, when its first failed probe began, in monotonic milliseconds. */
   #failingSinceMs = new Map<string, number>();
+  /** When a round of probes last ended during which this process stalled. */
+  #stalledMs = Number.NEGATIVE_INFINITY;
   #timer: Timer | undefined;
   #stopped = false;
 
@@ -52,15 +54,16 @@ export class ClusterWatch {
     const beganMs = clock.monotonicMs();
     const endStallCheck = beginStallCheck(clock);
     const probes = await this.cluster.probe();
-    const hasStalled = endStallCheck();
+    const nowMs = clock.monotonicMs();
+    if (endStallCheck()) this.#stalledMs = nowMs;
     if (this.#stopped) return;
     const failing = probes.flatMap(({ error, ...node }) => (error ? [{ ...node, error }] : []));
     const sinceMs = ({ nodeId }: LostNode): number => this.#failingSinceMs.get(nodeId) ?? beganMs;
     const wasForeign = this.lost.some(isForeign);
     const isLost = (node: LostNode): boolean => {
       if (isForeign(node) || this.lost.some(({ nodeId }) => nodeId === node.nodeId)) return true;
-      const isInDoubt = hasStalled && node.error.reason === 'DEADLINE_EXCEEDED';
-      return clock.monotonicMs() - sinceMs(node) >= (isInDoubt ? STALLED_LOST_MS : LOST_MS);
+      const isInDoubt = node.error.reason === 'DEADLINE_EXCEEDED' && nowMs - this.#stalledMs < LOST_MS;
+      return nowMs - sinceMs(node) >= (isInDoubt ? STALLED_LOST_MS : LOST_MS);
     };
     this.lost = failing.filter(isLost);
     this.#failingSinceMs = new Map(failing.map((node) => [node.nodeId, sinceMs(node)]));

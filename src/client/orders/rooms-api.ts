@@ -124,7 +124,7 @@ export interface RoomSettingsList {
 export interface ListRoomsOptions extends CallOptions {
   /** Makes the service read the state from the cluster first. By default the state is up to a second old, and costs no read. */
   readonly fresh?: boolean;
-  /** Set by a web gateway that serves its buyers late, so that the rooms slow down. It counts only from the roles `shop` and `operator`. */
+  /** Set by an overloaded web gateway, so that the rooms slow down. The service ignores it unless the caller has the role `shop` or `operator`. */
   readonly overloaded?: boolean;
 }
 

@@ -38,7 +38,7 @@ interface PostponeValues {
 
 const HOW_IT_WORKS = `While a room exists, its trains are sold only to the buyers that it has admitted, and each buyer gets one order. Buyers who
 join before the opening get their places by lot, and later ones in order of arrival. The admission rate starts at 25 a second,
-rises to --rate, and falls while the cluster or the payment provider is slow. railkv buy and the web shop join by themselves.`;
+rises to --rate, and falls while the cluster, a gateway or the payment provider is slow. railkv buy and the web shop join by themselves.`;
 
 export function addRoom(parent: Command, cli: Cli): void {
   const room = parent

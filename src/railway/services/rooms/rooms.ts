@@ -36,11 +36,14 @@ const STALLED_MS = 15_000;
  */
 export const CLEAN_UP_AFTER_MS = 20 * 60_000;
 
-/** An overloaded service is absent, because it cannot slow a room below its starting rate. */
+/** The cause `service` has no text, because it cannot slow a room below its starting rate. */
 const OVERLOAD_TEXTS: Readonly<Partial<Record<Overload, readonly [cause: string, next: string]>>> = {
   store: ['orders are slow or refused as busy', 'check the load with railkv top'],
   provider: ['the payment provider is slow or fails', 'check the payment provider'],
-  gateway: ['a web gateway is overloaded', 'add a gateway on a free core, or give the gateways more CPU'],
+  gateway: [
+    'a web gateway is overloaded',
+    'give more CPU to the gateways that log "gateway overloaded", or add a gateway',
+  ],
 };
 
 export interface RoomsStore extends ClaimStore {
@@ -173,7 +176,7 @@ export class Rooms implements RoomsService, Worker, HasMetrics, HasFaults {
   faults(): readonly Fault[] {
     return this.#current().flatMap((queue): Fault[] => {
       if (!queue.isAdmitting) return [];
-      const { id, waiting, rate } = roomFromWire(queue.view);
+      const { id, waiting, rate, rateMax } = roomFromWire(queue.view);
       const { overload, stillMs } = queue;
       if (stillMs > STALLED_MS)
         return [
@@ -184,7 +187,7 @@ export class Rooms implements RoomsService, Worker, HasMetrics, HasFaults {
           },
         ];
       const texts = overload && OVERLOAD_TEXTS[overload];
-      if (!texts || waiting === 0 || rate > 2 * RATES_MIN[overload]) return [];
+      if (!texts || waiting === 0 || rate === rateMax || rate > 2 * RATES_MIN[overload]) return [];
       return [
         {
           kind: 'room-stalled',

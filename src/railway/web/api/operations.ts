@@ -296,7 +296,7 @@ export const OPERATIONS: readonly Operation[] = [
     tag: 'Waiting rooms',
     summary: 'Get the place of a pass',
     description:
-      'Returns the place and the estimated wait. Once the state is `admitted`, send the pass with the order.',
+      'Returns the place and the estimated wait. Once the state is `admitted`, send the pass with the order. If the turn is distant, a busy gateway may respond with 503 and a `Retry-After` of up to two minutes.',
     query: schemas.standingQuery,
     response: schemas.standing,
     refusals: ['ROOM_NOT_FOUND', 'PASS_REQUIRED'],

@@ -149,8 +149,9 @@ export class Catalogue {
     throw new RailkvError('ROOM_NOT_FOUND', 'no waiting room has this id, or the room has ended');
   }
 
-  /** Returns the last known state of a room that has not reached its end, however old that state is. It costs no read. */
+  /** Returns, for a buyer's poll, the last known state of a room that has not reached its end, however old that state is. It costs no read. */
   lastKnownRoom(id: string): Room | undefined {
+    this.view.rooms.recordPoll();
     const { rooms, wallMs, monotonicMs } = this.view.present;
     const room = rooms.find((each) => each.id === id && wallMs < each.endsMs);
     return room && { ...room, ageMs: room.ageMs + monotonicMs - this.view.rooms.readMs };

@@ -187,7 +187,7 @@ describe('in a waiting room', () => {
     expect(delays).toEqual(['25', '25', '55', '115', '115']);
   });
 
-  it('slows the admission while the gateway is late, which a buyer cannot claim', async () => {
+  it('slows the admission only while a gateway with waiting buyers is late repeatedly', async () => {
     const { clock } = sim.gateway;
     const { rooms } = sim.services;
     await crowd(900, (name) => join(`more-${name}`));
@@ -198,8 +198,16 @@ describe('in a waiting room', () => {
     await rooms.list({ id: 'bob', role: 'buyer' }, { overloaded: true });
     expect(await rateAfter(2_000)).toBeGreaterThan(25);
     const after = clock.after.bind(clock);
-    const lag = vi.spyOn(clock, 'after').mockImplementation((ms, run) => after(ms === 500 ? 800 : ms, run));
-    expect(await rateAfter(30_000)).toBeLessThan(7);
+    const late: typeof after = (ms, run) => after(ms === 500 ? 800 : ms, run);
+    const lag = vi.spyOn(clock, 'after').mockImplementation(late);
+    expect(await rateAfter(3_000), 'no buyer has polled').toBeGreaterThan(25);
+    let reads = 0;
+    lag.mockImplementation((ms, run) => (ms === 500 && reads++ % 2 ? late : after)(ms, run));
+    await sim.sleep(2_000);
+    await sim.sales.rooms.standing('spring', passes.get('crowd-0')!);
+    expect(await rateAfter(4_000), 'single delays').toBeGreaterThan(25);
+    lag.mockImplementation(late);
+    expect(await rateAfter(25_000)).toBeLessThan(7);
     expect(rooms.faults()).toMatchObject([
       { kind: 'room-stalled', next: expect.stringMatching(/add a gateway/) },
     ]);
@@ -212,12 +220,17 @@ describe('in a waiting room', () => {
     const { rooms } = sim.gateway.railkv;
     const list = rooms.list.bind(rooms);
     vi.spyOn(rooms, 'list').mockImplementation(async ({ timeoutMs = 0 } = {}) => {
-      await sim.sleep(Math.min(timeoutMs, 3_000));
-      if (timeoutMs < 3_000) throw new RailkvError('DEADLINE_EXCEEDED', 'too late');
+      await sim.sleep(Math.min(timeoutMs, 5_000));
+      if (timeoutMs < 5_000) throw new RailkvError('DEADLINE_EXCEEDED', 'too late');
       return await list();
     });
-    await sim.sleep(30_000);
-    expect(sim.catalogue.lastKnownRoom('spring')?.ageMs).toBeLessThan(10_000);
+    await sim.sleep(20_000);
+    for (const _ of [1, 2, 3, 4, 5]) {
+      await sim.sleep(3_000);
+      const ageMs = sim.catalogue.lastKnownRoom('spring')?.ageMs;
+      expect(ageMs).toBeGreaterThanOrEqual(5_000);
+      expect(ageMs).toBeLessThan(12_000);
+    }
   });
 
   it('keeps the intervals of polls while the services do not respond, until the room ends', async () => {

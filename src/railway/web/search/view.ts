@@ -89,7 +89,7 @@ export class SearchView {
       new PeriodicTask(clock, POLL_MS, () => this.#refreshTimetable()),
       new PeriodicTask(clock, POLL_MS, () => this.#refreshSeats()),
       new PeriodicTask(clock, POLL_MS, () => this.fares.refresh(runs)),
-      new PeriodicTask(clock, ROOMS_POLL_MS, () => this.rooms.refresh(this.#starting === undefined)),
+      new PeriodicTask(clock, ROOMS_POLL_MS, () => this.rooms.refresh()),
     ];
   }
 
