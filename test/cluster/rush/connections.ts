@@ -46,9 +46,9 @@ const sendFromHere = ({ what, url, ...request }: Request): Promise<Reply> =>
   );
 
 // The thread for distant polls runs this file too.
-parentPort?.on('message', async ([id, request]: [number, Request]) =>
-  parentPort?.postMessage([id, await sendFromHere(request)]),
-);
+parentPort?.on('message', ([id, request]: [number, Request]) => {
+  void sendFromHere(request).then((reply) => parentPort?.postMessage([id, reply]));
+});
 
 let thread: Worker | undefined;
 let lastId = 0;
