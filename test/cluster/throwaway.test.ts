@@ -1,7 +1,7 @@
 /** `railkv/testing` starts a cluster in one call, and leaves nothing behind. */
 import { existsSync } from 'node:fs';
 import { startCluster, type TestCluster, type TestClusterOptions } from 'railkv/testing';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { connect } from '../../src/client/index.js';
 import { isFree } from '../../src/ops/local-cluster/ports.js';
 import { until } from '../until.js';
@@ -9,7 +9,7 @@ import { watch } from './faults/command-line.js';
 import { projectRoot } from './project-root.js';
 
 it('starts three nodes, and stop removes them', async () => {
-  const cluster = await startCluster({ nodes: 3 });
+  const cluster = await startCluster({ nodes: 3, timeoutMs: Number.POSITIVE_INFINITY });
   onTestFinished(cluster.stop);
   const railkv = await connect({ seeds: cluster.seeds, caller: 'app' });
   await railkv.kv.put('a', 'b');
@@ -40,4 +40,12 @@ it('explains an invalid option and a start that takes too long', async () => {
     'nodes is 2: pass 1 or 3',
   );
   await expect(startCluster({ timeoutMs: 1 })).rejects.toThrow(/did not start: .*within 1 ms/);
+});
+
+it('ends a start that hangs, also while timers are faked', async () => {
+  const hang = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 60_000); process.exit(1);';
+  vi.stubEnv('NODE_OPTIONS', `--import=data:text/javascript,${encodeURIComponent(hang)}`);
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.unstubAllEnvs().useRealTimers());
+  await expect(startCluster({ timeoutMs: 500 })).rejects.toThrow(/did not start: .*within 500 ms/);
 });

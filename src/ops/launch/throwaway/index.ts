@@ -6,6 +6,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { clearTimeout, setTimeout } from 'node:timers';
 
 /** Options of `startCluster`. */
 export interface TestClusterOptions {
@@ -26,6 +27,8 @@ export interface TestCluster {
 }
 
 const START_TIMEOUT_MS = 60_000;
+/** Node.js runs a timer with a longer delay immediately. */
+const TIMER_MS_MAX = 2 ** 31 - 1;
 const LOG_LINES_SHOWN = 10;
 
 /**
@@ -41,7 +44,7 @@ export async function startCluster(options: TestClusterOptions = {}): Promise<Te
   const directory = mkdtempSync(join(tmpdir(), 'railkv-test-'));
   const logPath = join(directory, 'cluster.log');
   const log = openSync(logPath, 'a');
-  const args = [join(import.meta.dirname, 'main.js'), directory, String(nodes), String(timeoutMs)];
+  const args = [join(import.meta.dirname, 'main.js'), directory, String(nodes)];
   const child = spawn(process.execPath, args, {
     stdio: ['ignore', log, log, 'ipc'],
     detached: true, // A signal to the tests' process group must leave the child alive to remove the folder.
@@ -57,7 +60,14 @@ export async function startCluster(options: TestClusterOptions = {}): Promise<Te
     rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
   };
   const reported = new Promise<readonly string[] | string>((resolve) => child.once('message', resolve));
-  const seeds = await Promise.race([reported, ended]);
+  // This process keeps the deadline, because a child that hangs could not report it.
+  let timer: NodeJS.Timeout | undefined;
+  const timedOut = new Promise<string>((resolve) => {
+    const reason = `it was not ready within ${timeoutMs} ms: raise timeoutMs`;
+    timer = setTimeout(resolve, Math.min(timeoutMs, TIMER_MS_MAX), reason);
+  });
+  const seeds = await Promise.race([reported, ended, timedOut]);
+  clearTimeout(timer);
   if (typeof seeds === 'string') {
     const lines = readFileSync(logPath, 'utf8').trimEnd().split('\n').slice(-LOG_LINES_SHOWN);
     await stop();

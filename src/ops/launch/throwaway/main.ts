@@ -16,7 +16,7 @@ import { freePort } from '../../local-cluster/ports.js';
 import { waitUntilReady } from '../../local-cluster/readiness.js';
 import { versionAt } from '../package-root.js';
 
-const [directory = '', count, timeoutMs] = process.argv.slice(2);
+const [directory = '', count] = process.argv.slice(2);
 
 /** A single node needs no votes, so its first election need not wait for the usual timeout of one to two seconds. */
 const SINGLE_NODE_LIMITS = { tick: '25ms', electionTicks: 4, heartbeatTicks: 1, peerHeartbeat: '30ms' };
@@ -70,10 +70,7 @@ async function start(): Promise<readonly string[]> {
     nowMs: () => performance.now(),
     wait,
     timeoutMs: Number.POSITIVE_INFINITY,
-    abortReason: () =>
-      performance.now() > Number(timeoutMs)
-        ? `it was not ready within ${timeoutMs} ms: raise timeoutMs`
-        : undefined,
+    abortReason: () => undefined,
   });
   if (readiness.kind === 'not-ready') throw new Error(readiness.missing);
   await readiness.client.close();
