@@ -1,20 +1,12 @@
 /** Packs railkv-client and railkv, installs them outside the checkout, and uses them as different kinds of project would. */
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { startCluster, type TestCluster } from 'railkv/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { watch } from './faults/command-line.js';
+import { install, pack } from './npm.js';
 import { projectRoot } from './project-root.js';
 
 /** TypeScript 5 is the last version in which node10 is not deprecated. */
@@ -31,14 +23,6 @@ async function run(cwd: string, command: string, ...args: string[]): Promise<str
   const { code, out, err } = await watch(command, args, { cwd }).ended;
   expect(code, out + err).toBe(0);
   return out.trim();
-}
-
-async function installed(name: string, ...packages: string[]): Promise<string> {
-  const project = join(folder, name);
-  mkdirSync(project);
-  writeFileSync(join(project, 'package.json'), '{}');
-  await run(project, 'npm', 'install', '--no-audit', '--no-fund', '--prefer-offline', ...packages);
-  return project;
 }
 
 function saved(name: string, code: string): string {
@@ -59,12 +43,9 @@ const EXPECTED = 'ok number true';
 
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'railkv-packages-'));
-  const pack = async (path: string): Promise<string> => {
-    const output = await run(folder, 'npm', 'pack', '--silent', '--ignore-scripts', join(projectRoot, path));
-    return join(folder, output.split('\n').at(-1) ?? '');
-  };
-  clientFile = await pack('dist/src/railkv-client');
-  app = await installed('app', clientFile, await pack('.'), ...TOOLS);
+  clientFile = await pack(join(projectRoot, 'dist/src/railkv-client'), folder);
+  app = join(folder, 'app');
+  await install(app, clientFile, await pack(projectRoot, folder, '--ignore-scripts'), ...TOOLS);
   cluster = await startCluster();
 });
 afterAll(async () => {
@@ -73,7 +54,8 @@ afterAll(async () => {
 });
 
 it('railkv-client sells a ticket alone, in under 25 MB and without native code', async () => {
-  const alone = await installed('alone', clientFile);
+  const alone = join(folder, 'alone');
+  await install(alone, clientFile);
   const modules = join(alone, 'node_modules');
   const { dependencies } = JSON.parse(readFileSync(join(modules, 'railkv-client/package.json'), 'utf8'));
   expect(Object.keys(dependencies)).toEqual(['@grpc/grpc-js', 'protobufjs']);

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type Watched, watch } from './faults/command-line.js';
 import { freePorts } from './node-processes.js';
+import { install } from './npm.js';
 import { projectRoot } from './project-root.js';
 
 let folder: string;
@@ -20,17 +21,7 @@ afterEach(async () => {
 });
 
 it('is installed from a git address with its command, which starts a cluster in an empty folder and sells a ticket', async () => {
-  writeFileSync(join(folder, 'package.json'), '{}');
-  const install = [
-    'install',
-    '--no-audit',
-    '--no-fund',
-    '--prefer-offline',
-    '--allow-git=root',
-    `git+file://${projectRoot}`,
-  ];
-  const installed = await watch('npm', install, { cwd: folder }).ended;
-  expect(installed, installed.err).toMatchObject({ code: 0 });
+  await install(folder, '--allow-git=root', `git+file://${projectRoot}`);
 
   // Use the cluster file that ships with the package, changed to free ports.
   const example = join(folder, 'node_modules/railkv/cluster.yaml');

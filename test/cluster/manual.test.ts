@@ -1,12 +1,12 @@
 /** Runs the snippets of the README, the tutorial and the SDK guide against a real cluster, from a packed and installed package. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { codeBlocks, readPage } from '../markdown.js';
-import { watch } from './faults/command-line.js';
 import { ManualReader } from './manual-reader.js';
 import { freePorts } from './node-processes.js';
+import { install, pack } from './npm.js';
 import { projectRoot } from './project-root.js';
 
 /** The ports of the nodes, the services and the tutorial's webhook receiver. */
@@ -15,18 +15,11 @@ const PORTS = [7101, 7102, 7103, 7104, 7201, 7202, 7203, 7204, 7301, 7302, 7303,
 let folder: string;
 let reader: ManualReader;
 
-async function npm(cwd: string, ...args: string[]): Promise<void> {
-  const { code, err } = await watch('npm', args, { cwd }).ended;
-  expect(code, err).toBe(0);
-}
-
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'railkv-manual-'));
-  await npm(projectRoot, 'pack', '--pack-destination', folder);
-  const [tarball = ''] = readdirSync(folder);
-  expect(readPage('README.md')).toContain(`npm install /path/to/${tarball}`);
-  writeFileSync(join(folder, 'package.json'), '{}');
-  await npm(folder, 'install', '--no-audit', '--no-fund', '--prefer-offline', join(folder, tarball));
+  const tarball = await pack(projectRoot, folder);
+  expect(readPage('README.md')).toContain(`npm install /path/to/${basename(tarball)}`);
+  await install(folder, tarball);
 
   const free = await freePorts(PORTS.length);
   const named = new RegExp(`\\b(${PORTS.join('|')})\\b`, 'g');
