@@ -16,7 +16,10 @@ const SETTINGS = {
 const RUN_MS_MAX = 400_000;
 const LOG_LINES_SHOWN = 40;
 
-class NpmTimeout extends Error {}
+/** npm does not repeat a request whose response breaks off. */
+const NETWORK_FAULT = /^npm error code (E\w*TIMED?OUT|ECONNRESET|FETCH_ERROR|E50[234])$/m;
+
+class TransientFailure extends Error {}
 
 async function npm(cwd: string, ...args: string[]): Promise<string> {
   const { child, ended } = watch('npm', args, { cwd, env: SETTINGS, detached: true });
@@ -29,8 +32,10 @@ async function npm(cwd: string, ...args: string[]): Promise<string> {
   const { code, out, err } = await ended.finally(() => clearTimeout(timer));
   if (code === 0) return out;
   const log = (out + err).split('\n').slice(-LOG_LINES_SHOWN).join('\n');
-  if (hasTimedOut) throw new NpmTimeout(`npm ${args.join(' ')} did not end within ${RUN_MS_MAX} ms:\n${log}`);
-  throw new Error(`npm ${args.join(' ')} ended with ${code ?? child.signalCode}:\n${log}`);
+  if (hasTimedOut)
+    throw new TransientFailure(`npm ${args.join(' ')} did not end within ${RUN_MS_MAX} ms:\n${log}`);
+  const Failure = NETWORK_FAULT.test(err) ? TransientFailure : Error;
+  throw new Failure(`npm ${args.join(' ')} ended with ${code ?? child.signalCode}:\n${log}`);
 }
 
 /** Packs the package in `source` into `folder`, and returns the path of the tarball. */
@@ -39,7 +44,7 @@ export async function pack(source: string, folder: string, ...flags: string[]): 
   return join(folder, output.trim().split('\n').at(-1) ?? '');
 }
 
-/** Installs packages into a new project. It starts again once if npm hangs, but not if npm reports an error. */
+/** Installs packages into a new project. It starts again once if npm hangs or the network fails, but not after any other error. */
 export async function install(project: string, ...args: string[]): Promise<void> {
   const attempt = (): Promise<string> => {
     mkdirSync(project, { recursive: true });
@@ -47,7 +52,7 @@ export async function install(project: string, ...args: string[]): Promise<void>
     return npm(project, 'install', '--no-audit', '--no-fund', '--prefer-offline', ...args);
   };
   await attempt().catch((error: unknown) => {
-    if (!(error instanceof NpmTimeout)) throw error;
+    if (!(error instanceof TransientFailure)) throw error;
     process.stderr.write(`${error.message}\nThe installation starts again.\n`);
     rmSync(join(project, 'node_modules'), { recursive: true, force: true });
     return attempt();
