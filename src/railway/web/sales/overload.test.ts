@@ -188,7 +188,8 @@ describe('in a waiting room', () => {
   });
 
   it('slows the admission only while a gateway with waiting buyers is late repeatedly', async () => {
-    const { clock } = sim.gateway;
+    const { clock, log } = sim.gateway;
+    const warn = vi.spyOn(log, 'warn');
     const { rooms } = sim.services;
     await crowd(900, (name) => join(`more-${name}`));
     const rateAfter = async (ms: number) => {
@@ -211,6 +212,7 @@ describe('in a waiting room', () => {
     expect(rooms.faults()).toMatchObject([
       { kind: 'room-stalled', next: expect.stringMatching(/add a gateway/) },
     ]);
+    expect(warn.mock.calls.filter(([, message]) => message.includes('gateway overloaded'))).toHaveLength(1);
     lag.mockRestore();
     expect(await rateAfter(20_000)).toBeGreaterThan(12);
     expect(rooms.faults()).toEqual([]);
