@@ -1,5 +1,8 @@
 /** `railkv/testing` starts a cluster in one call, and leaves nothing behind. */
-import { existsSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { startCluster, type TestCluster, type TestClusterOptions } from 'railkv/testing';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { connect } from '../../src/client/index.js';
@@ -7,6 +10,11 @@ import { isFree } from '../../src/ops/local-cluster/ports.js';
 import { until } from '../until.js';
 import { watch } from './faults/command-line.js';
 import { projectRoot } from './project-root.js';
+
+const HANG = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 60_000); process.exit(1);';
+
+/** Returns the option that makes Node.js run `code` before the cluster's program. */
+const preload = (code: string): string => `--import=data:text/javascript,${encodeURIComponent(code)}`;
 
 it('starts three nodes, and stop removes them', async () => {
   const cluster = await startCluster({ nodes: 3, timeoutMs: Number.POSITIVE_INFINITY });
@@ -43,9 +51,38 @@ it('explains an invalid option and a start that takes too long', async () => {
 });
 
 it('ends a start that hangs, also while timers are faked', async () => {
-  const hang = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 60_000); process.exit(1);';
-  vi.stubEnv('NODE_OPTIONS', `--import=data:text/javascript,${encodeURIComponent(hang)}`);
+  vi.stubEnv('NODE_OPTIONS', preload(HANG));
   vi.useFakeTimers();
   onTestFinished(() => void vi.unstubAllEnvs().useRealTimers());
   await expect(startCluster({ timeoutMs: 500 })).rejects.toThrow(/did not start: .*within 500 ms/);
+});
+
+it('keeps its own time when node:test fakes the timers of a CommonJS test', async () => {
+  const script = `const { startCluster } = require('railkv/testing');
+    const { timers } = require('node:test').mock;
+    timers.enable();
+    const starting = startCluster();
+    timers.tick(3_600_000);
+    starting.then(({ stop }) => stop());`;
+  const { code, err } = await watch(process.execPath, ['-e', script], { cwd: projectRoot }).ended;
+  expect(code, err).toBe(0);
+});
+
+it('accepts a cluster that became ready while this process was blocked beyond the timeout', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'railkv-blocked-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const marker = join(folder, 'reported');
+  const report = `import { writeFileSync } from 'node:fs';
+    process.send(['127.0.0.1:1']);
+    writeFileSync(${JSON.stringify(marker)}, '');`;
+  vi.stubEnv('NODE_OPTIONS', preload(report + HANG));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  // After this phase of the event loop, Node.js runs the expired timers before it reads the child's message.
+  await setImmediate();
+  const starting = startCluster({ timeoutMs: 1 });
+  for (let waitedMs = 0; waitedMs < 60_000 && !existsSync(marker); waitedMs += 10)
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+  const cluster = await starting;
+  await cluster.stop();
+  expect(cluster.seeds).toEqual(['127.0.0.1:1']);
 });

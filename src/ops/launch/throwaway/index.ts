@@ -6,7 +6,10 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { clearTimeout, setTimeout } from 'node:timers';
+import timers from 'node:timers';
+
+// These are taken when the module loads, because a test's fake timers replace them later.
+const { clearTimeout, setImmediate, setTimeout } = timers;
 
 /** Options of `startCluster`. */
 export interface TestClusterOptions {
@@ -64,7 +67,8 @@ export async function startCluster(options: TestClusterOptions = {}): Promise<Te
   let timer: NodeJS.Timeout | undefined;
   const timedOut = new Promise<string>((resolve) => {
     const reason = `it was not ready within ${timeoutMs} ms: raise timeoutMs`;
-    timer = setTimeout(resolve, Math.min(timeoutMs, TIMER_MS_MAX), reason);
+    // If this process was blocked, the child's report may be waiting. Node.js reads it after the timers and before the immediates.
+    timer = setTimeout(() => setImmediate(resolve, reason), Math.min(timeoutMs, TIMER_MS_MAX));
   });
   const seeds = await Promise.race([reported, ended, timedOut]);
   clearTimeout(timer);
