@@ -259,6 +259,7 @@ describe('a waiting room', () => {
   }
 
   it('gives a pass when the form opens, and keeps the order and its key until the turn', async () => {
+    const logError = vi.spyOn(sim.gateway.log, 'error').mockClear();
     const key = keyOf(await openForm());
     const pass = alice.cookies.get('railkv-pass-spring');
     expect(pass).toMatch(/^spring\./);
@@ -270,6 +271,7 @@ describe('a waiting room', () => {
     expect(await poll(alice)).toContain('data-submit');
     expect([keyOf(alice, 'Check again'), alice.cookies.get('railkv-pass-spring')]).toEqual([key, pass]);
     expect((await alice.press('Check again')).text).toContain('seat 4C');
+    expect(logError, 'waiting is no fault').not.toHaveBeenCalled();
   });
 
   it.each([

@@ -57,7 +57,9 @@ export function errorPage(view: View, thrown: unknown): Response | Promise<Respo
 
 /** Logs an error for which the buyer sees only a general text, and which will not go away by itself. */
 export function logFault({ shop }: View, error: RailkvError): void {
-  if (isRefusal(error) || error.retry === 'later' || error.retry === 'elsewhere') return;
+  const isTemporary =
+    error.reason === 'NOT_YOUR_TURN' || error.retry === 'later' || error.retry === 'elsewhere';
+  if (isRefusal(error) || isTemporary) return;
   shop.gateway.log.error({ reason: error.reason, error: error.message }, 'shop request failed');
 }
 
