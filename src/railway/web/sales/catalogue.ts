@@ -151,10 +151,11 @@ export class Catalogue {
 
   /** Returns, for a buyer's poll, the last known state of a room that has not reached its end, however old that state is. It costs no read. */
   lastKnownRoom(id: string): Room | undefined {
-    this.view.rooms.recordPoll();
     const { rooms, wallMs, monotonicMs } = this.view.present;
     const room = rooms.find((each) => each.id === id && wallMs < each.endsMs);
-    return room && { ...room, ageMs: room.ageMs + monotonicMs - this.view.rooms.readMs };
+    if (room === undefined) return undefined;
+    this.view.rooms.recordPoll();
+    return { ...room, ageMs: room.ageMs + monotonicMs - this.view.rooms.readMs };
   }
 
   /** True if the view has too few seats for the order. It only chooses the order's class of admission, because the view may be out of date. */

@@ -201,6 +201,7 @@ describe('in a waiting room', () => {
     const after = clock.after.bind(clock);
     const late: typeof after = (ms, run) => after(ms === 500 ? 800 : ms, run);
     const lag = vi.spyOn(clock, 'after').mockImplementation(late);
+    expect(distantTurnOfApiPoll(sim.sales, '/v1/rooms/ended/standing?pass=x')).toBeUndefined();
     expect(await rateAfter(3_000), 'no buyer has polled').toBeGreaterThan(25);
     let reads = 0;
     lag.mockImplementation((ms, run) => (ms === 500 && reads++ % 2 ? late : after)(ms, run));
