@@ -251,6 +251,20 @@ describe('a pass', () => {
     expect([...scene.kv.keys.keys()].map((key) => key.split(/[/-]/)[2])).toEqual(['8', '8']);
   });
 
+  it('that is newer than a restored snapshot does not advance, until the room is created again as the restore advises', async () => {
+    const [former, restored] = [new Scene(), new Scene()];
+    await former.join('saved', 50);
+    for (const entry of former.kv.keys) restored.kv.keys.set(...entry);
+    const pass = (await former.join('lost', 600)).at(-1);
+    await restored.run(OPENS_AFTER_MS + 60_000);
+    expect(await restored.admit(restored.a, 'lost599', pass)).toBe('NOT_YOUR_TURN');
+    restored.rooms = [{ ...restored.rooms[0]!, serial: 8 }];
+    await restored.run(2_000);
+    expect(await restored.admit(restored.a, 'lost599', pass)).toBe('PASS_REQUIRED');
+    const again = await restored.finish(restored.a.join(buyer('lost599'), { room: 'spring' }));
+    expect(await restored.admit(restored.a, 'lost599', again.pass ?? '')).toBe('admitted');
+  });
+
   it('is admitted by every process as soon as one has shown its turn', async () => {
     const scene = new Scene();
     await scene.run(OPENS_AFTER_MS);
