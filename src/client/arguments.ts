@@ -14,8 +14,8 @@ const COMMON_OPTIONS: OptionTypes = {
   read: 'string',
   requestId: 'string',
 };
-/** The services add these options, for the audit log and the nodes' reserve. They are not public, so no message lists them. */
-const INTERNAL_OPTIONS: OptionTypes = { auditSeller: 'string', settles: 'boolean' };
+/** The services add these options, for the audit log, the nodes' reserve and their own deadlines. They are not public, so no message lists them. */
+const INTERNAL_OPTIONS: OptionTypes = { auditSeller: 'string', settles: 'boolean', detach: 'function' };
 const READ_LEVELS: readonly unknown[] = ['stale', 'session', 'linearizable'];
 
 export const invalidArgument = (field: string, message: string): RailkvError =>

@@ -25,7 +25,11 @@ export function onSale(options: Partial<ClusterOptions> = {}): Promise<{ cluster
 }
 
 export async function connect(cluster: Cluster, caller: string): Promise<RailkvClient> {
-  const env = { clock: new NodeClock(cluster.time), random: cluster.random.fork(), log: silentLogger };
+  // The simulated services use this client too, and a real process would print the warning to its operator.
+  const warn = (message: string): void => {
+    if (message.includes('unknown option')) throw new Error(message);
+  };
+  const env = { clock: new NodeClock(cluster.time), random: cluster.random.fork(), log: silentLogger, warn };
   const seeds = cluster.nodes.map(({ address }) => address);
   return cluster.finish(connectCrashable(new SimClientTransport(cluster), env, { seeds, caller }));
 }
