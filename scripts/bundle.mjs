@@ -7,6 +7,7 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  realpathSync,
   rmSync,
   writeFileSync,
 } from 'node:fs';
@@ -14,7 +15,8 @@ import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const compiled = join(root, 'dist/src');
+// esbuild resolves symbolic links, so the paths that are compared with its own must be resolved too.
+const compiled = realpathSync(join(root, 'dist/src'));
 const out = join(compiled, 'railkv-client');
 const cliBundle = join(compiled, 'cli/bundle');
 const project = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
