@@ -3,6 +3,8 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { shellWord } from '../../src/text/shell-word.js';
+import { projectRoot } from '../cluster/project-root.js';
 import { eventually } from '../eventually.js';
 import { Buyers, connectFromHost, payInBrowser } from './buyers.js';
 import { blocksOf, IMAGE, type Reader } from './reader.js';
@@ -63,6 +65,13 @@ async function compose(reader: Reader, step: Step): Promise<void> {
   });
   await step('a ticket with the CLI', async () => {
     assert.match(await reader.follow('Buy a ticket with the CLI'), /^sold +CNY/);
+  });
+  await step('a feed from the host', async () => {
+    await reader.run(`git -C ${shellWord(projectRoot)} archive -o "$PWD/gtfs.zip" HEAD:examples/sample-feed
+      docker compose cp gtfs.zip admin:/var/lib/railkv/; ${ADMIN} timetable import gtfs.zip --from +20d`);
+    // The trial itself publishes only 14 days.
+    const purchase = blocksOf('Buy a ticket with the CLI')[0]!.replace(/--date \S+/, '--date +20d');
+    assert.match(await reader.run(purchase), /^sold +CNY/);
   });
   await step('the SDK on the host', async () => {
     await reader.follow('Use the SDK from the host');
