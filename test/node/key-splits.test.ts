@@ -91,8 +91,8 @@ describe('a split of plain keys', () => {
 
   it('takes the request ids along with their keys', async () => {
     await withKeys();
-    const request = { requestId: 'once', expected: 'x', value: 'first' };
-    const swap = () => cluster.finish(client.kv.compareAndSet('x', request, request));
+    const change = { expected: 'x', value: 'first' };
+    const swap = () => cluster.finish(client.kv.compareAndSet('x', change, { requestId: 'once' }));
     const first = await swap();
     await splitAt(PLAIN_GROUP, 'm');
     await cluster.finish(client.kv.put('x', 'second'));
