@@ -118,7 +118,7 @@ async function verifyUntilLed(
     const survey = await surveyCluster(invocation, values);
     const verified = verifyRecovery(plan, survey);
     if (verified.problems.length === 0 || invocation.terminal.now() >= untilMs) return { verified, survey };
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    await invocation.terminal.pause(POLL_MS);
   }
 }
 
