@@ -24,3 +24,9 @@ export type Step =
   | { readonly kind: 'transferLeader'; readonly to: ReplicaId; readonly doing: string }
   | { readonly kind: 'splitGroup'; readonly key: Uint8Array; readonly child: GroupId; readonly doing: string }
   | { readonly kind: 'wait'; readonly doing: string };
+
+/** An entry that changes the members or the ack quorum, before it has been checked. */
+export type Decision = Omit<Extract<Step, { kind: 'propose' }>, 'kind'>;
+
+export const refuse = (reason: Reason, message: string): Refused => ({ kind: 'refused', reason, message });
+export const wait = (doing: string): Step => ({ kind: 'wait', doing });

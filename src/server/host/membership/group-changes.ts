@@ -23,15 +23,8 @@ import { beginningAt } from '../replica/siblings.js';
 import { encodeSplitEntry } from '../replica/split-order.js';
 import type { Step } from './change-step.js';
 import { type GroupChange, targetNode } from './group-change.js';
-import { leaderView } from './leader-view.js';
-import {
-  addsOrRemovesVoter,
-  byMajority,
-  type LeaderView,
-  planChange,
-  type Votes,
-  votesAfter,
-} from './plan-change.js';
+import { type LeaderView, leaderView } from './leader-view.js';
+import { addsOrRemovesVoter, byMajority, planChange, type Votes, votesAfter } from './plan-change.js';
 import type { SplitView } from './plan-split.js';
 
 export interface ChangingNode extends NodeView {

@@ -36,8 +36,8 @@ import type { HostedReplica } from '../replica/hosted-replica.js';
 import type { Step } from './change-step.js';
 import { describeChange, type GroupChange } from './group-change.js';
 import { type ChangeProgress, changePending, type GroupChanges } from './group-changes.js';
-import { afterJoint, leaderView } from './leader-view.js';
-import { byMajority, type LeaderView, planChange, votesAfter } from './plan-change.js';
+import { afterJoint, type LeaderView, leaderView } from './leader-view.js';
+import { byMajority, planChange, votesAfter } from './plan-change.js';
 import {
   changeRequested,
   lastOpenVersion,

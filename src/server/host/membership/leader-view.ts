@@ -1,12 +1,64 @@
 /** Builds a leader's view of its group, on which it plans changes (plan-change.ts) and chooses a successor (leadership.ts). */
-import { NODE_FAULTS } from '../../../proto/node-faults.js';
-import { replicaId } from '../../../raft/ids.js';
+import { type Faulty, NODE_FAULTS } from '../../../proto/node-faults.js';
+import { type LogIndex, type ReplicaId, replicaId } from '../../../raft/ids.js';
+import type { Configuration } from '../../../raft/message.js';
 import { lacksLinks, type Rank, rankOf } from '../../../shard/replica-ranking.js';
+import type { Member } from '../../../store/state/group-meta.js';
 import type { NodeView } from '../node-view.js';
 import type { NodeCondition } from '../peers/node-condition.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { type GroupChange, namedNodes } from './group-change.js';
-import type { LeaderView } from './plan-change.js';
+import type { SplitView } from './plan-split.js';
+
+/** The leader's view of its group, which is the planner's input. */
+export interface LeaderView {
+  readonly group: number;
+  readonly leader: ReplicaId;
+  readonly configuration: Configuration;
+  readonly confVersion: number;
+  readonly members: readonly Member[];
+  readonly lastIndex: LogIndex;
+  /** The replication progress of the members. A member is absent while nothing is known about it. */
+  readonly progress: ReadonlyMap<
+    ReplicaId,
+    {
+      readonly match: LogIndex;
+      readonly unapplied?: number;
+      readonly late?: boolean;
+      readonly ready: boolean;
+    }
+  >;
+  /**
+   * The reachable nodes. Like the other sets of nodes, it lists only nodes that host a member or that the change
+   * mentions.
+   */
+  readonly heard: ReadonlySet<string>;
+  /** The nodes that report their replica of this group as corrupt. */
+  readonly damaged: ReadonlySet<string>;
+  /** `unknown` has the nodes that the cluster has no record of. `removed` has the nodes that were removed from the cluster. */
+  readonly unknown: ReadonlySet<string>;
+  readonly removed: ReadonlySet<string>;
+  /** The nodes that are being decommissioned. */
+  readonly leaving: ReadonlySet<string>;
+  readonly rank: (node: string) => Rank;
+  readonly conditionOf: (node: string) => Faulty;
+  /** Whether broken links would keep the node's replica from leading. */
+  readonly lacksLinks: (node: string) => boolean;
+  /** The id for a new replica. It has never been used, and is consumed only if the change that adds it commits. */
+  readonly nextReplica: ReplicaId;
+  /** Present only if the change is a split. */
+  readonly split: SplitView | undefined;
+}
+
+export const memberOn = (view: LeaderView, node: string): Member | undefined =>
+  view.members.find((member) => member.node === node);
+
+export const isVoter = (view: LeaderView, member: Member | undefined): boolean =>
+  member !== undefined && view.configuration.voters.includes(member.replica);
+
+/** The ranks of the voters, in no particular order. */
+export const voterRanks = (view: LeaderView): Rank[] =>
+  view.members.filter((member) => isVoter(view, member)).map(({ node }) => view.rank(node));
 
 export type RankingNode = Pick<NodeView, 'config' | 'liveness' | 'view' | 'condition'>;
 

@@ -3,7 +3,8 @@ import { NODE_FAULTS, type NodeFaultReason } from '../../../proto/node-faults.js
 import { RANK, type Rank } from '../../../shard/replica-ranking.js';
 import type { Member } from '../../../store/state/group-meta.js';
 import { changeOrdered, type GroupChange } from './group-change.js';
-import { type LeaderView, planChange } from './plan-change.js';
+import type { LeaderView } from './leader-view.js';
+import { planChange } from './plan-change.js';
 
 const LAST = 1_000;
 interface Copy {

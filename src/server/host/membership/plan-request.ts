@@ -11,7 +11,8 @@ import { REPLICAS_MAX } from '../../../shard/placement-check.js';
 import { isLive } from '../../../shard/replica-ranking.js';
 import { isPlacement } from '../new-group.js';
 import { changeOrdered, type GroupChange } from './group-change.js';
-import { isVoter, type LeaderView, memberOn, voterRanks, votesAfter } from './plan-change.js';
+import { isVoter, type LeaderView, memberOn, voterRanks } from './leader-view.js';
+import { votesAfter } from './plan-change.js';
 
 export type RequestedChange = Exclude<GroupChange, { kind: 'catchUp' | 'splitGroup' }>;
 
