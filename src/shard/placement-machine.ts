@@ -10,7 +10,7 @@ import { fail } from '../env/invariant.js';
 import { RailkvError } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
 import { PLACEMENT_GROUP, prefixEnd, SPACE_PLAIN } from '../proto/keys.js';
-import { salesFromWire, salesToWire } from '../proto/placement-names.js';
+import { salesFromWire } from '../proto/placement-names.js';
 import type { CatalogueStation } from '../proto/station-catalogue.js';
 import { stationFromWire } from '../proto/stations.js';
 import { LEVEL_OF, LOWERING_PLACEMENT_FORMAT, levelFromWire, PLACEMENT_FORMAT } from '../proto/versions.js';
@@ -18,10 +18,10 @@ import type { BucketId, BucketStore, Rows } from '../store/state/bucket.js';
 import type { ApplyContext, StateMachine, StateMachineFactory } from '../store/state/state-machine.js';
 import { adopted, NOT_ALL_REPORTED, nextGroupId, noteRecoveries } from './after-recovery.js';
 import { raiseLevel } from './cluster-level.js';
+import { clusterResponse } from './cluster-response.js';
 import {
   FIRST_LINE_GROUP,
   nodeFromWire,
-  nodeToWire,
   PLACEMENT_BUCKET,
   PLAIN_GROUP,
   type PlacedGroup,
@@ -220,20 +220,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
   }
 
   cluster(answeredBy: string): pb.GetClusterResponse.$Properties {
-    const { clusterId, revision, defaultReplicas, defaultAckQuorum, level } = this.#state.head;
-    const nodes = this.view.nodes().map(nodeToWire);
-    const sales = salesToWire(this.settings.sales);
-    return {
-      clusterId,
-      revision,
-      defaultReplicas,
-      defaultAckQuorum,
-      nodes,
-      answeredBy,
-      level,
-      sales,
-      ...(this.view.salesStopped && { salesStopped: true }),
-    };
+    return clusterResponse(this.view, this.#state.head, answeredBy);
   }
 
   /** @throws RailkvError INVALID_REQUEST if the request has more than `STATIONS_PER_QUERY_MAX` stations */

@@ -26,6 +26,7 @@ const STOPPED = { reason: 'SALE_CLOSED', metadata: { cause: 'restore' } };
 async function restored(
   history: 'an order' | 'the mode paid' | 'no payments',
   change: Partial<Manifest> = {},
+  withoutPlacement = 0,
 ) {
   const former = (await trainOnSale({})).cluster;
   onTestFinished(() => former.shutDown());
@@ -38,7 +39,7 @@ async function restored(
     await former.finish(operator.operations.setSettings({ sales: salesToWire('paid') }));
   const { directory, manifest } = await saveFiles(former, operator);
   writeManifest(directory, { ...manifest, ...change });
-  const cluster = await restoreFiles(former, directory, 5);
+  const cluster = await restoreFiles(former, directory, 5, withoutPlacement);
   await cluster.run(2_000);
   const railkv = await connect(cluster, 'counter');
   const offer = { run: RUN, from: { station: 'VNP', stop: 0 }, to: { station: 'AOH', stop: 3 } };
@@ -69,6 +70,27 @@ it.each(['an order', 'the mode paid'] as const)(
     expect((await buy()).state).toBe('sold');
   },
 );
+
+it('a node without a replica of group 0 describes the cluster as the other nodes do', async () => {
+  const { cluster } = await restored('the mode paid', {}, 2);
+  const responses = await Promise.all(
+    cluster.nodes.map(async ({ services }) => ({
+      ...(await services.placement.getCluster(OPERATOR, {}, Infinity)),
+      answeredBy: '',
+    })),
+  );
+  expect(responses[0]).toMatchObject({ salesStopped: true });
+  expect(responses.at(-1)).toEqual(responses[0]);
+});
+
+it('the stop is lifted although the node that responds does not report it', async () => {
+  const { cluster, railkv, buy } = await restored('the mode paid');
+  const { salesStopped: _, ...outdated } = await cluster.finish(railkv.cluster.describe());
+  await runOn(cluster, 'payments resume-sales --reason outage', {
+    alter: (client) => void vi.spyOn(client.cluster, 'describe').mockResolvedValue(outdated),
+  });
+  expect((await buy()).state).toBe('sold');
+});
 
 it.each([true, false])(
   'reconciliation lifts the stop, and the erasures follow the notices (exact: %s)',
@@ -124,9 +146,9 @@ it.each([true, false])(
     await expect(buy()).rejects.toMatchObject(STOPPED);
 
     const searched = vi.spyOn(railkv.staff, 'orders');
-    const reconcile = async (): Promise<void> => {
+    const reconcile = async (isFirst = true): Promise<void> => {
       for await (const { done, restoreReconciled } of service.reconcile(OPERATOR, {}))
-        if (done) expect(restoreReconciled).toBe(true);
+        if (done && isFirst) expect(restoreReconciled).toBe(true);
     };
     await cluster.finish(reconcile());
     expect(searched.mock.calls.length > 0, 'the search for orphans').toBe(!exact);
@@ -135,5 +157,10 @@ it.each([true, false])(
     await cluster.finish(lossNotices(railkv.kv).delete(lost.id));
     expect(await hasContacts()).toEqual([false, false]);
     expect(await cluster.finish(erasures.repeatDue())).toBe(true);
+
+    // Release 0.8 could record the restore as reconciled and leave the stop.
+    const lifted = vi.spyOn(railkv.operations, 'liftSalesStop');
+    await cluster.finish(reconcile(false));
+    expect(lifted).toHaveBeenCalledOnce();
   },
 );

@@ -40,9 +40,19 @@ export async function saveFiles(cluster: Cluster, client: RailkvClient): Promise
 }
 
 /** The new cluster starts at the present time of `former`. */
-export async function restoreFiles(former: Cluster, directory: string, nodes = 1): Promise<Cluster> {
+export async function restoreFiles(
+  former: Cluster,
+  directory: string,
+  nodes = 1,
+  withoutPlacement = 0,
+): Promise<Cluster> {
   const snapshot = await verifyDirectory(JOB, directory);
-  const next = new Cluster({ seed: 4, nodes, ...(nodes === 1 && { replicas: 1, ackQuorum: 1 }) });
+  const next = new Cluster({
+    seed: 4,
+    nodes,
+    withoutPlacement,
+    ...(nodes === 1 && { replicas: 1, ackQuorum: 1 }),
+  });
   onTestFinished(() => next.shutDown());
   await next.run(former.time.nowMs);
   const { config, clock } = next.nodes[0]!;

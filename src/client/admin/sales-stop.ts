@@ -1,20 +1,28 @@
 /** Ends the stop of sales that a restore has set in group 0. */
+import { RailkvError } from '../../proto/errors.js';
 import type { RailkvClient } from '../index.js';
 
 /** Every reachable node learns of a change in group 0 within a few heartbeats. */
 const PROPAGATION_MS = 1_000;
 
 /**
- * Waits until the nodes have had time to notice, so that the caller's next purchase is accepted.
- * @returns false if the sale was not stopped
+ * Sends the command whatever a node reports, because that node's view may be old. It then waits until the nodes have had time to
+ * notice, so that the caller's next purchase is accepted.
+ * @returns whether the node that responded had reported a stop
  */
 export async function liftSalesStop(
   railkv: Pick<RailkvClient, 'cluster' | 'operations'>,
   reason: string,
   pause: (ms: number) => Promise<void>,
 ): Promise<boolean> {
-  if (!(await railkv.cluster.describe()).salesStopped) return false;
-  await railkv.operations.liftSalesStop(reason);
+  const { salesStopped = false } = await railkv.cluster.describe();
+  try {
+    await railkv.operations.liftSalesStop(reason);
+  } catch (error) {
+    // A cluster whose level lacks the command has no stop either.
+    if (error instanceof RailkvError && error.reason === 'VERSION_TOO_OLD') return false;
+    throw error;
+  }
   await pause(PROPAGATION_MS);
-  return true;
+  return salesStopped;
 }

@@ -5,13 +5,11 @@
  */
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
-import { leaderZonesToWire } from '../../proto/leader-zones.js';
-import { salesToWire } from '../../proto/placement-names.js';
 import type { Caller } from '../../proto/principal.js';
 import { roomSettingsToWire } from '../../proto/rooms.js';
 import { PLACEMENT } from '../../proto/services.js';
 import { LEVEL_OF } from '../../proto/versions.js';
-import { nodeToWire } from '../../shard/descriptor.js';
+import { clusterResponse } from '../../shard/cluster-response.js';
 import { checkRegisterLines } from '../../shard/placement-check.js';
 import { registrationAt } from '../../shard/placement-entry.js';
 import type { NodeRef } from '../host/node/node-core.js';
@@ -29,37 +27,14 @@ export class NodePlacementService implements PlacementService {
 
   async getCluster(): Promise<pb.GetClusterResponse.$Properties> {
     const { config, view, placement, outbox, preloader } = this.node.core;
-    const { nextOpeningMs = 0 } = preloader;
-    const services = outbox.consumers.addresses;
-    if (placement?.machine.bootstrapped === true) {
-      const { machine } = placement;
-      return {
-        ...machine.cluster(config.nodeId),
-        services,
-        leaderZones: leaderZonesToWire(machine.view.leaderZones),
-        rooms: machine.view.rooms.map(roomSettingsToWire),
-        nextOpeningMs,
-      };
-    }
+    const response =
+      placement?.machine.bootstrapped === true
+        ? placement.machine.cluster(config.nodeId)
+        : clusterResponse(view, config, config.nodeId);
     // Until the first placement data has been pulled, return the configured nodes, so that a client can still find the others.
-    const nodes =
-      view.revision > 0
-        ? view.nodes().map(nodeToWire)
-        : config.nodes.map(({ labels, ...node }) => ({ ...node, labels: { ...labels } }));
-    return {
-      clusterId: config.clusterId,
-      revision: view.revision,
-      nodes,
-      defaultReplicas: config.defaultReplicas,
-      defaultAckQuorum: config.defaultAckQuorum,
-      answeredBy: config.nodeId,
-      leaderZones: leaderZonesToWire(view.leaderZones),
-      level: view.level,
-      sales: salesToWire(view.sales),
-      services,
-      rooms: view.rooms.map(roomSettingsToWire),
-      nextOpeningMs,
-    };
+    if (response.revision === 0)
+      response.nodes = config.nodes.map(({ labels, ...node }) => ({ ...node, labels: { ...labels } }));
+    return { ...response, services: outbox.consumers.addresses, nextOpeningMs: preloader.nextOpeningMs ?? 0 };
   }
 
   /**

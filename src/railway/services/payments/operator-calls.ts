@@ -104,15 +104,15 @@ export class OperatorCalls {
       throw new RailkvError('INVALID_REQUEST', message, { cause });
     }
     if (isComplete) await noteSearched?.();
+    const lostPeriod = await takeover.lostPeriod();
+    // Every complete pass lifts the stop, because release 0.8 could record a restore as reconciled and leave it.
+    if (lostPeriod && isComplete) await this.parts.afterRestore?.liftSalesStop('the payments are reconciled');
     if (unreconciled && isComplete) {
-      // The record is written second, so that a repeat after an interruption lifts the stop too.
-      await this.parts.afterRestore?.liftSalesStop('the payments are reconciled');
       await takeover.noteReconciled();
       await this.parts.afterRestore?.erasures.repeatDue();
     }
     await watch.refresh();
     const restore = unreconciled && { restoredFrom: unreconciled.from, restoreReconciled: isComplete };
-    const lostPeriod = await takeover.lostPeriod();
     yield {
       compared,
       differences: [],

@@ -1,0 +1,34 @@
+/** Builds the response of GetCluster from a routing table, so that nodes with and without a replica of group 0 report the same. */
+import type { pb } from '../proto/index.js';
+import { leaderZonesToWire } from '../proto/leader-zones.js';
+import { salesToWire } from '../proto/placement-names.js';
+import { roomSettingsToWire } from '../proto/rooms.js';
+import { nodeToWire } from './descriptor.js';
+import type { PlacementView } from './placement-view.js';
+
+/** The facts that a routing table lacks. A node without a replica of group 0 takes them from its configuration. */
+interface ClusterFacts {
+  readonly clusterId: string;
+  readonly defaultReplicas: number;
+  readonly defaultAckQuorum: number;
+}
+
+export function clusterResponse(
+  view: PlacementView,
+  { clusterId, defaultReplicas, defaultAckQuorum }: ClusterFacts,
+  answeredBy: string,
+): pb.GetClusterResponse.$Properties {
+  return {
+    clusterId,
+    revision: view.revision,
+    nodes: view.nodes().map(nodeToWire),
+    defaultReplicas,
+    defaultAckQuorum,
+    answeredBy,
+    level: view.level,
+    sales: salesToWire(view.sales),
+    rooms: view.rooms.map(roomSettingsToWire),
+    leaderZones: leaderZonesToWire(view.leaderZones),
+    ...(view.salesStopped && { salesStopped: true }),
+  };
+}
