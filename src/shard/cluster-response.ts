@@ -29,6 +29,7 @@ export function clusterResponse(
     sales: salesToWire(view.sales),
     rooms: view.rooms.map(roomSettingsToWire),
     leaderZones: leaderZonesToWire(view.leaderZones),
+    recoveryEpoch: view.recoveries.at(-1)?.epoch ?? 0,
     ...(view.salesStopped && { salesStopped: true }),
   };
 }

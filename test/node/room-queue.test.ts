@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { passStanding, RailkvError, type Room, type RoomSettings } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
+import { restoreKey } from '../../src/proto/restore-record.js';
 import { roomFromWire } from '../../src/proto/room-pass.js';
 import { memoryKv } from '../../src/railway/services/orders/testing/memory-kv.js';
 import { CLEAN_UP_AFTER_MS, Rooms, type RoomsStore } from '../../src/railway/services/rooms/rooms.js';
@@ -26,6 +27,7 @@ class Scene {
   readonly a: Rooms;
   readonly b: Rooms;
   rooms: RoomSettings[];
+  recoveryEpoch = 0;
   decrements = 0;
   isStoreDown = false;
   areSettingsDown = false;
@@ -68,13 +70,19 @@ class Scene {
       rooms: {
         settings: remote(async () => {
           if (this.areSettingsDown) throw new RailkvError('UNREACHABLE', 'no node has the settings');
-          return { revision: 9, rooms: this.rooms };
+          return { revision: 9, rooms: this.rooms, recoveryEpoch: this.recoveryEpoch };
         }),
       },
     };
     const rooms = new Rooms(store as unknown as RoomsStore, { clock, random, log: silentLogger });
     rooms.start();
     return rooms;
+  }
+
+  /** Stops both processes, and returns a new one. */
+  restart(): Rooms {
+    for (const rooms of [this.a, this.b]) void rooms.stop();
+    return this.#service(this.clocks[0], 3);
   }
 
   run(ms: number): Promise<void> {
@@ -399,4 +407,51 @@ it('draws no lottery with settings that are too old to show a postponement', asy
   expect(await scene.admit(scene.a, 'early0', pass)).toBe('NOT_YOUR_TURN');
   await scene.run(35_000);
   expect(await scene.admit(scene.a, 'early0', pass)).toBe('admitted');
+});
+
+describe('after the store has lost passes', () => {
+  /** Gives out 2,100 passes, and returns the store to the moment at which 100 had been given out. */
+  async function withLostPasses(): Promise<{ scene: Scene; last: string }> {
+    const scene = new Scene(50);
+    await scene.run(OPENS_AFTER_MS + 2_000);
+    await scene.join('kept', 100);
+    const saved = new Map(scene.kv.keys);
+    const lost = await scene.join('lost', 2_000, [scene.a]);
+    await scene.run(2_000);
+    for (const [key, value] of saved) scene.kv.keys.set(key, value);
+    return { scene, last: lost.at(-1)! };
+  }
+
+  it.each(['recovery', 'restore'])(
+    'of a %s, their holders are admitted at the rate, and a new buyer within 3 s',
+    async (cause) => {
+      const { scene, last } = await withLostPasses();
+      const record = { from: 'former', savedMs: EPOCH_MS, restoredMs: EPOCH_MS + 20_000, addresses: [] };
+      if (cause === 'recovery') scene.recoveryEpoch = 1;
+      else await scene.kv.put(restoreKey('new'), JSON.stringify(record));
+      const service = scene.restart();
+      await scene.run(30_000);
+      const [fresh] = await scene.join('new', 1, [service]);
+      await scene.run(3_000);
+      expect(await scene.admit(service, 'new0', fresh)).toBe('admitted');
+      expect(await scene.admit(service, 'lost1999', last)).toBe('NOT_YOUR_TURN');
+      await scene.run(20_000);
+      expect(await scene.admit(service, 'lost1999', last)).toBe('admitted');
+    },
+  );
+
+  it('a process that kept running puts new buyers behind their holders', async () => {
+    const { scene } = await withLostPasses();
+    await scene.run(2_000);
+    const [fresh] = await scene.join('new', 1);
+    expect(placeOf(await scene.room(), fresh!)).toBe(2_101);
+  });
+
+  it('a room that is created later skips no numbers', async () => {
+    const scene = new Scene();
+    scene.recoveryEpoch = 1;
+    scene.rooms = scene.rooms.map((room) => ({ ...room, serial: 6 }));
+    await scene.run(OPENS_AFTER_MS + 10_000);
+    expect((await scene.room()).joined).toBe(0);
+  });
 });

@@ -118,6 +118,8 @@ export interface RoomSettingsList {
   readonly revision: number;
   /** The rooms, oldest first. */
   readonly rooms: readonly RoomSettings[];
+  /** The epoch of the latest recovery from a lost quorum, which may have lost passes. Absent if there was none. */
+  readonly recoveryEpoch?: number;
 }
 
 /** Options of `rooms.list` and `rooms.get`. */

@@ -84,8 +84,14 @@ export class Rooms implements RoomsApi {
     const deadline = this.context.readDeadline(options);
     // A node that has just started has revision 0, and does not know the rooms yet.
     const least = Math.max(1, options.minRevision ?? 0);
-    const { revision, rooms } = await this.placement.read(PLACEMENT.getCluster, {}, deadline, [], least);
-    return { revision, rooms: rooms.map(roomSettingsFromWire) };
+    const { revision, rooms, recoveryEpoch } = await this.placement.read(
+      PLACEMENT.getCluster,
+      {},
+      deadline,
+      [],
+      least,
+    );
+    return { revision, rooms: rooms.map(roomSettingsFromWire), ...(recoveryEpoch > 0 && { recoveryEpoch }) };
   }
 
   async list(options: ListRoomsOptions = {}): Promise<readonly Room[]> {

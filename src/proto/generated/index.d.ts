@@ -20634,6 +20634,9 @@ export namespace railkv {
             /** GetClusterResponse salesStopped. */
             salesStopped: boolean;
 
+            /** GetClusterResponse recoveryEpoch. */
+            recoveryEpoch: number;
+
             /**
              * Creates a new GetClusterResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -20704,6 +20707,9 @@ export namespace railkv {
 
                 /** GetClusterResponse salesStopped */
                 salesStopped?: (boolean|null);
+
+                /** GetClusterResponse recoveryEpoch */
+                recoveryEpoch?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

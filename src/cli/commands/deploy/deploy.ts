@@ -261,7 +261,7 @@ function nextOf(
     ...(restore === undefined
       ? []
       : [
-          'then repeat the cancellations of trains since the snapshot, and create the waiting rooms again (docs/backup.md, Restoring, step 5)',
+          'then repeat the cancellations of trains since the snapshot, and create the waiting rooms that it lacks (docs/backup.md, Restoring, step 5)',
           'then settle the lost orders, which reopens the sale: railkv payments reconcile (docs/backup.md, Restoring, from step 6)',
         ]),
   ];

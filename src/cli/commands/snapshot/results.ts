@@ -178,7 +178,7 @@ function remainingSteps({ file, services }: Restored['config'], clusterId: strin
   return [
     "copy each node's directory to its machine, and start the nodes; a restore drill ends here",
     `make sure that ${from} is stopped permanently; then, under services in ${file}, set clusterId: ${clusterId} and formerly: [${formerly}], and copy the file to every machine`,
-    'start the services; they take no orders until step 7; now repeat the cancellations of trains since the snapshot, and end and create again each waiting room that a buyer may have joined since then',
+    'start the services; they take no orders until step 7; now repeat the cancellations of trains since the snapshot, and create the waiting rooms that it lacks',
     'list the losses: railkv payments reconcile --dry-run',
     'refund the lost orders, notify their buyers and resume the sale: railkv payments reconcile',
     'restart the gateways and every other client, because a client stays with the cluster id that it first saw; start the continuous backup if you have one',

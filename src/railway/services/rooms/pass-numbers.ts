@@ -38,14 +38,20 @@ export class PassNumbers {
     return this.#highest;
   }
 
-  /** Updates `highest` with a linearizable read, and creates the counter if the room is new. */
-  async read(): Promise<void> {
+  /**
+   * Updates `highest` with a linearizable read, and creates the counter if the room is new. It advances a counter that has gone back.
+   * @param skipped The number up to which passes count as given out.
+   */
+  async read(skipped: number): Promise<void> {
     const { kv, key, call } = this;
+    const least = Math.max(skipped, this.#highest);
     const { value = '' } =
       (await kv.get(key, { ...call, read: 'linearizable' })) ??
       (await kv.compareAndSet(key, { expected: null, value: String(NUMBERS) }, call));
-    const left = Number.parseInt(Buffer.from(value).toString(), 10);
-    if (NUMBERS - left > this.#highest) this.#highest = NUMBERS - left;
+    const given = NUMBERS - Number.parseInt(Buffer.from(value).toString(), 10);
+    // If a join or another process changes the counter first, the next read tries again.
+    if (given < least) await kv.compareAndSet(key, { expected: value, value: String(NUMBERS - least) }, call);
+    this.#highest = Math.max(this.#highest, least, given || 0);
   }
 
   async take(buyer: string): Promise<number> {

@@ -46,6 +46,10 @@ const schema = z.looseObject({
   calmMs: z.number().min(0),
   /** The number of steps so far. It shows a process whether another one is advancing the queue. */
   steps: z.int().min(0),
+  /** The latest recovery and restore that the queue has seen, and the pass number up to which it skips numbers (lost-passes.ts). */
+  recoveryEpoch: z.number().optional(),
+  restoredMs: z.number().optional(),
+  skipsUntil: z.number().optional(),
 });
 
 export type QueueState = Readonly<z.output<typeof schema>>;

@@ -3,6 +3,8 @@
  * that copy, and advances the queue.
  */
 import type { KvApi, RoomSettings } from '../../../client/index.js';
+import { restoreRecords } from '../../../client/kv/restore-records.js';
+import type { RecordStore } from '../../../client/kv/stored-records.js';
 import type { Env, Random } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
@@ -17,6 +19,7 @@ import {
 } from '../../../proto/room-pass.js';
 import { roomSettingsToWire } from '../../../proto/rooms.js';
 import { SharedCall } from '../shared-call.js';
+import { afterRollbacks, type Rollbacks, skippedNumbers, withRollbacks } from './lost-passes.js';
 import { PassNumbers } from './pass-numbers.js';
 import {
   decodeQueue,
@@ -37,7 +40,7 @@ export const COPY_MS_MAX = 10_000;
 const STEP_MS = 900;
 const CALL = { timeoutMs: 5_000 } as const;
 
-export type QueueKv = Pick<KvApi, 'get' | 'compareAndSet' | 'decrement'>;
+export type QueueKv = RecordStore & Pick<KvApi, 'decrement'>;
 
 export class RoomQueue {
   readonly waitlist: Waitlist;
@@ -47,6 +50,10 @@ export class RoomQueue {
   overload: Overload | undefined;
   /** When `settings` were read, on the monotonic clock. */
   settingsMs = Number.NEGATIVE_INFINITY;
+  /** The epoch of the cluster's latest recovery, which is read with `settings`. */
+  recoveryEpoch = 0;
+  /** It is read only once, because a restore makes a new cluster. */
+  #restoredMs: number | undefined;
   readonly #numbers: PassNumbers;
   readonly #sync = new SharedCall(() => this.#readAndAdvance());
   #state: QueueState | undefined;
@@ -172,14 +179,20 @@ export class RoomQueue {
     const startedMs = env.clock.monotonicMs();
     // The time is taken before the count is read, so that the lottery includes every buyer who joined before the opening.
     const hasOpened = env.clock.wallMs() >= this.settings.opensMs;
-    const [found] = await Promise.all([kv.get(key, { ...CALL, read: 'linearizable' }), this.#numbers.read()]);
+    const [found, rollbacks] = await Promise.all([
+      kv.get(key, { ...CALL, read: 'linearizable' }),
+      this.#rollbacks(),
+      this.#numbers.read(this.#state === undefined ? 0 : skippedNumbers(this.#state)),
+    ]);
     const read = found
       ? this.#adopt(key, found.value, startedMs)
-      : newQueue(randomText(env.random), this.settings.rateMax);
+      : withRollbacks(newQueue(randomText(env.random), this.settings.rateMax), rollbacks);
+    const current = afterRollbacks(read, rollbacks, this.#numbers.highest);
     const { overload } = this;
     const proposedMs = env.clock.monotonicMs();
     // A postponement may have arrived during the read.
-    const advanced = hasOpened && env.clock.wallMs() >= this.settings.opensMs ? this.#advanced(read) : read;
+    const advanced =
+      hasOpened && env.clock.wallMs() >= this.settings.opensMs ? this.#advanced(current) : current;
     const next = overload === undefined || !hasOpened ? advanced : slowed(advanced, overload);
     if (found !== undefined && next === read) return read;
     const change = { expected: found?.value ?? null, value: JSON.stringify(next) };
@@ -188,6 +201,14 @@ export class RoomQueue {
     if (swapped && next.steps !== read.steps) this.#steppedMs = proposedMs;
     if (swapped && overload !== undefined && next !== advanced) this.slowdowns[overload] += 1;
     return state;
+  }
+
+  async #rollbacks(): Promise<Rollbacks> {
+    if (this.#restoredMs === undefined) {
+      const restores = [...(await restoreRecords(this.kv).all()).values()];
+      this.#restoredMs = Math.max(0, ...restores.map(({ restoredMs }) => restoredMs));
+    }
+    return { recoveryEpoch: this.recoveryEpoch, restoredMs: this.#restoredMs };
   }
 
   #advanced(state: QueueState): QueueState {

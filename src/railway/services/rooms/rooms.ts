@@ -5,7 +5,7 @@
  * A run without a known room is sold without any check here. That is safe even if the list of rooms is outdated, because the nodes
  * refuse a purchase that does not name the room of its run.
  */
-import type { KvApi, RoomSettingsList, RoomsApi, RunKey } from '../../../client/index.js';
+import type { RoomSettingsList, RoomsApi, RunKey } from '../../../client/index.js';
 import { actingFor } from '../../../edge/identity/acting-for.js';
 import { describe } from '../../../env/describe.js';
 import type { Env, Timer } from '../../../env/env.js';
@@ -47,7 +47,7 @@ const OVERLOAD_TEXTS: Readonly<Partial<Record<Overload, readonly [cause: string,
 };
 
 export interface RoomsStore extends ClaimStore {
-  readonly kv: QueueKv & Pick<KvApi, 'scan' | 'delete'>;
+  readonly kv: QueueKv;
   readonly rooms: Pick<RoomsApi, 'settings'>;
 }
 
@@ -244,7 +244,11 @@ export class Rooms implements RoomsService, Worker, HasMetrics, HasFaults {
   async #readSettings(): Promise<void> {
     const { clock } = this.env;
     const startedMs = clock.monotonicMs();
-    const { revision, rooms: all } = await this.store.rooms.settings({ minRevision: this.#known.revision });
+    const {
+      revision,
+      rooms: all,
+      recoveryEpoch = 0,
+    } = await this.store.rooms.settings({ minRevision: this.#known.revision });
     const rooms = all.filter(({ endsMs }) => clock.wallMs() < endsMs);
     const before = this.#queues;
     this.#queues = new Map();
@@ -252,6 +256,7 @@ export class Rooms implements RoomsService, Worker, HasMetrics, HasFaults {
       const queue = before.get(prefixOf(room)) ?? new RoomQueue(room, this.store.kv, this.env);
       queue.settings = room;
       queue.settingsMs = startedMs;
+      queue.recoveryEpoch = recoveryEpoch;
       this.#queues.set(prefixOf(room), queue);
     }
     if ([...before.keys()].some((prefix) => !this.#queues.has(prefix)))
