@@ -55,3 +55,25 @@ it('an unrecorded change of an administrator fails the order, even a completed o
   steps.take([order]);
   expect(steps.answer(3)).toMatchObject({ done: false, refusedReason: 'CHANGE_PENDING' });
 });
+
+it.each([
+  ['an older operator', { operatorId: 1 }],
+  ['the cancelled operator', { operatorId: 2 }],
+  ['a later step of the cancelled operator', { operatorId: 2, step: 1 }],
+])('a late order of %s does not run after a cancellation', (_, late) => {
+  const { asked, orders: steps } = orders();
+  steps.take([{ ...order, operatorId: 2, cancelled: true }]);
+  steps.take([{ ...order, ...late }]);
+  steps.tick();
+  expect(asked).toEqual([]);
+  expect(steps.answer(3)).toBeUndefined();
+  steps.take([{ ...order, operatorId: 3 }]);
+  expect(asked).toEqual(['n4']);
+});
+
+it('a cancellation ends a later step than the one that group 0 has recorded', () => {
+  const { orders: steps } = orders();
+  steps.take([{ ...order, step: 1 }]);
+  steps.take([{ ...order, cancelled: true }]);
+  expect(steps.answer(3)).toBeUndefined();
+});

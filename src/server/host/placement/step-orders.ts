@@ -42,12 +42,14 @@ interface Taken {
 
 export class StepOrders {
   readonly #taken = new Map<GroupId, Taken>();
+  /** The id of each group's newest cancelled operator. It is kept while this node leads, because its orders may still be in flight. */
+  readonly #cancelled = new Map<GroupId, number>();
 
   constructor(private readonly node: OrderedNode) {}
 
   /**
-   * Accepts orders from the leader of group 0. A deposed leader may still send some, so an order older than the current one is
-   * ignored.
+   * Accepts orders from the leader of group 0. A deposed leader may still send some, so an order is ignored if it is older than
+   * the current one or than a cancellation.
    */
   take(orders: readonly pb.StepOrder.$Properties[]): void {
     for (const order of orders) {
@@ -57,17 +59,16 @@ export class StepOrders {
       const operatorId = order.operatorId ?? 0;
       const step = order.step ?? 0;
       const held = this.#taken.get(group);
-      if (
-        held !== undefined &&
-        (held.operatorId > operatorId || (held.operatorId === operatorId && held.step > step))
-      )
-        continue;
+      if (operatorId <= (this.#cancelled.get(group) ?? -1) || operatorId < (held?.operatorId ?? 0)) continue;
+      // A cancellation names the step that group 0 has recorded, which may be below the step that was ordered.
       if (order.cancelled === true) {
+        this.#cancelled.set(group, operatorId);
         this.#taken.delete(group);
         this.node.changes.drop(group);
         this.node.reports.changed(group);
         continue;
       }
+      if (held?.operatorId === operatorId && held.step > step) continue;
       const expectedConfVersion = order.expectedConfVersion ?? 0;
       if (held?.operatorId === operatorId && held.step === step) {
         held.expectedConfVersion = Math.max(held.expectedConfVersion, expectedConfVersion);
@@ -111,6 +112,8 @@ export class StepOrders {
 
   tick(): void {
     for (const group of [...this.#taken.keys()]) this.#advance(group);
+    for (const group of this.#cancelled.keys())
+      if (this.node.host.get(group)?.isLeader !== true) this.#cancelled.delete(group);
   }
 
   #advance(group: GroupId): void {
