@@ -2,11 +2,14 @@
  * The send buffer of one gRPC stream: a queue of encoded messages. The producer must bound it by watching `queuedBytes`.
  *
  * Only one write is in progress at a time, and messages that accumulate meanwhile are concatenated and sent as one. This is valid
- * because protobuf decodes concatenated messages as one message with their repeated fields joined.
+ * because protobuf decodes concatenated messages as one message with their repeated fields joined. A singular field does not
+ * survive that, so a message that has one must be pushed with `startsWrite`.
  */
 
 export class SendBuffer {
   readonly #waiting: Buffer[] = [];
+  /** The waiting messages that must not be appended to an earlier one. */
+  readonly #starts = new WeakSet<Buffer>();
   #head = 0;
   #bytes = 0;
   #writing = false;
@@ -37,8 +40,10 @@ export class SendBuffer {
     return this.#writing ? this.nowMs() - this.#progressMs : 0;
   }
 
-  push(message: Buffer): void {
+  /** @param startsWrite Keeps the message apart from earlier ones. Later ones may still be appended to it. */
+  push(message: Buffer, startsWrite = false): void {
     if (this.#closed) return;
+    if (startsWrite) this.#starts.add(message);
     this.#waiting.push(message);
     this.#bytes += message.length;
     if (!this.#writing) this.#pump();
@@ -74,9 +79,9 @@ export class SendBuffer {
     let end = this.#head + 1;
     let total = first.length;
     for (; end < this.#waiting.length; end += 1) {
-      const size = this.#waiting[end]?.length ?? 0;
-      if (total + size > this.mergeBytes) break;
-      total += size;
+      const next = this.#waiting[end];
+      if (next === undefined || total + next.length > this.mergeBytes || this.#starts.has(next)) break;
+      total += next.length;
     }
     const message =
       end === this.#head + 1 ? first : Buffer.concat(this.#waiting.slice(this.#head, end), total);

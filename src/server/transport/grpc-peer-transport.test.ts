@@ -110,6 +110,27 @@ describe('frames between nodes', () => {
     expect(b.frames.length).toBeLessThan(sent.length / 4);
   });
 
+  it('keep each heartbeat and node report apart from the frames that were queued before it', async () => {
+    const [a, b] = [await start('a'), await start('b')];
+    a.knows(b);
+    await until(() => a.connected);
+    const sent = [
+      message(1),
+      { heartbeat: { sequence: 1, stopping: true, damagedGroups: [7] } },
+      message(2),
+      { heartbeat: { sequence: 2 } },
+      { nodeReport: {} },
+      { nodeReport: {} },
+      message(3),
+    ];
+    for (const frame of sent) a.transport.send('b', frame);
+    await until(() => groups(b).length === 3);
+    const frames = b.frames.map(({ frame }) => frame);
+    const last = frames.find(({ heartbeat }) => heartbeat?.sequence === 2);
+    expect(last).toMatchObject({ heartbeat: { stopping: false, damagedGroups: [] }, messages: [] });
+    expect(frames.filter(({ nodeReport }) => nodeReport)).toHaveLength(2);
+  });
+
   it('are dropped and counted while the peer is unavailable or unknown', async () => {
     const [a, b] = [await start('a'), await start('b')];
     expect(a.transport.send('b', message(1))).toBe(false);

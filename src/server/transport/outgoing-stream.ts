@@ -3,11 +3,11 @@
  * sides have exchanged a Hello. Frames that cannot be sent are dropped, because Raft retransmits.
  */
 import type { Client, ClientDuplexStream, ServiceError } from '@grpc/grpc-js';
-import { SendBuffer } from '../../edge/grpc/send-buffer.js';
 import type { Env, Timer } from '../../env/env.js';
 import type { pb } from '../../proto/index.js';
 import { PEER } from '../../proto/services.js';
 import type { HelloRefusal, PeerAddress, PeerHandlers } from '../peer-transport.js';
+import { FrameQueue } from './frame-queue.js';
 import { refusalFromError } from './handshake.js';
 import { peerClient, peerError } from './peer-channel.js';
 import type { PeerTls } from './peer-tls.js';
@@ -18,8 +18,6 @@ export interface OutgoingLimits {
   readonly peerMessage: number;
 }
 
-/** Queued frames are merged into messages of about this size. Larger messages would block the event loop at both ends. */
-const MERGE_BYTES = 256 * 1_024;
 const REDIAL_MS_MIN = 10;
 const REDIAL_MS_MAX = 1_000;
 /**
@@ -42,7 +40,7 @@ type Stream = ClientDuplexStream<Buffer, pb.PeerFrame.$Properties>;
 type State =
   | { readonly kind: 'waiting'; readonly timer: Timer | undefined }
   | { readonly kind: 'greeting'; readonly stream: Stream; readonly timer: Timer }
-  | { readonly kind: 'open'; readonly stream: Stream; readonly outbox: SendBuffer }
+  | { readonly kind: 'open'; readonly stream: Stream; readonly outbox: FrameQueue }
   | { readonly kind: 'stopped' };
 
 export class OutgoingStream {
@@ -132,14 +130,7 @@ export class OutgoingStream {
     if (this.#state.kind === 'open') {
       const { outbox } = this.#state;
       if (outbox.stalledMs > STALL_MS) this.#state.stream.cancel();
-      else {
-        const bytes = PEER.exchange.requestSerialize(frame);
-        const fits = outbox.queuedBytes + bytes.length <= this.limits.peerQueue;
-        if (fits || (frame.messages?.length ?? 0) === 0) {
-          outbox.push(bytes);
-          return true;
-        }
-      }
+      else if (outbox.offer(frame)) return true;
     }
     this.#droppedFrames += 1;
     return false;
@@ -198,9 +189,9 @@ export class OutgoingStream {
       this.#redial(REDIAL_REFUSED_MS);
       return;
     }
-    const outbox = new SendBuffer(
+    const outbox = new FrameQueue(
       (message, done) => stream.write(message, done),
-      MERGE_BYTES,
+      this.limits.peerQueue,
       this.env.clock.monotonicMs,
     );
     this.#failures = 0;
