@@ -180,6 +180,8 @@ export class Membership {
       }
     };
     for (const replica of this.node.host.replicas()) {
+      // A quiesced replica may have missed every message about its removal, and its group sends it no more.
+      if (replica.asleep && this.#isNoLongerPlaced(replica)) replica.activate();
       if (replica.isLeader || replica.asleep) continue;
       const isInDoubt = nowMs - replica.freshMs > LEADERLESS_MS || !replica.members.has(replica.id);
       if (!isInDoubt) continue;
@@ -188,6 +190,13 @@ export class Membership {
     }
     for (const [group, replica] of this.#damaged) put(group, replica, this.#placedOn(group));
     for (const [node, amIMember] of questions) this.peers.send(node, { amIMember });
+  }
+
+  /** True if group 0 has recorded a newer membership than the replica knows, and does not list the replica. */
+  #isNoLongerPlaced({ group, id, meta }: HostedReplica): boolean {
+    const placed = this.node.view.group(group);
+    if (placed === undefined || placed.epoch.confVersion <= meta.epoch.confVersion) return false;
+    return !placed.replicas.some(({ replica }) => replica === id);
   }
 
   #placedOn(group: GroupId): readonly string[] {

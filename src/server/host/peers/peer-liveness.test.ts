@@ -40,6 +40,13 @@ describe('peer liveness', () => {
     expect(peers(3_100).sweep()).toEqual(['n3']);
   });
 
+  it('reports an outage during its own stall by the gap in the heartbeats, and none if they only waited', () => {
+    const peers = watching();
+    for (const node of ['n2', 'n3']) peers(0).heard(node, 1, { ...beat(), sentMs: 100 });
+    expect(peers(3_000).heard('n2', 1, { ...beat(), sentMs: 300 })).toBeUndefined();
+    expect(peers(3_000).heard('n3', 1, { ...beat(), sentMs: 3_100 })).toBe('heardAgain');
+  });
+
   it('does not blame itself for the slowness of its only peer in contact', () => {
     const peers = watching();
     for (let nowMs = 3_000; nowMs <= 20_000; nowMs += 500) {

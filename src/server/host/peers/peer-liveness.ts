@@ -128,8 +128,9 @@ export class PeerLiveness {
     const nowMs = this.clock.monotonicMs();
     const peer = this.#peer(nodeId);
     if (incarnation < peer.incarnation) return undefined;
+    const wasAway = peer.silent || this.#followsOutage(peer, heartbeat);
     const event: PeerEvent =
-      peer.incarnation !== incarnation ? 'newIncarnation' : peer.silent ? 'heardAgain' : undefined;
+      peer.incarnation !== incarnation ? 'newIncarnation' : wasAway ? 'heardAgain' : undefined;
     if (peer.incarnation !== incarnation) {
       peer.samples.length = 0;
       peer.sentMs = undefined;
@@ -157,6 +158,20 @@ export class PeerLiveness {
   }
 
   /**
+   * Whether the peer's heartbeats were lost for longer than its timeout. `sweep` misses such an outage if this node was stalled
+   * meanwhile. A stall alone leaves no gap in the send times, because the frames wait until they are read.
+   */
+  #followsOutage(peer: Peer, heartbeat: Heartbeat | undefined): boolean {
+    return (
+      (heartbeat?.sentMs ?? 0) - (peer.sentMs ?? Number.POSITIVE_INFINITY) >= this.#allowedSilenceMs(peer)
+    );
+  }
+
+  #allowedSilenceMs({ timeout }: Peer): number {
+    return this.#silenceMs * Math.max(1, timeout.factor / SLOW);
+  }
+
+  /**
    * Updates the round-trip time from a heartbeat in which the peer echoes the send time of one of our heartbeats. This is a
    * realistic measure, because an echo waits in both event loops and both send queues like any other response. A delay is
    * recorded only when a new echo arrives. If the peer keeps repeating an old echo, it does not receive our frames, so it is cut
@@ -173,9 +188,9 @@ export class PeerLiveness {
   }
 
   /** Returns how long ago the peer's liveness timeout expired. A negative value means that the peer is reachable. */
-  #missedMs({ heardMs, timeout }: Peer, nowMs: number): number {
-    if (heardMs === undefined) return Number.POSITIVE_INFINITY;
-    return nowMs - heardMs - this.#silenceMs * Math.max(1, timeout.factor / SLOW);
+  #missedMs(peer: Peer, nowMs: number): number {
+    if (peer.heardMs === undefined) return Number.POSITIVE_INFINITY;
+    return nowMs - peer.heardMs - this.#allowedSilenceMs(peer);
   }
 
   /** Returns the factor by which timeouts for a peer are stretched, or undefined for an unresponsive peer and for this node. */
