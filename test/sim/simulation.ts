@@ -110,6 +110,7 @@ class Simulation implements World {
   readonly #backup: SimBackup | undefined;
   #violation: PropertyViolation | undefined;
   #over = false;
+  #clientsClosed = false;
   /**
    * Set when the simulated loss of quorum begins. From then on it replaces the checkers, because some data may legitimately be
    * lost.
@@ -193,6 +194,8 @@ class Simulation implements World {
     const client = await connect(this, this.cluster, caller, routes);
     this.#routes.push(routes);
     this.#clients.push(client);
+    // A service that connects after the clients were closed never starts, because its periodic writes would keep a group awake.
+    if (this.#clientsClosed) await client.close().then(() => new Promise(() => {}));
     return client;
   }
 
@@ -345,6 +348,7 @@ class Simulation implements World {
     await this.#steadyFaults();
     if (this.#failed()) return;
     if (this.plan.faults.some(({ kind }) => kind === 'lostQuorum')) await this.#loseQuorum();
+    this.#clientsClosed = true;
     for (const client of this.#clients) await client.close();
     await this.#backup?.checkSleep();
     if (this.#disaster === undefined && this.#figures.byKind.deadNode === undefined && !this.#failed())
