@@ -41,6 +41,7 @@ interface Flags {
   readonly reverts?: true;
   readonly lasting?: true;
   readonly advice?: true;
+  readonly disasters?: true;
   readonly railway?: true;
   readonly diary?: true;
   /** The names of the planted bugs to look for, or parts of their names. `true` selects all of them. */
@@ -106,6 +107,7 @@ const program = developmentCommand('sim')
   .option('--reverts', 'a node is reverted to an image of its running disk, while its peers stop and start')
   .option('--lasting', 'one fault or two last, and the status is compared with attempts to buy')
   .option('--advice', 'faults stop the sales, and an operator who sees only the status follows its steps')
+  .option('--disasters', 'disks are lost at the worst moment, and an operator follows the manual')
   .option('--diary', 'with --railway, print every event')
   .option('--menu', 'print every kind of fault and how often it is drawn, as test/sim/FAULTS.md has it')
   .option(
@@ -142,6 +144,7 @@ async function main(flags: Flags): Promise<number> {
     ...(flags.reverts && { reverts: true as const }),
     ...(flags.lasting && { lasting: true as const }),
     ...(flags.advice && { advice: true as const }),
+    ...(flags.disasters && { disasters: true as const }),
     ...(flags.railway && { railway: true as const, diary: flags.diary === true }),
   };
   const progress = new Progress(count, flags.minutes);
@@ -163,7 +166,8 @@ async function main(flags: Flags): Promise<number> {
   const [failure] = result.failures;
   if (flags.railway) return printRailwayFigures(result, first) && failure === undefined ? 0 : 1;
   if (flags.overload) printOverloadFigures(result, first);
-  else if (flags.reverts || flags.lasting || flags.advice) printSceneFigures(result, first);
+  else if (flags.reverts || flags.lasting || flags.advice || flags.disasters)
+    printSceneFigures(result, first);
   else if (flags.core) printCoreFigures(result, first);
   else {
     if (flags.shrink === true && failure !== undefined) await shrink(failure, run);

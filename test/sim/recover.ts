@@ -71,14 +71,14 @@ export async function apply(cluster: Cluster, plan: RecoveryPlan): Promise<numbe
 
 /**
  * Does what `railkv recover directories` and `railkv snapshot restore` do: stops every node, rebuilds a snapshot from the disks of those
- * that are not lost, restores it onto them, and starts them. They keep the cluster's id, but clients must connect again.
+ * that are not lost, restores it onto them, and starts them. They keep the cluster's id unless `clusterId` is given, but clients must connect again.
  * @param lost The nodes that stay off, including any that have left the cluster.
  * @throws CommandFailed PLAN_REFUSED, in which case no disk has changed
  */
 export async function recoverDirectories(
   cluster: Cluster,
   lost: readonly string[],
-  { takenMs = 0, allowGone = false } = {},
+  { takenMs = 0, allowGone = false, clusterId = cluster.nodes[0]!.config.clusterId } = {},
 ): Promise<Rebuilt> {
   cluster.shutDown();
   const nodes = cluster.nodes.filter(({ id }) => !lost.includes(id));
@@ -107,17 +107,20 @@ export async function recoverDirectories(
     },
   };
   const rebuilt = await cluster.finish(rebuild(parts, { stores, lost, takenMs, allowGone }));
-  await restoreOnto(cluster, nodes, rebuilt, files);
+  await restoreOnto(cluster, nodes, rebuilt.manifest, files, clusterId);
   for (const node of nodes) await cluster.finish(node.start());
   return rebuilt;
 }
 
-async function restoreOnto(
+/** Replaces the disks of the stopped nodes with a restored snapshot, as `railkv snapshot restore` does. */
+export async function restoreOnto(
   cluster: Cluster,
   nodes: readonly SimNode[],
-  { manifest }: Rebuilt,
+  manifest: Rebuilt['manifest'],
   files: ReadonlyMap<number, readonly Chunk[]>,
+  clusterId: string,
 ): Promise<void> {
+  for (const node of cluster.nodes) node.config = { ...node.config, clusterId };
   const rows = new Map<string, Uint8Array>();
   for (const chunk of files.get(0) ?? []) takePlacementRows(rows, chunk);
   checkRanges(new Map(manifest.groups.map((saved) => [saved.group, saved])), groupsOfRows(rows));
@@ -135,7 +138,7 @@ async function restoreOnto(
   const point = {
     savedMs: Date.parse(manifest.savedAt),
     restoredMs: Math.floor(clock.wallMs()),
-    exact: false,
+    exact: manifest.exact ?? false,
   };
   const plan = planRestore(config, metas, rows, point);
   for (const node of nodes) {

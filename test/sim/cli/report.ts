@@ -18,6 +18,8 @@ export interface RunFlags extends PlanOptions {
   readonly lasting?: true;
   /** Lets faults last, and follows the advice of the status. */
   readonly advice?: true;
+  /** Loses disks, and follows the manual. See `test/sim/disasters/`. */
+  readonly disasters?: true;
   /** Simulates weeks of a railway. See `test/sim/railway/`. */
   readonly railway?: true;
   /** Prints every event of the railway. */
@@ -29,6 +31,7 @@ export function replayCommand(seed: number, run: RunFlags): string {
   if (run.overload) return `npm run sim -- --overload --seed ${seed}`;
   if (run.reverts) return `npm run sim -- --reverts --seed ${seed}`;
   if (run.advice) return `npm run sim -- --advice --seed ${seed}`;
+  if (run.disasters) return `npm run sim -- --disasters --seed ${seed}`;
   if (run.lasting) return `npm run sim -- --lasting --seed ${seed}`;
   if (run.railway) return `npm run sim -- --railway --seed ${seed} --diary`;
   const parts = [`npm run sim -- ${run.core ? '--core ' : ''}--seed ${seed}`];

@@ -41,6 +41,8 @@ async function runOnce(seed: number, run: RunFlags): Promise<Ran> {
     if (run.diary) process.stdout.write(`${diary.join('\n')}\n`);
     return { ...ran, faults: [] };
   }
+  if (run.disasters)
+    return { ...(await (await import('../disasters/disasters.js')).simulateDisaster(seed)), faults: [] };
   if (run.overload) return { ...(await simulateOverload(seed)), faults: [] };
   if (run.reverts) return { ...(await simulateRevert(seed)), faults: [] };
   if (run.lasting) return { ...(await simulateLasting(seed)), faults: [] };

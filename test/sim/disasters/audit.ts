@@ -1,0 +1,93 @@
+/** Compares the cluster's orders with the acknowledged sales, and with the money at the bank. */
+import { type Order, type RailkvClient, RailkvError } from '../../../src/client/index.js';
+import { balanceOf } from '../../../src/railway/services/payments/sandbox/book.js';
+import { seatOf } from './buyers.js';
+import type { Ledger, Sale } from './ledger.js';
+import { FARE, type Services } from './services.js';
+import type { Site } from './site.js';
+import { attempt, type Story } from './story.js';
+
+/** An interrupted task of the services is delivered again within two minutes. */
+const SETTLED_WITHIN_MS = 150_000;
+
+export class Audit {
+  constructor(
+    private readonly site: Site,
+    private readonly client: RailkvClient,
+    private readonly ledger: Ledger,
+    private readonly story: Story,
+  ) {}
+
+  async #read(reference: string, buyer: string): Promise<Order | undefined> {
+    const options = { buyer, read: 'linearizable', timeoutMs: 20_000 } as const;
+    const order = await attempt(this.client.tickets.order(reference, options));
+    if (!(order instanceof RailkvError)) return order;
+    if (order.reason === 'ORDER_NOT_FOUND') return undefined;
+    return this.story.fail('SalesAreKept', `${reference} cannot be read: ${order.reason}, ${order.message}`);
+  }
+
+  /** SalesAreKept and OneOwner. */
+  async checkSales(): Promise<void> {
+    const { ledger, story } = this;
+    const sales = [...ledger.sales.values()];
+    const orders = await this.site.driver.drive(
+      Promise.all(sales.map(({ reference, buyer }) => this.#read(reference, buyer))),
+    );
+    const owners = new Map<string, string>();
+    let hasLost = false;
+    for (const [at, sale] of sales.entries()) {
+      const order = orders[at];
+      if (order?.state === 'refunded' && sale.fee !== undefined) continue;
+      if (order?.state !== 'sold') {
+        if (!sale.mayBeMissing) story.fail('SalesAreKept', this.#describeLoss(sale, order));
+        hasLost = true;
+        continue;
+      }
+      if (seatOf(order) !== sale.seat && !sale.mayBeMissing)
+        story.fail('SalesAreKept', `${sale.reference} was sold ${sale.seat}, and has ${seatOf(order)}`);
+      const seat = `${seatOf(order)} of ${sale.run.train}`;
+      const other = owners.get(seat);
+      if (other !== undefined) story.fail('OneOwner', `${other} and ${sale.reference} have the seat ${seat}`);
+      owners.set(seat, sale.reference);
+    }
+    story.count(`outcome: ${hasLost ? 'sales were lost, as announced' : 'every sale was kept'}`);
+  }
+
+  #describeLoss({ reference, acknowledgedMs }: Sale, order: Order | undefined): string {
+    const place = this.ledger.places.get(reference);
+    const where = place && `group ${place.group} sold it at index ${place.index} of term ${place.term}`;
+    const why = place?.survivor === undefined ? 'no plan warned of it' : `${place.survivor} still had it`;
+    return `${reference}, acknowledged at ${acknowledgedMs} ms, is ${order?.state ?? 'missing'}: ${where}, and ${why}`;
+  }
+
+  /** MoneyIsAccountedFor. */
+  async checkMoney({ bank }: Services): Promise<void> {
+    const { site } = this;
+    await site.eventually('MoneyIsAccountedFor', SETTLED_WITHIN_MS, async () => {
+      const fault = await site.driver.drive(this.#unaccounted(bank));
+      if (fault !== undefined) await site.wait(5_000);
+      return fault;
+    });
+  }
+
+  async #unaccounted({ bank }: Services['bank']): Promise<string | undefined> {
+    const balances = new Map<string, { buyer: string; kept: number }>();
+    for (const account of await bank.list(0)) {
+      const { reference, buyer } = account.order;
+      balances.set(reference, { buyer, kept: (balances.get(reference)?.kept ?? 0) + balanceOf(account) });
+    }
+    const { differences } = await this.client.payments.differences();
+    const faults = await Promise.all(
+      [...balances].map(async ([reference, { buyer, kept }]) => {
+        const order = await this.#read(reference, buyer);
+        // The fee is refunded too if the order was lost or ended by the reconciliation.
+        const due = order?.state === 'sold' ? [FARE] : [0, this.ledger.sales.get(reference)?.fee];
+        if (due.includes(kept)) return undefined;
+        const open = differences.find((each) => each.reference === reference);
+        // No payment of this simulation is of a kind that the manual leaves to an operator.
+        return `the bank keeps ${kept} for ${reference}, which is ${order?.state ?? 'missing'}; its open difference: ${JSON.stringify(open)}`;
+      }),
+    );
+    return faults.find((fault) => fault !== undefined);
+  }
+}
