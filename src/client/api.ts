@@ -384,9 +384,13 @@ export interface ClusterApi {
   /**
    * Returns the status that one node reports about itself. The call never fails over to another node.
    * @param options.groups Includes the status of each replica on the node.
+   * @param options.pendingSplits With `groups`, reads the unapplied entries of each replica to find its pending splits.
    * @throws RailkvError UNREACHABLE if the node does not respond, or INVALID_REQUEST if the cluster has no such node.
    */
-  nodeStatus(node: string, options?: CallOptions & { readonly groups?: boolean }): Promise<NodeStatus>;
+  nodeStatus(
+    node: string,
+    options?: CallOptions & { readonly groups?: boolean; readonly pendingSplits?: boolean },
+  ): Promise<NodeStatus>;
 
   /**
    * Returns the services and the faults of one service process. The call never fails over to another process.
@@ -449,6 +453,19 @@ export interface ClusterApi {
    * @throws RailkvError PLAN_STALE, INVALID_REQUEST, WRONG_CLUSTER or CHANGE_PENDING.
    */
   recover(node: string, request: RecoveryRequest, options?: CallOptions): Promise<number>;
+
+  /**
+   * Ends the stop of sales that a recovery has set in one group. `payments.reconcile` and `payments.resumeSales` do this for all groups.
+   * The call is idempotent, and is not retried.
+   * @param node The group's leader.
+   * @param loss The loss of a later recovery stays as it is. Unless `reconciled` is set, the loss is kept, and only the sale resumes.
+   * @throws RailkvError NOT_LEADER, NO_LEADER, GROUP_NOT_FOUND or UNKNOWN.
+   */
+  endLoss(
+    node: string,
+    loss: { readonly group: number; readonly recoveryEpoch: number; readonly reconciled: boolean },
+    options?: CallOptions,
+  ): Promise<void>;
 
   /**
    * Changes a group's members, ack quorum or leader, or splits it, and waits until the change is in effect. The call is idempotent,

@@ -4,6 +4,7 @@ import {
   type Cluster,
   type ClusterNode,
   type GroupStatus,
+  type KeyRange,
   type NodeStatus,
   type RailkvClient,
   RailkvError,
@@ -37,6 +38,8 @@ export interface GroupView {
   readonly leader: ReplicaView | undefined;
   /** All nodes that host a replica, including those that did not respond. */
   readonly members: readonly string[];
+  /** The range in the routing table. It is set only if no replica responded. */
+  readonly placedRange?: KeyRange;
 }
 
 export interface ClusterView {

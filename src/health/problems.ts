@@ -18,6 +18,7 @@ import { outboxProblems } from './outbox.js';
 import { overloadNotes } from './overload.js';
 import type { PlacementStatus } from './placement.js';
 import type { Problem } from './problem.js';
+import { recoveryConflicts } from './recovery-conflicts.js';
 import { hasWrongCertificate, Remedies } from './remedies.js';
 import { replicationNotes, stalledProblems } from './replication.js';
 import { isTimetableNote, type SalesView, salesProblems, unpricedSales } from './sales.js';
@@ -94,6 +95,7 @@ export function nodeProblems(view: ClusterView, placement?: PlacementStatus): Pr
   const remedies = new Remedies(view, placement);
   return [
     ...oldCopyProblems(view, remedies),
+    ...recoveryConflicts(view),
     ...groupProblems(view, remedies),
     ...clocksOfAllNodes(view),
     ...silentNodes(view, remedies),

@@ -7,6 +7,7 @@ import type { GroupStatus, StatedCondition } from '../client/index.js';
 import { PLACEMENT_GROUP } from '../proto/keys.js';
 import { hasFault } from '../proto/node-condition.js';
 import { type Capabilities, capabilitiesOf, storesSales } from '../proto/node-faults.js';
+import { overlaps } from '../proto/range-map.js';
 import { electionQuorumOf } from '../proto/selling-quorum.js';
 import { leaderNodeOf } from './availability.js';
 import { isCallerRefused } from './caller-refused.js';
@@ -199,7 +200,12 @@ export class Remedies {
   /** Whether the group can neither keep its leader nor elect one without these nodes and its corrupt replicas. */
   #lacksQuorum(group: GroupView, gone: readonly string[]): boolean {
     const status = newestOf(group);
-    if (status === undefined) return group.members.every((id) => gone.includes(id) || isCorruptOn(group, id));
+    // A member that responds without a replica may be about to create it, but only if the group can elect a leader.
+    if (status === undefined)
+      return (
+        2 * group.members.filter((id) => gone.includes(id) || isCorruptOn(group, id)).length >=
+        group.members.length
+      );
     const leader = leaderNodeOf(group, this.#network);
     const keepsLeader = leader !== undefined && !gone.includes(leader);
     return halvesOf(status).some(({ nodes, ackQuorum }) => {
@@ -215,7 +221,8 @@ export class Remedies {
       const nodes = gone.filter((id) => !refused.includes(id)).sort();
       return { action: 'put-back', nodes: refused, otherwise: { action: 'recover-directories', nodes } };
     }
-    if (!hasDataWithout(group, gone)) return { action: 'restore', nodes: [], group: group.group };
+    if (!hasDataWithout(group, gone) && !this.#hasOlderRows(group))
+      return { action: 'restore', nodes: [], group: group.group };
     if (gone.length > 0) return { action: 'recover', nodes: [...gone].sort() };
     // The quorum was lost to corruption alone. A recovery needs a lost node, which must not have another group's last sound replica.
     const isSpared = (id: string): boolean =>
@@ -224,6 +231,17 @@ export class Remedies {
     return node === undefined
       ? { action: 'recover-directories', nodes: [] }
       : { action: 'recover', nodes: [node] };
+  }
+
+  /** Whether a replica from before a split still has the keys of a group of which no replica responds. */
+  #hasOlderRows({ placedRange }: GroupView): boolean {
+    const replicas = this.view.groups.flatMap((each) =>
+      each.group === PLACEMENT_GROUP ? [] : each.replicas,
+    );
+    return (
+      placedRange !== undefined &&
+      replicas.some(({ status }) => status.role !== 'damaged' && overlaps(status.range, placedRange))
+    );
   }
 
   /** Returns the step for a group that can still change its members, once no repair of its nodes is possible. */

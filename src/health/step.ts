@@ -25,7 +25,7 @@ export type Action =
   | { readonly action: 'declare-lost' }
   /** The newest data directory, in place of an old copy. */
   | { readonly action: 'put-back' }
-  /** The nodes of both recoveries are the lost ones. */
+  /** The nodes of both recoveries are the lost ones. Without any, `recover` repairs what an earlier recovery has left. */
   | { readonly action: 'recover' | 'recover-directories' }
   | { readonly action: 'restore' | 'unblock'; readonly group: number }
   /** `ca` is the subject of a CA in the chain that expires first. */
@@ -102,6 +102,8 @@ function sentenceOf(step: Step): string {
     case 'declare-lost':
       return `turn ${nodes} off permanently, and after 20 s run ${step.nodes.map((node) => `railkv node decommission ${shellWord(node)} --lost`).join('; ')}`;
     case 'recover':
+      if (step.nodes.length === 0)
+        return 'run railkv recover plan, and apply the plan, which repairs that: docs/operations.md#after-a-recovery-with-an-older-release';
       return `turn ${nodes} off permanently, and recover: railkv recover plan --lost ${shellWord(step.nodes.join(','))}`;
     case 'put-back':
       return `put the newest ${isOne ? 'directory' : 'directories'} of ${nodes} back, and start ${isOne ? 'it' : 'them'}`;

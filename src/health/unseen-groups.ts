@@ -12,6 +12,7 @@ export function withUnseen(view: ClusterView, routes: readonly Route[]): Cluster
       group,
       holds: contentOf(group, range),
       replicas: [],
+      placedRange: range,
       leader: undefined,
       members: replicas.map(({ nodeId }) => nodeId).sort(),
     }));

@@ -21,6 +21,22 @@ export function isEmptyRange(range: KeyRange): boolean {
   return range.end.length > 0 && compareKeys(range.start, range.end) >= 0;
 }
 
+export const sameRange = (a: KeyRange, b: KeyRange): boolean =>
+  compareKeys(a.start, b.start) === 0 && compareKeys(a.end, b.end) === 0;
+
+/** Returns pairs of items whose ranges overlap, each in key order. Every item that overlaps another is in at least one pair. */
+export function overlappingPairs<Item extends { readonly range: KeyRange }>(
+  items: readonly Item[],
+): [Item, Item][] {
+  const found: [Item, Item][] = [];
+  let widest: Item | undefined;
+  for (const each of items.toSorted((a, b) => compareKeys(a.range.start, b.range.start))) {
+    if (widest !== undefined && overlaps(widest.range, each.range)) found.push([widest, each]);
+    if (widest === undefined || compareEnds(each.range.end, widest.range.end) > 0) widest = each;
+  }
+  return found;
+}
+
 /** Returns true if the two ranges have a key in common. An empty range overlaps nothing. */
 export function overlaps(a: KeyRange, b: KeyRange): boolean {
   if (isEmptyRange(a) || isEmptyRange(b)) return false;

@@ -285,6 +285,7 @@ export const ADMIN = {
   scanReplica: serverStream('Admin/ScanReplica', pb.ScanReplicaRequest, pb.SnapshotChunk, ADMINISTERS),
   changeGroup: unary('Admin/ChangeGroup', pb.ChangeGroupRequest, pb.ChangeGroupResponse, ADMINISTERS),
   recover: unary('Admin/Recover', pb.RecoverRequest, pb.RecoverResponse, ADMINISTERS),
+  endLoss: unary('Admin/EndLoss', pb.EndLossRequest, pb.EndLossResponse, CORRECTS),
   nodeTraffic: unary('Admin/NodeTraffic', pb.NodeTrafficRequest, pb.NodeTrafficResponse, INSPECTS),
   scrub: serverStream('Admin/Scrub', pb.ScrubRequest, pb.ScrubProgress, ADMINISTERS),
   mark: unary('Admin/Mark', pb.MarkRequest, pb.MarkResponse, ADMINISTERS),

@@ -96,10 +96,12 @@ export const ENTRY_FORMAT_MAX = 21;
  * - 15: a command for all groups always allows the driver to lower their ack quorums, and a recovery of group 0 ends that permission.
  *   A waiting room can cover single runs of other service dates.
  *   Stations store their language, and the translations of their name, their city and the signs of their trains.
+ * - 16: the reports of groups can redraw the routing table after a recovery. A recovery may allow that below level 31.
  */
 export const LOWERING_PLACEMENT_FORMAT = 15;
 export const TRANSLATIONS_PLACEMENT_FORMAT = 15;
-export const PLACEMENT_FORMAT = 15;
+export const REDRAWING_PLACEMENT_FORMAT = 16;
+export const PLACEMENT_FORMAT = 16;
 
 // --- stored data ---
 
@@ -125,6 +127,7 @@ export const STATE_FORMAT = 1;
  * - 13: runs and orders with the fields of entry format 18.
  * - 14: orders with the fields of entry format 19.
  * - 15: the cluster level is at least 30. An older version checks the level only after it has written to the directory.
+ * - 16: the cluster level is at least 31, or the node has taken part in a recovery that changes key ranges.
  */
 export const FIRST_DIRECTORY_FORMAT = 1;
 export const RECOVERIES_DIRECTORY_FORMAT = 2;
@@ -141,10 +144,13 @@ export const SHARED_GROUPS_DIRECTORY_FORMAT = 12;
 export const FACTS_DIRECTORY_FORMAT = 13;
 export const DISRUPTIONS_DIRECTORY_FORMAT = 14;
 export const PARTIES_DIRECTORY_FORMAT = 15;
-export const DIRECTORY_FORMAT = 15;
+export const REDRAWING_DIRECTORY_FORMAT = 16;
+export const DIRECTORY_FORMAT = 16;
 /** The lowest format of a directory whose node knows of this cluster level. Every new level needs a new directory format. */
-export const directoryFormatOf = (level: number): number =>
-  level < LEVEL_OF.markedDirectories ? FIRST_DIRECTORY_FORMAT : DIRECTORY_FORMAT;
+export function directoryFormatOf(level: number): number {
+  if (level < LEVEL_OF.markedDirectories) return FIRST_DIRECTORY_FORMAT;
+  return level < LEVEL_OF.redrawing ? PARTIES_DIRECTORY_FORMAT : DIRECTORY_FORMAT;
+}
 /**
  * The format of a node's local index of each run (one train on one date). Changing it needs no new cluster level, because a node
  * rebuilds an index that has any other format.
@@ -173,8 +179,13 @@ export const MANIFEST_FORMAT = 16;
 /** A cluster that is held below level 29 can return to 0.6, which must then be able to restore its snapshots. */
 export const manifestFormatOf = (level: number): number =>
   level < LEVEL_OF.ttlRestarts ? 15 : MANIFEST_FORMAT;
-/** The format of a recovery plan file. There has been only one. */
-export const RECOVERY_PLAN_FORMAT = 1;
+/**
+ * The formats of a recovery plan. A plan has the lowest format that covers its contents.
+ * - 1: each group continues from one replica.
+ * - 2: key ranges change, or running groups are repaired.
+ */
+export const FIRST_RECOVERY_PLAN_FORMAT = 1;
+export const RECOVERY_PLAN_FORMAT = 2;
 /** The format of a file that `railkv archive` writes. There has been only one. */
 export const ARCHIVE_FORMAT = 1;
 /** The format of the list that `railkv check --save` writes for offline ticket checks. There has been only one. */
@@ -225,6 +236,7 @@ const LEVELS: readonly { readonly entry: number; readonly placement: number }[] 
   { entry: 19, placement: 13 },
   { entry: 20, placement: 14 },
   { entry: 21, placement: 15 },
+  { entry: 21, placement: 16 },
 ];
 
 /** The cluster level that introduced each feature. A feature may be used once the cluster has reached that level. */
@@ -271,6 +283,7 @@ export const LEVEL_OF = {
   parties: 30,
   roomRuns: 30,
   translations: 30,
+  redrawing: 31,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

@@ -20,14 +20,19 @@ export type ReplicaId = number & Flavor<'ReplicaId'>;
 
 export const NO_REPLICA: ReplicaId = 0;
 
-const COUNTER_SPAN = 2 ** 32;
+const EPOCH_SPAN = 2 ** 32;
 
 /**
+ * The first number of a recovery epoch. A recovery from lost quorum moves a group back in time, while other groups, nodes and clients
+ * keep the values that they saw later. Each counter that they compare therefore continues from here, above all earlier values:
+ * terms, replica ids, configuration and range versions, and the revisions and step orders of group 0.
  * @param recoveryEpoch in 0..2^20
- * @param counter in 1..2^32-1
  */
-export function replicaId(recoveryEpoch: number, counter: number): ReplicaId {
-  return recoveryEpoch * COUNTER_SPAN + counter;
-}
+export const epochStart = (recoveryEpoch: number): number => recoveryEpoch * EPOCH_SPAN;
 
-export const recoveryEpochOf = (replica: ReplicaId): number => Math.floor(replica / COUNTER_SPAN);
+/** The recovery epoch in whose range the value of such a counter lies. */
+export const recoveryEpochOf = (value: number): number => Math.floor(value / EPOCH_SPAN);
+
+/** @param counter in 1..2^32-1 */
+export const replicaId = (recoveryEpoch: number, counter: number): ReplicaId =>
+  epochStart(recoveryEpoch) + counter;

@@ -7,15 +7,15 @@
  */
 import type { pb } from '../proto/index.js';
 import { compareKeys, PLACEMENT_GROUP } from '../proto/keys.js';
-import { compareEnds, isEmptyRange, overlaps } from '../proto/range-map.js';
-import type { GroupId } from '../raft/ids.js';
+import { compareEnds, isEmptyRange, type KeyRange, overlaps } from '../proto/range-map.js';
+import { epochStart, type GroupId } from '../raft/ids.js';
 import { type PlacedGroup, replicasFromWire } from './descriptor.js';
 import type { LatestReports } from './driver/reports.js';
 import { inheritedIntent } from './intent.js';
 import type { PlacementAnswer } from './placement-answer.js';
 import { refuse } from './placement-check.js';
 import type { PlacementState } from './placement-state.js';
-import { leastRevision, type PlacementView } from './placement-view.js';
+import type { PlacementView } from './placement-view.js';
 import {
   lostIn,
   mergeRecoveries,
@@ -25,8 +25,8 @@ import {
 } from './recoveries.js';
 
 /**
- * Each recovery of group 0 starts a new recovery epoch with its own range of group ids, so that no id is assigned twice. Replica
- * ids work the same way.
+ * Each recovery of group 0 starts a new recovery epoch with its own range of group ids, so that no id is assigned twice. The range is
+ * smaller than that of other counters (see `epochStart`), because people type group ids.
  */
 const IDS_PER_EPOCH = 2 ** 20;
 
@@ -36,6 +36,9 @@ const IDS_PER_EPOCH = 2 ** 20;
  */
 export const nextGroupId = (given: GroupId, recoveryEpoch: number): GroupId =>
   Math.max(given, recoveryEpoch * IDS_PER_EPOCH);
+
+/** The first id of the groups that a recovery plan creates. Group 0 never assigns so many ids in one epoch. */
+export const firstPlannedGroup = (recoveryEpoch: number): GroupId => (recoveryEpoch + 0.5) * IDS_PER_EPOCH;
 
 /**
  * Builds the descriptor of a group that group 0 does not know, from its leader's report. Adding such a group to the routing table
@@ -52,23 +55,9 @@ export function adopted(
   revision: number,
   createdAtMs: number,
 ): readonly PlacedGroup[] | undefined {
-  const { epoch } = report;
-  const group = report.group ?? PLACEMENT_GROUP;
-  const replicas = replicasFromWire(report.replicas);
-  const range = {
-    start: Uint8Array.from(report.range?.start ?? []),
-    end: Uint8Array.from(report.range?.end ?? []),
-  };
-  const voters = replicas.filter(({ learner }) => !learner).length;
-  const invalid =
-    group === PLACEMENT_GROUP ||
-    !report.range ||
-    isEmptyRange(range) ||
-    voters === 0 ||
-    new Set(replicas.map(({ node }) => node)).size !== replicas.length ||
-    replicas.some(({ node }) => view.node(node) === undefined);
-  if (invalid) return undefined;
-  const rangeVersion = epoch?.rangeVersion ?? 0;
+  const range = validRange(report, view);
+  if (range === undefined) return undefined;
+  const rangeVersion = report.epoch?.rangeVersion ?? 0;
   const holders = view
     .groups()
     .filter((other) => other.group !== PLACEMENT_GROUP && overlaps(other.range, range));
@@ -80,10 +69,45 @@ export function adopted(
     compareKeys(range.start, holder.range.start) > 0 &&
     compareEnds(range.end, holder.range.end) === 0;
   if (holder !== undefined && !isItsEnd) return undefined;
-  const found: PlacedGroup = {
-    group,
+  const found = described(report, range, holder, revision, createdAtMs);
+  if (holder === undefined) return [found];
+  const { split: _forgotten, ...rest } = holder;
+  return [{ ...rest, range: { start: holder.range.start, end: range.start }, revision }, found];
+}
+
+/** Returns the range in a report, unless the report lacks one or cannot describe a group. */
+export function validRange(
+  report: pb.GroupReport.$Properties,
+  view: Pick<PlacementView, 'node'>,
+): KeyRange | undefined {
+  const replicas = replicasFromWire(report.replicas);
+  const range = {
+    start: Uint8Array.from(report.range?.start ?? []),
+    end: Uint8Array.from(report.range?.end ?? []),
+  };
+  const invalid =
+    (report.group ?? PLACEMENT_GROUP) === PLACEMENT_GROUP ||
+    !report.range ||
+    isEmptyRange(range) ||
+    replicas.every(({ learner }) => learner) ||
+    new Set(replicas.map(({ node }) => node)).size !== replicas.length ||
+    replicas.some(({ node }) => view.node(node) === undefined);
+  return invalid ? undefined : range;
+}
+
+/** Builds the descriptor of an unknown group. @param holder the group that had its keys, whose wanted state it inherits */
+export function described(
+  report: pb.GroupReport.$Properties,
+  range: KeyRange,
+  holder: PlacedGroup | undefined,
+  revision: number,
+  createdAtMs: number,
+): PlacedGroup {
+  const replicas = replicasFromWire(report.replicas);
+  return {
+    group: report.group ?? PLACEMENT_GROUP,
     range,
-    epoch: { confVersion: epoch?.confVersion ?? 0, rangeVersion },
+    epoch: { confVersion: report.epoch?.confVersion ?? 0, rangeVersion: report.epoch?.rangeVersion ?? 0 },
     replicas,
     ackQuorum: report.ackQuorum ?? 0,
     revision,
@@ -100,9 +124,6 @@ export function adopted(
       ? { intent: inheritedIntent(holder.intent) }
       : (report.keptAckQuorum ?? 0) > 0 && { keptAckQuorum: report.keptAckQuorum ?? 0 }),
   };
-  if (holder === undefined) return [found];
-  const { split: _forgotten, ...rest } = holder;
-  return [{ ...rest, range: { start: holder.range.start, end: range.start }, revision }, found];
 }
 
 /**
@@ -162,7 +183,7 @@ export function reconcile(
     if (lostIn(recoveries, node) !== undefined) continue;
     const report = latestReports.node(node)?.report;
     const unknown = report?.unknownGroups ?? [];
-    if (report === undefined || (report.placementRevision ?? 0) < leastRevision(epoch)) missing.push(node);
+    if (report === undefined || (report.placementRevision ?? 0) < epochStart(epoch)) missing.push(node);
     else if (unknown.length > 0)
       missing.push(`the leader of group ${unknown.join(', ')}, which has a replica on ${node}`);
   }

@@ -73,8 +73,9 @@ export function refusedAt(
   nodes: readonly PlacedNode[],
   recoveryEpoch: number,
 ): PlacementRefusal | undefined {
-  if (command.raiseLevel != null || placementFormatOf(command, recoveryEpoch) <= formatsOf(level).placement)
-    return undefined;
+  // Lost nodes keep the level from rising, so a recovery plan checks the versions of the nodes for a redrawing itself.
+  if (command.raiseLevel != null || command.reportGroups?.redraw) return undefined;
+  if (placementFormatOf(command, recoveryEpoch) <= formatsOf(level).placement) return undefined;
   const members = nodes.filter(({ state }) => state !== 'removed').map(({ node }) => node);
   return refuse(
     'VERSION_TOO_OLD',

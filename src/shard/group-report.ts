@@ -7,7 +7,7 @@
 import type { Epoch } from '../proto/epoch.js';
 import type { pb } from '../proto/index.js';
 import type { KeyRange } from '../proto/range-map.js';
-import type { GroupId, ReplicaId, Term } from '../raft/ids.js';
+import { type GroupId, type ReplicaId, recoveryEpochOf, type Term } from '../raft/ids.js';
 import { type PlacedGroup, type PlacedReplica, replicasFromWire } from './descriptor.js';
 import { type GroupRequest, requestToWire } from './intent.js';
 import { keptAfter } from './kept-ack-quorum.js';
@@ -59,14 +59,19 @@ export function hasChanges(held: PlacedGroup, led: LeaderReport): boolean {
 
 /** @param held the stored descriptor, or undefined if group 0 does not know the group. The report then includes the key range. */
 export function reportToWire(led: LeaderReport, held: PlacedGroup | undefined): pb.GroupReport.$Properties {
+  const replicas = led.replicas.map(({ replica, node, learner }) => ({
+    replicaId: replica,
+    nodeId: node,
+    learner,
+  }));
+  const { rangeVersion } = led.epoch;
+  const isReset = recoveryEpochOf(rangeVersion) > 0 && led.born?.rangeVersion !== rangeVersion;
+  // Every release of group 0 takes a new range version for an unchanged range, but only from a report that names a split.
+  const born = isReset ? { child: led.group, range: led.range, replicas, rangeVersion } : led.born;
   return {
     group: led.group,
     epoch: { ...led.epoch },
-    replicas: led.replicas.map(({ replica, node, learner }) => ({
-      replicaId: replica,
-      nodeId: node,
-      learner,
-    })),
+    replicas,
     ackQuorum: led.ackQuorum,
     leaderReplicaId: led.leader,
     leaderTerm: led.term,
@@ -74,8 +79,8 @@ export function reportToWire(led: LeaderReport, held: PlacedGroup | undefined): 
     wantedReplicas: led.wanted,
     ...(led.migrate && { migrate: true }),
     ...(led.direct && { direct: requestToWire(led.direct) }),
-    ...((led.born !== undefined || held === undefined) && { range: { ...led.range } }),
-    ...(led.born !== undefined && { born: led.born }),
+    ...((born !== undefined || held === undefined) && { range: { ...led.range } }),
+    ...(born !== undefined && { born }),
     ...(led.splitKey !== undefined && { splitKey: led.splitKey }),
   };
 }

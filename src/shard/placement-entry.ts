@@ -6,6 +6,7 @@ import {
   FIRST_LEVEL,
   LEVEL_OF,
   LOWERING_PLACEMENT_FORMAT,
+  REDRAWING_PLACEMENT_FORMAT,
   TRANSLATIONS_PLACEMENT_FORMAT,
 } from '../proto/versions.js';
 
@@ -22,6 +23,7 @@ export function placementFormatOf(
   level = FIRST_LEVEL,
 ): number {
   if (command === undefined) return 1;
+  if (command.reportGroups?.redraw) return REDRAWING_PLACEMENT_FORMAT;
   if (level >= LEVEL_OF.lastAckQuorumWins && (command.setReplication != null || recoveryEpoch > 0))
     return LOWERING_PLACEMENT_FORMAT;
   if (command.changeRoom?.cover) return 15;

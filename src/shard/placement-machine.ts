@@ -14,6 +14,7 @@ import { salesFromWire } from '../proto/placement-names.js';
 import type { CatalogueStation } from '../proto/station-catalogue.js';
 import { stationFromWire } from '../proto/stations.js';
 import { LEVEL_OF, LOWERING_PLACEMENT_FORMAT, levelFromWire, PLACEMENT_FORMAT } from '../proto/versions.js';
+import { epochStart } from '../raft/ids.js';
 import type { BucketId, BucketStore, Rows } from '../store/state/bucket.js';
 import type { ApplyContext, StateMachine, StateMachineFactory } from '../store/state/state-machine.js';
 import { adopted, NOT_ALL_REPORTED, nextGroupId, noteRecoveries } from './after-recovery.js';
@@ -67,7 +68,8 @@ import {
 import { decodePlacementEntry, encodePlacementEntry } from './placement-entry.js';
 import type { PlacementSettings } from './placement-settings.js';
 import { PlacementState } from './placement-state.js';
-import { leastRevision, type PlacementView } from './placement-view.js';
+import type { PlacementView } from './placement-view.js';
+import { redraw } from './redraw.js';
 import { changeRoom } from './room-commands.js';
 
 const PLAIN_KEYS = {
@@ -123,7 +125,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     if (
       followsRecovery(entry) &&
       state.bootstrapped &&
-      state.head.revision < leastRevision(entry.recoveryEpoch)
+      state.head.revision < epochStart(entry.recoveryEpoch)
     ) {
       state.touch();
       for (const { group } of [...state.view.groups()]) forbidLowering(state, group, entry.timeMs);
@@ -334,6 +336,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
    */
   #reportGroups(asked: pb.ReportGroups.$Properties, entry: pb.PlacementEntry): PlacementAnswer {
     const { timeMs, recoveryEpoch } = entry;
+    if (asked.redraw) redraw(this.#state, asked.reports ?? [], timeMs);
     const { head, view } = this.#state;
     const revision = this.#state.nextRevision;
     let nextGroup = nextGroupId(head.nextGroup, recoveryEpoch);

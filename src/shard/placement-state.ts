@@ -9,6 +9,7 @@ import { type RoomSettings, roomSettingsFromWire, roomSettingsToWire } from '../
 import { Catalogue, type CatalogueStation } from '../proto/station-catalogue.js';
 import { stationFromWire, wholeStationToWire } from '../proto/stations.js';
 import { FIRST_LEVEL } from '../proto/versions.js';
+import { epochStart } from '../raft/ids.js';
 import type { BucketStore, RowKey, Rows } from '../store/state/bucket.js';
 import {
   decodeGroup,
@@ -46,7 +47,7 @@ import {
   settingsFromWire,
   settingsToRow,
 } from './placement-settings.js';
-import { leastRevision, PlacementView } from './placement-view.js';
+import { PlacementView } from './placement-view.js';
 
 const EMPTY_HEAD: PlacementHead = {
   clusterId: '',
@@ -180,7 +181,7 @@ export class PlacementState {
    * of revisions, so that the revisions of lost entries are not reused.
    */
   recoveredIn(epoch: number): void {
-    this.#leastRevision = leastRevision(epoch);
+    this.#leastRevision = epochStart(epoch);
   }
 
   get nextRevision(): number {
@@ -250,6 +251,16 @@ export class PlacementState {
     }
   }
 
+  /** Removes groups whose keys a recovery has given to others, and ends their operators. */
+  removeGroups(groups: readonly PlacedGroup[], timeMs: number): void {
+    this.view.removeGroups(groups);
+    for (const { group } of groups) {
+      this.#dirty.add(groupRow(group));
+      const operator = this.operators.ofGroup(group);
+      if (operator !== undefined) this.operators.end(operator.id, 'cancelled', 'the group is gone', timeMs);
+    }
+  }
+
   /** Updates each node's `placement` flag from the members of group 0, so that clients know which nodes serve that group. */
   #updatePlacementFlags({ replicas, revision }: PlacedGroup): void {
     for (const node of this.view.nodes()) {
@@ -285,8 +296,7 @@ export class PlacementState {
       }
       case 'group': {
         const group = this.view.group(row.group);
-        if (group === undefined) fail(`group ${row.group} is marked as changed but does not exist`);
-        return encodeGroup(group);
+        return group && encodeGroup(group);
       }
       case 'line': {
         const line = this.catalogue.line(row.line);

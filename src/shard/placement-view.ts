@@ -14,7 +14,7 @@ import { type SalesMode, salesFromWire, salesToWire } from '../proto/placement-n
 import { type KeyRange, RangeMap } from '../proto/range-map.js';
 import { type RoomSettings, roomSettingsFromWire, roomSettingsToWire } from '../proto/rooms.js';
 import { FIRST_LEVEL, levelFromWire, levelToWire } from '../proto/versions.js';
-import type { GroupId, ReplicaId } from '../raft/ids.js';
+import { type GroupId, type ReplicaId, recoveryEpochOf } from '../raft/ids.js';
 import {
   groupFromWire,
   groupToWire,
@@ -35,15 +35,6 @@ export interface ViewChanges {
   readonly groups: Set<GroupId>;
   readonly nodes: Set<string>;
 }
-
-/**
- * Each recovery of group 0 from a lost quorum starts a new range of revisions, so that the revision of a lost entry is never used
- * again.
- */
-const REVISIONS_PER_EPOCH = 2 ** 32;
-
-export const leastRevision = (recoveryEpoch: number): number => recoveryEpoch * REVISIONS_PER_EPOCH;
-const recoveryOf = (revision: number): number => Math.floor(revision / REVISIONS_PER_EPOCH);
 
 export class PlacementView {
   readonly #nodes = new Map<string, PlacedNode>();
@@ -164,7 +155,7 @@ export class PlacementView {
    * recovery lost.
    */
   delta(asked: number): pb.PlacementDelta.$Properties {
-    const whole = asked > 0 && recoveryOf(asked) !== recoveryOf(this.#revision);
+    const whole = asked > 0 && recoveryEpochOf(asked) !== recoveryEpochOf(this.#revision);
     const since = whole ? 0 : asked;
     return {
       revision: this.#revision,
@@ -196,6 +187,7 @@ export class PlacementView {
     const changed = (delta.groups ?? [])
       .map(groupFromWire)
       .filter((group) => group.revision > (this.#groups.get(group.group)?.revision ?? 0));
+    this.removeGroups(this.displacedBy(changed));
     this.putGroups(changed);
     this.setRevision(delta.revision ?? 0);
     this.setLevel(levelFromWire(delta.level));
@@ -208,11 +200,23 @@ export class PlacementView {
     return changed;
   }
 
-  #forget(): void {
-    for (const { group, range } of this.groups()) {
+  /** Returns the other groups that have keys of these groups. Only a recovery gives one group the keys of another. */
+  displacedBy(groups: readonly Pick<PlacedGroup, 'group' | 'range'>[]): PlacedGroup[] {
+    const own = new Set(groups.map(({ group }) => group));
+    const others = new Set(groups.flatMap(({ range }) => this.#ranges.within(range)));
+    return [...others].filter((group) => !own.has(group)).map((group) => this.#known(group));
+  }
+
+  removeGroups(groups: readonly PlacedGroup[]): void {
+    for (const { group, range } of groups) {
       this.#ranges.delete(range.start);
       this.#groups.delete(group);
+      this.#changes?.groups.add(group);
     }
+  }
+
+  #forget(): void {
+    this.removeGroups(this.groups());
     this.#nodes.clear();
     this.#level = FIRST_LEVEL;
   }

@@ -8,13 +8,13 @@
  */
 
 import { fail } from '../env/invariant.js';
-import type { GroupId, LogIndex, ReplicaId, Term } from '../raft/ids.js';
+import { epochStart, type GroupId, type LogIndex, type ReplicaId, type Term } from '../raft/ids.js';
 import type { LogStore } from './log/log-store.js';
 import { encodeDamage, encodeRecovery, encodeTombstone, type RecoveryRecord } from './replica-records.js';
 import type { GroupMeta } from './state/group-meta.js';
 import type { StateStore } from './state/state-store.js';
 
-export interface Takeover {
+export interface Takeover extends Pick<RecoveryRecord, 'unwantedChildren'> {
   readonly epoch: number;
   /** The id of the recovery plan. */
   readonly id: string;
@@ -23,6 +23,8 @@ export interface Takeover {
   readonly successor: ReplicaId;
   /** The payload of the entry that resets the configuration. */
   readonly change: Uint8Array;
+  /** The payloads of the splits that follow it. */
+  readonly cuts?: readonly Uint8Array[];
 }
 
 /** The position of the last entry in a surviving replica's log. */
@@ -48,32 +50,41 @@ export const metaAfter = (meta: GroupMeta, epoch: number, successor: ReplicaId):
 
 /**
  * Makes the local replica, which must be stopped, the only voter of its group.
- * @returns the index of the new entry, once everything is durable
+ * @returns the index of the last new entry and the stored record, once everything is durable
  */
 export async function takeOver(
   log: LogStore,
   state: StateStore,
   group: GroupId,
   takeover: Takeover,
-): Promise<LogIndex> {
-  const { epoch, id, successor, lostNodes, change } = takeover;
+): Promise<{ index: LogIndex; record: RecoveryRecord }> {
+  const { epoch, id, successor, lostNodes, change, cuts = [], unwantedChildren = [] } = takeover;
   const { meta } = state.openGroup(group);
   if (successor <= meta.replica)
     fail(`replica ${successor} of group ${group} does not come after ${meta.replica}`);
   state.closeGroup(group);
   const { hardState, replica } = log.group(group);
   const end = logEnd(log, group);
-  const index = end.index + 1;
-  // The new term is above every term in which a replica from before the recovery could have been leader with this log.
-  const term = Math.max(hardState.term, end.term) + 1;
-  const record: RecoveryRecord = { epoch, id, lostNodes, takeover: { from: replica, to: successor } };
+  const term = Math.max(hardState.term + 1, end.term + 1, epochStart(epoch));
+  const entries = [change, ...cuts].map(
+    (data, at) =>
+      ({ index: end.index + 1 + at, term, type: at === 0 ? 'confChange' : 'normal', data }) as const,
+  );
+  const index = end.index + entries.length;
+  const record: RecoveryRecord = {
+    epoch,
+    id,
+    lostNodes,
+    takeover: { from: replica, to: successor },
+    ...(unwantedChildren.length > 0 && { unwantedChildren }),
+  };
   await new Promise<void>((done) =>
     log.submit({
       group,
       replica,
       becomes: successor,
       hardState: { term, vote: 0, commit: index },
-      entries: [{ index, term, type: 'confChange', data: change }],
+      entries,
       records: [
         { kind: 'tombstone', value: encodeTombstone(successor) },
         { kind: 'recovery', value: encodeRecovery(group, record) },
@@ -84,7 +95,7 @@ export async function takeOver(
   const after = metaAfter(meta, epoch, successor);
   await state.writeMeta(after);
   state.adopt(after);
-  return index;
+  return { index, record };
 }
 
 /** Abandons the local replica, if there is one, because the group continues on another node. Its data stays on disk. */

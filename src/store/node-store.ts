@@ -7,7 +7,11 @@ import { die } from '../env/end-process.js';
 import { fail } from '../env/invariant.js';
 import type { pb } from '../proto/index.js';
 import type { KeyRange } from '../proto/range-map.js';
-import { directoryFormatOf, RECOVERIES_DIRECTORY_FORMAT } from '../proto/versions.js';
+import {
+  directoryFormatOf,
+  RECOVERIES_DIRECTORY_FORMAT,
+  REDRAWING_DIRECTORY_FORMAT,
+} from '../proto/versions.js';
 import type { GroupId, LogIndex, ReplicaId } from '../raft/ids.js';
 import { DirectoryWatch } from './directory/directory-watch.js';
 import { createIdentity, type NodeIdentity, readIdentity } from './directory/identity.js';
@@ -116,6 +120,15 @@ export class NodeStore {
   noteLevel(level: number): void {
     const format = directoryFormatOf(level);
     if (format > this.identity.format) void this.parts.identity.raiseFormat(format);
+  }
+
+  /** Makes the releases before 0.9 refuse the directory, because they cannot apply a recovery that changes key ranges. */
+  allowRedrawing(): Promise<void> {
+    return this.parts.identity.raiseFormat(REDRAWING_DIRECTORY_FORMAT);
+  }
+
+  get allowsRedrawing(): boolean {
+    return this.identity.format >= REDRAWING_DIRECTORY_FORMAT;
   }
 
   /** The boot records of the cluster's nodes. */
@@ -267,7 +280,7 @@ export class NodeStore {
    * Carries out the split in the parent's log entry at `request.applied`. Flush the state machine first, and do not write or load
    * rows meanwhile. The split unloads all of the parent's rows from memory, so both groups need new state machines afterwards.
    * @returns the child's state, or undefined if the child gets no replica on this node, in which case its rows are deleted. That
-   *   happens if the child's replica id is 0, is tombstoned, or is superseded by a newer one.
+   *   happens if the child's replica id is 0, is tombstoned, or is superseded by a newer one, and if a recovery has ruled it out.
    */
   async splitGroup(parent: GroupState, request: SplitRequest): Promise<GroupState | undefined> {
     const { group } = request.child;
@@ -282,7 +295,8 @@ export class NodeStore {
   async #cut(parent: GroupState, request: SplitRequest): Promise<GroupState | undefined> {
     const { child } = request;
     const { log, state } = this.parts;
-    const refused = child.replica === 0 || child.replica < this.leastReplica(child.group);
+    const isUnwanted = this.recoveries.get(parent.group)?.unwantedChildren?.includes(child.group) === true;
+    const refused = isUnwanted || child.replica === 0 || child.replica < this.leastReplica(child.group);
     const newer = log.has(child.group) && log.group(child.group).replica > child.replica;
     if (state.has(child.group)) fail(`group ${child.group} lives here before its parent's split`);
     if (refused || newer) {
@@ -339,15 +353,13 @@ export class NodeStore {
 
   /**
    * Makes the stopped local replica the only voter of its group, under a new id. Reopen its state afterwards.
-   * @returns the index of the configuration entry, which is committed but not yet applied
+   * @returns the index of the last new entry, which is committed but not yet applied
    */
   async takeOver(group: GroupId, takeover: Takeover): Promise<LogIndex> {
-    const { epoch, id, lostNodes, successor: to } = takeover;
-    const from = this.log.group(group).replica;
-    this.parts.tombstones.set(group, to);
+    this.parts.tombstones.set(group, takeover.successor);
     await this.parts.identity.raiseFormat(RECOVERIES_DIRECTORY_FORMAT);
-    const index = await takeOver(this.log, this.state, group, takeover);
-    this.parts.recoveries.set(group, { epoch, id, lostNodes, takeover: { from, to } });
+    const { index, record } = await takeOver(this.log, this.state, group, takeover);
+    this.parts.recoveries.set(group, record);
     return index;
   }
 

@@ -25,11 +25,13 @@ export interface RecoveryRecord {
   readonly lostNodes: readonly string[];
   /** The old and new id of the local replica that took over the group. Undefined if another node's replica did. */
   readonly takeover: { readonly from: ReplicaId; readonly to: ReplicaId } | undefined;
+  /** The children of splits in that replica's log that get no replica here, because newer groups have their keys. */
+  readonly unwantedChildren?: readonly GroupId[];
 }
 
 export const encodeRecovery = (
   group: GroupId,
-  { epoch, id, lostNodes, takeover }: RecoveryRecord,
+  { epoch, id, lostNodes, takeover, unwantedChildren = [] }: RecoveryRecord,
 ): Uint8Array =>
   pb.RecoveryRow.encode({
     group,
@@ -38,10 +40,24 @@ export const encodeRecovery = (
     lostNodes: [...lostNodes],
     fromReplicaId: takeover?.from ?? 0,
     toReplicaId: takeover?.to ?? 0,
+    unwantedChildren: [...unwantedChildren],
   }).finish();
 
 export function decodeRecovery(bytes: Uint8Array): RecoveryRecord {
   const row = pb.RecoveryRow.decode(bytes);
-  const { recoveryEpoch, recoveryId, lostNodes, fromReplicaId: from, toReplicaId: to } = row;
-  return { epoch: recoveryEpoch, id: recoveryId, lostNodes, takeover: to === 0 ? undefined : { from, to } };
+  const {
+    recoveryEpoch,
+    recoveryId,
+    lostNodes,
+    fromReplicaId: from,
+    toReplicaId: to,
+    unwantedChildren,
+  } = row;
+  return {
+    epoch: recoveryEpoch,
+    id: recoveryId,
+    lostNodes,
+    takeover: to === 0 ? undefined : { from, to },
+    ...(unwantedChildren.length > 0 && { unwantedChildren }),
+  };
 }

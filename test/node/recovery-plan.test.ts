@@ -1,7 +1,7 @@
 /** Tests recovery plans. An outdated plan is refused, an interrupted one is completed, and no other change starts meanwhile. */
 
 import { afterEach, describe, expect, it } from 'vitest';
-import { differences } from '../../src/ops/recovery/plan.js';
+import { differences } from '../../src/ops/recovery/plan-differences.js';
 import { changeGroup } from '../sim/change-group.js';
 import type { Cluster, ClusterOptions, SimNode } from '../sim/cluster.js';
 import { OPERATOR } from '../sim/operators.js';

@@ -4,7 +4,7 @@
  */
 import type { RailkvClient } from '../../src/client/api.js';
 import type { Order, RunPlan } from '../../src/client/types/ticket-types.js';
-import type { PlannedReplica, RecoveryPlan } from '../../src/ops/recovery/plan.js';
+import type { PlannedReplica, RecoveryPlan } from '../../src/ops/recovery/plan-types.js';
 import { RailkvError } from '../../src/proto/errors.js';
 import { decodeEntry } from './checkers/canon.js';
 import { CLASS, LINES, planOf, SEGMENTS, stationOf } from './workload/timetable.js';

@@ -7,6 +7,7 @@
  * survivor never had it. No seat has two owners, and the sale continues.
  */
 
+import { recoveryToWire } from '../../src/client/admin/cluster.js';
 import { ordersOf, verifyRecovery } from '../../src/ops/recovery/carry-out.js';
 import type { RecoveryPlan } from '../../src/ops/recovery/plan.js';
 import { RailkvError } from '../../src/proto/errors.js';
@@ -151,14 +152,18 @@ export class Disaster {
     for (const [at, { node, request }] of orders.entries()) {
       if (at === cut) await this.#powerCut(random.pick(cluster.live()));
       await cluster.finish(
-        cluster.node(node).services.admin.recover(OPERATOR, request, Number.POSITIVE_INFINITY),
+        cluster
+          .node(node)
+          .services.admin.recover(OPERATOR, recoveryToWire(request), Number.POSITIVE_INFINITY),
       );
     }
     if (cut < 0) return;
     // An administrator who does not know how far the plan got applies it again from the first step.
     for (const { node, request } of orders)
       await cluster.finish(
-        cluster.node(node).services.admin.recover(OPERATOR, request, Number.POSITIVE_INFINITY),
+        cluster
+          .node(node)
+          .services.admin.recover(OPERATOR, recoveryToWire(request), Number.POSITIVE_INFINITY),
       );
   }
 

@@ -3,6 +3,7 @@
  * order. It also recovers a whole cluster from its directories.
  */
 
+import { recoveryToWire } from '../../src/client/admin/cluster.js';
 import { nodeStatusFrom } from '../../src/client/routing/cluster-results.js';
 import type { Chunk } from '../../src/ops/backup/group-file.js';
 import { encodeGroupFile } from '../../src/ops/backup/group-file.js';
@@ -29,13 +30,16 @@ import { OPERATOR } from './operators.js';
 export async function survey(cluster: Cluster): Promise<Survey> {
   const nodes: Survey['nodes'][number][] = [];
   for (const node of cluster.live()) {
-    const status = await node.running.status(true);
+    const status = await cluster.finish(
+      node.services.admin.nodeStatus(OPERATOR, { groups: true, pendingSplits: true }, Infinity),
+    );
     nodes.push(nodeStatusFrom(pb.NodeStatusResponse.decode(pb.NodeStatusResponse.encode(status).finish())));
   }
   const views = cluster.live().map((node) => node.running.core.view);
   const newest = views.reduce((a, b) => (b.revision > a.revision ? b : a));
-  const placed = newest.groups().map(({ group, epoch, replicas }) => ({
+  const placed = newest.groups().map(({ group, epoch, range, replicas }) => ({
     group,
+    range,
     epoch,
     replicas: replicas.map(({ replica, node, learner }) => ({ replicaId: replica, nodeId: node, learner })),
   }));
@@ -62,7 +66,7 @@ export async function apply(cluster: Cluster, plan: RecoveryPlan): Promise<numbe
   const { giveUp, takeOver } = ordersOf(plan);
   for (const { node, request } of [...giveUp, ...takeOver]) {
     const response = await cluster.finish(
-      cluster.node(node).services.admin.recover(OPERATOR, request, Number.POSITIVE_INFINITY),
+      cluster.node(node).services.admin.recover(OPERATOR, recoveryToWire(request), Number.POSITIVE_INFINITY),
     );
     changed += response.changed ?? 0;
   }

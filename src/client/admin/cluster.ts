@@ -71,13 +71,10 @@ export class ClusterCalls implements ClusterApi {
     return routes.filter(({ group }) => groups.includes(group)); // Older nodes ignore the filter in the request.
   }
 
-  async nodeStatus(
-    node: string,
-    options: CallOptions & { readonly groups?: boolean } = {},
-  ): Promise<NodeStatus> {
+  async nodeStatus(node: string, options: Parameters<ClusterApi['nodeStatus']>[1] = {}): Promise<NodeStatus> {
     const deadline = this.context.readDeadline(options);
     const address = await this.#address(node, deadline);
-    const request = { groups: options.groups ?? false };
+    const request = { groups: options.groups ?? false, pendingSplits: options.pendingSplits ?? false };
     const attempt = deadline.attempt(this.context.metadata);
     const status = nodeStatusFrom(
       await this.context.transport.unary(address, ADMIN.nodeStatus, request, attempt),
@@ -194,13 +191,21 @@ export class ClusterCalls implements ClusterApi {
   async recover(node: string, order: RecoveryRequest, options: CallOptions = {}): Promise<number> {
     const deadline = this.context.readDeadline({ timeoutMs: RECOVER_TIMEOUT_MS, ...options });
     const address = await this.#address(node, deadline);
-    const request = {
-      ...order,
-      lostNodes: [...order.lostNodes],
-      replicas: order.replicas.map((replica) => ({ ...replica })),
-    };
     const attempt = deadline.attempt(this.context.metadata);
-    return (await this.context.transport.unary(address, ADMIN.recover, request, attempt)).changed;
+    return (await this.context.transport.unary(address, ADMIN.recover, recoveryToWire(order), attempt))
+      .changed;
+  }
+
+  async endLoss(
+    node: string,
+    loss: Parameters<ClusterApi['endLoss']>[1],
+    options: CallOptions = {},
+  ): Promise<void> {
+    const deadline = this.context.readDeadline(options);
+    const address = await this.#address(node, deadline);
+    const { group, recoveryEpoch, reconciled } = loss;
+    const attempt = deadline.attempt(this.context.metadata);
+    await this.context.transport.unary(address, ADMIN.endLoss, { group, recoveryEpoch, reconciled }, attempt);
   }
 
   changeGroup(
@@ -223,3 +228,16 @@ export class ClusterCalls implements ClusterApi {
     throw new RailkvError('INVALID_REQUEST', `the cluster has no node ${node}`);
   }
 }
+
+const REPAIR_STEPS = [undefined, 'stop', 'reset'] as const;
+
+export const recoveryToWire = (order: RecoveryRequest): pb.RecoverRequest.$Properties => ({
+  ...order,
+  lostNodes: [...order.lostNodes],
+  replicas: order.replicas.map(({ cuts = [], unwantedChildren = [], repair, ...replica }) => ({
+    ...replica,
+    cuts: [...cuts],
+    unwantedChildren: [...unwantedChildren],
+    repair: REPAIR_STEPS.indexOf(repair),
+  })),
+});

@@ -15,11 +15,13 @@ import type {
   Cluster,
   ClusterNode,
   Epoch,
+  GroupLoss,
   GroupStatus,
   HotName,
   KeyRange,
   NodeStatus,
   NodeTraffic,
+  PendingSplit,
   Replica,
   Route,
   Voters,
@@ -190,12 +192,33 @@ export function nodeStatusFrom(status: pb.NodeStatusResponse): NodeStatus {
     }),
     recoveryEpoch: status.recoveryEpoch,
     lostNodes: [...status.lostNodes],
+    ...(status.losses.length > 0 && { losses: status.losses.map(lossFrom) }),
+    ...(status.unknownPeers.length > 0 && { unknownPeers: [...status.unknownPeers] }),
+    ...(status.descriptor && { node: nodeFrom(status.descriptor) }),
     recoveries: status.recoveries.map(({ recoveryEpoch, lostNodes }) => ({
       epoch: recoveryEpoch,
       lostNodes: [...lostNodes],
     })),
   };
 }
+
+const lossFrom = ({ group, range, loss, leader }: pb.GroupLoss): GroupLoss => ({
+  group,
+  range: rangeFrom(range),
+  recoveryEpoch: loss?.recoveryEpoch ?? 0,
+  sinceMs: loss?.sinceMs ?? 0,
+  resumed: loss?.resumed ?? false,
+  leader,
+});
+
+const pendingSplitFrom = ({ birth, index, term }: pb.PendingSplit): PendingSplit => ({
+  child: birth?.child ?? 0,
+  range: rangeFrom(birth?.range),
+  replicas: (birth?.replicas ?? []).map(replicaFrom),
+  rangeVersion: birth?.rangeVersion ?? 0,
+  index,
+  term,
+});
 
 function groupFrom(group: pb.GroupStatus): GroupStatus {
   return {
@@ -224,6 +247,8 @@ function groupFrom(group: pb.GroupStatus): GroupStatus {
     ...(group.migratingKeys && { migratingKeys: true }),
     ...(group.refusal && { refusal: group.refusal }),
     ...(group.lagging.length > 0 && { lagging: [...group.lagging] }),
+    ...(group.pendingSplits.length > 0 && { pendingSplits: group.pendingSplits.map(pendingSplitFrom) }),
+    ...(group.behindPlacement && { behindPlacement: true }),
     ...(group.spaceRefusal && { spaceRefusal: group.spaceRefusal }),
   };
 }

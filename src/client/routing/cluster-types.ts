@@ -216,6 +216,42 @@ export interface GroupStatus {
   readonly refusal?: string;
   /** On the leader, the nodes of the reachable voters that must catch up before they can acknowledge a sale. Absent if there are none. */
   readonly lagging?: readonly string[];
+  /** The splits in the replica's log that it has not applied, oldest first. Absent if there are none, or if they were not requested. */
+  readonly pendingSplits?: readonly PendingSplit[];
+  /** Set on the leader if a recovery has moved the group behind its record in group 0, which therefore ignores its reports. */
+  readonly behindPlacement?: true;
+}
+
+/** The paid sales that a recovery of a group may have lost, as one replica stores them until the payments are reconciled. */
+export interface GroupLoss {
+  /** The id of the Raft group. */
+  readonly group: number;
+  /** The range of encoded keys that the group holds. */
+  readonly range: KeyRange;
+  /** The latest recovery that may have lost sales. */
+  readonly recoveryEpoch: number;
+  /** No sale before this time is lost, in milliseconds since the epoch. */
+  readonly sinceMs: number;
+  /** True if an operator has resumed the sale. Otherwise the group refuses every purchase. */
+  readonly resumed: boolean;
+  /** True if the replica leads the group. Any other may be out of date. */
+  readonly leader: boolean;
+}
+
+/** A split in a replica's log that the replica has not applied. */
+export interface PendingSplit {
+  /** The id of the group that the split creates. */
+  readonly child: number;
+  /** The keys of that group. */
+  readonly range: KeyRange;
+  /** Its first replicas. */
+  readonly replicas: readonly Replica[];
+  /** The range version of both groups after the split. */
+  readonly rangeVersion: number;
+  /** The index of the entry, at which the child's log begins. */
+  readonly index: number;
+  /** The term of the entry. */
+  readonly term: number;
 }
 
 /** One node's view of another node. */
@@ -298,6 +334,12 @@ export interface NodeStatus {
   readonly lostNodes: readonly string[];
   /** The recoveries from lost quorum that the node knows about. */
   readonly recoveries: readonly { readonly epoch: number; readonly lostNodes: readonly string[] }[];
+  /** The node's replicas whose group may have lost paid sales in a recovery. Absent if there are none. */
+  readonly losses?: readonly GroupLoss[];
+  /** The nodes of this cluster that have just tried to connect, but that this node does not know. Absent if there are none. */
+  readonly unknownPeers?: readonly string[];
+  /** The node's own addresses and labels. Absent if a node before release 0.9 does not know them yet. */
+  readonly node?: ClusterNode;
   /** Outbox statistics for the groups that the node leads. */
   readonly owed: OutboxStats;
   /** The addresses of service processes whose stream to the node broke within the last day and has not been opened again. */

@@ -1,8 +1,9 @@
 /** Checks that every key in use belongs to exactly one group, and that the placement group agrees with each group about its epoch. */
 import type { Epoch, KeyRange, Route } from '../../client/index.js';
 import { compareKeys, lineKey, PLACEMENT_GROUP, prefixEnd, SPACE_PLAIN } from '../../proto/keys.js';
-import { compareEnds } from '../../proto/range-map.js';
-import type { GroupView } from '../cluster-view.js';
+import { compareEnds, overlappingPairs } from '../../proto/range-map.js';
+import type { ClusterView, GroupView } from '../cluster-view.js';
+import { followsRecovery, leadersSharingKeys } from '../recovery-conflicts.js';
 import type { Examination } from './examination.js';
 import type { Finding } from './finding.js';
 
@@ -10,7 +11,7 @@ export function checkRanges({ view, routes, lines }: Examination): Finding[] {
   const placed = routes.filter(({ group }) => group !== PLACEMENT_GROUP);
   return [
     ...overlaps(placed),
-    ...overlapsOfLeaders(view.groups),
+    ...overlapsOfLeaders(view),
     ...lines.flatMap((line) => hole(placed, rangeOfLine(line), `line ${line}`)),
     ...hole(placed, PLAIN_KEYS, 'the plain keys'),
     ...view.groups.flatMap((group) => epochs(group, routes)),
@@ -24,24 +25,8 @@ const PLAIN_KEYS = prefix(Uint8Array.of(SPACE_PLAIN));
 const isBefore = (end: Uint8Array, start: Uint8Array): boolean =>
   end.length > 0 && compareKeys(end, start) <= 0;
 
-interface Ranged {
-  readonly group: number;
-  readonly range: KeyRange;
-}
-
-function pairs(ranges: readonly Ranged[]): [Ranged, Ranged][] {
-  const sorted = [...ranges].sort((a, b) => compareKeys(a.range.start, b.range.start) || a.group - b.group);
-  const found: [Ranged, Ranged][] = [];
-  let widest: Ranged | undefined;
-  for (const each of sorted) {
-    if (widest !== undefined && !isBefore(widest.range.end, each.range.start)) found.push([widest, each]);
-    if (widest === undefined || compareEnds(each.range.end, widest.range.end) > 0) widest = each;
-  }
-  return found;
-}
-
 function overlaps(routes: readonly Route[]): Finding[] {
-  return pairs(routes).map(([a, b]) => ({
+  return overlappingPairs(routes).map(([a, b]) => ({
     kind: 'range-overlap',
     subject: `group ${b.group}`,
     message: `placement assigns the same keys to group ${a.group} and to group ${b.group}`,
@@ -49,20 +34,16 @@ function overlaps(routes: readonly Route[]): Finding[] {
   }));
 }
 
-/**
- * Finds overlaps among the key ranges that the leaders themselves report. A split in progress causes no overlap, because the parent
- * group shrinks its range before the new group starts.
- */
-function overlapsOfLeaders(groups: readonly GroupView[]): Finding[] {
-  const led = groups.flatMap(({ group, leader }) =>
-    leader === undefined || group === PLACEMENT_GROUP ? [] : [{ group, range: leader.status.range }],
-  );
-  return pairs(led).map(([a, b]) => ({
-    kind: 'range-overlap',
-    subject: `group ${b.group}`,
-    message: `the leaders of group ${a.group} and group ${b.group} both hold the same keys`,
-    next: `stop selling on both, keep all directories, and compare the rows: railkv store dump --group ${a.group}`,
-  }));
+/** The status has those that follow a recovery. */
+function overlapsOfLeaders(view: ClusterView): Finding[] {
+  return leadersSharingKeys(view)
+    .filter((pair) => !followsRecovery(pair))
+    .map(([a, b]) => ({
+      kind: 'range-overlap',
+      subject: `group ${b.group}`,
+      message: `the leaders of group ${a.group} and group ${b.group} both hold the same keys`,
+      next: `stop selling on both, keep all directories, and compare the rows: railkv store dump --group ${a.group}`,
+    }));
 }
 
 function hole(routes: readonly Route[], wanted: KeyRange, what: string): Finding[] {

@@ -2,14 +2,26 @@
  * Turns a recovery plan into requests to the nodes, and verifies the result. All discarded replicas are removed before any
  * survivor takes over, so that no old replica can vote once the recovered group exists.
  */
-import type { pb } from '../../proto/index.js';
-import type { PlannedReplica, RecoveryPlan } from './plan.js';
-import { type Survey, survivorsOf } from './survey.js';
+import type { RecoveryRequest } from '../../client/index.js';
+import { PLACEMENT_GROUP } from '../../proto/keys.js';
+import { overlappingPairs, sameRange } from '../../proto/range-map.js';
+import type {
+  PlannedGroup,
+  PlannedReplica,
+  RangeChanges,
+  RecoveryPlan,
+  RepairedGroup,
+} from './plan-types.js';
+import { leaderAmong, type Survey, type Survivor, survivorsOf } from './survey.js';
+
+type Action = RecoveryRequest['replicas'][number];
 
 export interface NodeOrder {
   readonly node: string;
-  readonly request: pb.RecoverRequest.$Properties;
+  readonly request: RecoveryRequest;
 }
+
+const NO_REPLICA = { replicaId: 0, lastTerm: 0, lastIndex: 0 };
 
 /**
  * Returns the requests of a plan. Send them one at a time: first `giveUp` (discard replicas), then `takeOver` (promote the survivors).
@@ -19,46 +31,75 @@ export function ordersOf(plan: RecoveryPlan): {
   giveUp: readonly NodeOrder[];
   takeOver: readonly NodeOrder[];
 } {
-  const endings = new Map<string, pb.ReplicaRecovery.$Properties[]>();
-  const takeovers = new Map<string, pb.ReplicaRecovery.$Properties[]>();
-  for (const { group, survivor, others, successor, confVersion } of plan.groups) {
-    const order = (replica: PlannedReplica): pb.ReplicaRecovery.$Properties => ({
-      group,
-      replicaId: replica.replicaId,
-      lastTerm: replica.lastTerm,
-      lastIndex: replica.lastIndex,
-      successor,
-      confVersion,
-    });
-    for (const other of others) put(endings, other.node, order(other));
-    put(takeovers, survivor.node, { ...order(survivor), takeOver: true });
-  }
-  // A node that has no replica of these groups must still learn which nodes are lost.
-  const [first] = plan.groups;
-  for (const node of plan.nodes)
-    if (first !== undefined && !endings.has(node) && !takeovers.has(node))
-      put(endings, node, { group: first.group, successor: first.successor });
-  const requests = (orders: ReadonlyMap<string, pb.ReplicaRecovery.$Properties[]>): NodeOrder[] =>
-    [...orders]
-      .sort(([a], [b]) => (a < b ? -1 : 1))
-      .map(([node, replicas]) => ({
-        node,
-        request: {
-          clusterId: plan.clusterId,
-          recoveryEpoch: plan.recoveryEpoch,
-          recoveryId: plan.recoveryId,
-          lostNodes: [...plan.lostNodes],
-          replicas,
-        },
-      }));
-  return { giveUp: requests(endings), takeOver: requests(takeovers) };
+  // A node without a replica gets a tombstone too, because a split that it has not applied could still create an old one.
+  const giveUp = plan.nodes.map((node) => {
+    const elsewhere = plan.groups.filter(({ survivor }) => survivor.node !== node);
+    const actions = elsewhere.map((group) =>
+      actionOf(
+        group,
+        group.others.find((other) => other.node === node),
+      ),
+    );
+    return { node, request: requestOf(plan, actions) };
+  });
+  const takeOver = plan.nodes.flatMap((node) => {
+    const actions = plan.groups.filter(({ survivor }) => survivor.node === node).map(takeoverOf);
+    return actions.length > 0 ? { node, request: requestOf(plan, actions) } : [];
+  });
+  return { giveUp, takeOver };
 }
 
-function put<Value>(into: Map<string, Value[]>, node: string, value: Value): void {
-  const list = into.get(node);
-  if (list === undefined) into.set(node, [value]);
-  else list.push(value);
+/** Returns the request for one step of a repair, which goes to the group's leader. */
+export const repairOf = (
+  plan: RecoveryPlan,
+  repaired: RepairedGroup,
+  repair: 'stop' | 'reset',
+): RecoveryRequest => {
+  const { group, rangeVersion, mayLose } = repaired;
+  const keepsMembers = { ...NO_REPLICA, successor: 0, confVersion: 0, takeOver: false };
+  return requestOf(plan, [{ ...keepsMembers, group, repair, rangeVersion, mayLose, cuts: cutsOf(repaired) }]);
+};
+
+const requestOf = (
+  { clusterId, recoveryEpoch, recoveryId, lostNodes, format }: RecoveryPlan,
+  replicas: readonly Action[],
+): RecoveryRequest => ({
+  clusterId,
+  recoveryEpoch,
+  recoveryId,
+  lostNodes,
+  planFormat: format ?? 0,
+  replicas,
+});
+
+function actionOf(
+  { group, successor, confVersion }: PlannedGroup,
+  replica: PlannedReplica | undefined,
+): Action {
+  const { replicaId, lastTerm, lastIndex } = replica ?? NO_REPLICA;
+  return { group, replicaId, lastTerm, lastIndex, successor, confVersion, takeOver: false };
 }
+
+function takeoverOf(planned: PlannedGroup): Action {
+  const { survivor, loss, isPending = false, unwantedChildren = [], keepsRangeVersion = false } = planned;
+  const mayLose = loss.mayLose || loss.unlessLowered === true;
+  return {
+    ...actionOf(planned, survivor),
+    takeOver: true,
+    mayLose,
+    isPending,
+    cuts: cutsOf(planned),
+    unwantedChildren,
+    keepsRangeVersion,
+  };
+}
+
+const cutsOf = ({ cuts = [] }: RangeChanges): NonNullable<Action['cuts']> =>
+  cuts.map(({ start, owner, child }) => ({
+    key: Buffer.from(start, 'hex'),
+    group: child,
+    keep: child === owner,
+  }));
 
 export interface Verified {
   /** One sentence for each step that is incomplete or wrong. */
@@ -83,7 +124,7 @@ export function verifyRecovery(plan: RecoveryPlan, survey: Survey): Verified {
   for (const node of plan.nodes) {
     const now = nodes.get(node);
     if (now === undefined) problems.push(`node ${node} does not answer: start it and verify again`);
-    else if (!plan.lostNodes.every((lost) => now.lostNodes.includes(lost)))
+    else if (plan.groups.length > 0 && !plan.lostNodes.every((lost) => now.lostNodes.includes(lost)))
       problems.push(
         `node ${node} does not know yet that ${plan.lostNodes.join(', ')} are lost: apply the plan again`,
       );
@@ -106,5 +147,31 @@ export function verifyRecovery(plan: RecoveryPlan, survey: Survey): Verified {
       recoveryEpoch: led?.replica.recoveryEpoch ?? 0,
     };
   });
-  return { problems, groups };
+  for (const { group } of plan.repairs ?? [])
+    if ((leaderAmong(running.get(group) ?? [])?.replica.recoveryEpoch ?? 0) < plan.recoveryEpoch)
+      problems.push(`group ${group}: it has no leader that has made the repair: apply the plan again`);
+  const strangers = new Set(survey.nodes.flatMap(({ unknownPeers = [] }) => unknownPeers));
+  for (const node of plan.nodes.filter((each) => strangers.has(each)))
+    problems.push(`node ${node} is not a member, because group 0 has forgotten it: apply the plan again`);
+  return { problems: [...problems, ...rangeProblems(running, survey)], groups };
+}
+
+/** Compares the leaders' ranges with each other and with the routing table. */
+function rangeProblems(running: ReadonlyMap<number, readonly Survivor[]>, { placed }: Survey): string[] {
+  const table = new Map(placed.map((each) => [each.group, each]));
+  const leaders = [...running.values()].flatMap((list) => leaderAmong(list)?.replica ?? []);
+  const again = 'if that lasts, make a new plan';
+  const shared = overlappingPairs(leaders.filter(({ group }) => group !== PLACEMENT_GROUP)).map(
+    ([a, b]) =>
+      `group ${a.group} and group ${b.group} hold the same keys, so they can sell a seat twice: make a new plan`,
+  );
+  const unrecorded = leaders.flatMap(({ group, range, epoch, behindPlacement }) => {
+    const route = table.get(group);
+    if (behindPlacement) return `group ${group}: it is behind its record in group 0: ${again}`;
+    const matches = route && sameRange(route.range, range) && route.epoch.rangeVersion === epoch.rangeVersion;
+    return matches || table.size === 0
+      ? []
+      : `group ${group}: the routing table does not have its range yet: ${again}`;
+  });
+  return [...shared, ...unrecorded];
 }

@@ -2,10 +2,14 @@
  * Recovers a group directly in the data directories of stopped nodes. Group 0 (placement) is recovered this way, because an online recovery
  * depends on group 0. The plan and the stored result are the same as in an online recovery.
  */
+import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import type { GroupId } from '../../raft/ids.js';
 import { lostNodesOf, recoveryEpochOf } from '../../server/host/peers/lost-nodes.js';
-import { encodeRecoveryContext } from '../../server/host/replica/hosted-replica.js';
-import { encodeConfChange } from '../../server/host/replica/raft-codec.js';
+import type { PossibleLoss } from '../../server/host/replica/host-row.js';
+import { lastChangeMs } from '../../server/recovery/possible-loss.js';
+import { encodeTakeover } from '../../server/recovery/reset-entries.js';
+import { takePlacementRows } from '../../server/recovery/restore.js';
+import { PlacementState } from '../../shard/placement-state.js';
 import type { NodeStore } from '../../store/node-store.js';
 import { NO_CONFIGURATION } from '../../store/state/group-meta.js';
 import type { RecoveryPlan } from './plan.js';
@@ -57,21 +61,26 @@ function surveyReplica(store: NodeStore, group: GroupId): SurveyedReplica | unde
 /** Removes the discarded replicas first, and then promotes the survivor. After an interruption, plan and apply again. */
 export async function applyToStores(stores: readonly NodeStore[], plan: RecoveryPlan): Promise<void> {
   const { recoveryEpoch: epoch, recoveryId: id, lostNodes: lost } = plan;
-  for (const { group, survivor, successor, confVersion } of plan.groups) {
+  for (const { group, survivor, successor, loss } of plan.groups) {
     const recovery = { epoch, id, lostNodes: lost, successor };
     for (const store of stores)
       if (store.identity.node !== survivor.node) await store.giveUp(group, recovery);
     const kept = stores.find(({ identity }) => identity.node === survivor.node);
     if (kept === undefined) continue;
-    const change = encodeConfChange({
-      transition: 'recover',
-      changes: [{ type: 'addVoter', replica: successor }],
-      ackQuorum: 1,
-      context: encodeRecoveryContext(
-        { replica: successor, node: survivor.node, learner: false },
-        confVersion,
-      ),
+    const only = { replica: successor, node: survivor.node, learner: false };
+    const mayLose = group === PLACEMENT_GROUP && (loss.mayLose || loss.unlessLowered === true);
+    const change = encodeTakeover(only, epoch, {
+      loss: mayLose ? await placementLoss(kept, epoch) : undefined,
+      keepsRangeVersion: true,
     });
     await kept.takeOver(group, { ...recovery, change });
   }
+}
+
+async function placementLoss(store: NodeStore, recoveryEpoch: number): Promise<PossibleLoss | undefined> {
+  const rows = new Map<string, Uint8Array>();
+  for await (const chunk of store.state.openGroup(PLACEMENT_GROUP).exportSnapshot())
+    takePlacementRows(rows, chunk);
+  const { view } = PlacementState.fromRows(rows);
+  return view.sales === 'paid' ? { recoveryEpoch, sinceMs: lastChangeMs(view), resumed: false } : undefined;
 }

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { EXIT } from '../../proto/exit-codes.js';
-import { RECOVERY_PLAN_FORMAT } from '../../proto/versions.js';
+import { FIRST_RECOVERY_PLAN_FORMAT, RECOVERY_PLAN_FORMAT } from '../../proto/versions.js';
 import { cryptoRandom } from '../../server/main/real-env.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { UsageError } from '../../text/usage-error.js';
@@ -34,7 +34,7 @@ export function writePlan(path: string, plan: RecoveryPlan, nowMs: number): void
       },
     );
   const file: PlanFile = {
-    railkvRecoveryPlan: RECOVERY_PLAN_FORMAT,
+    railkvRecoveryPlan: plan.format ?? FIRST_RECOVERY_PLAN_FORMAT,
     madeAt: new Date(nowMs).toISOString(),
     plan,
     sha256: checksum(plan),

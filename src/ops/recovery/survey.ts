@@ -2,6 +2,8 @@
  * A survey is the input of a recovery plan: the status of each node that responds, and the placement driver's last record of each
  * group. The types match the response of Admin.NodeStatus.
  */
+import type { ClusterNode, GroupLoss, PendingSplit } from '../../client/index.js';
+import type { Epoch } from '../../proto/epoch.js';
 import type { KeyRange } from '../../proto/range-map.js';
 import type { GroupId, ReplicaId } from '../../raft/ids.js';
 
@@ -12,8 +14,13 @@ export interface SurveyedReplica {
   readonly role: string;
   readonly lastTerm: number;
   readonly lastIndex: number;
+  /** Absent in the survey of a stopped node. */
+  readonly applied?: number;
+  readonly pendingSplits?: readonly PendingSplit[];
+  readonly behindPlacement?: true;
+  readonly migratingKeys?: boolean;
   readonly recoveryEpoch: number;
-  readonly epoch: { readonly confVersion: number };
+  readonly epoch: Epoch;
   readonly range: KeyRange;
   readonly configuration: {
     readonly voters: readonly ReplicaId[];
@@ -37,12 +44,19 @@ export interface SurveyedNode {
   readonly recoveryEpoch: number;
   readonly lostNodes: readonly string[];
   readonly groups: readonly SurveyedReplica[];
+  /** The highest cluster level that the node supports. This field and the following ones are absent for a stopped node. */
+  readonly level?: number;
+  readonly node?: ClusterNode;
+  readonly recoveries?: readonly { readonly epoch: number; readonly lostNodes: readonly string[] }[];
+  readonly unknownPeers?: readonly string[];
+  readonly losses?: readonly GroupLoss[];
 }
 
 /** The placement driver's last record of a group. */
 export interface PlacedGroupRecord {
   readonly group: GroupId;
-  readonly epoch: { readonly confVersion: number };
+  readonly epoch: Epoch;
+  readonly range: KeyRange;
   readonly replicas: readonly SurveyedMember[];
 }
 
@@ -50,6 +64,8 @@ export interface Survey {
   readonly nodes: readonly SurveyedNode[];
   /** Empty if no node could report the placement data. */
   readonly placed: readonly PlacedGroupRecord[];
+  /** The ids of the nodes that the placement data lists, if a node could report them. */
+  readonly members?: readonly string[];
 }
 
 /** A running replica and its node. */
@@ -73,6 +89,15 @@ export function survivorsOf({ nodes }: Survey): ReadonlyMap<GroupId, readonly Su
   for (const list of found.values()) list.sort(furthestFirst);
   return new Map([...found].sort(([a], [b]) => a - b));
 }
+
+/** Returns the leader of the newest term among a group's replicas, which `survivorsOf` has ordered. */
+export const leaderAmong = (list: readonly Survivor[]): Survivor | undefined =>
+  list.find(
+    ({ replica }) =>
+      replica.role === 'leader' &&
+      replica.recoveryEpoch === list[0]?.replica.recoveryEpoch &&
+      replica.lastTerm === list[0].replica.lastTerm,
+  );
 
 /** Orders replicas by recovery epoch (newest first), then by last term and index as Raft does, and then by node id. */
 function furthestFirst(a: Survivor, b: Survivor): number {

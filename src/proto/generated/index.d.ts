@@ -48,6 +48,27 @@ export namespace railkv {
             /** ReplicaRecovery confVersion. */
             confVersion: number;
 
+            /** ReplicaRecovery mayLose. */
+            mayLose: boolean;
+
+            /** ReplicaRecovery isPending. */
+            isPending: boolean;
+
+            /** ReplicaRecovery cuts. */
+            cuts: railkv.v1.RangeCut[];
+
+            /** ReplicaRecovery repair. */
+            repair: railkv.v1.RepairStep;
+
+            /** ReplicaRecovery rangeVersion. */
+            rangeVersion: number;
+
+            /** ReplicaRecovery unwantedChildren. */
+            unwantedChildren: number[];
+
+            /** ReplicaRecovery keepsRangeVersion. */
+            keepsRangeVersion: boolean;
+
             /**
              * Creates a new ReplicaRecovery instance using the specified properties.
              * @param [properties] Properties to set
@@ -101,12 +122,123 @@ export namespace railkv {
                 /** ReplicaRecovery confVersion */
                 confVersion?: (number|null);
 
+                /** ReplicaRecovery mayLose */
+                mayLose?: (boolean|null);
+
+                /** ReplicaRecovery isPending */
+                isPending?: (boolean|null);
+
+                /** ReplicaRecovery cuts */
+                cuts?: (railkv.v1.RangeCut.$Properties[]|null);
+
+                /** ReplicaRecovery repair */
+                repair?: (railkv.v1.RepairStep|null);
+
+                /** ReplicaRecovery rangeVersion */
+                rangeVersion?: (number|null);
+
+                /** ReplicaRecovery unwantedChildren */
+                unwantedChildren?: (number[]|null);
+
+                /** ReplicaRecovery keepsRangeVersion */
+                keepsRangeVersion?: (boolean|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a ReplicaRecovery. */
             type $Shape = railkv.v1.ReplicaRecovery.$Properties;
+        }
+
+        /**
+         * Properties of a RangeCut.
+         * @deprecated Use railkv.v1.RangeCut.$Properties instead.
+         */
+        interface IRangeCut extends railkv.v1.RangeCut.$Properties {
+        }
+
+        /** Represents a RangeCut. */
+        class RangeCut {
+
+            /**
+             * Constructs a new RangeCut.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.RangeCut.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RangeCut key. */
+            key: Uint8Array;
+
+            /** RangeCut group. */
+            group: number;
+
+            /** RangeCut keep. */
+            keep: boolean;
+
+            /**
+             * Creates a new RangeCut instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RangeCut instance
+             */
+            static create(properties: railkv.v1.RangeCut.$Shape): railkv.v1.RangeCut & railkv.v1.RangeCut.$Shape;
+            static create(properties?: railkv.v1.RangeCut.$Properties): railkv.v1.RangeCut;
+
+            /**
+             * Encodes the specified RangeCut message. Does not implicitly {@link railkv.v1.RangeCut.verify|verify} messages.
+             * @param message RangeCut message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.RangeCut.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RangeCut message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.RangeCut & railkv.v1.RangeCut.$Shape} RangeCut
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RangeCut & railkv.v1.RangeCut.$Shape;
+        }
+
+        namespace RangeCut {
+
+            /** Properties of a RangeCut. */
+            interface $Properties {
+
+                /** RangeCut key */
+                key?: (Uint8Array|null);
+
+                /** RangeCut group */
+                group?: (number|null);
+
+                /** RangeCut keep */
+                keep?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RangeCut. */
+            type $Shape = railkv.v1.RangeCut.$Properties;
+        }
+
+        /** RepairStep enum. */
+        enum RepairStep {
+
+            /** REPAIR_STEP_NONE value */
+            REPAIR_STEP_NONE = 0,
+
+            /** REPAIR_STEP_STOP value */
+            REPAIR_STEP_STOP = 1,
+
+            /** REPAIR_STEP_RESET value */
+            REPAIR_STEP_RESET = 2
         }
 
         /**
@@ -142,6 +274,9 @@ export namespace railkv {
 
             /** RecoverRequest recoveryId. */
             recoveryId: string;
+
+            /** RecoverRequest planFormat. */
+            planFormat: number;
 
             /**
              * Creates a new RecoverRequest instance using the specified properties.
@@ -189,6 +324,9 @@ export namespace railkv {
 
                 /** RecoverRequest recoveryId */
                 recoveryId?: (string|null);
+
+                /** RecoverRequest planFormat */
+                planFormat?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -261,6 +399,302 @@ export namespace railkv {
 
             /** Shape of a RecoverResponse. */
             type $Shape = railkv.v1.RecoverResponse.$Properties;
+        }
+
+        /**
+         * Properties of an EndLossRequest.
+         * @deprecated Use railkv.v1.EndLossRequest.$Properties instead.
+         */
+        interface IEndLossRequest extends railkv.v1.EndLossRequest.$Properties {
+        }
+
+        /** Represents an EndLossRequest. */
+        class EndLossRequest {
+
+            /**
+             * Constructs a new EndLossRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.EndLossRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** EndLossRequest group. */
+            group: number;
+
+            /** EndLossRequest recoveryEpoch. */
+            recoveryEpoch: number;
+
+            /** EndLossRequest reconciled. */
+            reconciled: boolean;
+
+            /**
+             * Creates a new EndLossRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns EndLossRequest instance
+             */
+            static create(properties: railkv.v1.EndLossRequest.$Shape): railkv.v1.EndLossRequest & railkv.v1.EndLossRequest.$Shape;
+            static create(properties?: railkv.v1.EndLossRequest.$Properties): railkv.v1.EndLossRequest;
+
+            /**
+             * Encodes the specified EndLossRequest message. Does not implicitly {@link railkv.v1.EndLossRequest.verify|verify} messages.
+             * @param message EndLossRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.EndLossRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an EndLossRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.EndLossRequest & railkv.v1.EndLossRequest.$Shape} EndLossRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.EndLossRequest & railkv.v1.EndLossRequest.$Shape;
+        }
+
+        namespace EndLossRequest {
+
+            /** Properties of an EndLossRequest. */
+            interface $Properties {
+
+                /** EndLossRequest group */
+                group?: (number|null);
+
+                /** EndLossRequest recoveryEpoch */
+                recoveryEpoch?: (number|null);
+
+                /** EndLossRequest reconciled */
+                reconciled?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an EndLossRequest. */
+            type $Shape = railkv.v1.EndLossRequest.$Properties;
+        }
+
+        /**
+         * Properties of an EndLossResponse.
+         * @deprecated Use railkv.v1.EndLossResponse.$Properties instead.
+         */
+        interface IEndLossResponse extends railkv.v1.EndLossResponse.$Properties {
+        }
+
+        /** Represents an EndLossResponse. */
+        class EndLossResponse {
+
+            /**
+             * Constructs a new EndLossResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.EndLossResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /**
+             * Creates a new EndLossResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns EndLossResponse instance
+             */
+            static create(properties: railkv.v1.EndLossResponse.$Shape): railkv.v1.EndLossResponse & railkv.v1.EndLossResponse.$Shape;
+            static create(properties?: railkv.v1.EndLossResponse.$Properties): railkv.v1.EndLossResponse;
+
+            /**
+             * Encodes the specified EndLossResponse message. Does not implicitly {@link railkv.v1.EndLossResponse.verify|verify} messages.
+             * @param message EndLossResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.EndLossResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an EndLossResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.EndLossResponse & railkv.v1.EndLossResponse.$Shape} EndLossResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.EndLossResponse & railkv.v1.EndLossResponse.$Shape;
+        }
+
+        namespace EndLossResponse {
+
+            /** Properties of an EndLossResponse. */
+            interface $Properties {
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an EndLossResponse. */
+            type $Shape = railkv.v1.EndLossResponse.$Properties;
+        }
+
+        /**
+         * Properties of a GroupLoss.
+         * @deprecated Use railkv.v1.GroupLoss.$Properties instead.
+         */
+        interface IGroupLoss extends railkv.v1.GroupLoss.$Properties {
+        }
+
+        /** Represents a GroupLoss. */
+        class GroupLoss {
+
+            /**
+             * Constructs a new GroupLoss.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GroupLoss.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GroupLoss group. */
+            group: number;
+
+            /** GroupLoss range. */
+            range?: (railkv.v1.KeyRange|null);
+
+            /** GroupLoss loss. */
+            loss?: (railkv.v1.PossibleLoss|null);
+
+            /** GroupLoss leader. */
+            leader: boolean;
+
+            /**
+             * Creates a new GroupLoss instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GroupLoss instance
+             */
+            static create(properties: railkv.v1.GroupLoss.$Shape): railkv.v1.GroupLoss & railkv.v1.GroupLoss.$Shape;
+            static create(properties?: railkv.v1.GroupLoss.$Properties): railkv.v1.GroupLoss;
+
+            /**
+             * Encodes the specified GroupLoss message. Does not implicitly {@link railkv.v1.GroupLoss.verify|verify} messages.
+             * @param message GroupLoss message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GroupLoss.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GroupLoss message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GroupLoss & railkv.v1.GroupLoss.$Shape} GroupLoss
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GroupLoss & railkv.v1.GroupLoss.$Shape;
+        }
+
+        namespace GroupLoss {
+
+            /** Properties of a GroupLoss. */
+            interface $Properties {
+
+                /** GroupLoss group */
+                group?: (number|null);
+
+                /** GroupLoss range */
+                range?: (railkv.v1.KeyRange.$Properties|null);
+
+                /** GroupLoss loss */
+                loss?: (railkv.v1.PossibleLoss.$Properties|null);
+
+                /** GroupLoss leader */
+                leader?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GroupLoss. */
+            type $Shape = railkv.v1.GroupLoss.$Properties;
+        }
+
+        /**
+         * Properties of a PendingSplit.
+         * @deprecated Use railkv.v1.PendingSplit.$Properties instead.
+         */
+        interface IPendingSplit extends railkv.v1.PendingSplit.$Properties {
+        }
+
+        /** Represents a PendingSplit. */
+        class PendingSplit {
+
+            /**
+             * Constructs a new PendingSplit.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.PendingSplit.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** PendingSplit birth. */
+            birth?: (railkv.v1.SplitBirth|null);
+
+            /** PendingSplit index. */
+            index: number;
+
+            /** PendingSplit term. */
+            term: number;
+
+            /**
+             * Creates a new PendingSplit instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns PendingSplit instance
+             */
+            static create(properties: railkv.v1.PendingSplit.$Shape): railkv.v1.PendingSplit & railkv.v1.PendingSplit.$Shape;
+            static create(properties?: railkv.v1.PendingSplit.$Properties): railkv.v1.PendingSplit;
+
+            /**
+             * Encodes the specified PendingSplit message. Does not implicitly {@link railkv.v1.PendingSplit.verify|verify} messages.
+             * @param message PendingSplit message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.PendingSplit.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a PendingSplit message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.PendingSplit & railkv.v1.PendingSplit.$Shape} PendingSplit
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.PendingSplit & railkv.v1.PendingSplit.$Shape;
+        }
+
+        namespace PendingSplit {
+
+            /** Properties of a PendingSplit. */
+            interface $Properties {
+
+                /** PendingSplit birth */
+                birth?: (railkv.v1.SplitBirth.$Properties|null);
+
+                /** PendingSplit index */
+                index?: (number|null);
+
+                /** PendingSplit term */
+                term?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a PendingSplit. */
+            type $Shape = railkv.v1.PendingSplit.$Properties;
         }
 
         /**
@@ -1035,6 +1469,9 @@ export namespace railkv {
             /** NodeStatusRequest groups. */
             groups: boolean;
 
+            /** NodeStatusRequest pendingSplits. */
+            pendingSplits: boolean;
+
             /**
              * Creates a new NodeStatusRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -1069,6 +1506,9 @@ export namespace railkv {
 
                 /** NodeStatusRequest groups */
                 groups?: (boolean|null);
+
+                /** NodeStatusRequest pendingSplits */
+                pendingSplits?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -1174,6 +1614,12 @@ export namespace railkv {
 
             /** GroupStatus lagging. */
             lagging: string[];
+
+            /** GroupStatus pendingSplits. */
+            pendingSplits: railkv.v1.PendingSplit[];
+
+            /** GroupStatus behindPlacement. */
+            behindPlacement: boolean;
 
             /**
              * Creates a new GroupStatus instance using the specified properties.
@@ -1284,6 +1730,12 @@ export namespace railkv {
 
                 /** GroupStatus lagging */
                 lagging?: (string[]|null);
+
+                /** GroupStatus pendingSplits */
+                pendingSplits?: (railkv.v1.PendingSplit.$Properties[]|null);
+
+                /** GroupStatus behindPlacement */
+                behindPlacement?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -1503,6 +1955,12 @@ export namespace railkv {
             /** NodeStatusResponse recoveries. */
             recoveries: railkv.v1.RecoveryRecord[];
 
+            /** NodeStatusResponse losses. */
+            losses: railkv.v1.GroupLoss[];
+
+            /** NodeStatusResponse unknownPeers. */
+            unknownPeers: string[];
+
             /** NodeStatusResponse owed. */
             owed?: (railkv.v1.OwedFigures|null);
 
@@ -1654,6 +2112,12 @@ export namespace railkv {
 
                 /** NodeStatusResponse recoveries */
                 recoveries?: (railkv.v1.RecoveryRecord.$Properties[]|null);
+
+                /** NodeStatusResponse losses */
+                losses?: (railkv.v1.GroupLoss.$Properties[]|null);
+
+                /** NodeStatusResponse unknownPeers */
+                unknownPeers?: (string[]|null);
 
                 /** NodeStatusResponse owed */
                 owed?: (railkv.v1.OwedFigures.$Properties|null);
@@ -5088,6 +5552,83 @@ export namespace railkv {
 
             /** Shape of an Epoch. */
             type $Shape = railkv.v1.Epoch.$Properties;
+        }
+
+        /**
+         * Properties of a PossibleLoss.
+         * @deprecated Use railkv.v1.PossibleLoss.$Properties instead.
+         */
+        interface IPossibleLoss extends railkv.v1.PossibleLoss.$Properties {
+        }
+
+        /** Represents a PossibleLoss. */
+        class PossibleLoss {
+
+            /**
+             * Constructs a new PossibleLoss.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.PossibleLoss.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** PossibleLoss recoveryEpoch. */
+            recoveryEpoch: number;
+
+            /** PossibleLoss sinceMs. */
+            sinceMs: number;
+
+            /** PossibleLoss resumed. */
+            resumed: boolean;
+
+            /**
+             * Creates a new PossibleLoss instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns PossibleLoss instance
+             */
+            static create(properties: railkv.v1.PossibleLoss.$Shape): railkv.v1.PossibleLoss & railkv.v1.PossibleLoss.$Shape;
+            static create(properties?: railkv.v1.PossibleLoss.$Properties): railkv.v1.PossibleLoss;
+
+            /**
+             * Encodes the specified PossibleLoss message. Does not implicitly {@link railkv.v1.PossibleLoss.verify|verify} messages.
+             * @param message PossibleLoss message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.PossibleLoss.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a PossibleLoss message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.PossibleLoss & railkv.v1.PossibleLoss.$Shape} PossibleLoss
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.PossibleLoss & railkv.v1.PossibleLoss.$Shape;
+        }
+
+        namespace PossibleLoss {
+
+            /** Properties of a PossibleLoss. */
+            interface $Properties {
+
+                /** PossibleLoss recoveryEpoch */
+                recoveryEpoch?: (number|null);
+
+                /** PossibleLoss sinceMs */
+                sinceMs?: (number|null);
+
+                /** PossibleLoss resumed */
+                resumed?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a PossibleLoss. */
+            type $Shape = railkv.v1.PossibleLoss.$Properties;
         }
 
         /**
@@ -19433,6 +19974,9 @@ export namespace railkv {
             /** ReportGroups reports. */
             reports: railkv.v1.GroupReport[];
 
+            /** ReportGroups redraw. */
+            redraw: boolean;
+
             /**
              * Creates a new ReportGroups instance using the specified properties.
              * @param [properties] Properties to set
@@ -19468,6 +20012,9 @@ export namespace railkv {
                 /** ReportGroups reports */
                 reports?: (railkv.v1.GroupReport.$Properties[]|null);
 
+                /** ReportGroups redraw */
+                redraw?: (boolean|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -19475,6 +20022,7 @@ export namespace railkv {
             /** Shape of a ReportGroups. */
             type $Shape = {
               reports?: railkv.v1.GroupReport.$Shape[]|null;
+              redraw?: boolean|null;
               $unknowns?: Uint8Array[];
             };
         }
@@ -41762,6 +42310,9 @@ export namespace railkv {
             /** GroupHostRow direct. */
             direct?: (railkv.v1.GroupRequest|null);
 
+            /** GroupHostRow loss. */
+            loss?: (railkv.v1.PossibleLoss|null);
+
             /**
              * Creates a new GroupHostRow instance using the specified properties.
              * @param [properties] Properties to set
@@ -41800,6 +42351,9 @@ export namespace railkv {
                 /** GroupHostRow direct */
                 direct?: (railkv.v1.GroupRequest.$Properties|null);
 
+                /** GroupHostRow loss */
+                loss?: (railkv.v1.PossibleLoss.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -41808,6 +42362,7 @@ export namespace railkv {
             type $Shape = {
               lastSplit?: railkv.v1.SplitBirth.$Shape|null;
               direct?: railkv.v1.GroupRequest.$Shape|null;
+              loss?: railkv.v1.PossibleLoss.$Shape|null;
               $unknowns?: Uint8Array[];
             };
         }
@@ -41839,6 +42394,12 @@ export namespace railkv {
 
             /** ConfChangeContext direct. */
             direct?: (railkv.v1.GroupRequest|null);
+
+            /** ConfChangeContext loss. */
+            loss?: (railkv.v1.PossibleLoss|null);
+
+            /** ConfChangeContext recoveryEpoch. */
+            recoveryEpoch: number;
 
             /**
              * Creates a new ConfChangeContext instance using the specified properties.
@@ -41881,6 +42442,12 @@ export namespace railkv {
                 /** ConfChangeContext direct */
                 direct?: (railkv.v1.GroupRequest.$Properties|null);
 
+                /** ConfChangeContext loss */
+                loss?: (railkv.v1.PossibleLoss.$Properties|null);
+
+                /** ConfChangeContext recoveryEpoch */
+                recoveryEpoch?: (number|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -41890,6 +42457,8 @@ export namespace railkv {
               epoch?: railkv.v1.Epoch.$Shape|null;
               replicas?: railkv.v1.Replica.$Shape[]|null;
               direct?: railkv.v1.GroupRequest.$Shape|null;
+              loss?: railkv.v1.PossibleLoss.$Shape|null;
+              recoveryEpoch?: number|null;
               $unknowns?: Uint8Array[];
             };
         }
@@ -42091,6 +42660,9 @@ export namespace railkv {
             /** RecoveryRow recoveryId. */
             recoveryId: string;
 
+            /** RecoveryRow unwantedChildren. */
+            unwantedChildren: number[];
+
             /**
              * Creates a new RecoveryRow instance using the specified properties.
              * @param [properties] Properties to set
@@ -42140,6 +42712,9 @@ export namespace railkv {
 
                 /** RecoveryRow recoveryId */
                 recoveryId?: (string|null);
+
+                /** RecoveryRow unwantedChildren */
+                unwantedChildren?: (number[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

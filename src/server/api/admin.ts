@@ -15,10 +15,14 @@ import type { NodeCore, NodeRef } from '../host/node/node-core.js';
 import { outboxStats } from '../host/node/node-stats.js';
 import type { ProcessStats } from '../host/node-config.js';
 import { lostNodesOf, recoveriesOf, recoveryEpochOf } from '../host/peers/lost-nodes.js';
+import { listensAt } from '../host/peers/peer-addresses.js';
 import { waitForApplied } from '../host/peers/wait-for-applied.js';
 import type { HostedReplica } from '../host/replica/hosted-replica.js';
 import type { AdminService } from '../node-api.js';
+import { pendingSplits } from '../recovery/pending-splits.js';
+import { endLoss, lossesOf } from '../recovery/possible-loss.js';
 import { recoverReplicas } from '../recovery/recover-replicas.js';
+import { isBehindPlacement } from '../recovery/repair-group.js';
 import type { Traffic } from '../traffic/traffic.js';
 import { changeGroup } from './group-change.js';
 import { mark, readLog } from './log-reads.js';
@@ -57,6 +61,7 @@ export class NodeAdminService implements AdminService {
     const core = this.node.core;
     if (request.groups === true) for (const replica of core.host.replicas()) replica.catchUp();
     const replicas = [...core.host.replicas()].sort((a, b) => a.group - b.group);
+    const groups = request.groups === true ? await statusOfGroups(core, replicas, request) : [];
     const processStats = this.processStats();
     const { rssBytes, cpuSeconds, deployed = null, overload = null } = processStats;
     const own = core.view.node(core.config.nodeId);
@@ -71,10 +76,7 @@ export class NodeAdminService implements AdminService {
       groupsHosted: replicas.length + core.damaged.size,
       groupsAsleep: replicas.filter(({ asleep }) => asleep).length,
       groupsDamaged: core.damaged.size,
-      groups:
-        request.groups === true
-          ? [...replicas.map((replica) => groupStatus(core, replica)), ...damagedStatus(core)]
-          : [],
+      groups,
       peers: core.liveness.view().map((peer) => ({
         nodeId: peer.nodeId,
         silentMs: peer.silentMs,
@@ -92,7 +94,7 @@ export class NodeAdminService implements AdminService {
       diskFull: core.disk.full,
       diskExhausted: core.disk.exhausted,
       diskNeededBytes: core.disk.neededBytes,
-      descriptor: own === undefined ? null : nodeToWire(own),
+      descriptor: own === undefined ? ownEntry(core) : nodeToWire(own),
       diskFreeBytes: core.disk.freeBytes ?? 0,
       wallClockMs: core.env.clock.wallMs(),
       level: core.config.versions.level,
@@ -102,6 +104,8 @@ export class NodeAdminService implements AdminService {
       recoveryEpoch: recoveryEpochOf(recoveries),
       lostNodes: [...lostNodesOf(recoveries)],
       recoveries: recoveriesToWire(mergeRecoveries(core.view.recoveries, recoveriesOf(recoveries))),
+      losses: lossesOf(core),
+      unknownPeers: core.neighbours.strangers,
       ...statusFields(processStats.credentials),
       deployed,
       overload,
@@ -155,14 +159,15 @@ export class NodeAdminService implements AdminService {
   }
 
   /**
-   * Applies a plan for recovery from lost quorum. Only one call runs at a time, because the replicas must not change while they are
-   * compared with the recovery plan.
-   */
-  /**
-   * Performs this node's part of a recovery from lost quorum. It is idempotent. See src/ops/recovery.
+   * Performs this node's part of a recovery from lost quorum. It is idempotent. Only one call runs at a time, because
+   * the replicas must not change while they are compared with the plan. See src/ops/recovery.
    * @throws RailkvError PLAN_STALE, INVALID_REQUEST, WRONG_CLUSTER, CHANGE_PENDING
    */
-  async recover(_: Caller, request: pb.RecoverRequest.$Properties): Promise<pb.RecoverResponse.$Properties> {
+  async recover(
+    _: Caller,
+    request: pb.RecoverRequest.$Properties,
+    deadlineMs: number,
+  ): Promise<pb.RecoverResponse.$Properties> {
     if (this.#recovering)
       throw new RailkvError(
         'CHANGE_PENDING',
@@ -173,10 +178,19 @@ export class NodeAdminService implements AdminService {
       );
     this.#recovering = true;
     try {
-      return await recoverReplicas(this.node.core, request);
+      return await recoverReplicas(this.node.core, request, deadlineMs);
     } finally {
       this.#recovering = false;
     }
+  }
+
+  async endLoss(
+    _: Caller,
+    request: pb.EndLossRequest.$Properties,
+    deadlineMs: number,
+  ): Promise<pb.EndLossResponse.$Properties> {
+    await endLoss(this.node.core, request, deadlineMs);
+    return {};
   }
 
   async mark(_: Caller, request: pb.MarkRequest.$Properties): Promise<pb.MarkResponse.$Properties> {
@@ -217,6 +231,25 @@ export class NodeAdminService implements AdminService {
   }
 }
 
+/** A recovery of group 0 can forget a node, which must then be admitted again at these addresses. */
+function ownEntry({ config }: NodeCore): pb.NodeDescriptor.$Properties {
+  const labels = { ...config.nodes.find(({ nodeId }) => nodeId === config.nodeId)?.labels };
+  return { nodeId: config.nodeId, ...listensAt(config), labels };
+}
+
+async function statusOfGroups(
+  core: NodeCore,
+  replicas: readonly HostedReplica[],
+  request: pb.NodeStatusRequest.$Properties,
+): Promise<pb.GroupStatus.$Properties[]> {
+  const groups: pb.GroupStatus.$Properties[] = [];
+  for (const replica of replicas) {
+    const status = groupStatus(core, replica);
+    groups.push(request.pendingSplits ? { ...status, pendingSplits: await pendingSplits(replica) } : status);
+  }
+  return [...groups, ...damagedStatus(core)];
+}
+
 function roleOf(replica: HostedReplica): string {
   if (replica.members.get(replica.id)?.learner === true) return 'learner';
   return replica.role === 'preCandidate' ? 'pre-candidate' : replica.role;
@@ -245,6 +278,7 @@ function groupStatus(core: NodeCore, replica: HostedReplica): pb.GroupStatus.$Pr
     dispute: replica.divergence ?? '',
     refusal: (replica.isLeader && replica.group !== 0 && core.checks.blocker(replica)?.message) || '',
     lagging: laggingVoters(core, replica),
+    behindPlacement: isBehindPlacement(core.view, replica),
     spaceRefusal:
       (replica.isLeader && replica.group !== 0 && core.checks.spaceBlocker(replica)?.message) || '',
     nextDeadlineMs: replica.machine.nextDeadlineMs() ?? 0,

@@ -6,41 +6,63 @@
  * again.
  */
 import { RailkvError } from '../../proto/errors.js';
-import type { pb } from '../../proto/index.js';
+import { pb } from '../../proto/index.js';
+import { sameRange } from '../../proto/range-map.js';
+import { LEVEL_OF, RECOVERY_PLAN_FORMAT } from '../../proto/versions.js';
 import type { GroupId, ReplicaId } from '../../raft/ids.js';
 import type { LogEnd } from '../../store/group-recovery.js';
+import { isPlacement } from '../host/new-group.js';
 import type { NodeCore } from '../host/node/node-core.js';
+import { waitForApplied } from '../host/peers/wait-for-applied.js';
 import type { HostedReplica } from '../host/replica/hosted-replica.js';
-import { encodeRecoveryContext } from '../host/replica/hosted-replica.js';
-import { encodeConfChange } from '../host/replica/raft-codec.js';
+import { pendingSplits } from './pending-splits.js';
+import { lossAtTakeover } from './possible-loss.js';
+import { type Repair, resetGroup, stopGroup } from './repair-group.js';
+import { encodeCuts, encodeTakeover } from './reset-entries.js';
 
-interface Order {
+interface Order extends Repair {
   readonly group: GroupId;
   /** The replica that the plan expects on this node, or 0 if it expects none. */
   readonly replica: ReplicaId;
   readonly end: LogEnd;
   readonly successor: ReplicaId;
   readonly takeOver: boolean;
-  readonly confVersion: number;
-  readonly epoch: number;
+  /** True if a split in the log of another replica creates this one. */
+  readonly isPending: boolean;
+  readonly repair: pb.RepairStep;
+  readonly unwantedChildren: readonly GroupId[];
+  readonly keepsRangeVersion: boolean;
+  /** True if the plan was made by a release before 0.9, which compares no key ranges. */
+  readonly isOldPlan: boolean;
   readonly id: string;
   readonly lostNodes: readonly string[];
 }
 
 const ENDING = 'the group is being recovered from lost quorum: retry later';
 
-/** @throws RailkvError PLAN_STALE, INVALID_REQUEST, WRONG_CLUSTER */
+/** How long a takeover waits for the splits in its log to be applied. */
+const APPLY_MS = 30_000;
+
+/**
+ * @param deadlineMs Wall-clock milliseconds since the epoch.
+ * @throws RailkvError PLAN_STALE, INVALID_REQUEST, WRONG_CLUSTER, VERSION_TOO_OLD. A repair also throws as `atLeader`.
+ */
 export async function recoverReplicas(
   core: NodeCore,
   request: pb.RecoverRequest.$Properties,
+  deadlineMs: number,
 ): Promise<pb.RecoverResponse.$Properties> {
   const orders = ordersOf(core, request);
-  const open = orders.filter((order) => !isDone(core, order));
+  const open = orders.filter((order) => !order.repair && !isDone(core, order));
   for (const node of request.lostNodes ?? [])
     if (core.liveness.isReachable(node))
       throw stale(`node ${node}, which the plan declares lost, is reachable from node ${core.config.nodeId}`);
-  for (const order of open) check(core, order, core.host.get(order.group));
+  for (const order of open) if (!order.isPending) check(core, order, core.host.get(order.group));
+  for (const order of open) if (order.isOldPlan && order.takeOver) await checkOldPlan(core, order);
+  if (request.planFormat === RECOVERY_PLAN_FORMAT) await core.store.allowRedrawing();
+  let changed = open.filter(({ replica }) => replica > 0).length;
   for (const order of open) {
+    if (order.isPending) await applyTakeovers(core, orders);
     core.registry.recovering.add(order.group);
     try {
       if (order.takeOver) await takeOver(core, order);
@@ -49,7 +71,36 @@ export async function recoverReplicas(
       core.registry.recovering.delete(order.group);
     }
   }
-  return { changed: open.length };
+  for (const order of orders.filter(({ repair }) => repair)) {
+    const step = order.repair === pb.RepairStep.REPAIR_STEP_STOP ? stopGroup : resetGroup;
+    if (await step(core, order, deadlineMs)) changed += 1;
+  }
+  return { changed };
+}
+
+/** Waits until the replicas that have taken over have applied their old entries, whose splits create further replicas. */
+async function applyTakeovers(core: NodeCore, orders: readonly Order[]): Promise<void> {
+  for (const { group, successor, end } of orders) {
+    const replica = core.host.get(group);
+    if (replica?.id === successor) await waitForApplied(replica, end.index + 1, APPLY_MS, core.env.clock);
+  }
+}
+
+/** @throws RailkvError VERSION_TOO_OLD if this node knows of a split that the replica has not applied */
+async function checkOldPlan(core: NodeCore, { group }: Order): Promise<void> {
+  const replica = core.host.get(group);
+  if (replica === undefined) return;
+  const { epoch, range } = replica.meta;
+  const placed = core.view.group(group);
+  const isBehind =
+    placed !== undefined &&
+    placed.epoch.rangeVersion >= epoch.rangeVersion &&
+    !sameRange(placed.range, range);
+  if (isBehind || (await pendingSplits(replica)).length > 0)
+    throw new RailkvError(
+      'VERSION_TOO_OLD',
+      `group ${group} has a split that its replica on node ${core.config.nodeId} has not applied, and this plan could make two groups sell the same trains, so this node changed nothing: make and apply a new plan with the railkv command of release 0.9 or later`,
+    );
 }
 
 const stale = (what: string): RailkvError =>
@@ -67,7 +118,13 @@ function ordersOf(core: NodeCore, request: pb.RecoverRequest.$Properties): reado
     );
   const epoch = request.recoveryEpoch ?? 0;
   const lostNodes = [...(request.lostNodes ?? [])].sort();
-  if (epoch < 1 || lostNodes.length === 0 || lostNodes.includes(nodeId))
+  const format = request.planFormat ?? 0;
+  if (format > RECOVERY_PLAN_FORMAT)
+    throw new RailkvError(
+      'VERSION_TOO_OLD',
+      `node ${nodeId} does not know plan format ${format}: upgrade it, and apply the plan again`,
+    );
+  if (epoch < 1 || (lostNodes.length === 0 && format < RECOVERY_PLAN_FORMAT) || lostNodes.includes(nodeId))
     throw new RailkvError(
       'INVALID_REQUEST',
       `a recovery needs an epoch above 0 and a list of lost nodes that does not include this node (${nodeId})`,
@@ -78,7 +135,18 @@ function ordersOf(core: NodeCore, request: pb.RecoverRequest.$Properties): reado
     end: { term: wire.lastTerm ?? 0, index: wire.lastIndex ?? 0 },
     successor: wire.successor ?? 0,
     takeOver: wire.takeOver ?? false,
-    confVersion: wire.confVersion ?? 0,
+    isPending: wire.isPending ?? false,
+    isOldPlan: format === 0,
+    unwantedChildren: wire.unwantedChildren ?? [],
+    keepsRangeVersion: wire.keepsRangeVersion ?? false,
+    mayLose: format === 0 || wire.mayLose === true,
+    cuts: (wire.cuts ?? []).map(({ key, group, keep }) => ({
+      key: Uint8Array.from(key ?? []),
+      group: group ?? 0,
+      keep: keep ?? false,
+    })),
+    repair: wire.repair ?? pb.RepairStep.REPAIR_STEP_NONE,
+    rangeVersion: wire.rangeVersion ?? 0,
     epoch,
     id: request.recoveryId ?? '',
     lostNodes,
@@ -139,23 +207,41 @@ async function stopReplica(core: NodeCore, order: Order): Promise<HostedReplica 
 }
 
 async function takeOver(core: NodeCore, order: Order): Promise<void> {
-  const { group, successor, confVersion, epoch, id, lostNodes } = order;
+  const { group, successor, epoch, id, lostNodes, unwantedChildren } = order;
+  const running = core.host.get(group);
+  const loss = running && order.mayLose ? await lossAtTakeover(core, running, epoch) : undefined;
   const before = await stopReplica(core, order);
   if (before === undefined) throw stale(`node ${core.config.nodeId} has no replica of group ${group}`);
-  const { nodeId } = core.config;
-  const change = encodeConfChange({
-    transition: 'recover',
-    changes: [{ type: 'addVoter', replica: successor }],
-    ackQuorum: 1,
-    context: encodeRecoveryContext({ replica: successor, node: nodeId, learner: false }, confVersion),
+  const only = { replica: successor, node: core.config.nodeId, learner: false };
+  const change = encodeTakeover(only, epoch, {
+    loss,
+    keepsRangeVersion: keepsRangeVersion(core, before, order),
   });
-  const index = await core.store.takeOver(group, { epoch, id, lostNodes, successor, change });
+  const cuts = encodeCuts(order.cuts, [only], epoch);
+  const index = await core.store.takeOver(group, {
+    epoch,
+    id,
+    lostNodes,
+    successor,
+    change,
+    cuts,
+    unwantedChildren,
+  });
   core.env.log.warn(
     { group, replica: successor, epoch, index },
     'replica took over its group after lost quorum',
   );
   const after = core.registry.open(group);
   after.whenApplied(index, () => after.campaign());
+}
+
+/** Group 0 can record a split from the parent's report only while the parent has the version of that split. An old plan has no other way. */
+function keepsRangeVersion({ view }: NodeCore, { group, meta }: HostedReplica, order: Order): boolean {
+  const isUnrecorded = (view.group(group)?.epoch.rangeVersion ?? 0) < meta.epoch.rangeVersion;
+  const neverSplits = isPlacement(group) || (view.revision > 0 && view.level < LEVEL_OF.splits);
+  return (
+    order.cuts.length === 0 && (neverSplits || order.keepsRangeVersion || (order.isOldPlan && isUnrecorded))
+  );
 }
 
 async function giveUp(core: NodeCore, order: Order): Promise<void> {

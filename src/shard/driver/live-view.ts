@@ -137,7 +137,11 @@ export class LiveView {
   #putGroup(id: GroupId): void {
     const { view, operators, defaultReplicas } = this.facts;
     const placed = view.group(id);
-    if (placed === undefined) return;
+    if (placed === undefined) {
+      this.cluster.removeGroup(id);
+      this.#pinned.delete(id);
+      return;
+    }
     const running = operators.ofGroup(id);
     const operator = running === undefined ? this.#decided.get(id)?.operator : viewOperator(running);
     const held = this.cluster.group(id);

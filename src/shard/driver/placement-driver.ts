@@ -11,6 +11,7 @@ import { FIRST_EPOCH } from '../../proto/epoch.js';
 import type { pb } from '../../proto/index.js';
 import { stepToWire } from '../../proto/operator-steps.js';
 import { OPERATOR_RESULTS } from '../../proto/placement-names.js';
+import { epochStart, recoveryEpochOf } from '../../raft/ids.js';
 import { deadlineOf, type PlacedOperator, planToWire } from '../operator.js';
 import type { PlacementAnswer } from '../placement-answer.js';
 import { notEmptyYet } from './emptied.js';
@@ -232,12 +233,12 @@ export class PlacementDriver {
         continue;
       }
       const group = live.cluster.group(operator.group);
-      const heard = this.parts.latestReports.group(operator.group);
+      const step = this.parts.latestReports.group(operator.group)?.figures.step ?? null;
       const progress = progressOf(operator, {
         cluster: live.cluster,
         group,
         groupForKey: (key) => facts.view.groupForKey(key),
-        report: heard?.figures.step,
+        report: step && { ...step, operatorId: (step.operatorId ?? 0) - this.#firstOrderId },
         wallMs,
       });
       progressed(operator, progress);
@@ -251,6 +252,11 @@ export class PlacementDriver {
     if (ends.length > 0) commands.push({ endOperators: { ends } });
     if (updates.length > 0) commands.push({ updateOperators: { updates } });
     return orders;
+  }
+
+  /** Orders name their operator within the recovery epoch, because leaders remember the ids that a recovered group 0 assigns again. */
+  get #firstOrderId(): number {
+    return epochStart(recoveryEpochOf(this.#facts?.view.revision ?? 0));
   }
 
   #needsUpdate(
@@ -283,14 +289,14 @@ export class PlacementDriver {
     const fresh = last?.step !== step || last.node !== node || last.confVersion !== expectedConfVersion;
     if (node === '' || what === undefined || (!fresh && nowMs - last.atMs < ORDER_AGAIN_MS)) return;
     this.#ordered.set(operator.id, { step, node, confVersion: expectedConfVersion, atMs: nowMs });
-    const { id: operatorId, group } = operator;
+    const { group } = operator;
     const isFirstChange = operator.steps.slice(0, step).every(({ kind }) => kind === 'transferLeader');
     const confVersion = isFirstChange
       ? Math.max(FIRST_EPOCH.confVersion, operator.confVersion)
       : expectedConfVersion;
     const requested = operator.kind === 'admin';
     const order = {
-      operatorId,
+      operatorId: this.#firstOrderId + operator.id,
       group,
       confVersion,
       expectedConfVersion,

@@ -215,6 +215,15 @@ export class SchedulerView {
     this.#count(group, 1);
   }
 
+  removeGroup(id: GroupId): void {
+    const before = this.#groups.get(id);
+    if (before === undefined) return;
+    this.#version += 1;
+    this.#count(before, -1);
+    this.#groups.delete(id);
+    this.#shares.delete(id);
+  }
+
   /** Updates a group's load statistics, on which no total depends. */
   noteLoad(id: GroupId, load: Pick<ViewGroup, 'commandsPerSecond' | 'keyReadsPerSecond' | 'splitKey'>): void {
     const held = this.#groups.get(id);

@@ -364,6 +364,11 @@ export class TicketState {
     this.#clockDirty = true;
   }
 
+  /** Whether the group has had orders with a price, although the sales mode is `open`. In the other modes, it cannot tell. */
+  get hasPricesUnasked(): boolean {
+    return this.#hasLedger && !this.notes;
+  }
+
   /** Turns the recording of order changes on or off. */
   setRecordsHistory(notes: boolean): void {
     if (notes === this.notes) return;

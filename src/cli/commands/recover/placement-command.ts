@@ -8,12 +8,10 @@ import { planOrFail } from '../../../ops/recovery/plan-file.js';
 import { withStores } from '../../../ops/recovery/stopped-node.js';
 import { storeDirectories } from '../../../ops/recovery/store-directories.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
-import { shellWord } from '../../../text/shell-word.js';
 import { confirm } from '../../confirm.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { lossWarning } from './apply-command.js';
 import { lostNodesOf } from './plan-command.js';
-import { planJson, renderPlan } from './show-plan.js';
+import { lossWarning, planCommand, planJson, renderPlan } from './show-plan.js';
 
 export interface PlacementValues {
   readonly lost: string;
@@ -33,7 +31,7 @@ export async function recoverPlacement(invocation: Invocation, values: Placement
     await applyToStores(stores, plan);
     return {
       human: `${invocation.colours.green('done')} the placement driver was recovered from ${plan.groups[0]?.survivor.node ?? ''}\n`,
-      next: `start these nodes, then: railkv recover plan --lost ${shellWord(plan.lostNodes.join(','))}`,
+      next: `start these nodes, then: ${planCommand(plan)}`,
       json: planJson(plan),
     };
   });

@@ -4,6 +4,7 @@
  */
 
 import { planOrFail, writePlan } from '../../../ops/recovery/plan-file.js';
+import { isEmptyPlan } from '../../../ops/recovery/plan-types.js';
 import type { Surveyed } from '../../../ops/recovery/survey.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { CommandFailed } from '../../../text/command-failed.js';
@@ -13,7 +14,7 @@ import { planJson, renderPlan } from './show-plan.js';
 import { type ClusterValues, surveyCluster } from './survey-cluster.js';
 
 export interface PlanValues extends ClusterValues {
-  readonly lost: string;
+  readonly lost?: string;
   readonly out?: string;
 }
 
@@ -41,22 +42,22 @@ function refuseUnknown({ known }: Surveyed, lost: readonly string[]): void {
 }
 
 const refusedWarning = (refused: readonly string[]): string =>
-  `warning: this plan cannot use the directories of ${refused.join(', ')}, which were refused as old copies. If the responding nodes run on old images too, it understates the loss, and it does not stop paid sales. To use all directories, run railkv recover directories instead: docs/operations.md#a-reverted-disk\n`;
+  `warning: this plan cannot use the directories of ${refused.join(', ')}, which were refused as old copies. If the responding nodes run on old images too, it understates the loss. To use all directories, run railkv recover directories instead: docs/operations.md#a-reverted-disk\n`;
 
 export async function makePlan(invocation: Invocation, values: PlanValues): Promise<Result> {
   const survey = await surveyCluster(invocation, values);
-  const lost = lostNodesOf(values.lost);
+  const lost = lostNodesOf(values.lost ?? '');
   refuseUnknown(survey, lost);
   if (survey.refused.length > 0) invocation.terminal.err(refusedWarning(survey.refused));
   const plan = planOrFail(survey, lost);
   const shown = renderPlan(plan, survey, invocation.colours);
-  if (plan.groups.length === 0)
+  if (isEmptyPlan(plan))
     return { human: `${shown}nothing to recover\n`, json: { ...planJson(plan), file: null } };
   const file = values.out ?? `recovery-plan-${plan.recoveryEpoch}.json`;
   writePlan(file, plan, invocation.terminal.now());
   return {
     human: `${shown}written to ${file}; nothing was changed\n`,
-    next: `read it, make sure that the lost nodes stay off, then: railkv recover apply ${shellWord(file)}`,
+    next: `read it, ${plan.lostNodes.length > 0 ? 'make sure that the lost nodes stay off, ' : ''}then: railkv recover apply ${shellWord(file)}`,
     json: { ...planJson(plan), file },
   };
 }

@@ -5,15 +5,17 @@
 import type { Command } from 'commander';
 import { type Cli, examples } from '../../cli.js';
 import { clusterOptions, outputOption } from '../../options.js';
-import { type ApplyValues, applyPlan, verifyPlan } from './apply-command.js';
+import { type ApplyValues, applyPlan } from './apply-command.js';
 import { type DirectoriesValues, recoverDirectories } from './directories-command.js';
 import { type PlacementValues, recoverPlacement } from './placement-command.js';
 import { makePlan, type PlanValues } from './plan-command.js';
 import type { ClusterValues } from './survey-cluster.js';
+import { verifyPlan } from './verify-command.js';
 
 const WHEN = `Use this only when disks are permanently lost. If a node can be restarted, restart it instead: that loses nothing.
 Start every surviving node first. Each group that cannot elect a leader without the lost nodes continues from the surviving
-replica with the most advanced log, and keeps that whole log. Its other replicas and the lost nodes are rejected from then on.`;
+replica with the most advanced log, and keeps that whole log. Its other replicas and the lost nodes are rejected from then on.
+Without --lost, the plan only repairs what an earlier recovery has left, as railkv status reports it.`;
 
 export function addRecover(parent: Command, cli: Cli): void {
   const recover = parent
@@ -22,7 +24,7 @@ export function addRecover(parent: Command, cli: Cli): void {
   const plan = recover
     .command('plan')
     .description('Show which replica each group would continue from, and what may be lost. Changes nothing.')
-    .requiredOption('--lost <node,...>', 'nodes whose disks are permanently lost')
+    .option('--lost <node,...>', 'nodes whose disks are permanently lost')
     .option('--out <file>', 'file to write the plan to (default: ./recovery-plan-EPOCH.json)');
   clusterOptions(plan)
     .addHelpText('after', examples(['railkv recover plan --lost n2,n3'], WHEN))

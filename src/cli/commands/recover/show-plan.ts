@@ -1,19 +1,50 @@
 /** Renders a recovery plan as text and as JSON: which replicas survive, which are discarded, and which sales may be lost. */
 
 import { contentOf } from '../../../health/group-content.js';
-import type { PlannedGroup, RecoveryPlan } from '../../../ops/recovery/plan.js';
+import { runsOlderRelease } from '../../../ops/recovery/plan-refusals.js';
+import type {
+  PlannedCut,
+  PlannedGroup,
+  RangeChanges,
+  RecoveryPlan,
+} from '../../../ops/recovery/plan-types.js';
 import type { Survey } from '../../../ops/recovery/survey.js';
+import { PLACEMENT_GROUP } from '../../../proto/keys.js';
+import { RECOVERY_PLAN_FORMAT } from '../../../proto/versions.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import type { Colours } from '../../output/colour.js';
 import { renderTable, right } from '../../output/table.js';
 
-/** Describes the data that a group holds, using the key range of the first surveyed replica that reports one. */
-export function describeContent({ nodes }: Pick<Survey, 'nodes'>, group: number): string {
-  const known = nodes
-    .flatMap(({ groups }) => groups)
-    .find((each) => each.group === group && each.range.start.length > 0);
+/** Describes the data that a group holds, by the first surveyed replica or pending split that has its range. */
+export function describeContent({ nodes, placed }: Survey, group: number): string {
+  const replicas = nodes.flatMap(({ groups }) => groups);
+  const known =
+    replicas.find((each) => each.group === group && each.range.start.length > 0) ??
+    replicas.flatMap(({ pendingSplits = [] }) => pendingSplits).find(({ child }) => child === group) ??
+    placed.find((each) => each.group === group);
   return contentOf(group, known?.range);
+}
+
+/** The command that makes the plan again. */
+export const planCommand = ({ lostNodes }: RecoveryPlan): string =>
+  `railkv recover plan${lostNodes.length > 0 ? ` --lost ${shellWord(lostNodes.join(','))}` : ''}`;
+
+export function lossWarning(plan: RecoveryPlan): string {
+  const excluded =
+    plan.lostNodes.length > 0
+      ? `${plan.lostNodes.join(', ')} will be permanently excluded from the cluster. `
+      : '';
+  return `${excluded}${worstOf(plan)}`;
+}
+
+function worstOf({ groups, repairs = [] }: RecoveryPlan): string {
+  const lines = groups.filter(({ group }) => group !== PLACEMENT_GROUP);
+  if (lines.some(({ loss }) => loss.mayLose) || repairs.some(({ mayLose }) => mayLose))
+    return 'Acknowledged sales may be lost, and their seats may be sold again.';
+  return lines.some(({ loss }) => loss.unlessLowered === true)
+    ? 'No acknowledged sale can be lost, unless an ack quorum was lowered or members changed while the surviving nodes were down.'
+    : 'No acknowledged sale can be lost.';
 }
 
 export function renderPlan(plan: RecoveryPlan, survey: Survey, colours: Colours): string {
@@ -31,20 +62,70 @@ export function renderPlan(plan: RecoveryPlan, survey: Survey, colours: Colours)
     colours,
   );
   return [
-    `recovery epoch ${plan.recoveryEpoch} of cluster ${plan.clusterId}: lost ${plan.lostNodes.join(', ')}; taking part ${plan.nodes.join(', ')}\n`,
+    `recovery epoch ${plan.recoveryEpoch} of cluster ${plan.clusterId}: lost ${plan.lostNodes.join(', ') || 'none'}; taking part ${plan.nodes.join(', ')}\n`,
     plan.groups.length > 0 ? table : 'no group has lost its quorum\n',
+    ...renderRanges(plan, survey, colours),
     ...plan.gone.map(
       ({ group, nodes }) =>
-        `${colours.red('gone:')} group ${group} has no replica left (it was on ${nodes.join(', ')}): only a restore of the whole cluster, from the continuous backup or a snapshot, brings it back\n`,
+        `${colours.red('gone:')} group ${group} has no replica left for some or all of its keys (it was on ${nodes.join(', ')}): only a restore of the whole cluster, from the continuous backup or a snapshot, brings it back\n`,
     ),
     plan.gone.length > 0 || plan.groups.some(({ loss }) => loss.mayLose)
       ? 'a continuous backup may have sales that the surviving nodes lack: check railkv backup list before you apply this plan (docs/operations.md, Lost quorum)\n'
       : '',
     renderLed(plan, survey, colours),
+    ...renderVersions(plan, survey, colours),
     plan.healthy > 0
       ? `${plural(plan.healthy, 'group')} can elect a leader and ${plan.healthy === 1 ? 'is' : 'are'} left alone\n`
       : '',
   ].join('');
+}
+
+function renderRanges(
+  { groups, repairs = [], absorbed = [], forgotten = [] }: RecoveryPlan,
+  survey: Survey,
+  { red, yellow }: Colours,
+): string[] {
+  const named = (group: number): string => `group ${group} (${describeContent(survey, group)})`;
+  const cutsOf = ({ group, cuts = [], hasSoldThem }: RangeChanges): string[] =>
+    cuts.toReversed().map((cut) => {
+      if (cut.child === cut.owner)
+        return `${yellow('split:')} the rows of group ${group} for ${keysOf(cut)} become the new group ${cut.owner}\n`;
+      const given = `group ${group} gives up ${keysOf(cut)}, which group ${cut.owner} has`;
+      return hasSoldThem
+        ? `${red('gives way:')} ${given}; both may have served them, so its own writes there are lost, and its orders are saved in a file first\n`
+        : `${yellow('split:')} ${given}\n`;
+    });
+  return [
+    ...repairs.map(
+      ({ group, mayLose }) =>
+        `${yellow('repair:')} ${named(group)} is in conflict since an earlier recovery, and keeps its members: ${mayLose ? 'sales may be lost' : 'nothing is lost'}\n`,
+    ),
+    ...[...groups, ...repairs].flatMap(cutsOf),
+    ...absorbed.map(
+      ({ group, into }) =>
+        `${red('lost:')} the sales of ${named(group)} since its split, because it has no replica left: its keys continue from the older rows in group ${into.join(', ')}\n`,
+    ),
+    ...forgotten.map(
+      (node) => `${yellow('forgotten:')} group 0 does not list node ${node}, which is admitted again\n`,
+    ),
+  ];
+}
+
+const keysOf = ({ start, end, owner }: PlannedCut): string =>
+  contentOf(owner, { start: Buffer.from(start, 'hex'), end: Buffer.from(end, 'hex') });
+
+function renderVersions({ format, groups }: RecoveryPlan, { nodes }: Survey, { yellow }: Colours): string[] {
+  if (format === RECOVERY_PLAN_FORMAT)
+    return [
+      `${yellow('no downgrade:')} after this plan, releases before 0.9 refuse the data directories, even if the level is held\n`,
+    ];
+  const older = nodes
+    .filter(runsOlderRelease)
+    .filter(({ nodeId }) => groups.some(({ survivor }) => survivor.node === nodeId));
+  return older.map(
+    ({ nodeId }) =>
+      `${yellow('warning:')} node ${nodeId} runs a release before 0.9, which does not stop paid sales until the reconciliation, and can leave its groups on one disk: upgrade it first if you can\n`,
+  );
 }
 
 const paintOf = ({ loss }: PlannedGroup, { red, yellow, green }: Colours) =>
@@ -79,7 +160,11 @@ const groupJson = (group: PlannedGroup) => ({
   lostCopies: group.loss.lostCopies,
   mayLoseSales: group.loss.mayLose,
   unlessAckQuorumWasLowered: group.loss.unlessLowered === true,
+  cuts: cutsJson(group),
 });
+
+const cutsJson = ({ cuts = [] }: RangeChanges) =>
+  cuts.map((cut) => ({ keys: keysOf(cut), owner: cut.owner, isNewGroup: cut.child === cut.owner }));
 
 export const planJson = (plan: RecoveryPlan) => ({
   clusterId: plan.clusterId,
@@ -91,4 +176,12 @@ export const planJson = (plan: RecoveryPlan) => ({
   gone: plan.gone.map(({ group, nodes }) => ({ group, nodes: [...nodes] })),
   led: (plan.led ?? []).map((each) => ({ ...each })),
   healthy: plan.healthy,
+  repairs: (plan.repairs ?? []).map((each) => ({
+    group: each.group,
+    mayLoseSales: each.mayLose,
+    cuts: cutsJson(each),
+  })),
+  absorbed: (plan.absorbed ?? []).map(({ group, into }) => ({ group, into: [...into] })),
+  forgotten: [...(plan.forgotten ?? [])],
+  preventsDowngrade: plan.format === RECOVERY_PLAN_FORMAT,
 });

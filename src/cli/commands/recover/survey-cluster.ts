@@ -21,6 +21,8 @@ export async function surveyCluster(invocation: Invocation, values: ClusterValue
   const client = await invocation.client();
   const { timeoutMs = NODE_TIMEOUT_MS } = invocation.call;
   const known = await client.cluster.nodes({ timeoutMs }).catch(ifUnreachable([]));
+  // The table is read before the replicas, so that a split in between cannot make a running group look outdated.
+  const placed = await client.cluster.routes(undefined, { timeoutMs }).catch(ifUnreachable([]));
   const addresses = new Set([
     ...findSeeds({ cluster: values.cluster, config: values.config, env: invocation.terminal.env }),
     ...known.map(({ clientAddress }) => clientAddress),
@@ -28,7 +30,7 @@ export async function surveyCluster(invocation: Invocation, values: ClusterValue
   const answers = await Promise.all(
     [...addresses].map(async (address) => {
       const status = await client.cluster
-        .nodeStatus(address, { groups: true, timeoutMs })
+        .nodeStatus(address, { groups: true, pendingSplits: true, timeoutMs })
         .catch(ifUnreachable(undefined));
       return status === undefined ? undefined : { address, status };
     }),
@@ -40,13 +42,13 @@ export async function surveyCluster(invocation: Invocation, values: ClusterValue
     nodes.set(answer.status.nodeId, answer.status);
     addressOf.set(answer.status.nodeId, answer.address);
   }
-  const placed = await client.cluster.routes(undefined, { timeoutMs }).catch(ifUnreachable([]));
   const sorted = [...nodes.values()].sort((a, b) => compareText(a.nodeId, b.nodeId));
   const names = [
     ...known.map(({ nodeId }) => nodeId),
     ...placed.flatMap(({ replicas }) => replicas.map(({ nodeId }) => nodeId)),
-    ...sorted.flatMap(({ nodeId, lostNodes, groups }) => [
+    ...sorted.flatMap(({ nodeId, lostNodes, groups, unknownPeers = [] }) => [
       nodeId,
+      ...unknownPeers,
       ...lostNodes,
       ...groups.flatMap(({ replicas }) => replicas.map((replica) => replica.nodeId)),
     ]),
@@ -58,6 +60,7 @@ export async function surveyCluster(invocation: Invocation, values: ClusterValue
   return {
     nodes: sorted,
     placed,
+    ...(known.length > 0 && { members: known.map(({ nodeId }) => nodeId) }),
     addressOf,
     known: [...new Set(names)].sort(),
     refused: [...new Set(refused)].sort(),

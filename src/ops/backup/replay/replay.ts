@@ -216,18 +216,17 @@ class Replay implements ReplayHost {
     const total = [...until].reduce((sum, [group, { index }]) => sum + index - (saved.get(group) ?? 0), 0);
     const progress = this.parts.job.progress('replaying entries', total);
     let done = 0;
-    const waiting: pb.GroupLog[] = [];
+    let waiting: pb.GroupLog[] = [];
     try {
       for await (const batch of this.#batches()) {
-        // A group has a higher id than the group that creates it.
-        const logs = [...waiting.splice(0), ...batch].sort(
-          (a, b) => a.group - b.group || a.firstIndex - b.firstIndex,
-        );
-        for (const log of logs) {
-          if (this.#stored.has(log.group)) done += await this.#apply(log);
-          else waiting.push(log);
-          progress.update(done);
-        }
+        waiting = [...waiting, ...batch].sort((a, b) => a.group - b.group || a.firstIndex - b.firstIndex);
+        // One pass is usually enough, because only a group that a recovery has created can have a higher id than its child.
+        while (waiting.some(({ group }) => this.#stored.has(group)))
+          for (const log of waiting.splice(0)) {
+            if (this.#stored.has(log.group)) done += await this.#apply(log);
+            else waiting.push(log);
+            progress.update(done);
+          }
       }
       progress.update(total);
     } finally {

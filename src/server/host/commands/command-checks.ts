@@ -19,6 +19,7 @@ import type { GroupId } from '../../../raft/ids.js';
 import { routeToWire } from '../../../shard/descriptor.js';
 import { levelNeeded } from '../../../store/tickets/commands/command-levels.js';
 import type { NodeView } from '../node-view.js';
+import { lossOf } from '../replica/host-row.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { respondingVoters } from '../replica/responding-voters.js';
 import { siblingRoutes } from '../replica/siblings.js';
@@ -222,6 +223,7 @@ export class CommandChecks {
    * @throws RailkvError NO_LEADER if the node does not know the waiting rooms yet
    */
   purchaseBlocker(
+    { meta }: HostedReplica,
     notes: boolean,
     role: CallerRole,
     routed: pb.Routed.$Properties | null | undefined,
@@ -231,6 +233,12 @@ export class CommandChecks {
     if (notes && this.node.view.revision === 0)
       throw this.#placementUnknown('determine whether the run has a waiting room');
     if (this.node.view.salesStopped) return salesStopped();
+    if (lossOf(meta)?.resumed === false)
+      return new RailkvError(
+        'SALE_CLOSED',
+        `no orders are taken for this train, because a recovery of group ${meta.group} may have lost sales, and the payments are not reconciled yet: an operator must run railkv payments reconcile`,
+        { metadata: { cause: 'recovery' } },
+      );
     // An old service could receive the payment's webhook or the buyer's next request, and could complete neither.
     const tooOld =
       usesLinks(purchase) && this.#oldServiceBlocker(LEVEL_OF.links, 'linked and waiting orders');

@@ -12,7 +12,7 @@
  * This class keeps no state. Every poll derives the progress from the descriptor and the group's metadata, so any leader can answer.
  */
 import { isReason, RailkvError } from '../../../proto/errors.js';
-import { pb } from '../../../proto/index.js';
+import type { pb } from '../../../proto/index.js';
 import { leaderZoneOf } from '../../../proto/leader-zones.js';
 import type { RequestKind } from '../../../proto/placement-names.js';
 import { LEVEL_OF } from '../../../proto/versions.js';
@@ -32,7 +32,7 @@ import { placementReplicaCount, stayingNodes } from '../../../shard/placement-re
 import { isPlacement } from '../new-group.js';
 import type { NodeView } from '../node-view.js';
 import { preferredLeaderOf, unadoptedRequestOf } from '../replica/host-row.js';
-import type { HostedReplica } from '../replica/hosted-replica.js';
+import { type HostedReplica, hasPendingChange, noteOf } from '../replica/hosted-replica.js';
 import type { Step } from './change-step.js';
 import { describeChange, type GroupChange } from './group-change.js';
 import { type ChangeProgress, changePending, type GroupChanges } from './group-changes.js';
@@ -226,13 +226,7 @@ export class GroupRequests {
       operatorId: 0,
       epoch: { ...epoch, confVersion: epoch.confVersion + 1 },
     };
-    const context = pb.ConfChangeContext.encode({ direct: requestToWire(recorded) }).finish();
-    replica.proposeConfChange({
-      transition: 'auto',
-      changes: [],
-      ackQuorum: configuration.ackQuorum,
-      context,
-    });
+    replica.proposeConfChange(noteOf(configuration.ackQuorum, { direct: requestToWire(recorded) }));
     return { sent: true, waitsFor: 'the group has not committed the request' };
   }
 
@@ -286,9 +280,6 @@ export class GroupRequests {
 }
 
 const isJoint = ({ configuration }: LeaderView): boolean => configuration.votersOutgoing.length > 0;
-
-const hasPendingChange = ({ raft }: HostedReplica): boolean =>
-  raft.status().pendingConfIndex > raft.appliedIndex;
 
 function doingOf(step: Step): string {
   if (step.kind === 'done') return '';

@@ -73,7 +73,7 @@ export class Splits {
     try {
       if (parent.closed) return; // nothing was written, so the entry is applied again after reopening
       const { meta, machine, state } = parent;
-      const request = prepareSplit(meta, machine, order, applied);
+      const request = prepareSplit(meta, this.node.config.nodeId, machine, order, applied);
       const { group } = request.child;
       const childMeta = await this.store.splitGroup(state, request);
       this.made += 1;

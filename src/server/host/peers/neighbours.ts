@@ -38,6 +38,8 @@ export interface NeighbouringNode extends NodeView {
  * join at one time. Dropping a node from the list is harmless, because that node keeps retrying its handshake.
  */
 const UNKNOWN_PEERS_MAX = 8;
+/** A rejected node retries its handshake well within this time. */
+const STRANGER_MS = 15_000;
 
 // The frames of a peer are dropped unless its boot record is on disk.
 if (RECORDS_ALWAYS_KEPT < NODES_MAX)
@@ -53,6 +55,8 @@ export class Neighbours {
    * only if it lists both the sender and this node as members.
    */
   readonly #unknownPeers = new Map<string, string>();
+  /** When each unknown node last sent a Hello, on the monotonic clock. */
+  readonly #strangers = new Map<string, number>();
   readonly #addresses: PeerAddresses;
   #remembered = '';
   #removed = false;
@@ -68,6 +72,15 @@ export class Neighbours {
   /** The nodes to which this node sends heartbeats. */
   get peers(): readonly string[] {
     return this.#peers.map(({ nodeId }) => nodeId);
+  }
+
+  /** The unknown nodes that have recently tried to connect. They may have joined while this node was down, and have newer data. */
+  get strangers(): string[] {
+    const { env, view } = this.node;
+    const sinceMs = env.clock.monotonicMs() - STRANGER_MS;
+    return [...this.#strangers].flatMap(([node, atMs]) =>
+      atMs > sinceMs && view.node(node) === undefined ? node : [],
+    );
   }
 
   /** This node's peer address, or an empty string if it is not known yet. */
@@ -185,6 +198,8 @@ export class Neighbours {
     if (held?.state === 'removed') return refusalOf(held);
     if (held !== undefined) return undefined;
     if (view.revision === 0 && config.nodes.some((node) => node.nodeId === nodeId)) return undefined;
+    if (this.#strangers.size >= NODES_MAX) this.#strangers.clear();
+    this.#strangers.set(nodeId, this.node.env.clock.monotonicMs());
     if (address !== '' && this.#isLost) this.#noteUnknownPeer(nodeId, address);
     agent.nudge(this.#unknownPeers.has(nodeId) ? nodeId : undefined);
     return {

@@ -72,7 +72,7 @@ export class PlacementAgent {
 
   /** Called when the local replica of group 0 closes. Its view is kept, and is updated by pulling from then on. */
   left({ bootstrapped, view }: PlacementMachine): void {
-    if (bootstrapped) this.#pulled.applyDelta(view.delta(0));
+    if (bootstrapped) this.#pulled.applyDelta(view.delta(this.#pulled.revision));
     this.node.view = this.#pulled;
   }
 

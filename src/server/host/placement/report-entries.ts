@@ -11,17 +11,25 @@ import { adopted } from '../../../shard/after-recovery.js';
 import { afterReport, REPORTS_PER_ENTRY_MAX } from '../../../shard/group-report.js';
 import { reportChangesIntent } from '../../../shard/intent-commands.js';
 import { ackQuorumToKeep } from '../../../shard/kept-ack-quorum.js';
+import { redrawing } from '../../../shard/redraw.js';
+import type { NodeStore } from '../../../store/node-store.js';
 import type { PlacementNode, PlacementReplica } from './placement-proposals.js';
 import { proposePlacement } from './placement-proposals.js';
+
+export interface RecordingNode extends PlacementNode {
+  readonly store: Pick<NodeStore, 'allowsRedrawing'>;
+}
 
 const ENTRY_MS = 10_000;
 
 export class ReportEntries {
   /** The latest report of each group that has not been proposed yet. */
   readonly #waiting = new Map<GroupId, pb.GroupReport.$Properties>();
+  /** The latest reports whose range group 0 cannot take from one report alone. */
+  readonly #unplaced = new Map<GroupId, pb.GroupReport.$Properties>();
   #proposing = false;
 
-  constructor(private readonly node: PlacementNode) {}
+  constructor(private readonly node: RecordingNode) {}
 
   /** Queues reports from any node. They are ignored unless this node leads group 0. */
   take(reports: readonly pb.GroupReport.$Properties[]): void {
@@ -45,17 +53,21 @@ export class ReportEntries {
     let placement: PlacementReplica | undefined = first;
     while (placement?.isCurrentLeader === true) {
       const reports = this.#takeUpdates(placement);
-      if (reports.length === 0) break;
+      const reportGroups = reports.length > 0 ? { reports } : this.#takeRedrawing(placement);
+      if (reportGroups === undefined) break;
       const deadlineMs = env.clock.monotonicMs() + ENTRY_MS;
       try {
-        await proposePlacement(placement, this.node, '', { reportGroups: { reports } }, deadlineMs);
+        await proposePlacement(placement, this.node, '', { reportGroups }, deadlineMs);
       } catch (error) {
         env.log.debug({ error: describe(error) }, 'failed to record group reports');
         this.#waiting.clear();
       }
       ({ placement } = this.node);
     }
-    if (placement?.isCurrentLeader !== true) this.#waiting.clear();
+    if (placement?.isCurrentLeader !== true) {
+      this.#waiting.clear();
+      this.#unplaced.clear();
+    }
     this.#proposing = false;
   }
 
@@ -72,10 +84,20 @@ export class ReportEntries {
         held === undefined
           ? meta.recoveryEpoch > 0 && adopted(report, view, 0, 0) !== undefined
           : afterReport(held, report, view, 0) !== undefined || reportChangesIntent(held, report);
-      if (!changes) continue;
       const kept = view.level < LEVEL_OF.operators ? 0 : ackQuorumToKeep(held, report, defaultAckQuorum);
-      reports.push(kept > 0 ? { ...report, keptAckQuorum: kept } : report);
+      const entered = kept > 0 ? { ...report, keptAckQuorum: kept } : report;
+      if (changes) reports.push(entered);
+      if (changes || !report.range) this.#unplaced.delete(report.group ?? 0);
+      else if ((held?.epoch.rangeVersion ?? 0) < (report.epoch?.rangeVersion ?? 0))
+        this.#unplaced.set(report.group ?? 0, entered);
     }
     return reports;
+  }
+
+  #takeRedrawing({ machine }: PlacementReplica): pb.ReportGroups.$Properties | undefined {
+    if (!this.node.store.allowsRedrawing) return undefined;
+    const reports = redrawing([...this.#unplaced.values()], machine.view).slice(0, REPORTS_PER_ENTRY_MAX);
+    for (const { group } of reports) this.#unplaced.delete(group ?? 0);
+    return reports.length > 0 ? { reports, redraw: true } : undefined;
   }
 }

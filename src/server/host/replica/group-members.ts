@@ -7,7 +7,7 @@ import { type LogIndex, type ReplicaId, replicaId } from '../../../raft/ids.js';
 import type { ConfChange, Configuration } from '../../../raft/message.js';
 import { decodeMembers, type GroupMeta, type Member } from '../../../store/state/group-meta.js';
 import type { MetaChange } from '../../../store/state/group-state.js';
-import { changedHostRow } from './host-row.js';
+import { hostRowAfter } from './host-row.js';
 
 /**
  * The size limit of `unknownSenders`, which maps senders that are not known as members to their nodes. It is above the number of
@@ -67,8 +67,8 @@ export class GroupMembers {
   takeChange(): MetaChange {
     if (!this.#changed) return {};
     this.#changed = false;
-    const { epoch, members, replicaCounter, configuration, host } = this.meta;
-    return { epoch, members, replicaCounter, configuration, host };
+    const { epoch, members, replicaCounter, recoveryEpoch, configuration, host } = this.meta;
+    return { epoch, members, replicaCounter, recoveryEpoch, configuration, host };
   }
 
   checkpointed(applied: GroupMeta['applied']): void {
@@ -84,7 +84,7 @@ function memberChanges(
   meta: GroupMeta,
   change: ConfChange,
   configuration: Configuration,
-): Pick<GroupMeta, 'members' | 'replicaCounter' | 'epoch' | 'host'> {
+): Pick<GroupMeta, 'members' | 'replicaCounter' | 'epoch' | 'recoveryEpoch' | 'host'> {
   const known = new Map(meta.members.map((member) => [member.replica, member]));
   const context = pb.ConfChangeContext.decode(change.context);
   for (const added of decodeMembers(context.replicas)) known.set(added.replica, added);
@@ -95,9 +95,16 @@ function memberChanges(
     .map((member) => ({ ...member, learner: !voters.has(member.replica) }))
     .sort((a, b) => a.replica - b.replica);
   const highest = Math.max(0, ...members.map(({ replica }) => replica % 2 ** 32));
-  const atLeast = change.transition === 'recover' ? (context.epoch?.confVersion ?? 0) : 0;
-  const confVersion = Math.max(meta.epoch.confVersion + 1, atLeast);
-  const epoch = { confVersion, rangeVersion: meta.epoch.rangeVersion };
-  const host = context.direct ? changedHostRow(meta, { direct: context.direct }) : meta.host;
-  return { members, replicaCounter: Math.max(meta.replicaCounter, highest), epoch, host };
+  const isReset = change.transition === 'recover' || context.recoveryEpoch > 0;
+  const least = isReset ? context.epoch : undefined;
+  return {
+    members,
+    replicaCounter: Math.max(meta.replicaCounter, highest),
+    epoch: {
+      confVersion: Math.max(meta.epoch.confVersion + 1, least?.confVersion ?? 0),
+      rangeVersion: Math.max(meta.epoch.rangeVersion, least?.rangeVersion ?? 0),
+    },
+    recoveryEpoch: Math.max(meta.recoveryEpoch, context.recoveryEpoch),
+    host: hostRowAfter(meta, context),
+  };
 }

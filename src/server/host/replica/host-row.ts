@@ -1,19 +1,51 @@
 /**
- * The host's own part of a group's metadata: the group's last split, and the last request that was recorded in its log. Both change
- * only through log entries and travel with snapshots, so any leader can report them to group 0.
+ * The host's own part of a group's metadata: the group's last split, the last request that was recorded in its log, and the sales
+ * that a recovery may have lost. They change only through log entries and travel with snapshots, so every leader has them.
  */
 import { pb } from '../../../proto/index.js';
 import { type GroupRequest, isUnadopted, requestFromWire } from '../../../shard/intent.js';
 import type { PlacementView } from '../../../shard/placement-view.js';
 import type { GroupMeta } from '../../../store/state/group-meta.js';
 
-export const hostRowOf = ({ host }: GroupMeta): pb.GroupHostRow.$Properties =>
-  host.length === 0 ? {} : pb.GroupHostRow.decode(host);
+const decoded = new WeakMap<Uint8Array, pb.GroupHostRow.$Properties>();
 
-/** Returns the encoded row with one of its fields replaced. */
+/** Decodes each row once, because every purchase reads it. */
+export function hostRowOf({ host }: Pick<GroupMeta, 'host'>): pb.GroupHostRow.$Properties {
+  if (host.length === 0) return {};
+  const row = decoded.get(host) ?? pb.GroupHostRow.decode(host);
+  decoded.set(host, row);
+  return row;
+}
+
+/** Returns the encoded row with some of its fields replaced. */
 export function changedHostRow(meta: GroupMeta, change: pb.GroupHostRow.$Properties): Uint8Array {
-  const { lastSplit = null, direct = null } = hostRowOf(meta);
-  return pb.GroupHostRow.encode({ lastSplit, direct, ...change }).finish();
+  const { lastSplit = null, direct = null, loss = null } = hostRowOf(meta);
+  return pb.GroupHostRow.encode({ lastSplit, direct, loss, ...change }).finish();
+}
+
+export interface PossibleLoss {
+  readonly recoveryEpoch: number;
+  readonly sinceMs: number;
+  readonly resumed: boolean;
+}
+
+/** Returns the paid sales that a recovery of the group may have lost, until they are reconciled. */
+export function lossOf(meta: GroupMeta): PossibleLoss | undefined {
+  const { loss } = hostRowOf(meta);
+  if (!loss) return undefined;
+  return {
+    recoveryEpoch: loss.recoveryEpoch ?? 0,
+    sinceMs: loss.sinceMs ?? 0,
+    resumed: loss.resumed ?? false,
+  };
+}
+
+/** Returns the row after a configuration change. A loss reaches back as far as an earlier one that is not reconciled. */
+export function hostRowAfter(meta: GroupMeta, { direct, loss }: pb.ConfChangeContext): Uint8Array {
+  if (direct) return changedHostRow(meta, { direct });
+  if (!loss) return meta.host;
+  const sinceMs = Math.min(loss.sinceMs ?? 0, lossOf(meta)?.sinceMs ?? Infinity);
+  return changedHostRow(meta, { loss: loss.recoveryEpoch ? { ...loss, sinceMs } : null });
 }
 
 /** Returns the record of the group's last split, or undefined if it was never split. */

@@ -123,6 +123,18 @@ export function hasMemberOn(replica: HostedReplica, node: string): boolean {
   return false;
 }
 
+/** Whether a leader has yet to apply a configuration change in its log. */
+export const hasPendingChange = ({ raft }: HostedReplica): boolean =>
+  raft.status().pendingConfIndex > raft.appliedIndex;
+
+/** A configuration change that keeps the members, and only carries its context. */
+export const noteOf = (ackQuorum: number, context: pb.ConfChangeContext.$Properties): ConfChange => ({
+  transition: 'auto',
+  changes: [],
+  ackQuorum,
+  context: pb.ConfChangeContext.encode(context).finish(),
+});
+
 /** Returns the group's route according to the replica's own applied state. */
 export function routeOf(replica: HostedReplica): pb.Route.$Properties {
   const { group, range, epoch, members, configuration } = replica.meta;
@@ -139,12 +151,4 @@ export function routeOf(replica: HostedReplica): pb.Route.$Properties {
 /** Encodes the context of a membership change, which gives the nodes of the replicas that it adds. */
 export function encodeMemberContext(added: readonly Member[]): Uint8Array {
   return pb.ConfChangeContext.encode({ replicas: encodeMembers(added) }).finish();
-}
-
-/**
- * Encodes the context of a recovery from lost quorum: the only remaining member, and a minimum `confVersion`. The minimum is
- * needed because the lost replicas may have reached a higher version than the survivor.
- */
-export function encodeRecoveryContext(only: Member, confVersion: number): Uint8Array {
-  return pb.ConfChangeContext.encode({ replicas: encodeMembers([only]), epoch: { confVersion } }).finish();
 }

@@ -5,7 +5,7 @@
 import { pb } from '../../../proto/index.js';
 import { isPlainSpace } from '../../../proto/keys.js';
 import { KEY_RANGES_ENTRY_FORMAT, ROWS_FORMAT, SPLIT_ENTRY_FORMAT } from '../../../proto/versions.js';
-import { replicaId } from '../../../raft/ids.js';
+import { recoveryEpochOf, replicaId } from '../../../raft/ids.js';
 import type { Configuration } from '../../../raft/message.js';
 import {
   decodeMembers,
@@ -18,14 +18,14 @@ import {
 import type { SplitRequest } from '../../../store/state/group-split.js';
 import { groupBucket } from '../../../store/tickets/buckets.js';
 import type { TicketMachine } from '../../../store/tickets/ticket-machine.js';
-import { changedHostRow } from './host-row.js';
+import { changedHostRow, lossOf } from './host-row.js';
 
 /**
  * The child gets its replicas on the same nodes as the parent. The leader's node comes first, which makes it the preferred
  * leader.
  */
 export function encodeSplitEntry(
-  meta: GroupMeta,
+  meta: Pick<GroupMeta, 'members' | 'epoch' | 'recoveryEpoch'>,
   order: { readonly key: Uint8Array; readonly child: number; readonly leader: number },
   timeMs: number,
 ): Uint8Array {
@@ -46,14 +46,25 @@ export function encodeSplitEntry(
   return pb.CommandEntry.encode({ format, timeMs, split }).finish();
 }
 
-/** Divides the state machine's rows, and returns the write that completes the split. Replace the machine afterwards. */
+/** The only member of the child of a split that deletes keys. A recovery orders such a split if another group has the keys. */
+export const NOWHERE: Member = { replica: 0, node: '', learner: false };
+
+export const deletesKeys = ({ replicas }: pb.SplitOrder.$Properties): boolean =>
+  replicas?.[0]?.nodeId === NOWHERE.node;
+
+/**
+ * Divides the state machine's rows, and returns the write that completes the split. Replace the machine afterwards.
+ * @param node The node of the parent's replica. Its id cannot tell that, because a recovery replaces the id before the replica has
+ *   applied its older entries.
+ */
 export function prepareSplit(
   meta: GroupMeta,
+  node: string | undefined,
   machine: Pick<TicketMachine, 'split'>,
   order: pb.SplitOrder.$Properties,
   applied: GroupMeta['applied'],
 ): SplitRequest {
-  const { parent, child } = halvesOf(meta, order, applied);
+  const { parent, child } = halvesOf(meta, node, order, applied);
   const { rows, keys } = machine.split(
     { ...parent.range, ...parent.epoch },
     { ...child.range, ...child.epoch },
@@ -69,7 +80,12 @@ interface Halves {
 }
 
 /** Returns the metadata of both groups after the split, for one replica of the parent. */
-function halvesOf(meta: GroupMeta, order: pb.SplitOrder.$Properties, applied: GroupMeta['applied']): Halves {
+function halvesOf(
+  meta: GroupMeta,
+  node: string | undefined,
+  order: pb.SplitOrder.$Properties,
+  applied: GroupMeta['applied'],
+): Halves {
   const key = Uint8Array.from(order.key ?? []);
   const epoch = { ...meta.epoch, rangeVersion: meta.epoch.rangeVersion + 1 };
   const replicas = decodeMembers(order.replicas);
@@ -81,8 +97,8 @@ function halvesOf(meta: GroupMeta, order: pb.SplitOrder.$Properties, applied: Gr
     replicas: encodeMembers(replicas),
     rangeVersion: epoch.rangeVersion,
   };
-  const node = meta.members.find(({ replica }) => replica === meta.replica)?.node;
   const members = [...replicas].sort((a, b) => a.replica - b.replica);
+  const loss = lossOf(meta);
   return {
     parent: {
       range: { start: meta.range.start, end: key },
@@ -90,7 +106,8 @@ function halvesOf(meta: GroupMeta, order: pb.SplitOrder.$Properties, applied: Gr
       members: meta.members,
       replicaCounter: meta.replicaCounter,
       configuration: meta.configuration,
-      host: changedHostRow(meta, { lastSplit }),
+      recoveryEpoch: meta.recoveryEpoch,
+      host: deletesKeys(order) ? meta.host : changedHostRow(meta, { lastSplit }),
     },
     child: {
       group: child,
@@ -99,11 +116,12 @@ function halvesOf(meta: GroupMeta, order: pb.SplitOrder.$Properties, applied: Gr
       epoch,
       members,
       replicaCounter: members.length,
-      recoveryEpoch: meta.recoveryEpoch,
+      // This is the parent's epoch when the entry was written. A recovery may have raised that since.
+      recoveryEpoch: recoveryEpochOf(members[0]?.replica ?? 0),
       configuration: configurationOf(members, meta.configuration.ackQuorum),
       applied,
       format: ROWS_FORMAT,
-      host: new Uint8Array(0),
+      host: loss === undefined ? new Uint8Array(0) : pb.GroupHostRow.encode({ loss }).finish(),
     },
   };
 }

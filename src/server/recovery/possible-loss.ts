@@ -1,0 +1,73 @@
+/**
+ * Decides which paid sales a recovery may have lost, and ends the stop of sales that follows from that. The loss is part of the group's
+ * own metadata, so it needs neither group 0 nor a cluster level, which the lost nodes may both have taken away.
+ */
+import { pb } from '../../proto/index.js';
+import type { PlacementView } from '../../shard/placement-view.js';
+import type { NodeCore } from '../host/node/node-core.js';
+import { lossOf, type PossibleLoss } from '../host/replica/host-row.js';
+import { type HostedReplica, noteOf } from '../host/replica/hosted-replica.js';
+import { atLeader } from './at-leader.js';
+
+const NOTHING = new Uint8Array(0);
+
+/** Whether buyers pay, by any of the signs that a node has. Its own state of group 0 may be missing or days old. */
+export function takesPayments({ view, outbox, registry }: NodeCore, group: number): boolean {
+  const state = registry.tickets(group)?.replica.machine.state;
+  return (
+    (view.revision > 0 ? view.sales === 'paid' : state?.notes === true) ||
+    state?.hasPricesUnasked === true ||
+    [...outbox.consumers.all].some((consumer) => consumer.subscribesTo('money'))
+  );
+}
+
+/** Returns the loss that a takeover by this replica records, unless the cluster takes no payments. */
+export async function lossAtTakeover(
+  core: NodeCore,
+  { group }: HostedReplica,
+  recoveryEpoch: number,
+): Promise<PossibleLoss | undefined> {
+  const tickets = core.registry.tickets(group)?.replica;
+  const replica = tickets ?? core.placement;
+  while (replica?.closed === false && replica.machine.missing(NOTHING).length > 0)
+    await replica.load(replica.machine.missing(NOTHING));
+  if (!takesPayments(core, group)) return undefined;
+  const sinceMs =
+    tickets === undefined
+      ? lastChangeMs(core.placement?.machine.view ?? core.view)
+      : tickets.machine.timeMs || (core.view.group(group)?.createdAtMs ?? 0);
+  return { recoveryEpoch, sinceMs, resumed: false };
+}
+
+/** The latest time that group 0 has recorded. Every line that it has lost was created later. */
+export function lastChangeMs(view: PlacementView): number {
+  const times = [
+    ...view.groups().map(({ createdAtMs }) => createdAtMs),
+    ...view.nodes().map(({ healthSinceMs }) => healthSinceMs),
+  ];
+  return times.reduce((latest, each) => Math.max(latest, each), 0);
+}
+
+export function lossesOf({ host }: NodeCore): pb.GroupLoss.$Properties[] {
+  return [...host.replicas()].flatMap(({ group, meta, isCurrentLeader: leader }) => {
+    const loss = lossOf(meta);
+    return loss === undefined ? [] : [{ group, range: { ...meta.range }, loss, leader }];
+  });
+}
+
+/** @throws RailkvError as `atLeader` */
+export async function endLoss(
+  core: NodeCore,
+  request: pb.EndLossRequest.$Properties,
+  deadlineMs: number,
+): Promise<void> {
+  const { group, recoveryEpoch, reconciled } = new pb.EndLossRequest(request);
+  await atLeader(core, group, deadlineMs, (replica) => {
+    const loss = lossOf(replica.meta);
+    if (loss === undefined || loss.recoveryEpoch > recoveryEpoch || (loss.resumed && !reconciled))
+      return true;
+    const { ackQuorum } = replica.meta.configuration;
+    replica.proposeConfChange(noteOf(ackQuorum, { loss: reconciled ? {} : { ...loss, resumed: true } }));
+    return false;
+  });
+}
