@@ -5,10 +5,14 @@ import { connectionHint } from '../client/grpc/channel-credentials.js';
 import { RailkvError } from '../client/index.js';
 import { DAY_MS } from '../proto/dates.js';
 import { EXIT } from '../proto/exit-codes.js';
-import { lineKey, prefixEnd } from '../proto/keys.js';
+import { lineKey, plainKey, prefixEnd } from '../proto/keys.js';
 
 const IDS = ['n1', 'n2', 'n3'];
 const range = { start: lineKey('jinghu'), end: prefixEnd(lineKey('jinghu')) };
+const RANGES: Record<number, typeof range> & Record<1 | 3, typeof range> = {
+  1: { start: plainKey(''), end: new Uint8Array(0) },
+  3: { start: lineKey('other'), end: prefixEnd(lineKey('other')) },
+};
 const NOW_MS = sampleNode('n1', []).wallClockMs;
 const ALL_SERVICES = ['orders', 'payments', 'notifications'];
 const noBank = { kind: 'provider-unreachable', cause: 'the bank does not respond', next: 'check it' };
@@ -33,6 +37,8 @@ interface Scene {
   readonly behind?: string;
   /** The node that has closed its replica of the line to install a snapshot. */
   readonly installing?: string;
+  /** The groups of which these nodes report a possible loss. With it, the cluster has the plain keys and a second line too. */
+  readonly losses?: { readonly groups: readonly number[]; readonly at: readonly string[] };
   readonly services?: Readonly<Record<string, object>>;
   /** Service processes whose streams to the nodes have broken. */
   readonly disconnected?: Readonly<Record<string, object | undefined>>;
@@ -68,8 +74,16 @@ function clusterOf(scene: Scene) {
     const log = scene.behind !== undefined && scene.behind !== id && { firstIndex: 42, lastIndex: 90 };
     const groups = [sampleGroup(0, replica, 1), sampleGroup(2, replica, 1, { range, ...refusal, ...log })];
     if (scene.installing === id) groups.pop();
+    if (scene.losses)
+      groups.push(
+        ...([1, 3] as const).map((group) => sampleGroup(group, replica, 1, { range: RANGES[group] })),
+      );
+    const losses = (scene.losses?.at.includes(id) ? scene.losses.groups : []).map((group) => ({
+      ...{ group, range: RANGES[group] ?? range, leader: replica === 1 },
+      ...{ recoveryEpoch: 1, sinceMs: NOW_MS, resumed: false },
+    }));
     return Promise.resolve(
-      sampleNode(id, groups, { peers, disconnectedServices: Object.keys(disconnected), ...disk }),
+      sampleNode(id, groups, { losses, peers, disconnectedServices: Object.keys(disconnected), ...disk }),
     );
   };
   return {
@@ -114,6 +128,19 @@ it('counts a voter that installs a snapshot as no spare, even if its leader does
   const { json } = await statusIn({ installing: 'n3' });
   expect(json.availability).toMatchObject({ canBuy: 'yes', singlePointsOfFailure: ['n1', 'n2'] });
 });
+
+it.each([
+  [[2, 3], 'n1', 'no', ['recovery-stops-sales orders']],
+  [[1, 2], 'n1', 'partly', ['recovery-stops-sales orders']],
+  [[0, 1], 'n1', 'yes', ['recovery-unreconciled orders']],
+  [[2, 3], 'n2', 'yes', []],
+])(
+  'believes only the leader n1 about who can buy after a recovery (groups %j at %s)',
+  async (groups, node, canBuy, problems) => {
+    const { json, found } = await statusIn({ losses: { groups, at: [node] } });
+    expect([json.availability, found]).toEqual([expect.objectContaining({ canBuy }), problems]);
+  },
+);
 
 describe('status with full disks', () => {
   it('counts a full node as no spare for a sale', async () => {

@@ -1,11 +1,12 @@
 /** Decides whether passengers can buy, and which single failure would stop that. This is the first line of `railkv status` and the console. */
-import { PLACEMENT_GROUP } from '../proto/keys.js';
+import { isPlainSpace, PLACEMENT_GROUP } from '../proto/keys.js';
 import { type ClusterFacts, type GroupFacts, sellsNow, sellsWithout } from '../proto/selling-quorum.js';
 import { plural } from '../text/format.js';
 import { type ClusterView, conditionOf, type GroupView, laggingOf } from './cluster-view.js';
 import { hasExpiredCertificate } from './credentials.js';
 import { lacksSpace } from './disk-space.js';
 import { Network } from './network.js';
+import { stoppedGroups } from './possible-losses.js';
 import type { Problem } from './problem.js';
 import { needsServices, type SalesView } from './sales.js';
 import type { ServiceView } from './services.js';
@@ -28,6 +29,8 @@ const STOPPING: Readonly<Record<string, string>> = {
   'nothing-on-sale': 'nothing is on sale',
 };
 
+const RECOVERED = 'the payments have not been reconciled since the recovery';
+
 /** The kinds of note that limit what passengers can buy. */
 const LIMITING: Readonly<Record<string, string>> = {
   'window-short': ', but only for the next few days',
@@ -45,7 +48,10 @@ export function availabilityOf(view: SalesView, problems: readonly Problem[]): A
   // Sales continue without the placement driver.
   const groups = view.groups.filter(({ group }) => group !== PLACEMENT_GROUP);
   const cluster = clusterFacts(view, network);
-  const selling = sellingGroups({ ...view, groups }).map((group) => {
+  const recovered = stoppedGroups(view);
+  const working = sellingGroups({ ...view, groups });
+  const open = working.filter(({ group }) => !recovered.includes(group));
+  const selling = open.map((group) => {
     const facts = groupFacts(group, network);
     const stricter = { ...facts, lagging: [...facts.lagging, ...membersWithoutReplica(view, group)] };
     // The followers of a new group may have responded just before they created their replicas.
@@ -57,9 +63,11 @@ export function availabilityOf(view: SalesView, problems: readonly Problem[]): A
     problems.map(({ kind }) => texts[kind]).find((text) => text !== undefined);
 
   const stopped =
-    groups.length > 0 && selling.length === 0
+    groups.length > 0 && working.length === 0
       ? `no group can acknowledge a sale${cause}`
-      : (textFor(STOPPING) ?? (pools.some((pool) => pool.length === 0) ? noServiceCause(view) : undefined));
+      : (textFor(STOPPING) ??
+        (recovered.length > 0 && !open.some(hasLines) ? RECOVERED : undefined) ??
+        (pools.some((pool) => pool.length === 0) ? noServiceCause(view) : undefined));
   if (stopped !== undefined) {
     // A cluster without services may hold only keys, so it need not have passengers.
     const isIdleStore =
@@ -83,21 +91,29 @@ export function availabilityOf(view: SalesView, problems: readonly Problem[]): A
     named.length === 0
       ? 'no single failure would stop that'
       : `one more failure would stop that (${shown.join(' or ')})`;
-  const down = groups.length - selling.length;
+  const down = groups.length - working.length;
+  const ofGroups = (count: number): string => `${count} of ${plural(groups.length, 'group')}`;
+  const obstacles = [
+    ...(down > 0 ? [`${ofGroups(down)} cannot acknowledge a sale${cause}`] : []),
+    ...(recovered.length > 0 ? [`${RECOVERED} of ${ofGroups(recovered.length)}`] : []),
+  ];
   // The caller cannot know whether its own clock or those of the nodes are wrong.
   const limit = problems.some(({ kind, subject }) => kind === 'clock' && subject === 'cluster')
     ? " only if the nodes' clocks are right"
     : textFor(LIMITING);
   const state =
-    down > 0
-      ? `passengers can buy only in part, because ${down} of ${plural(groups.length, 'group')} cannot acknowledge a sale${cause}`
+    obstacles.length > 0
+      ? `passengers can buy only in part, because ${obstacles.join(', and ')}`
       : `passengers can buy${limit ?? ''}`;
   return {
-    canBuy: down > 0 ? 'partly' : 'yes',
+    canBuy: obstacles.length > 0 ? 'partly' : 'yes',
     singlePointsOfFailure: [...nodes, ...processes],
     summary: `${state}; ${margin}`,
   };
 }
+
+const hasLines = ({ replicas }: GroupView): boolean =>
+  replicas.some(({ status: { range } }) => range === undefined || !isPlainSpace(range.start));
 
 /**
  * Returns the members whose nodes responded without a replica of the group, as they do while they install a snapshot. They are no

@@ -47,6 +47,8 @@ export const PROBLEM_KINDS = [
   'no-order-service',
   'no-payment-service',
   'restore-stops-sales',
+  'recovery-stops-sales',
+  'recovery-unreconciled',
   'service-silent',
   'service-missing',
   'job-overdue',

@@ -28,6 +28,8 @@ export type Action =
   /** The nodes of both recoveries are the lost ones. Without any, `recover` repairs what an earlier recovery has left. */
   | { readonly action: 'recover' | 'recover-directories' }
   | { readonly action: 'restore' | 'unblock'; readonly group: number }
+  /** The groups are those that a recovery has left with a possible loss of sales. */
+  | { readonly action: 'reconcile' | 'resume-sales'; readonly groups: readonly number[] }
   /** `ca` is the subject of a CA in the chain that expires first. */
   | { readonly action: 'renew-certificate'; readonly host?: string; readonly ca?: string }
   | { readonly action: 'replace-credential'; readonly file: string }
@@ -111,6 +113,10 @@ function sentenceOf(step: Step): string {
       return `stop every node, keep all directories, and run railkv recover directories${step.nodes.length === 0 ? '' : ` --lost ${shellWord(step.nodes.join(','))}`}: docs/operations.md#recovering-from-disk-images`;
     case 'restore':
       return `no sound replica of group ${step.group} is left, so only a backup has its data: docs/backup.md#restoring`;
+    case 'reconcile':
+      return 'refund the lost orders, with a payment service of this release: railkv payments reconcile';
+    case 'resume-sales':
+      return 'sell although the buyers of lost orders still hold tickets: railkv payments resume-sales --reason TEXT';
     case 'unblock':
       return `remove that cause, and it continues by itself; for the details: railkv group why ${step.group}`;
     case 'replace-credential':

@@ -1,7 +1,7 @@
 /** Tests that refunds and waivers are recorded when they arise, whatever the sales mode. */
 import { describe, expect, vi } from 'vitest';
 import { salesToWire } from '../../src/proto/placement-names.js';
-import { unsearchedRecovery } from '../../src/railway/services/payments/recoveries.js';
+import { Recoveries } from '../../src/railway/services/payments/recoveries.js';
 import { type BookingOffice, change, FARE, ride, runOf, scene } from './booking-office.js';
 
 const passengers = ['ann'];
@@ -144,6 +144,7 @@ scene(
       recoveryEpoch: 1,
     });
     expect(await reconciled()).toBe('refunded');
-    expect(await unsearchedRecovery(services.railkv)).toBeUndefined();
+    const recoveries = new Recoveries(services.railkv, services.clock);
+    expect(await recoveries.needsSearch(await recoveries.survey())).toBe(false);
   },
 );

@@ -154,6 +154,7 @@ export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
 export function nextStepOf({ reason, metadata, message }: RailkvError): string {
   const { clusterId, suspended, cause } = metadata;
   if (cause === 'restore') return 'see the restore procedure in docs/backup.md#restoring';
+  if (cause === 'recovery') return 'see the recovery procedure in docs/operations.md#lost-quorum';
   if (suspended !== undefined)
     return 'choose another train; if this one does run, staff can resume it: railkv run resume --train TRAIN --date DATE';
   if (reason === 'UNREACHABLE' && wasRejectedByListener({ message })) return FREE_CONNECTIONS;

@@ -35,9 +35,10 @@ export interface PaymentsApi {
   closeRefunds(reference: string, note: string, options?: CallOptions & BuyerOption): Promise<Order>;
 
   /**
-   * Lets the order service take orders although the payments have not been reconciled since a restore.
+   * Lets the order service take orders although the payments have not been reconciled since a restore or a recovery.
    * @param reason Why the sale cannot wait, for the audit record: 1 to 200 characters.
-   * @returns false if no restore was waiting for reconciliation.
+   * @returns false if neither was waiting for reconciliation.
+   * @throws RailkvError NO_LEADER if a recovered group has no leader, and so still refuses purchases.
    */
   resumeSales(reason: string, options?: CallOptions): Promise<boolean>;
 
@@ -82,7 +83,9 @@ export interface ReconcileProgress {
   readonly differences: readonly PaymentDifference[];
   /** Present in the last report if a restore was waiting for reconciliation. `reconciled` is true if this call has completed it. */
   readonly restore?: { readonly from: string; readonly reconciled: boolean };
-  /** In the last report of a restored cluster, the time from which the restore may have lost sales, in milliseconds since the epoch. */
+  /** Present in the last report if recovered groups were waiting for reconciliation. `reconciled` is true if this call has completed it. */
+  readonly recovery?: { readonly groups: readonly number[]; readonly reconciled: boolean };
+  /** In the last report, the time from which a restore or a recovery may have lost sales, in milliseconds since the epoch. */
   readonly lostSinceMs?: number;
 }
 
@@ -100,7 +103,7 @@ export interface PaymentDifference {
   readonly remedy?: string;
   /** The buyer of the payment's order. Older services omit it. */
   readonly buyer?: string;
-  /** Present if the order is lost, unless the former cluster archived it after the snapshot. */
+  /** Present if the order is lost, unless it was archived after the snapshot, or by the lost replicas of a recovered group. */
   readonly mayBeArchived?: true;
   /** Present if a lost order was refunded, and its buyer has no contact details. */
   readonly unreachable?: true;

@@ -90,11 +90,16 @@ export class Payments implements PaymentsApi {
       { sinceMs, onlyLook: dryRun || onlyLook, formerGone, ...archive, archivedShares: [...archivedShares] },
       { timeoutMs: RECONCILE_TIMEOUT_MS, ...call },
     );
-    for await (const { compared, differences, restoredFrom, restoreReconciled, lostSinceMs } of responses)
+    for await (const { compared, differences, lostSinceMs, ...last } of responses)
       yield {
         compared,
         differences: differences.map(differenceFrom),
-        ...(restoredFrom && { restore: { from: restoredFrom, reconciled: restoreReconciled } }),
+        ...(last.restoredFrom && {
+          restore: { from: last.restoredFrom, reconciled: last.restoreReconciled },
+        }),
+        ...(last.recoveredGroups.length > 0 && {
+          recovery: { groups: last.recoveredGroups, reconciled: last.recoveryReconciled },
+        }),
         ...(lostSinceMs && { lostSinceMs }),
       };
   }

@@ -35693,6 +35693,12 @@ export namespace railkv {
             /** ReconcileProgress lostSinceMs. */
             lostSinceMs: number;
 
+            /** ReconcileProgress recoveredGroups. */
+            recoveredGroups: number[];
+
+            /** ReconcileProgress recoveryReconciled. */
+            recoveryReconciled: boolean;
+
             /**
              * Creates a new ReconcileProgress instance using the specified properties.
              * @param [properties] Properties to set
@@ -35742,6 +35748,12 @@ export namespace railkv {
 
                 /** ReconcileProgress lostSinceMs */
                 lostSinceMs?: (number|null);
+
+                /** ReconcileProgress recoveredGroups */
+                recoveredGroups?: (number[]|null);
+
+                /** ReconcileProgress recoveryReconciled */
+                recoveryReconciled?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -1,10 +1,7 @@
-/** `railkv payments differences`, `close` and `resume-sales`: what an operator does about money that railkv cannot settle by itself. */
+/** `railkv payments differences` and `close`: what an operator does about money that railkv cannot settle by itself. */
 import type { Command } from 'commander';
-import { liftSalesStop } from '../../../client/admin/sales-stop.js';
 import { formatAmount } from '../../../client/currency.js';
-import { type OpenDifferences, parseOrderReference, RailkvError } from '../../../client/index.js';
-import { restoreRecords } from '../../../client/kv/restore-records.js';
-import { NOTE_LENGTH_MAX } from '../../../proto/order-reports.js';
+import { type OpenDifferences, parseOrderReference } from '../../../client/index.js';
 import { formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { isoIn } from '../../../text/time-zones.js';
@@ -121,58 +118,6 @@ export function addClose(parent: Command, cli: Cli): void {
         return {
           human: `closed the failed refunds of ${subject}\n`,
           json: { reference: subject, note, debts },
-        };
-      }),
-    );
-}
-
-const RESUME_NOTES = `Use it only if reconciliation cannot finish, for example while a provider cannot list its payments. The buyers of lost
-orders still hold genuine tickets and have not been notified, and their seats may be sold again. It needs no running service.`;
-
-/** Uses the nodes alone if no payment service responds. @returns false if no restore was waiting */
-async function resumeSales(reason: string, { client, call, terminal }: Invocation): Promise<boolean> {
-  if (reason.trim() === '' || reason.length > NOTE_LENGTH_MAX)
-    throw new RailkvError(
-      'INVALID_REQUEST',
-      `nothing was changed: give a reason of 1 to ${NOTE_LENGTH_MAX} characters for the audit record`,
-      { metadata: { field: 'reason' } },
-    );
-  const railkv = await client();
-  const { clusterId, services } = await railkv.cluster.describe(call);
-  if (services.length > 0)
-    try {
-      return await railkv.payments.resumeSales(reason, call);
-    } catch (error) {
-      if (!(error instanceof RailkvError) || error.reason === 'PERMISSION_DENIED') throw error;
-    }
-  const wasStopped = await liftSalesStop(railkv, reason, (ms) => terminal.pause(ms));
-  const resumed = await restoreRecords(railkv.kv).update(clusterId, (restore) =>
-    restore.reconciledMs === undefined ? { resumedMs: terminal.now(), ...restore } : undefined,
-  );
-  return wasStopped || resumed !== undefined;
-}
-
-export function addResumeSales(parent: Command, cli: Cli): void {
-  const command = parent
-    .command('resume-sales')
-    .description('After a restore, take orders although the payments have not been reconciled yet.')
-    .requiredOption('--reason <text>', 'why the sale cannot wait, for the audit log');
-  clusterOptions(command)
-    .addHelpText(
-      'after',
-      examples(["railkv payments resume-sales --reason 'the provider is down'"], RESUME_NOTES),
-    )
-    .action(({ reason }: { readonly reason: string }) =>
-      cli.run(command, 'changes', async (invocation) => {
-        const unreconciled = await resumeSales(reason, invocation);
-        return {
-          human: unreconciled
-            ? 'orders are taken again\n'
-            : 'no restore is waiting for reconciliation: nothing was changed\n',
-          ...(unreconciled && {
-            next: 'refund the lost orders as soon as you can: railkv payments reconcile',
-          }),
-          json: { unreconciled },
         };
       }),
     );

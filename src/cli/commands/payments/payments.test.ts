@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { LedgerApi, Order, OutboxList, PaymentsApi } from '../../../client/index.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { EXIT } from '../../../proto/exit-codes.js';
-import { each, FakeTerminal, runWith } from '../../testing/fakes.js';
-import { sampleOrder } from '../../testing/samples.js';
+import { each, type FakeApis, FakeTerminal, runWith } from '../../testing/fakes.js';
+import { sampleCluster, sampleOrder } from '../../testing/samples.js';
 
 const now = new FakeTerminal().time;
 const money: NonNullable<Order['money']> = {
@@ -99,7 +99,9 @@ describe('railkv payments', () => {
 
 describe('railkv payments reconcile', () => {
   const difference = { reference: REF, payment: 'pay_1', what: '55300 CNY came in' };
-  const found = (mended: boolean, asked: unknown[] = [], more = {}): { payments: Partial<PaymentsApi> } => ({
+  const cluster = { describe: async () => ({ ...sampleCluster, nodes: [] }) };
+  const found = (mended: boolean, asked: unknown[] = [], more = {}): FakeApis => ({
+    cluster,
     payments: {
       async *reconcile(options) {
         asked.push(options);
@@ -122,7 +124,11 @@ describe('railkv payments reconcile', () => {
       const terminal = new FakeTerminal();
       Object.assign(terminal, { inIsTty: true, answer });
       asked.length = 0;
-      const { code, stderr } = await runWith(['payments', 'reconcile', ...more], { payments }, terminal);
+      const { code, stderr } = await runWith(
+        ['payments', 'reconcile', ...more],
+        { payments, cluster },
+        terminal,
+      );
       return { code, stderr, looks: asked.map(({ onlyLook }) => onlyLook) };
     };
     const refused = await run('n');

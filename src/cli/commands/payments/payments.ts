@@ -14,8 +14,9 @@ import { buyerOf, buyerOption, clusterOptions, parseCount, timezoneOption } from
 import type { Json } from '../../output/json.js';
 import { renderTable, right } from '../../output/table.js';
 import { canonicalReference, checkReference } from '../../references.js';
-import { addClose, addDifferences, addResumeSales } from './differences.js';
+import { addClose, addDifferences } from './differences.js';
 import { addReconcile } from './reconcile.js';
+import { addResumeSales } from './resume-sales.js';
 import { addLedger, addSandbox } from './sandbox.js';
 
 const LIMIT_MAX = 1_000;

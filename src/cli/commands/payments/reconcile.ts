@@ -1,9 +1,11 @@
 /** `railkv payments reconcile`: compares the provider's payments with the orders, and repairs the differences. */
 import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
+import { namedGroups, stopsSales, surveyLosses } from '../../../client/admin/possible-losses.js';
 import {
   type PaymentDifference,
   parseOrderReference,
+  RailkvError,
   type ReconcileOptions,
   type ReconcileProgress,
 } from '../../../client/index.js';
@@ -24,7 +26,12 @@ ends tickets whose refund the store has lost. Both remain after a restore, or af
 command first shows what it would do and asks for confirmation. In a script it does not ask.
 
 After a restore, the command reaches back to the snapshot whatever --last says, and the sale resumes when it has finished. It changes
-nothing while the former cluster may be running, and it is safe to repeat. docs/backup.md#restoring has the whole procedure.`;
+nothing while the former cluster may be running, and it is safe to repeat. docs/backup.md#restoring has the whole procedure.
+
+After a recovery, it likewise reaches back to the first sale that may be lost, and the recovered groups then sell again.`;
+
+const UNNOTICED =
+  'the payment service has not noticed that recovery: upgrade the services if they are older than 0.9, and repeat the command; to sell before that: railkv payments resume-sales --reason TEXT';
 
 const PROGRESS_EVERY_MS = 2_000;
 
@@ -51,11 +58,11 @@ export function addReconcile(parent: Command, cli: Cli): void {
     )
     .option(
       '--archive <directory>',
-      "after a restore: the former cluster's archive, whose orders are not refunded",
+      'after a restore or a recovery: the archive, whose orders are not refunded',
     )
     .option(
       '--no-archive',
-      'after a restore: declare that the former cluster archived nothing after the snapshot',
+      'after a restore or a recovery: declare that nothing was archived in the lost period',
     );
   clusterOptions(aliasOption(command, '--only-look', '--dry-run'))
     .addHelpText(
@@ -78,20 +85,23 @@ async function reconcile(
     archive === false ? { archivedRuns: [] } : archive && (await searchArchive(archive, sinceMs, invocation));
   const options = { sinceMs, ...(formerGone && { formerGone }), ...archived };
   if (onlyLook || yes === true || !invocation.terminal.inIsTty || invocation.json)
-    return shown(await compare({ ...options, onlyLook }, invocation), onlyLook, invocation);
-  const { differences, restore } = await compare({ ...options, onlyLook: true }, invocation);
+    return await shown(await compare({ ...options, onlyLook }, invocation), onlyLook, invocation);
+  const { differences, restore, recovery } = await compare({ ...options, onlyLook: true }, invocation);
   const repairable = differences.filter(({ remedy }) => remedy !== undefined).length;
   const takeover = restore ? `, and this cluster takes over the payments of ${restore.from}` : '';
-  if (repairable > 0 || restore)
+  const resumption = recovery
+    ? `, and the recovery of ${namedGroups(recovery.groups)} counts as reconciled`
+    : '';
+  if (repairable > 0 || restore || recovery)
     await confirm(
       invocation,
-      `${tableOf(differences, invocation)}${plural(repairable, 'difference')} can be repaired${takeover}`,
+      `${tableOf(differences, invocation)}${plural(repairable, 'difference')} can be repaired${takeover}${resumption}`,
     );
   // The second pass also runs if nothing can be repaired, because it stores which differences are open.
-  return shown(await compare({ ...options, onlyLook: false }, invocation), false, invocation);
+  return await shown(await compare({ ...options, onlyLook: false }, invocation), false, invocation);
 }
 
-/** Looks in the archive for the orders that the former cluster may have archived since the snapshot. */
+/** Looks in the archive for the orders that may have been archived in the lost period. */
 async function searchArchive(
   directory: string,
   sinceMs: number,
@@ -118,6 +128,7 @@ interface Found {
   readonly payments: number;
   readonly differences: readonly PaymentDifference[];
   readonly restore: ReconcileProgress['restore'];
+  readonly recovery: ReconcileProgress['recovery'];
   readonly lostSinceMs: number | undefined;
 }
 
@@ -139,6 +150,7 @@ async function compare(
     payments: last?.compared ?? 0,
     differences,
     restore: last?.restore,
+    recovery: last?.recovery,
     lostSinceMs: last?.lostSinceMs,
   };
 }
@@ -159,11 +171,23 @@ function tableOf(differences: readonly PaymentDifference[], { colours }: Invocat
   );
 }
 
-function shown(found: Found, onlyLook: boolean, invocation: Invocation): Result {
-  const { payments, differences, restore } = found;
+async function shown(found: Found, onlyLook: boolean, invocation: Invocation): Promise<Result> {
+  const { payments, differences, restore, recovery } = found;
+  // The nodes are asked, because a payment service of release 0.8 neither ends nor reports the stop after a recovery.
+  const { losses } = await surveyLosses(await invocation.client()).catch((error: unknown) => {
+    // The list of refunds must still be printed.
+    if (!(error instanceof RailkvError)) throw error;
+    invocation.terminal.err(
+      `the stops of recovered groups could not be read, so check railkv status: ${error.message}\n`,
+    );
+    return { losses: [] };
+  });
+  const unreconciledGroups = losses.map(({ group }) => group);
+  const stoppedGroups = losses.filter(stopsSales).map(({ group }) => group);
+  const isUnnoticed = unreconciledGroups.length > 0 && recovery?.reconciled !== false;
   const left = differences.filter(({ mended }) => !mended).length;
   const unreachable = differences.filter((each) => each.unreachable);
-  const next = nextOf(found, onlyLook);
+  const next = isUnnoticed ? UNNOTICED : nextOf(found, onlyLook);
   return {
     human: [
       tableOf(differences, invocation),
@@ -174,27 +198,38 @@ function shown(found: Found, onlyLook: boolean, invocation: Invocation): Result 
     ].join(''),
     aside: [
       `${plural(payments, 'payment')} compared: ${differences.length === 0 ? 'all match their orders' : `${differences.length - left} repaired, ${left} left`}\n`,
-      restore?.reconciled ? `the restore from ${restore.from} is reconciled, and orders are taken\n` : '',
+      restore?.reconciled
+        ? `the restore from ${restore.from} is reconciled${stoppedGroups.length === 0 ? ', and orders are taken' : ''}\n`
+        : '',
+      recovery?.reconciled ? `the recovery of ${namedGroups(recovery.groups)} is reconciled\n` : '',
+      unreconciledGroups.length > 0
+        ? `the recovery of ${namedGroups(unreconciledGroups)} is not reconciled\n`
+        : '',
+      stoppedGroups.length > 0 ? `the sale stays stopped in ${namedGroups(stoppedGroups)}\n` : '',
     ].join(''),
     ...(next && { next }),
     json: {
       compared: payments,
       differences: differences.map((difference) => ({ ...difference })),
       ...(restore && { restore: { ...restore } }),
+      ...(recovery && { recovery: { ...recovery } }),
+      ...(losses.length > 0 && { unreconciledGroups, stoppedGroups }),
     },
-    exitCode: left === 0 && restore?.reconciled !== false ? EXIT.ok : EXIT.attention,
+    exitCode: left === 0 && restore?.reconciled !== false && losses.length === 0 ? EXIT.ok : EXIT.attention,
   };
 }
 
-function nextOf({ differences, restore }: Found, onlyLook: boolean): string | undefined {
+function nextOf({ differences, restore, recovery }: Found, onlyLook: boolean): string | undefined {
   if (differences.some(({ mayBeArchived }) => mayBeArchived))
-    return "railkv payments reconcile --archive DIR with the former cluster's archive, or --no-archive if it has none";
+    return `railkv payments reconcile --archive DIR with the ${restore || !recovery ? 'former ' : ''}cluster's archive, or --no-archive if it has none`;
   if (onlyLook)
-    return restore || differences.some(({ remedy }) => remedy !== undefined)
+    return restore || recovery || differences.some(({ remedy }) => remedy !== undefined)
       ? 'apply the repairs: railkv payments reconcile'
       : undefined;
   if (restore?.reconciled === false)
     return 'some payments could not be compared, so the restore is not reconciled: remove the cause, and repeat the command';
+  if (recovery?.reconciled === false)
+    return 'some payments could not be compared, or a recovered group has no leader: remove the cause, and repeat the command';
   return differences.some(({ mended }) => !mended)
     ? 'list the differences that stay open: railkv payments differences'
     : undefined;

@@ -1,7 +1,7 @@
 /** The types with which reconciliation describes a pass, and the result for one payment. */
 import type { ArchivedShare } from '../../../client/index.js';
 import type { OpenDifference } from './difference-book.js';
-import type { LostPeriod } from './takeover.js';
+import type { LostPeriod } from './lost-period.js';
 
 export interface Finding {
   /** A human-readable description. */
@@ -9,7 +9,7 @@ export interface Finding {
   readonly mended: boolean;
   /** The repair that would be made if `repairScope` allowed it. Absent if the repair was made, or if an operator must investigate. */
   readonly remedy?: string;
-  /** True if the order is lost, unless the former cluster has archived it. */
+  /** True if the order is lost, unless it was archived before the restore or the recovery. */
   readonly mayBeArchived?: boolean;
   /** True if the buyer of a lost order has no contact details. */
   readonly unreachable?: boolean;

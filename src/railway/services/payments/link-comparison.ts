@@ -41,7 +41,10 @@ export async function brokenLinks(
     const what = `${forwarded(link)}, but there is no such order`;
     // A refund that failed may have been paid another way.
     const hasFailure = refunds.some(({ state }) => state === 'failed');
-    if (!hasFailure && isLost({ ...payment, refunds, refunded: 0 }))
+    if (
+      !hasFailure &&
+      isLost({ ...payment, order: { ...payment.order, reference: link.reference }, refunds, refunded: 0 })
+    )
       broken.push({
         what,
         repair: { remedy: 'the amount is refunded', run: () => links.takeBack(primary, link, buyer) },

@@ -40,6 +40,7 @@ export class LostPayments {
   async compare(listed: ProviderPayment, pass: Pass): Promise<Comparison> {
     const { provider, book } = this.parts;
     const { id } = listed;
+    if (listed.state === 'open' && pass.lostPeriod?.rangeOf(listed)) return await this.#close(listed, pass);
     if (balanceOf(listed) > 0 && this.#isFee(listed, pass)) return AGREES;
     // The listing may be minutes old, so the refunds are read again before money moves.
     const payment = balanceOf(listed) > 0 ? { ...listed, ...(await provider.get(id)) } : listed;
@@ -62,7 +63,10 @@ export class LostPayments {
       );
     if (pass.lostPeriod?.mayBeArchived(payment)) {
       if (pass.archivedRuns === undefined) {
-        const doubt = `${what}, and the former cluster may have archived it: reconcile with --archive DIR or --no-archive`;
+        const archiver = pass.lostPeriod.isLostByRecovery(payment)
+          ? 'the lost replicas'
+          : 'the former cluster';
+        const doubt = `${what}, and ${archiver} may have archived it: reconcile with --archive DIR or --no-archive`;
         return stillOpen({ what: doubt, mayBeArchived: true }, [what], pass.open.get(id)?.lostAmount);
       }
       if (pass.archivedRuns.has(runOf(payment))) {
@@ -83,6 +87,17 @@ export class LostPayments {
         amount,
       );
     return await this.#refund(payment, amount, pass);
+  }
+
+  /** Closes the payment of a hold that a recovery has lost, because its buyer still has the link and would pay for nothing. */
+  async #close(listed: ProviderPayment, pass: Pass): Promise<Comparison> {
+    const what = 'the payment is open, but there is no such order';
+    if (pass.repairScope === 'nothing')
+      return { findings: [{ what, mended: false, remedy: 'it is closed' }] };
+    const payment = { ...listed, ...(await this.parts.provider.close(listed.id)) };
+    if (payment.state === 'closed') return { findings: [{ what: `${what}: it was closed`, mended: true }] };
+    // If money arrives later, periodic reconciliation reports it.
+    return payment.state === 'paid' ? await this.compare(payment, pass) : AGREES;
   }
 
   /** Stores the notice of a refund that was interrupted, or that an operator has made. */
@@ -120,7 +135,7 @@ export class LostPayments {
       return true;
     if (lostPeriod?.includes(payment) !== true) return false;
     // After the takeover, this cluster may have refunded and deleted an order whose hold was in the snapshot.
-    return !hasRefund || lostPeriod.restore.reconciledMs === undefined || open.has(id);
+    return !hasRefund || lostPeriod.isUnreconciled(payment) || open.has(id);
   }
 
   async #refund(payment: ProviderPayment, amount: number, pass: Pass): Promise<Comparison> {

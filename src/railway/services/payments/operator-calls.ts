@@ -12,11 +12,12 @@ import type { Caller } from '../../../proto/principal.js';
 import type { LossNotice } from '../loss-notices.js';
 import type { DifferenceBook } from './difference-book.js';
 import { CHARGEBACK } from './differences.js';
+import type { LostPeriod } from './lost-period.js';
 import type { MoneyWatch } from './money-watch.js';
 import { type AllOrders, differenceOf, findOrphans, repairOrphans } from './orphans.js';
 import type { Payments } from './payments.js';
 import type { Reconciliation } from './reconciliation.js';
-import { unsearchedRecovery } from './recoveries.js';
+import type { Recoveries } from './recoveries.js';
 import type { Takeover } from './takeover.js';
 
 /** How far back a recovered group is assumed to have lost sales. A primary is kept for at least this long. */
@@ -36,6 +37,7 @@ export interface OperatorParts {
   readonly payments: Payments;
   readonly allOrders: AllOrders | undefined;
   readonly reconciliations: readonly Reconciliation[];
+  readonly recoveries: Recoveries | undefined;
   readonly takeover: Takeover;
   readonly book: DifferenceBook;
   readonly notices: StoredRecords<LossNotice>;
@@ -66,24 +68,29 @@ export class OperatorCalls {
   async *reconcile(
     request: pb.ReconcileRequest.$Properties,
   ): AsyncGenerator<pb.ReconcileProgress.$Properties> {
-    const { payments, reconciliations, takeover, watch } = this.parts;
+    const { payments, reconciliations, recoveries, takeover, watch } = this.parts;
     const { onlyLook, formerGone, archiveChecked, archivedRuns } = request;
     const unreconciled = await takeover.unreconciled();
-    const noteSearched = this.parts.allOrders && (await unsearchedRecovery(this.parts.allOrders));
+    // Only the takeovers that precede the pass are reconciled by it.
+    const recovered = await recoveries?.survey();
+    const isRecovered = recovered !== undefined && (await recoveries?.needsSearch(recovered)) === true;
+    const lostPeriod = await takeover.lostPeriod(recovered?.losses);
     const options = {
-      sinceMs: Math.max(0, Math.min(request.sinceMs ?? 0, await this.#unsettledSinceMs())),
+      sinceMs: Math.max(0, Math.min(request.sinceMs ?? 0, await this.#unsettledSinceMs(lostPeriod))),
+      recovered: recovered?.losses,
       repairScope: onlyLook ? 'nothing' : 'all',
       archivedRuns: archiveChecked ? new Set(archivedRuns) : undefined,
       archivedShares: byPayment(request.archivedShares ?? []),
     } as const;
     let compared = 0;
     let isComplete = !onlyLook;
+    let needsArchive = false;
     try {
       if (!onlyLook) await takeover.confirmGone(payments.providers, formerGone ?? '');
       // Orphans come first, because the refund of a lost transfer would otherwise be taken for a refund of the old tickets.
       const first = await repairOrphans(
         payments,
-        await this.#orphans(unreconciled !== undefined, noteSearched !== undefined),
+        await this.#orphans(unreconciled && lostPeriod, isRecovered),
         onlyLook === true,
       );
       if (first.differences.length > 0) yield { compared, differences: [...first.differences], done: false };
@@ -91,6 +98,7 @@ export class OperatorCalls {
         for await (const { payments: count, unread, differences } of reconciliation.run(options)) {
           compared += count;
           isComplete &&= unread === 0;
+          needsArchive ||= differences.some(({ mayBeArchived }) => mayBeArchived);
           yield { compared, differences: differences.map((each) => ({ ...each })), done: false };
         }
       if (!onlyLook && first.undecided.length > 0) {
@@ -103,30 +111,32 @@ export class OperatorCalls {
       const message = `the provider's payments could not be listed: ${describe(cause)}: check the credentials and their permissions`;
       throw new RailkvError('INVALID_REQUEST', message, { cause });
     }
-    if (isComplete) await noteSearched?.();
-    const lostPeriod = await takeover.lostPeriod();
+    const recoveryReconciled =
+      isComplete && isRecovered && (await recoveries?.noteCompared(recovered, needsArchive)) === true;
     // Every complete pass lifts the stop, because release 0.8 could record a restore as reconciled and leave it.
-    if (lostPeriod && isComplete) await this.parts.afterRestore?.liftSalesStop('the payments are reconciled');
+    if (lostPeriod?.restore && isComplete)
+      await this.parts.afterRestore?.liftSalesStop('the payments are reconciled');
     if (unreconciled && isComplete) {
       await takeover.noteReconciled();
       await this.parts.afterRestore?.erasures.repeatDue();
     }
     await watch.refresh();
     const restore = unreconciled && { restoredFrom: unreconciled.from, restoreReconciled: isComplete };
+    const recoveredGroups = recovered?.losses.map(({ group }) => group) ?? [];
     yield {
       compared,
       differences: [],
       done: true,
       ...restore,
+      ...(recoveredGroups.length > 0 && { recoveredGroups, recoveryReconciled }),
       ...(lostPeriod && { lostSinceMs: Math.max(1, lostPeriod.sinceMs) }),
     };
   }
 
-  async #orphans(isRestored: boolean, isRecovered: boolean): Promise<readonly ListedOrder[]> {
-    const { payments, allOrders, takeover, clock } = this.parts;
-    const lostPeriod = isRestored ? await takeover.lostPeriod() : undefined;
+  async #orphans(restored: LostPeriod | undefined, isRecovered: boolean): Promise<readonly ListedOrder[]> {
+    const { payments, allOrders, clock } = this.parts;
     const sinceMs = Math.min(
-      lostPeriod?.isExact === false ? lostPeriod.sinceMs : Infinity,
+      restored?.isExact === false ? restored.restoreSinceMs : Infinity,
       isRecovered ? clock.wallMs() - RECOVERY_LOSS_MS : Infinity,
     );
     return allOrders && sinceMs < Infinity ? await findOrphans(payments.store, allOrders, sinceMs) : [];
@@ -134,17 +144,17 @@ export class OperatorCalls {
 
   /**
    * After a restore, a pass reaches back to the snapshot until one has completed, because that lets the sale resume. It also does so
-   * while a difference that such a pass found is open, because the operator may repeat the command with the archive.
+   * while a difference that such a pass found is open, because the operator may repeat the command with the archive. After a
+   * recovery, it reaches back for as long as a group has a possible loss.
    */
-  async #unsettledSinceMs(): Promise<number> {
-    const { takeover, book } = this.parts;
-    const lostPeriod = await takeover.lostPeriod();
-    if (lostPeriod === undefined) return Number.POSITIVE_INFINITY;
+  async #unsettledSinceMs(lostPeriod: LostPeriod | undefined): Promise<number> {
+    const { book } = this.parts;
+    if (lostPeriod?.restore === undefined) return lostPeriod?.sinceMs ?? Number.POSITIVE_INFINITY;
     const { reconciledMs } = lostPeriod.restore;
     const isUnsettled =
       reconciledMs === undefined ||
       [...(await book.open.all()).values()].some(({ sinceMs }) => sinceMs <= reconciledMs);
-    return isUnsettled ? lostPeriod.sinceMs : Number.POSITIVE_INFINITY;
+    return isUnsettled ? lostPeriod.sinceMs : lostPeriod.recoverySinceMs;
   }
 
   async listDifferences({
@@ -197,8 +207,8 @@ export class OperatorCalls {
   }: pb.ResumeSalesRequest.$Properties): Promise<pb.ResumeSalesResponse.$Properties> {
     const note = checkNote(reason, 'reason');
     const wasStopped = (await this.parts.afterRestore?.liftSalesStop(note)) === true;
-    const unreconciled = (await this.parts.takeover.resumeSales()) || wasStopped;
+    const isRestored = (await this.parts.takeover.resumeSales()) || wasStopped;
     await this.parts.watch.refresh();
-    return { unreconciled };
+    return { unreconciled: (await this.parts.recoveries?.resumeSales()) === true || isRestored };
   }
 }

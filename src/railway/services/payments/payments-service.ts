@@ -42,6 +42,7 @@ import { type PaymentProvider, type ProviderPayment, type ProviderRefund, provid
 import { ProviderMonitor } from './provider-monitor.js';
 import { Reconciliation } from './reconciliation.js';
 import { ReconciliationShares } from './reconciliation-shares.js';
+import { Recoveries } from './recoveries.js';
 import { isOfLoss, isOfRecord } from './refund-keys.js';
 import { checkReturnUrl } from './return-url.js';
 import { type ProbeNode, Takeover } from './takeover.js';
@@ -61,7 +62,7 @@ export interface PaymentParts {
   readonly chargebacks?: ChargebackRule | undefined;
   /** Absent if the orders are held without the order service, so that their buyers have no lists. */
   readonly lists?: OrderLists;
-  /** Lists the orders of every run after a restore or a recovery. Absent if the store has no linked orders. */
+  /** Finds recovered groups, and lists the orders of every run after a restore or a recovery. Absent if the store is not a cluster. */
   readonly allOrders?: AllOrders;
   /** Absent if the store is not a cluster. */
   readonly afterRestore?: AfterRestore;
@@ -118,7 +119,8 @@ export class ProviderPayments
   constructor(private readonly parts: PaymentParts) {
     const { store, provider, others, clusters, env } = parts;
     const { clock } = env;
-    const takeover = new Takeover(store.kv, clusters, clock, parts.probeNode);
+    const recoveries = parts.allOrders && new Recoveries(parts.allOrders, clock);
+    const takeover = new Takeover(store.kv, clusters, clock, parts.probeNode, recoveries);
     this.#takeover = takeover;
     this.payments = new Payments(store, provider, clusters, others, parts.lists, takeover);
     const { payments } = this;
@@ -151,6 +153,7 @@ export class ProviderPayments
       afterRestore: parts.afterRestore,
       allOrders: parts.allOrders,
       reconciliations,
+      recoveries,
       watch: this.watch,
     });
   }

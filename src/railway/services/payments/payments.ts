@@ -275,9 +275,9 @@ export class Payments implements PaymentSteps {
     return updated;
   }
 
-  /** A restore point can lie between the holds of an itinerary's legs, which must still be sold together or not at all. */
+  /** A restore point or the end of a recovered log can lie between the holds of an itinerary's legs, which must still be sold together or not at all. */
   async #lacksLeg({ order, buyer }: Booking, payment: ProviderPayment): Promise<boolean> {
-    if (order.state !== 'held' || !this.#isFormer(payment)) return false;
+    if (order.state !== 'held' || !this.#mayBeAhead(payment)) return false;
     const legs = (order.links ?? []).filter(({ kind, role }) => kind === 'leg' && role === 'primary');
     return (await Promise.all(legs.map((link) => findSecondary(this.store, order, link, buyer)))).includes(
       'missing',
@@ -348,7 +348,7 @@ export class Payments implements PaymentSteps {
     const payment = await provider.get(id, recorded);
     if (payment === undefined) throw noSuchPayment(id);
     this.#checkOurs(payment);
-    if (!this.#isFormer(payment) || payment.paid === undefined) return payment;
+    if (!this.#mayBeAhead(payment) || payment.paid === undefined) return payment;
     // A provider that finds refunds only by their keys must also be asked for those that the store may have lost.
     return (await provider.get(id, { ...recorded, refundKeys: possibleRefundKeys(booking, id) })) ?? payment;
   }
@@ -378,6 +378,11 @@ export class Payments implements PaymentSteps {
 
   #isFormer({ order: { cluster } }: ProviderPayment): boolean {
     return this.clusters.formerly.includes(cluster);
+  }
+
+  /** Whether the store may have lost changes to the payment's orders. */
+  #mayBeAhead(payment: ProviderPayment): boolean {
+    return this.#isFormer(payment) || this.guard?.hasLosses === true;
   }
 
   #checkOurs(payment: ProviderPayment): void {

@@ -20,6 +20,7 @@ import {
 } from './differences.js';
 import { brokenLinks, lostArchivedSales } from './link-comparison.js';
 import { type LossParts, LostPayments } from './lost-payments.js';
+import type { RecoveredRange } from './lost-period.js';
 import { canBuy, type Payments } from './payments.js';
 import { hasUnknownOrder, type ProviderPayment } from './provider.js';
 import { returnedBy } from './refund-coverage.js';
@@ -29,6 +30,8 @@ import type { Takeover } from './takeover.js';
 
 export interface ReconcileOptions extends Pick<Pass, 'repairScope' | 'archivedRuns' | 'archivedShares'> {
   readonly sinceMs: number;
+  /** The recovered ranges, if the caller has read them. */
+  readonly recovered?: readonly RecoveredRange[] | undefined;
   /** Selects the payments to compare by their id. If it is absent, all payments are compared. */
   readonly only?: (payment: string) => boolean;
 }
@@ -54,8 +57,8 @@ const CONCURRENCY = 32;
  */
 const PERMANENT: ReadonlySet<string> = new Set(['TOO_MANY_DEBTS', 'INVALID_REQUEST']);
 
-const ARCHIVED_UNRECONCILED =
-  'the run was archived before the restore was reconciled: if railkv order --archive DIR does not find the order, refund the payment at the provider';
+const archivedUnreconciled = (event: string): string =>
+  `the run was archived before the ${event} was reconciled: if railkv order --archive DIR does not find the order, refund the payment at the provider`;
 
 export class Reconciliation {
   readonly #lost: LostPayments;
@@ -65,9 +68,13 @@ export class Reconciliation {
   }
 
   /** Compares the selected payments, and yields the results batch by batch. */
-  async *run({ sinceMs, only, ...options }: ReconcileOptions): AsyncGenerator<Compared> {
+  async *run({ sinceMs, only, recovered, ...options }: ReconcileOptions): AsyncGenerator<Compared> {
     const { provider, payments, book, takeover } = this.parts;
-    const pass = { ...options, open: await book.open.all(), lostPeriod: await takeover.lostPeriod() };
+    const pass = {
+      ...options,
+      open: await book.open.all(),
+      lostPeriod: await takeover.lostPeriod(recovered),
+    };
     let batch: ProviderPayment[] = [];
     for await (const payment of provider.list(sinceMs, only)) {
       if (!(payments.isOurs(payment) || hasUnknownOrder(payment)) || only?.(payment.id) === false) continue;
@@ -255,13 +262,14 @@ export class Reconciliation {
 
   /**
    * The payment stays open only if something has happened that the archive may not show. That includes a difference that was open
-   * when the run was archived, and an order that a restore may have lost before this cluster archived its run.
+   * when the run was archived, and an order that a restore or a recovery may have lost before this cluster archived its run.
    */
   async #archived(payment: ProviderPayment, { open, lostPeriod }: Pass): Promise<Comparison> {
     if (payment.paid === undefined) return AGREES;
     const last = payment.refunds.at(-1);
-    const mayBeLost = lostPeriod?.includes(payment) && lostPeriod.restore.reconciledMs === undefined;
-    const unsettled = open.get(payment.id)?.what ?? (mayBeLost ? [ARCHIVED_UNRECONCILED] : []);
+    const event = lostPeriod?.isLostByRecovery(payment) ? 'recovery' : 'restore';
+    const mayBeLost = lostPeriod?.isUnreconciled(payment);
+    const unsettled = open.get(payment.id)?.what ?? (mayBeLost ? [archivedUnreconciled(event)] : []);
     const found = new Set([
       ...(payment.paid.amount > returnedBy(payment) ? unsettled : []),
       ...(payment.isDisputed ? [CHARGEBACK] : []),
@@ -299,7 +307,7 @@ const notCompared = (error: unknown): string => `could not be compared: ${descri
 
 /**
  * Whether the payment must be treated as having no order, although an order has its reference. Either that order reuses the
- * idempotency key of a lost one, or it is a hold from the snapshot, which the former cluster may have sold and archived.
+ * idempotency key of a lost one, or it is a hold whose sale and archiving may have been lost.
  */
 function isOfLostOrder(order: Order, payment: ProviderPayment, { lostPeriod }: Pass): boolean {
   if (recordedMoney(order, payment.id).amount > 0) return false;

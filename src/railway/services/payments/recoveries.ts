@@ -1,25 +1,71 @@
-/** Finds out whether a group has been recovered since the last search for orphans. Such a group may have lost one end of a link. */
-import { z } from 'zod';
+/** Reads what recoveries from a lost quorum may have lost, and records that their payments are reconciled. */
+import {
+  endLosses,
+  type LossSurvey,
+  recoveryRecords,
+  resumedName,
+  resumeRecovered,
+  surveyLosses,
+  type Timing,
+} from '../../../client/admin/possible-losses.js';
 import type { RailkvClient } from '../../../client/index.js';
-import { StoredRecords } from '../../../client/kv/stored-records.js';
-import { serviceKey } from '../../../proto/service-records.js';
+import type { Clock } from '../../../env/env.js';
+import type { RecoveredRange } from './lost-period.js';
 
-/** The lost nodes never respond. */
-const STATUS_TIMEOUT_MS = 2_000;
+export interface Recovered extends LossSurvey {
+  readonly losses: readonly RecoveredRange[];
+}
 
-/** @returns a function that records the completed search, or undefined if none is needed */
-export async function unsearchedRecovery({
-  cluster,
-  kv,
-}: Pick<RailkvClient, 'cluster' | 'kv'>): Promise<(() => Promise<void>) | undefined> {
-  const { clusterId, nodes } = await cluster.describe();
-  const statuses = await Promise.allSettled(
-    nodes.map(({ nodeId }) => cluster.nodeStatus(nodeId, { timeoutMs: STATUS_TIMEOUT_MS })),
-  );
-  const epoch = Math.max(
-    0,
-    ...statuses.map((each) => (each.status === 'fulfilled' ? each.value.recoveryEpoch : 0)),
-  );
-  const searched = new StoredRecords(kv, serviceKey('recoveries/'), z.number());
-  return epoch > ((await searched.get(clusterId)) ?? 0) ? () => searched.put(clusterId, epoch) : undefined;
+export class Recoveries {
+  /** Whether the last survey found a possible loss. */
+  hasLosses = false;
+  readonly #timing: Timing;
+
+  constructor(
+    private readonly railkv: Pick<RailkvClient, 'cluster' | 'kv'>,
+    clock: Clock,
+  ) {
+    this.#timing = {
+      now: () => clock.wallMs(),
+      pause: (ms) => new Promise((resolve) => clock.after(ms, resolve)),
+    };
+  }
+
+  async survey(): Promise<Recovered> {
+    const survey = await surveyLosses(this.railkv);
+    this.hasLosses = survey.losses.length > 0;
+    const times = survey.losses.some(({ resumed }) => resumed)
+      ? await recoveryRecords(this.railkv.kv).all()
+      : undefined;
+    const losses = survey.losses.map((loss) => ({
+      ...loss,
+      untilMs: loss.resumed ? (times?.get(resumedName(survey.clusterId, loss.recoveryEpoch)) ?? 0) : Infinity,
+    }));
+    return { ...survey, losses };
+  }
+
+  /**
+   * Whether a search for orphans is due, because a recovered group may have lost one end of a link. The epoch counts too, because a
+   * recovery by release 0.8 leaves no possible loss.
+   */
+  async needsSearch({ clusterId, recoveryEpoch, losses }: Recovered): Promise<boolean> {
+    return losses.length > 0 || recoveryEpoch > ((await recoveryRecords(this.railkv.kv).get(clusterId)) ?? 0);
+  }
+
+  /**
+   * Lets the groups sell after a complete pass.
+   * @param recovered A survey from before that pass.
+   * @param needsArchive Keeps the losses, because another pass must know them to refund the orders that are not archived.
+   * @returns whether the losses were removed
+   */
+  async noteCompared(recovered: Recovered, needsArchive: boolean): Promise<boolean> {
+    await recoveryRecords(this.railkv.kv).put(recovered.clusterId, recovered.recoveryEpoch);
+    const left = await endLosses(this.railkv, recovered, !needsArchive, this.#timing);
+    return !needsArchive && left.length === 0;
+  }
+
+  /** @returns false if no group has a possible loss */
+  resumeSales(): Promise<boolean> {
+    return resumeRecovered(this.railkv, this.#timing);
+  }
 }

@@ -7,7 +7,9 @@ import type { PaymentProvider, ProviderPayment } from './provider.js';
 /** Decides whether a payment of a former cluster may be closed or refunded yet. */
 export interface ChangeGuard {
   checkMayChange(payment: ProviderPayment): Promise<void>;
-  /** Whether the former cluster may have sold the payment's order after the snapshot, and archived it. */
+  /** Whether a recovered group is known to await reconciliation, so that any payment may be newer than its orders. */
+  readonly hasLosses: boolean;
+  /** Whether the store may have lost the sale of the payment's order, and the record that it was archived. */
   mayBeArchived(payment: ProviderPayment): Promise<boolean>;
 }
 

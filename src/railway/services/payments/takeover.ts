@@ -8,17 +8,17 @@
  * 1. The former cluster is found to be gone. Until then, none of its payments is closed or refunded.
  * 2. All its payments since the snapshot have been compared. Until then no order is taken, unless an operator resumes the sale.
  *
- * A cluster without a restore record of its own, or without `services.formerly`, has no takeover.
+ * A cluster without a restore record of its own, or without `services.formerly`, has no takeover. Its lost period comes from recoveries alone.
  */
 import { type Restore, restoreRecords } from '../../../client/kv/restore-records.js';
 import type { RecordStore, StoredRecords } from '../../../client/kv/stored-records.js';
 import type { Clock } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
-import { parseOrderReference } from '../../../proto/order-reference.js';
 import { restoreKey, salesStopped } from '../../../proto/restore-record.js';
-import { SEAL_AFTER_MS } from '../../../proto/run-limits.js';
+import { archivableFromMs, LostPeriod, type RecoveredRange, type Restored } from './lost-period.js';
 import type { PaymentClusters } from './payments.js';
 import { hasUnknownOrder, type PaymentProvider, type ProviderPayment } from './provider.js';
+import type { Recoveries } from './recoveries.js';
 
 /**
  * Checks the address of a former node. `gone` means that nothing listens there, or that a node of this cluster does. A timeout is
@@ -26,49 +26,8 @@ import { hasUnknownOrder, type PaymentProvider, type ProviderPayment } from './p
  */
 export type ProbeNode = (address: string) => Promise<'gone' | 'listening' | 'unknown'>;
 
-/**
- * Payments count as made after a snapshot from this long before it was complete, because its groups were saved one after another and
- * clocks differ. That is safe, because the snapshot has every order that was paid within a day before its group was saved.
- */
-const SAVE_MS_MAX = 12 * 3_600_000;
 /** A cluster that has created a payment this recently is running, whatever an operator says. */
 const SELLING_MS = 10 * 60_000;
-
-/** The payments whose orders a restore may have lost, and those that the former cluster may have archived. */
-export class LostPeriod {
-  /** @param earlier The unreconciled restores through which the snapshot's own cluster came into being. */
-  constructor(
-    readonly restore: Restore,
-    private readonly earlier: readonly Restore[],
-    private readonly formerly: readonly string[],
-    private readonly nowMs: number,
-  ) {}
-
-  /** True if every snapshot was consistent across groups, and so has no order without the one that paid for it. */
-  get isExact(): boolean {
-    return [this.restore, ...this.earlier].every(({ exact }) => exact);
-  }
-
-  get sinceMs(): number {
-    return Math.min(...[this.restore, ...this.earlier].map(({ savedMs }) => savedMs - SAVE_MS_MAX));
-  }
-
-  /** Whether the payment was made to a former cluster after the last snapshot of that cluster. */
-  includes({ order: { cluster }, paid }: ProviderPayment): boolean {
-    const { savedMs } = this.earlier.find(({ from }) => from === cluster) ?? this.restore;
-    return this.formerly.includes(cluster) && paid !== undefined && paid.atMs >= savedMs - SAVE_MS_MAX;
-  }
-
-  /**
-   * Whether the former cluster lived long enough to archive an order of the payment after the snapshot. The time of the payment counts
-   * too, because its tickets may have been changed to an earlier train.
-   */
-  mayBeArchived(payment: ProviderPayment): boolean {
-    const dateMs = Date.parse(parseOrderReference(payment.order.reference)?.date ?? '');
-    const earliestMs = Math.min(dateMs, payment.paid?.atMs ?? dateMs);
-    return this.includes(payment) && earliestMs + SEAL_AFTER_MS <= (this.restore.goneMs ?? this.nowMs);
-  }
-}
 
 export class Takeover {
   readonly #records: StoredRecords<Restore>;
@@ -81,6 +40,7 @@ export class Takeover {
     private readonly clusters: PaymentClusters,
     private readonly clock: Clock,
     private readonly probeNode: ProbeNode = async () => 'unknown',
+    private readonly recoveries?: Recoveries,
   ) {
     this.#records = restoreRecords(kv);
     this.#mayBeUnlisted = clusters.formerly.length === 0;
@@ -125,14 +85,26 @@ export class Takeover {
       );
   }
 
-  async mayBeArchived(payment: ProviderPayment): Promise<boolean> {
-    return (
-      payment.order.cluster !== this.clusters.own &&
-      (await this.lostPeriod())?.mayBeArchived(payment) === true
-    );
+  get hasLosses(): boolean {
+    return this.recoveries?.hasLosses === true;
   }
 
-  async lostPeriod(): Promise<LostPeriod | undefined> {
+  async mayBeArchived(payment: ProviderPayment): Promise<boolean> {
+    // An ordinary late payment is too young, so it needs no survey of the nodes.
+    if (!(archivableFromMs(payment) <= this.clock.wallMs())) return false;
+    return (await this.lostPeriod())?.mayBeArchived(payment) === true;
+  }
+
+  /** @param surveyed The recovered ranges, if the caller has read them. */
+  async lostPeriod(surveyed?: readonly RecoveredRange[]): Promise<LostPeriod | undefined> {
+    const recovered = surveyed ?? (await this.recoveries?.survey())?.losses ?? [];
+    const restored = await this.#restored();
+    return restored || recovered.length > 0
+      ? new LostPeriod(restored, recovered, this.clock.wallMs())
+      : undefined;
+  }
+
+  async #restored(): Promise<Restored | undefined> {
     if (this.#known === null) return undefined;
     const { own, formerly } = this.clusters;
     const records = await this.#records.all();
@@ -140,7 +112,7 @@ export class Takeover {
     const earlier = [...records.values()].filter(
       (each) => each !== restore && each.reconciledMs === undefined,
     );
-    return restore && new LostPeriod(restore, earlier, formerly, this.clock.wallMs());
+    return restore && { restore, earlier, formerly };
   }
 
   /**

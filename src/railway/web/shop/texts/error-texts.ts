@@ -87,11 +87,8 @@ const REFUSALS: Partial<Record<Reason, ErrorText>> = {
     '该席别余票不足，请选择其他席别或车次。',
   ),
   SALE_CLOSED: detailed(
-    ({ cause }) =>
-      cause === 'restore'
-        ? 'Sales are paused for all trains. Please try again later.'
-        : 'Tickets for this train are not on sale any more.',
-    ({ cause }) => (cause === 'restore' ? '所有车次暂停售票，请稍后重试。' : '该车次已停止售票。'),
+    ({ cause }) => pausedSales(cause)?.[0] ?? 'Tickets for this train are not on sale any more.',
+    ({ cause }) => pausedSales(cause)?.[1] ?? '该车次已停止售票。',
   ),
   NOT_YET_ON_SALE: both('Tickets for this train are not on sale yet.', '该车次尚未起售。'),
   DEPARTED: both(
@@ -239,4 +236,13 @@ function textOf(error: RailkvError): ErrorText {
 export function errorText(error: RailkvError, language: Language): string {
   const text = textOf(error)[language];
   return typeof text === 'string' ? text : text(error.metadata, FORMAT_IN[language]);
+}
+
+/** Returns the English and Chinese texts for a stop of sales that an operator will end. */
+function pausedSales(cause: string | undefined): readonly [string, string] | undefined {
+  if (cause === 'restore')
+    return ['Sales are paused for all trains. Please try again later.', '所有车次暂停售票，请稍后重试。'];
+  if (cause === 'recovery')
+    return ['Sales are paused for this train. Please try again later.', '该车次暂停售票，请稍后重试。'];
+  return undefined;
 }

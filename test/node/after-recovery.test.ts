@@ -1,0 +1,195 @@
+/** Tests the stop of sales after a recovery that has lost sales: what `status` reports, and how an operator ends it. */
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { endLosses, surveyLosses } from '../../src/client/admin/possible-losses.js';
+import type { RailkvClient, ReconcileOptions } from '../../src/client/index.js';
+import { DAY_MS } from '../../src/proto/dates.js';
+import type { pb } from '../../src/proto/index.js';
+import { salesToWire } from '../../src/proto/placement-names.js';
+import { returnedBy } from '../../src/railway/services/payments/refund-coverage.js';
+import { OPERATOR } from '../sim/operators.js';
+import { OrderServices } from '../sim/order-services.js';
+import { apply, planned } from '../sim/recover.js';
+import { at, connect, runOf } from '../sim/split-world.js';
+import { trainOnSale } from '../sim/train-on-sale.js';
+import { lose } from './answered-sales.js';
+import { runOn } from './simulated-cli.js';
+
+const FARE = 55_300;
+const buyer = (id: string) => ({ id, role: 'buyer' }) as const;
+const STOPPED = { reason: 'SALE_CLOSED', metadata: { cause: 'recovery' } };
+
+/** Recovers a cluster from a node that has the hold `kept`. It lacks the paid order `lost`, and the hold `open` with its payment. */
+async function recovered() {
+  const { cluster, group } = await trainOnSale({}, 5, [runOf('G1'), runOf('G5')]);
+  onTestFinished(() => cluster.shutDown());
+  const operator = await connect(cluster, 'operator');
+  await cluster.finish(operator.operations.setSettings({ sales: salesToWire('paid') }));
+  const shop = await OrderServices.start(cluster);
+  const begin = async (key: string) => {
+    const reference = `jinghu/G1/2026-12-02/${key}`;
+    await shop.finish(shop.place(key, { caller: buyer(key) }));
+    return {
+      reference,
+      payment: (await shop.finish(shop.payments.begin(buyer(key), { reference }))).payment ?? '',
+    };
+  };
+  const kept = await begin('kept');
+  await cluster.run(2_000);
+  const [survivor, ...others] = cluster.nodes;
+  survivor!.kill();
+  await cluster.run(10_000);
+  const [lost, open] = [await begin('lost'), await begin('open')];
+  await shop.finish(shop.bank.pay(lost.payment));
+  await shop.finish(shop.get(lost.reference, buyer('lost')));
+  const gone = lose(...others);
+  await cluster.finish(survivor!.start());
+  await cluster.run(5_000);
+  await apply(cluster, await planned(cluster, gone));
+  await cluster.run(10_000);
+
+  const { provider } = shop.bank;
+  const reconcile = async (request: pb.ReconcileRequest.$Properties = {}) => {
+    const reports: pb.ReconcileProgress.$Properties[] = [];
+    const run = async () => {
+      for await (const report of shop.payments.reconcile(OPERATOR, request)) reports.push(report);
+    };
+    await cluster.finish(run());
+    return { ...reports.at(-1), differences: reports.flatMap(({ differences }) => differences ?? []) };
+  };
+  return {
+    ...{ cluster, group, shop, kept, lost, open, reconcile },
+    order: (key: string, train = 'G1') =>
+      shop.finish(shop.place(key, { caller: buyer(key), run: runOf(train) })),
+    returned: async (payment: string) => returnedBy((await shop.finish(provider.get(payment)))!),
+    losses: async () => (await shop.finish(surveyLosses(shop.railkv))).losses,
+    status: async () => JSON.parse((await runOn(cluster, 'status -o json')).out),
+    /** Takes a payment for an order that the store does not have. */
+    paidWithoutOrder: async (reference: string) => {
+      const order = { cluster: 'sim', reference, buyer: 'bob' };
+      const terms = { order, amount: 100, currency: 'CNY', title: 'G1', payByMs: shop.byMs };
+      const { id } = await shop.finish(provider.create(terms, reference));
+      await shop.finish(shop.bank.pay(id));
+      return id;
+    },
+    /** Lets days pass for the payment service alone, because simulating them would be slow. */
+    age: (days: number) => {
+      const wallMs = shop.clock.wallMs.bind(shop.clock);
+      vi.spyOn(shop.clock, 'wallMs').mockImplementation(() => wallMs() + days * DAY_MS);
+    },
+  };
+}
+
+it('reconciliation reaches back to the loss, refunds it, closes open payments and resumes the sale', async () => {
+  const { shop, group, kept, lost, open, order, reconcile, returned, losses, status } = await recovered();
+  await expect(order('early')).rejects.toMatchObject(STOPPED);
+  expect((await status()).problems).toContainEqual(
+    expect.objectContaining({
+      kind: 'recovery-stops-sales',
+      step: expect.objectContaining({
+        action: 'reconcile',
+        otherwise: { action: 'resume-sales', nodes: [], groups: [group] },
+      }),
+    }),
+  );
+  await shop.finish(shop.bank.pay(kept.payment));
+  expect((await shop.finish(shop.payments.payments.look(kept.reference, 'kept'))).state).toBe('sold');
+
+  const sinceMs = shop.clock.wallMs() + 1;
+  const dry = await reconcile({ sinceMs, onlyLook: true });
+  expect(dry).toMatchObject({ recoveryReconciled: false, differences: [{}, {}] });
+  await expect(order('early')).rejects.toMatchObject(STOPPED);
+
+  expect(await reconcile({ sinceMs })).toMatchObject({
+    recoveredGroups: [0, 1, group],
+    recoveryReconciled: true,
+  });
+  expect([await returned(lost.payment), await returned(kept.payment)]).toEqual([FARE, 0]);
+  expect((await shop.finish(shop.bank.provider.get(open.payment)))?.state).toBe('closed');
+  expect(await losses()).toEqual([]);
+  await order('later');
+});
+
+it('the stop remains if a payment cannot be compared', async () => {
+  const { shop, order, reconcile } = await recovered();
+  vi.spyOn(shop.bank.provider, 'refund').mockRejectedValue(new Error('the bank is down'));
+  expect(await reconcile()).toMatchObject({ recoveryReconciled: false });
+  await expect(order('early')).rejects.toMatchObject(STOPPED);
+});
+
+it('an old lost order waits for the archive, and no other old payment is refunded', async () => {
+  const { shop, lost, reconcile, returned, losses, paidWithoutOrder, age } = await recovered();
+  const outside = await paidWithoutOrder('forgotten/G1/2026-12-02/lost');
+  expect(await shop.finish(shop.payments.resumeSales(OPERATOR, { reason: 'outage' }))).toEqual({
+    unreconciled: true,
+  });
+  const later = await paidWithoutOrder('jinghu/G1/2026-12-02/deleted');
+  age(5);
+  const first = await reconcile();
+  expect(first.differences.filter(({ mayBeArchived }) => mayBeArchived)).toMatchObject([
+    { payment: lost.payment },
+  ]);
+  expect([first.recoveryReconciled, await returned(lost.payment)]).toEqual([false, 0]);
+  expect(await reconcile({ archiveChecked: true })).toMatchObject({ recoveryReconciled: true });
+  expect([await returned(lost.payment), await returned(outside), await returned(later)]).toEqual([
+    FARE,
+    0,
+    0,
+  ]);
+  const { differences } = await shop.finish(shop.payments.listDifferences(OPERATOR, {}));
+  expect(differences?.map(({ payment }) => payment).sort()).toEqual([outside, later].sort());
+  expect(await losses()).toEqual([]);
+});
+
+it('resume-sales needs no service, and status then asks only for the reconciliation', async () => {
+  const { cluster, order, status } = await recovered();
+  expect((await runOn(cluster, 'payments resume-sales --reason outage')).out).toBe(
+    'orders are taken again\n',
+  );
+  await order('early');
+  const kinds = (await status()).problems.map(({ kind }: { kind: string }) => kind);
+  expect(kinds.filter((kind: string) => kind.startsWith('recovery-'))).toEqual(['recovery-unreconciled']);
+});
+
+it('resume-sales fails and names the group while it has no leader', async () => {
+  const { cluster, group } = await recovered();
+  const withoutLeader = (client: RailkvClient): void => {
+    const nodeStatus = client.cluster.nodeStatus.bind(client.cluster);
+    client.cluster.nodeStatus = async (...call) => {
+      const status = await nodeStatus(...call);
+      return { ...status, groups: status.groups.map((each) => ({ ...each, role: 'candidate' })) };
+    };
+  };
+  const { code, err } = await runOn(cluster, 'payments resume-sales --reason outage', {
+    alter: withoutLeader,
+  });
+  expect([code === 0, err]).toEqual([false, expect.stringContaining(`stays stopped in group ${group}`)]);
+});
+
+it('ending a loss includes the child of a later split, but no loss that the survey lacks', async () => {
+  const { cluster, group, shop, order, losses } = await recovered();
+  const survey = await shop.finish(surveyLosses(shop.railkv));
+  await shop.finish(shop.railkv.cluster.changeGroup(group, { kind: 'split', key: at('G5') }));
+  await cluster.run(3_000);
+  await expect(order('early', 'G5')).rejects.toMatchObject(STOPPED);
+  const timing = {
+    now: () => 0,
+    pause: (ms: number) => new Promise<void>((resolve) => shop.clock.after(ms, resolve)),
+  };
+  const ofLine = { ...survey, losses: survey.losses.filter((loss) => loss.group === group) };
+  expect(await shop.finish(endLosses(shop.railkv, ofLine, true, timing))).toEqual([]);
+  expect((await losses()).map((loss) => loss.group)).toEqual([0, 1]);
+  await order('later', 'G5');
+});
+
+it('the CLI says that the stop remains if the payment service is too old to end it', async () => {
+  const { cluster, group } = await recovered();
+  const oldService = (client: RailkvClient): void => {
+    client.payments.reconcile = async function* (_?: ReconcileOptions) {
+      yield { compared: 3, differences: [] };
+    };
+  };
+  const { code, err } = await runOn(cluster, 'payments reconcile', { alter: oldService });
+  expect(code).toBe(5);
+  expect(err).toContain(`the sale stays stopped in group ${group}`);
+  expect(err).toContain('upgrade the services');
+});
