@@ -35,8 +35,8 @@ describe('a takeover', () => {
     for (let turn = 0; turn < 2; turn += 1) {
       const log = store.log.group(2);
       expect(log.replica).toBe(SUCCESSOR);
-      expect(log.hardState).toEqual({ term: 6, vote: 0, commit: 10 });
-      expect([log.firstIndex(), log.lastIndex(), log.term(9), log.term(10)]).toEqual([2, 10, 3, 6]);
+      expect(log.hardState).toEqual({ term: 2 ** 32, vote: 0, commit: 10 });
+      expect([log.firstIndex(), log.lastIndex(), log.term(9), log.term(10)]).toEqual([2, 10, 3, 2 ** 32]);
       const [last] = log.entries(10, 11, 1_000) as readonly Entry[];
       expect([last?.type, Buffer.from(last?.data ?? []).toString()]).toEqual(['confChange', 'begin anew']);
       expect(store.state.openGroup(2).meta).toMatchObject({

@@ -56,6 +56,7 @@ export class AnsweredSales {
 
   async expectVerified(plan: RecoveryPlan): Promise<void> {
     for (const each of plan.groups) await this.cluster.waitForLeader(each.group);
+    await this.cluster.run(2_000); // The leaders report their groups once a second.
     expect(verifyRecovery(plan, await survey(this.cluster)).problems).toEqual([]);
   }
 }

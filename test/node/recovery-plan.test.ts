@@ -31,10 +31,10 @@ describe('a plan', () => {
     return { survivor: survivor!, others, lost: others.map(({ id }) => id) };
   }
 
-  it('is refused if no node is declared lost, if a lost node responds, or if one is omitted', async () => {
+  it('is empty for a healthy cluster, and is refused if a lost node responds or is omitted', async () => {
     await withTrain();
     const [, second, third] = cluster.live();
-    await expect(planned(cluster, [])).rejects.toThrow('no node is declared lost');
+    expect(await planned(cluster, [])).toMatchObject({ groups: [], repairs: [] });
     await expect(planned(cluster, [third!.id])).rejects.toThrow(
       `node ${third!.id} is declared lost, but it answers`,
     );

@@ -165,7 +165,7 @@ describe('a line that lost two of three disks', () => {
     const plan = await planned(cluster, lost);
     expect(plan.groups.find((each) => each.group === group)).toMatchObject({
       loss: { voters: 3, ackQuorum: 3, lostCopies: 2, mayLose: false, unlessLowered: true },
-      verdict: `ack quorum 3, 2 replicas lost: no acknowledged sale can be lost, unless the ack quorum was lowered while ${away.id} was unavailable`,
+      verdict: `ack quorum 3, 2 replicas lost: no acknowledged sale can be lost, unless the ack quorum was lowered or the members changed while ${away.id} was unavailable`,
     });
     await apply(cluster, plan);
     await sale.expectVerified(plan);

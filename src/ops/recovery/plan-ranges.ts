@@ -128,16 +128,14 @@ function changesOf(
   // Any other running group is splitting at this moment, and gives the keys up by itself.
   const isRepairable = !isPending && replica.role === 'leader' && replica.recoveryEpoch > 0;
   const pieces = takeover !== undefined || isRepairable ? (owners.piecesOf(group) ?? []) : [];
-  const cuts = pieces
-    .slice(1)
-    .map(
-      ({ range, owner, isKept }): PlannedCut => ({
-        start: hex(range.start),
-        end: hex(range.end),
-        owner,
-        child: isKept ? owner : newGroup(),
-      }),
-    );
+  const cuts = pieces.slice(1).map(
+    ({ range, owner, isKept }): PlannedCut => ({
+      start: hex(range.start),
+      end: hex(range.end),
+      owner,
+      child: isKept ? owner : newGroup(),
+    }),
+  );
   // Only a release before 0.9 leaves the range version below the recovery epoch.
   const wasNotCut = replica.epoch.rangeVersion < epochStart(replica.recoveryEpoch);
   return {

@@ -1,0 +1,237 @@
+/** Tests recoveries whose survivor is older than what other groups, group 0 and clients know. */
+import { afterEach, describe, expect, it } from 'vitest';
+import { planRecovery } from '../../src/ops/recovery/plan.js';
+import { VERSIONS } from '../../src/proto/versions.js';
+import { changeGroup, move } from '../sim/change-group.js';
+import type { ClusterOptions } from '../sim/cluster.js';
+import { OPERATOR } from '../sim/operators.js';
+import { apply, planned, survey } from '../sim/recover.js';
+import { at, connect } from '../sim/split-world.js';
+import { SplitDisaster } from './split-disaster.js';
+
+let current: SplitDisaster | undefined;
+afterEach(() => current?.cluster.shutDown());
+
+async function start(options: Partial<ClusterOptions> = {}): Promise<SplitDisaster> {
+  current = await SplitDisaster.start(options);
+  return current;
+}
+
+/** Loses the other disks while a split is in the leader's log, and returns that leader. */
+async function loseDuringSplit({ cluster, parent }: SplitDisaster, key: string) {
+  const leader = await cluster.waitForLeader(parent);
+  const last = leader.replica(parent)?.raft.lastIndex ?? 0;
+  leader.services.admin
+    .changeGroup(OPERATOR, { group: parent, splitGroup: { key: at(key) } }, Infinity)
+    .catch(() => {});
+  await cluster.until(() => (leader.replica(parent)?.raft.lastIndex ?? 0) > last, 'the split is proposed');
+  const others = cluster.live().filter((node) => node !== leader && node.replica(parent));
+  for (const node of others) node.kill();
+  await cluster.run(5_000);
+  return { leader, lost: others.map(({ id }) => id) };
+}
+
+describe('a survivor with a split that it has not applied', () => {
+  it('keeps the sales of both halves, and one plan recovers both', async () => {
+    const disaster = await start({ nodes: 3, ackQuorum: 3 });
+    const { cluster, app, parent } = disaster;
+    const sold = [await disaster.buy('G1'), await disaster.buy('G7')];
+    const { leader, lost } = await loseDuringSplit(disaster, 'G5');
+    expect(leader.replica(parent)?.meta.epoch.rangeVersion).toBe(1);
+    const { plan } = await disaster.recover(` --lost ${lost.join(',')}`);
+    expect(plan).toMatch(/jinghu from G5 .* no acknowledged sale can be lost/);
+    for (const { reference } of sold)
+      expect(await cluster.finish(app.tickets.order(reference))).toMatchObject({ state: 'sold' });
+    expect([(await disaster.buy('G1')).seat, (await disaster.buy('G7')).seat]).toEqual(['1-1B', '1-1B']);
+  });
+
+  it('is not taken over by a plan of release 0.8, or while it runs that release', async () => {
+    const disaster = await start({ nodes: 3, ackQuorum: 3 });
+    const { cluster } = disaster;
+    const { lost } = await loseDuringSplit(disaster, 'G5');
+    const { format: _new, ...plan } = await planned(cluster, lost);
+    const old = { ...plan, groups: plan.groups.filter(({ isPending }) => !isPending) };
+    await expect(apply(cluster, old)).rejects.toMatchObject({
+      reason: 'VERSION_TOO_OLD',
+      message: expect.stringContaining('release 0.9'),
+    });
+    const found = await survey(cluster);
+    const nodes = found.nodes.map((node) => ({
+      ...node,
+      level: 30,
+      groups: node.groups.map(({ pendingSplits: _unknown, ...group }) => group),
+    }));
+    expect(planRecovery({ ...found, nodes }, lost, cluster.random)).toEqual({
+      refused: [expect.stringContaining('would delete sales if a split is among the unapplied entries')],
+    });
+  });
+});
+
+describe('a survivor from before a split', () => {
+  it('gives up the keys of the child that has survived', async () => {
+    const disaster = await start();
+    await disaster.buy('G7');
+    const early = await connect(disaster.cluster, 'early');
+    await disaster.buy('G1', early);
+    await disaster.stopSurvivor();
+    const child = await disaster.split('G5', true);
+    expect((await disaster.buy('G7')).seat).toBe('1-1B');
+    await disaster.loseDisks();
+    const { plan } = await disaster.recover();
+    expect(plan).toContain(`group ${disaster.parent} gives up jinghu from G5, which group ${child} has`);
+    expect(plan).toContain('no downgrade:');
+    expect((await disaster.buy('G7', early)).seat).toBe('1-1C');
+    expect((await disaster.buy('G1')).seat).toBe('1-1B');
+    await disaster.decommission();
+    await disaster.expectWhole();
+  });
+
+  it('keeps the keys of a child that is gone, and the plan names the lost sales', async () => {
+    const disaster = await start({ withoutPlacement: 2 });
+    await disaster.buy('G7');
+    await disaster.stopSurvivor();
+    const child = await disaster.split('G5', false);
+    await disaster.buy('G7');
+    await disaster.loseDisks();
+    const steps = (await disaster.problems()).filter(({ kind }) => kind === 'group-without-leader');
+    expect(steps.filter(({ next }) => !next.includes('railkv recover plan'))).toEqual([]);
+    expect((await disaster.recover()).plan).toContain(
+      `lost: the sales of group ${child} (jinghu from G5) since its split`,
+    );
+    expect((await disaster.buy('G7')).seat).toBe('1-1B');
+    await disaster.decommission();
+    await disaster.expectWhole();
+    expect(await disaster.split('G3', false)).toBeGreaterThan(child);
+  });
+
+  it('makes a new group of the keys that lie beyond a surviving child', async () => {
+    const disaster = await start();
+    for (const train of ['G1', 'G3', 'G7']) await disaster.buy(train);
+    await disaster.stopSurvivor();
+    await disaster.split('G5', false);
+    await disaster.split('G3', true);
+    await disaster.buy('G3');
+    await disaster.loseDisks();
+    expect((await disaster.recover()).plan).toMatch(/for jinghu from G5 become the new group \d+/);
+    const seats = [];
+    for (const train of ['G1', 'G3', 'G7']) seats.push((await disaster.buy(train)).seat);
+    expect(seats).toEqual(['1-1B', '1-1C', '1-1B']);
+    await disaster.decommission();
+    await disaster.expectWhole();
+  });
+
+  it('is cut at a held level too, and then no older release opens a directory', async () => {
+    const disaster = await start({ versions: { ...VERSIONS, level: 30 } });
+    const { cluster } = disaster;
+    await disaster.stopSurvivor();
+    await disaster.split('G5', false);
+    await disaster.loseDisks();
+    expect((await disaster.cli(`recover plan --lost ${disaster.lost} --out ${disaster.file}`)).err).toContain(
+      'runs a release before 0.9',
+    );
+    const formats = (): number[] => cluster.live().map((node) => node.running.core.store.identity.format);
+    expect(formats()).toEqual([15, 15, 15]);
+    for (const node of cluster.live()) {
+      node.kill();
+      node.config = { ...node.config, versions: VERSIONS };
+      await cluster.finish(node.start());
+    }
+    await cluster.run(5_000);
+    await disaster.recover();
+    expect(cluster.live().map((node) => node.running.core.view.level)).toEqual([30, 30, 30]);
+    expect(formats()).toEqual([16, 16, 16]);
+    expect((await disaster.buy('G7')).seat).toBe('1-1A');
+  });
+
+  it('is not taken over by a plan of release 0.8', async () => {
+    const disaster = await start();
+    await disaster.stopSurvivor();
+    await disaster.split('G5', true);
+    await disaster.loseDisks();
+    const { format: _new, ...plan } = await planned(disaster.cluster, disaster.lost.split(','));
+    await expect(apply(disaster.cluster, plan)).rejects.toMatchObject({ reason: 'VERSION_TOO_OLD' });
+    await disaster.recover();
+  });
+});
+
+describe('a recovered group', () => {
+  it('serves the session reads of a client that has seen lost entries', async () => {
+    const disaster = await start({ nodes: 3 });
+    await disaster.stopSurvivor();
+    for (let sale = 0; sale < 30; sale += 1) await disaster.buy('G1');
+    await disaster.loseDisks();
+    expect((await disaster.recover()).plan).not.toContain('no downgrade:');
+    const { reference } = await disaster.buy('G1');
+    expect(await disaster.cluster.finish(disaster.app.tickets.order(reference))).toMatchObject({
+      state: 'sold',
+    });
+  });
+
+  it('regains its replicas although group 0 has recorded later terms', async () => {
+    const disaster = await start();
+    const [first, second] = disaster.doomed;
+    await disaster.stopSurvivor();
+    for (const { id } of [second, first, second]) {
+      await changeGroup(disaster.cluster, disaster.parent, { transferLeader: { nodeId: id } });
+      await disaster.cluster.run(2_000);
+    }
+    await disaster.loseDisks();
+    await disaster.recover();
+    await disaster.decommission();
+    await disaster.expectWhole();
+  });
+
+  it('stops the purchases of a paid cluster after a plan of release 0.8, through a restart and a split', async () => {
+    const disaster = await start({ nodes: 3, ackQuorum: 3, sales: 'paid' });
+    const { cluster, app, survivor, parent } = disaster;
+    await disaster.loseDisks();
+    const { format: _new, ...plan } = await planned(cluster, disaster.lost.split(','));
+    await apply(cluster, plan);
+    await cluster.run(3_000);
+    const child = await disaster.split('G5', false);
+    survivor.kill();
+    await cluster.finish(survivor.start());
+    await cluster.run(5_000);
+    const stopped = async (): Promise<number[]> => {
+      const { losses = [] } = await cluster.finish(app.cluster.nodeStatus(survivor.id));
+      return losses.flatMap(({ group, resumed }) => (resumed || group < parent ? [] : group));
+    };
+    expect(await stopped()).toEqual([parent, child]);
+    await cluster.finish(
+      app.cluster.endLoss(survivor.id, { group: child, recoveryEpoch: 0, reconciled: true }),
+    );
+    await cluster.finish(
+      app.cluster.endLoss(survivor.id, { group: parent, recoveryEpoch: 1, reconciled: false }),
+    );
+    expect(await stopped()).toEqual([child]);
+  });
+});
+
+describe('a recovered group 0', () => {
+  it('admits the nodes that it has forgotten, and replaces the replicas on those that are lost', async () => {
+    const disaster = await start({ nodes: 3 });
+    const { cluster, parent, doomed, survivor } = disaster;
+    await disaster.stopSurvivor();
+    const [kept, alsoKept, third] = [
+      await cluster.join('n4'),
+      await cluster.join('n5'),
+      await cluster.join('n6'),
+    ];
+    for (const [from, to] of [
+      [survivor, kept],
+      [doomed[0], alsoKept],
+      [doomed[1], third],
+    ] as const)
+      await changeGroup(cluster, parent, move(from.id, to.id));
+    await disaster.buy('G1');
+    third.kill();
+    await disaster.loseDisks();
+    const refused = await disaster.cli(`recover plan --lost ${disaster.lost} --out ${disaster.file}`);
+    expect(refused.err).toContain('node n6 neither answers nor is declared lost');
+    await disaster.recover(` --lost ${disaster.lost},n6`);
+    expect((await disaster.buy('G1')).seat).toBe('1-1B');
+    await disaster.decommission();
+    await disaster.cli('node decommission n6 --lost --yes --no-wait');
+    await disaster.expectWhole();
+  });
+});
