@@ -83,6 +83,7 @@ export function jobsOf(commit: string, { older, feed, from, baseImage = BASE_IMA
     job('sim/reverts', `${SIM} --reverts ${seeds(300)}`),
     job('sim/lasting', `${SIM} --lasting ${seeds(300)}`),
     job('sim/advice', `${SIM} --advice ${seeds(300)}`),
+    job('sim/disasters', `${SIM} --disasters ${seeds(500)}`),
     job('sim/overload', `${SIM} --overload ${seeds(50)}`),
     job('sim/target', `SIM_SEED=${first} SIM_SEEDS=20 npx vitest run test/sim/target`),
     job('sim/planted', `${SIM} --planted`),

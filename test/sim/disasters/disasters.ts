@@ -5,6 +5,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { VERSIONS } from '../../../src/proto/versions.js';
 import { Cluster } from '../cluster.js';
 import { Scene, type SceneResult } from '../scene.js';
 import { PropertyViolation, type SimEvent } from '../world.js';
@@ -18,6 +19,7 @@ import { LostQuorum } from './lost-quorum.js';
 import { NewCluster } from './new-cluster.js';
 import { Operator } from './operator.js';
 import { checkSellers, watchRanges } from './owners.js';
+import { SalesStop } from './sales-stop.js';
 import { Services } from './services.js';
 import { Site } from './site.js';
 import type { Story } from './story.js';
@@ -47,6 +49,8 @@ const WAYS = [
   'restore',
 ] as const;
 
+/** The last level without a stop of sales for one group. A recovery must work there too, because lost nodes keep the level from rising. */
+const HELD_LEVEL = 30;
 /** The time in which the survivors notice the loss. */
 const NOTICED_MS = 10_000;
 /** The mean pause of a buyer before the loss, and while the operator works. */
@@ -59,6 +63,7 @@ class DisasterScene extends Scene {
   /** The first exception of any task. */
   #error: Error | undefined;
   #folder = '';
+  #isHeld = false;
   #site!: Site;
   #ledger!: Ledger;
   #services: Services | undefined;
@@ -119,7 +124,15 @@ class DisasterScene extends Scene {
     this.happened(`cluster: ${isPaid ? 'takes' : 'takes no'} payments`);
     if ('withoutPlacement' in shape) this.happened('cluster: some nodes have no replica of group 0');
     const sales = isPaid ? 'paid' : 'open';
-    const cluster = new Cluster({ seed: this.seed, ...shape, sales, emit: (event) => this.see(event) });
+    this.#isHeld = random.chance(0.2);
+    const versions = this.#isHeld ? { ...VERSIONS, level: HELD_LEVEL } : VERSIONS;
+    const cluster = new Cluster({
+      seed: this.seed,
+      ...shape,
+      sales,
+      versions,
+      emit: (event) => this.see(event),
+    });
     this.cluster = cluster;
     this.#ledger = new Ledger(cluster);
     this.observer = (event) => this.#observe(event);
@@ -128,6 +141,7 @@ class DisasterScene extends Scene {
     this.#site = site;
     const admin = await site.connect('admin');
     await site.driver.drive(importRuns(admin, MAIN_RUNS));
+    if (this.#isHeld) await this.#upgradeWithLevelHeld();
     this.#services = isPaid ? new Services(site) : undefined;
     await this.#services?.start();
     this.#buyers = new Buyers(site, this.#services, this.#ledger, story, random.fork());
@@ -135,6 +149,18 @@ class DisasterScene extends Scene {
     this.#changes = new Changes(site, admin, this.#buyers, story, random.fork());
     this.#newCluster = new NewCluster(site, this.#services, this.#buyers, this.#ledger, story, this.#folder);
     story.spawn(watchRanges(site, story));
+  }
+
+  async #upgradeWithLevelHeld(): Promise<void> {
+    const site = this.#site;
+    this.happened('cluster: its level is held');
+    this.shape += ', level held';
+    const { code, text } = await site.cli('level', 'hold');
+    if (code !== 0) throw new Error(text);
+    site.cluster.shutDown();
+    for (const node of site.intact) node.install(VERSIONS);
+    await site.startAll();
+    await site.wait(3_000);
   }
 
   #observe(event: SimEvent): void {
@@ -161,7 +187,9 @@ class DisasterScene extends Scene {
     if (way === 'restore') await newCluster.saveSnapshot();
     const upToDateMs = site.cluster.time.nowMs;
     await disaster.approach();
-    const lostQuorum = new LostQuorum(site, this.#ledger, story, random.fork(), this.#folder);
+    const salesStop = new SalesStop(site.cluster, story);
+    buyers.onOrder = this.#isHeld ? undefined : (run, askedMs) => salesStop.check(run, askedMs);
+    const lostQuorum = new LostQuorum(site, this.#ledger, salesStop, story, random.fork(), this.#folder);
     if (way === 'images') {
       const pauseMsMax = random.pick([0, 20, 500]);
       await newCluster.takeImages(() => random.between(0, pauseMsMax));
@@ -176,7 +204,7 @@ class DisasterScene extends Scene {
       const lost = site.ids.filter((id) => !site.intact.some((node) => node.id === id));
       if (way === 'placement' && lost.length > 0) await lostQuorum.recoverPlacement(lost);
     }
-    const parts = { site, ledger: this.#ledger, buyers, lostQuorum, newCluster, story, random };
+    const parts = { site, ledger: this.#ledger, buyers, lostQuorum, newCluster, salesStop, story, random };
     await new Operator(parts, upToDateMs, nodes).restoreService();
     if (site.clusterId !== clusterId) this.#changes.client = await site.connect('admin');
     await this.#judge();

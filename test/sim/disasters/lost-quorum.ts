@@ -8,6 +8,7 @@ import { NodeStore } from '../../../src/store/node-store.js';
 import type { SeededRandom } from '../seeded-random.js';
 import { NodeClock } from '../virtual-clock.js';
 import type { Ledger } from './ledger.js';
+import type { SalesStop } from './sales-stop.js';
 import type { Site } from './site.js';
 import type { Story } from './story.js';
 
@@ -18,7 +19,9 @@ interface PlanJson {
     readonly mayLoseSales: boolean;
     readonly unlessAckQuorumWasLowered: boolean;
   }[];
+  readonly repairs: readonly { readonly group: number; readonly mayLoseSales: boolean }[];
   readonly gone: readonly { readonly group: number }[];
+  readonly file: string | null;
 }
 
 const APPLY_ATTEMPTS = 3;
@@ -29,14 +32,13 @@ export class LostQuorum {
   #plans = 0;
   /** The groups of which a plan has said that they may lose sales. */
   readonly #warned = new Set<number>();
-  /** Called when a plan has been applied, with the groups of which it warned. */
-  onApplied: ((warned: readonly number[]) => void) | undefined;
   /** The output of the last command that failed. */
   complaint = '';
 
   constructor(
     private readonly site: Site,
     private readonly ledger: Ledger,
+    private readonly salesStop: SalesStop,
     private readonly story: Story,
     private readonly random: SeededRandom,
     private readonly folder: string,
@@ -51,22 +53,25 @@ export class LostQuorum {
     this.#plans += 1;
     const file = join(this.folder, `plan-${this.#plans}.json`);
     const plan = (ids: readonly string[]) =>
-      site.cli<PlanJson>('recover', 'plan', '--lost', ids.join(), '--out', file);
+      site.cli<PlanJson>('recover', 'plan', ...(ids.length > 0 ? ['--lost', ids.join()] : []), '--out', file);
     let { json, text } = await plan(lost);
     // The refusal names the nodes that neither respond nor are listed.
     const silent = site.ids.filter((id) => json.error?.message.includes(`node ${id} neither`));
     if (silent.length > 0) ({ json, text } = await plan([...lost, ...silent]));
-    const { groups = [], gone = [] } = json;
+    const { groups = [], repairs = [], gone = [] } = json;
     if (gone.length > 0) return gone.map(({ group }) => group);
-    if (groups.length === 0) {
+    if (!json.file) {
       this.complaint = text;
       return [];
     }
-    const warned = groups
-      .filter(({ mayLoseSales, unlessAckQuorumWasLowered }) => mayLoseSales || unlessAckQuorumWasLowered)
-      .map(({ group }) => group);
+    const warned = [
+      ...groups.filter((each) => each.mayLoseSales || each.unlessAckQuorumWasLowered),
+      ...repairs.filter((each) => each.mayLoseSales),
+    ].map(({ group }) => group);
     const chosen = groups.map(({ group, survivor }) => `${group} on ${survivor.node}`);
-    story.tell(`the plan recovers ${chosen.join(', ')}, and warns of ${warned.join(', ') || 'none'}`);
+    story.tell(
+      `the plan recovers ${chosen.join(', ') || 'no group'}, and warns of ${warned.join(', ') || 'none'}`,
+    );
     story.count(`plan: ${warned.length > 0 ? 'warns' : 'does not warn'} of lost sales`);
     story.count('way back: recover apply');
     if (this.#plans === 2) story.count('plan: a second one was needed');
@@ -76,7 +81,14 @@ export class LostQuorum {
     await site.wait(this.random.between(0, 2_000));
     for (const group of warned) this.#warned.add(group);
     this.ledger.beforeRecovery((group) => this.#warned.has(group));
-    if (await this.#apply(file)) this.onApplied?.(warned);
+    if (!(await this.#apply(file))) return [];
+    this.salesStop.begin(warned);
+    if (this.random.chance(0.15)) {
+      story.count('plan: all survivors lose power just after it');
+      story.tell('all survivors lose power');
+      site.cluster.shutDown();
+      await site.startAll();
+    }
     return [];
   }
 
@@ -146,7 +158,6 @@ export class LostQuorum {
       story.count('way back: recover placement');
       this.#warned.add(PLACEMENT_GROUP);
       await driver.drive(applyToStores(stores, plan));
-      this.onApplied?.([]);
     }
     for (const store of stores) await driver.drive(store.close());
     await site.startAll();

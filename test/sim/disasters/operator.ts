@@ -7,6 +7,7 @@ import type { Buyers } from './buyers.js';
 import type { Ledger } from './ledger.js';
 import type { LostQuorum } from './lost-quorum.js';
 import type { NewCluster } from './new-cluster.js';
+import type { SalesStop } from './sales-stop.js';
 import type { Site } from './site.js';
 import { attempt, type Story } from './story.js';
 import { importRuns } from './timetable.js';
@@ -30,13 +31,12 @@ export interface OperatorParts {
   readonly buyers: Buyers;
   readonly lostQuorum: LostQuorum;
   readonly newCluster: NewCluster;
+  readonly salesStop: SalesStop;
   readonly story: Story;
   readonly random: SeededRandom;
 }
 
 export class Operator {
-  /** Called before each reconciliation. */
-  onReconcile: (() => void) | undefined;
   #isReconciled = false;
   /** Whether a restore had too few nodes for the wanted replicas. */
   #isWeakened = false;
@@ -147,7 +147,7 @@ export class Operator {
       ...(former === undefined ? [] : ['--former-gone', former]),
       ...(random.chance(0.5) ? ['--last', '1h'] : []),
     ];
-    this.onReconcile?.();
+    this.parts.salesStop.end();
     let { code, text } = await site.cli(...args);
     if (code !== 0 && text.includes('--no-archive'))
       ({ code, text } = await site.cli(...args, '--no-archive'));

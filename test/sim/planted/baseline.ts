@@ -16,6 +16,7 @@ const SEEDS_AT_ONCE = {
   reverts: 8,
   lasting: 8,
   advice: 8,
+  disasters: 8,
   interruptions: 2,
   lookup: 8,
 } as const;

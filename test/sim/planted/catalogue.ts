@@ -30,7 +30,7 @@ export type Where = (typeof PLACES)[number];
  * `nodes` simulates whole clusters with clients. `core` simulates only Raft, and runs many more schedules in the same time.
  * `railway` simulates weeks of feeds, trains and payments. `overload` simulates a flood at one node.
  * `target` simulates backup processes at a target that damages its objects. `reverts` reverts a node to an image of its disk.
- * `lasting` lets faults last, and judges the status. `advice` follows its steps.
+ * `lasting` lets faults last, and judges the status. `advice` follows its steps. `disasters` loses disks, and follows the manual.
  * `interruptions` interrupts the order service between two writes. `lookup` types what tickets show into every search.
  */
 const STAGES = [
@@ -42,6 +42,7 @@ const STAGES = [
   'reverts',
   'lasting',
   'advice',
+  'disasters',
   'interruptions',
   'lookup',
 ] as const;
