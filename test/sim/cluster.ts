@@ -54,6 +54,8 @@ export class Cluster {
   readonly storeLimits: Partial<StoreLimits>;
   /** The sum of the forward jumps that all nodes' clocks have made together. */
   skippedMs = 0;
+  /** Whether the monotonic clock of each new process begins at 0, as a real one does. */
+  restartsClocks = false;
   readonly queuesCalls: boolean;
 
   constructor(options: ClusterOptions) {

@@ -29,8 +29,9 @@ const MENU: Readonly<Record<string, readonly Row[]>> = {
     { fault: 'duplicates, up to 2 s late', kinds: ['duplicate'] },
     { fault: 'reordering', kinds: ['reorder'] },
     {
-      fault: 'bounded link queues that drop',
-      note: 'no: a TCP stream does not drop from its middle; it breaks, see `reset`',
+      fault: 'a send queue that merges frames, and drops Raft messages while heartbeats pass',
+      kinds: ['sendQueue'],
+      note: 'the queue is the production code',
     },
     {
       fault: 'a clogged link; links clogged one by one and released in another order',
@@ -63,6 +64,16 @@ const MENU: Readonly<Record<string, readonly Row[]>> = {
       kinds: ['duplicate', 'clog'],
       note: 'late copies arrive after a restart and are refused by their incarnation',
     },
+    {
+      fault: 'messages that were meant for the previous process of their receiver',
+      kinds: ['replay'],
+      note: 'the last message of each kind arrives again before the next one; half of the core simulations do this too',
+    },
+    {
+      fault: 'a node that restarts at another peer address',
+      kinds: ['newAddress'],
+      note: 'in every seed, a node reaches only the addresses that it knows, and each pull begins with a handshake',
+    },
   ],
   Process: [
     { fault: 'crash of any node, of the leader, of all', kinds: ['crash', 'crashLeader', 'crashAll'] },
@@ -72,6 +83,11 @@ const MENU: Readonly<Record<string, readonly Row[]>> = {
       kinds: ['crashAtEffect'],
     },
     { fault: 'crashes in a row during recovery', kinds: ['crashLoop'] },
+    {
+      fault: 'a crash of the process alone, and a power cut after its restart',
+      kinds: ['processCrash'],
+      note: 'the new process reads unsynced writes, which the power cut may take away',
+    },
     { fault: 'a graceful stop', kinds: ['stop'] },
     { fault: 'a process that stands still and goes on', kinds: ['pause'] },
     { fault: 'a slow processor; an event loop that stalls', kinds: ['slow', 'pause'] },
@@ -88,6 +104,7 @@ const MENU: Readonly<Record<string, readonly Row[]>> = {
   Clock: [
     { fault: 'steps up to an hour, forwards and backwards, of the leader too', kinds: ['clockStep'] },
     { fault: 'clocks that run up to 10 % fast or slow', kinds: ['clockDrift'] },
+    { fault: 'a monotonic clock that begins at 0 in each process', kinds: ['clockRestart'] },
     {
       fault: 'clocks of all nodes that jump together, up to 30 hours, and come back',
       kinds: ['clocksJump'],
@@ -199,6 +216,7 @@ const MENU: Readonly<Record<string, readonly Row[]>> = {
       note: 'every seed’s workload does',
     },
     { fault: 'a client gone between hold and payment', kinds: ['clientDies'] },
+    { fault: 'every linearizable read goes to a follower', kinds: ['followerReads'] },
     {
       fault: 'a client that knows no routes any more, in the middle of its purchases',
       kinds: ['coldRoutes'],

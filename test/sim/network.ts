@@ -4,6 +4,7 @@
  */
 import type { Message } from '../../src/raft/message.js';
 import { SimTransport } from './peer-transport.js';
+import type { Replay } from './replay.js';
 import type { RunQueue } from './run-queue.js';
 import type { SeededRandom } from './seeded-random.js';
 import type { NodeClock, VirtualTime } from './virtual-clock.js';
@@ -23,6 +24,15 @@ export interface NetworkWeather {
   readonly corruptChance?: number;
   /** The probability that a message to or from a client is lost, which breaks the client's connection. */
   readonly clientLossChance?: number;
+  /** Whether clients send every linearizable read to a follower. */
+  readonly readsAtFollowers?: boolean;
+}
+
+/** A direction of a link on which frames wait in the sender's queue. */
+export interface Congestion {
+  /** How long the stream takes to accept one message. */
+  readonly writeMs: number;
+  readonly queueBytesMax: number;
 }
 
 export const CALM: NetworkWeather = { delayMsMin: 1, delayMsMax: 3, lossChance: 0 };
@@ -52,7 +62,12 @@ export class SimNetwork {
   readonly #lastArrival = new Map<string, number>();
   /** For each direction, the number of its current connection. Frames of an earlier connection never arrive. */
   readonly #connection = new Map<string, number>();
+  /** The congested directions, as `from>to`. */
+  readonly congested = new Map<string, Congestion>();
   weather: NetworkWeather = CALM;
+  replay: Replay | undefined;
+  /** Whether a node reaches only the peers whose current address it has passed to `setPeers`, and greets them before each pull. */
+  checksPeers = false;
   /** The group whose Raft messages every link drops. */
   mutedGroup: number | undefined;
   /** The fraction of crashes that take down the whole machine, so that peers get no connection reset. */
@@ -70,8 +85,8 @@ export class SimNetwork {
     readonly events?: NetworkEvents,
   ) {}
 
-  transport(nodeId: string, clock: NodeClock): SimTransport {
-    return new SimTransport(this, nodeId, clock);
+  transport(nodeId: string, clock: NodeClock, address: string): SimTransport {
+    return new SimTransport(this, nodeId, clock, address);
   }
 
   /** Cuts the link between two endpoints in both directions. */
@@ -146,6 +161,7 @@ export class SimNetwork {
   heal(): void {
     this.#cut.clear();
     this.#filters.clear();
+    this.congested.clear();
     this.mutedGroup = undefined;
     for (const direction of [...this.#clogs.keys()]) {
       const [from = '', to = ''] = direction.split('>');

@@ -12,7 +12,10 @@ import type {
   PeerHandlers,
   PeerTransport,
 } from '../../src/server/peer-transport.js';
+import { FrameQueue } from '../../src/server/transport/frame-queue.js';
+import { errorFromRefusal } from '../../src/server/transport/handshake.js';
 import type { SimNetwork } from './network.js';
+import type { SentFrame } from './replay.js';
 import type { RunQueue } from './run-queue.js';
 import type { NodeClock } from './virtual-clock.js';
 
@@ -24,11 +27,20 @@ const RESET_MS = 5;
 const REFUSED_MS_MIN = 40;
 const REFUSED_MS_MAX = 120;
 
+interface RaftMessage {
+  readonly group: number;
+  readonly message: Message;
+  readonly wire: pb.GroupMessage.$Properties;
+}
+
 export class SimTransport implements PeerTransport {
   #handlers: PeerHandlers | undefined;
   live = false;
   /** Peers that accepted our Hello, by the transport object that did: a restarted peer is greeted again. */
   readonly #greeted = new Map<string, SimTransport>();
+  #peers: readonly PeerAddress[] = [];
+  /** The send queues of the connections that are or were congested. */
+  readonly #queues = new Map<string, FrameQueue>();
   readonly refusals: string[] = [];
   /** The incarnation of this process, as sent in its first Hello. */
   #incarnation: number | undefined;
@@ -42,6 +54,8 @@ export class SimTransport implements PeerTransport {
     private readonly network: SimNetwork,
     readonly nodeId: string,
     private readonly clock: NodeClock,
+    /** The address at which this process listens for peers. */
+    private readonly address: string,
   ) {}
 
   get runQueue(): RunQueue {
@@ -90,7 +104,17 @@ export class SimTransport implements PeerTransport {
     return () => this.#deathWatch.delete(tell);
   }
 
-  setPeers(_peers: readonly PeerAddress[]): void {}
+  setPeers(peers: readonly PeerAddress[]): void {
+    this.#peers = peers;
+  }
+
+  /** Returns the process of a peer, if it is reachable at one of the addresses that this node has for it. */
+  #find(node: string): SimTransport | undefined {
+    const end = this.network.reach(this.nodeId, node);
+    if (end === undefined || !this.network.checksPeers) return end;
+    const peer = this.#peers.find(({ nodeId }) => nodeId === node);
+    return peer?.address === end.address || peer?.alsoAt?.includes(end.address) ? end : undefined;
+  }
 
   refuse(node: string, refusal: HelloRefusal): void {
     const end = this.network.reach(this.nodeId, node);
@@ -114,31 +138,66 @@ export class SimTransport implements PeerTransport {
     this.beforeSend?.();
     if (!this.live) return false;
     const { network } = this;
-    const end = network.reach(this.nodeId, node);
+    const end = this.#find(node);
     if (end === undefined || !this.#greet(node, end)) return false;
     const swallowed = network.swallows(this.nodeId, node);
     const messages = this.#messagesOf(frame, swallowed).filter(({ group }) => group !== network.mutedGroup);
-    for (const { group, message } of messages) network.events?.sent(this.nodeId, node, group, message);
     const sent =
       (swallowed === undefined && network.mutedGroup === undefined) || !frame.messages
         ? frame
         : { ...frame, messages: messages.map(({ wire }) => wire) };
-    const bytes = pb.PeerFrame.encode(sent).finish();
-    this.#incarnation ??= this.handlers.hello(node).incarnation ?? 0;
-    const incarnation = this.#incarnation;
+    const queue = this.#queueTo(node, end);
+    if (queue?.offer(sent) === false) return false;
+    for (const { group, message } of messages) network.events?.sent(this.nodeId, node, group, message);
     network.framesSent += 1;
     network.messagesSent += messages.length;
-    network.deliver(this.nodeId, node, (at) => {
-      for (const { group, message } of messages) network.events?.delivered(this.nodeId, node, group, message);
-      at.handlers.frame(this.nodeId, incarnation, pb.PeerFrame.decode(bytes));
-    });
+    this.#incarnation ??= this.handlers.hello(node).incarnation ?? 0;
+    if (queue === undefined) this.#transmit(node, pb.PeerFrame.encode(sent).finish(), messages);
     return true;
   }
 
-  #messagesOf(
-    { messages }: pb.PeerFrame.$Properties,
-    swallowed: Message['type'] | undefined,
-  ): { group: number; message: Message; wire: pb.GroupMessage.$Properties }[] {
+  /** Returns the production send queue while the link is congested, and until the frames in it have left. */
+  #queueTo(node: string, end: SimTransport): FrameQueue | undefined {
+    const { network, clock } = this;
+    const held = this.#queues.get(node);
+    if (held !== undefined && held.queuedBytes > 0) return held;
+    const direction = `${this.nodeId}>${node}`;
+    const congestion = network.congested.get(direction);
+    if (congestion === undefined) return undefined;
+    const write = (bytes: Buffer, done: () => void): void => {
+      clock.after(network.congested.get(direction)?.writeMs ?? 0, () => {
+        if (this.live && network.reach(this.nodeId, node) === end) this.#transmit(node, bytes);
+        done();
+      });
+    };
+    const queue = new FrameQueue(write, congestion.queueBytesMax, () => clock.monotonicMs());
+    this.#queues.set(node, queue);
+    return queue;
+  }
+
+  /** @param messages the Raft messages of the frame, if they are decoded already */
+  #transmit(node: string, bytes: Uint8Array, messages?: readonly RaftMessage[]): void {
+    const { network, nodeId } = this;
+    const incarnation = this.#incarnation ?? 0;
+    network.deliver(nodeId, node, (at) => {
+      const sent = { incarnation, frame: pb.PeerFrame.decode(bytes) };
+      for (const old of network.replay?.before(at, nodeId, sent) ?? []) at.#receive(nodeId, old);
+      at.#receive(nodeId, sent, messages);
+    });
+  }
+
+  #receive(
+    from: string,
+    { incarnation, frame }: SentFrame,
+    messages: readonly RaftMessage[] = this.#messagesOf(frame),
+  ): void {
+    if (this.clock.dead) return;
+    for (const { group, message } of messages)
+      this.network.events?.delivered(from, this.nodeId, group, message);
+    this.handlers.frame(from, incarnation, frame);
+  }
+
+  #messagesOf({ messages }: pb.PeerFrame.$Properties, swallowed?: Message['type']): RaftMessage[] {
     const found = (messages ?? []).map((wire) => ({
       group: wire.group ?? 0,
       message: decodeMessage(wire.message ?? {}),
@@ -158,6 +217,8 @@ export class SimTransport implements PeerTransport {
     const answer = this.handlers.checkHello(end.handlers.hello(this.nodeId));
     if (answer !== undefined) return false;
     this.#greeted.set(node, end);
+    // The queued frames belonged to the previous connection.
+    this.#queues.get(node)?.close();
     return true;
   }
 
@@ -199,13 +260,16 @@ export class SimTransport implements PeerTransport {
   }
 
   async #dial(node: string): Promise<SimTransport> {
-    const end = this.network.reach(this.nodeId, node);
+    const end = this.#find(node);
     if (end === undefined || !this.live || this.network.isCut(node, this.nodeId)) {
       await new Promise<void>((resolve) => this.clock.after(RESET_MS, resolve));
       throw unreachable(node);
     }
+    const hello = this.network.checksPeers ? this.handlers.hello(node) : undefined;
     await this.#unlessLost(node, end, () => this.network.travel(this.nodeId, node, end.runQueue));
     if (!end.live) throw unreachable(node);
+    const refusal = hello && end.handlers.checkHello(hello);
+    if (refusal !== undefined) throw errorFromRefusal(refusal);
     return end;
   }
 

@@ -58,6 +58,8 @@ export const FAULT_CLASSES = {
   forwarding: ['clientsCutFromLeader'],
   requests: ['setReplication', 'withoutPlacement'],
   steady: ['lowDisk', 'deadNode'],
+  restarts: ['replay', 'clockRestart', 'processCrash', 'newAddress'],
+  traffic: ['sendQueue', 'followerReads'],
 } as const;
 
 export type FaultClass = keyof typeof FAULT_CLASSES;
@@ -146,10 +148,19 @@ const LASTS: Partial<Record<FaultKind, readonly [number, number]>> = {
   silence: [500, 20_000],
   withoutPlacement: [8_000, 16_000], // A leader takes the direct path only after several election timeouts.
   clientsCutFromLeader: [4_000, 15_000], // A client forwards only after an attempt has timed out.
+  replay: [2_000, 10_000],
+  clockRestart: [2_000, 10_000],
+  sendQueue: [1_000, 10_000],
 };
 const LASTS_DEFAULT = [100, 8_000] as const;
 /** How long before the end of the fault phase a fault must begin, in order to have its effect. */
-const LEAD_MS: Partial<Record<FaultKind, number>> = { oldCopy: 3_500, withoutPlacement: 8_000 };
+const LEAD_MS: Partial<Record<FaultKind, number>> = {
+  oldCopy: 3_500,
+  withoutPlacement: 8_000,
+  replay: Infinity,
+  clockRestart: Infinity,
+  followerReads: Infinity,
+};
 
 /** The machines needed to change members if every group must always tolerate a lost disk. One machine must have no replica. */
 const SPARING_MACHINES = 4;
@@ -161,7 +172,8 @@ const isOf = (kind: FaultKind, group: FaultClass): boolean =>
 
 const isMember = (kind: FaultKind): boolean => isOf(kind, 'members') || isOf(kind, 'requests');
 /** These kinds are drawn from a stream of their own, so that they change no other fault of a regression seed. */
-const isExtra = (kind: FaultKind): boolean => isOf(kind, 'requests') || isOf(kind, 'steady');
+const isExtra = (kind: FaultKind): boolean =>
+  (['requests', 'steady', 'restarts', 'traffic'] as const).some((name) => isOf(kind, name));
 
 /** The network faults that last for the whole fault phase. */
 const WEATHER: ReadonlySet<FaultKind> = new Set(FAULT_CLASSES.weather);
@@ -180,7 +192,10 @@ export function drawPlan(seed: number, options: PlanOptions = {}): Plan {
   const drawnMs = random.between(3, 15) * 1_000;
   const durationMs = options.durationMs ?? drawnMs;
   const forExtras = new SeededRandom(seed ^ 0xad31);
-  const kinds = options.kinds ?? withExtras(forExtras, drawKinds(forKinds));
+  const kinds = options.kinds ?? [
+    ...withExtras(forExtras, drawKinds(forKinds)),
+    ...drawRestartsAndTraffic(seed),
+  ];
   const shape = drawShape(forShape, kinds.some(isMember));
   const possible = kinds.filter((kind) => canHappen(kind, shape, kinds));
   const members = possible.some(isMember);
@@ -239,6 +254,7 @@ function canHappen(kind: FaultKind, shape: Shape, kinds: readonly FaultKind[]): 
   }
   // If the only node that a client knows is removed, the client cannot find the rest of the cluster.
   if (kind === 'decommission') return shape.nodes > 1;
+  if (kind === 'replay' || kind === 'newAddress' || isOf(kind, 'traffic')) return shape.nodes > 1;
   if (kind === 'ring') return shape.nodes >= 5;
   if (kind === 'clientsCut' || shape.nodes > 1) return true;
   return !isOf(kind, 'partition') && !isOf(kind, 'link') && kind !== 'silence' && !isOf(kind, 'forwarding');
@@ -295,6 +311,12 @@ function drawKinds(random: SeededRandom): FaultKind[] {
 function withExtras(random: SeededRandom, kinds: readonly FaultKind[]): FaultKind[] {
   const requests = kinds.some(isMember) ? FAULT_CLASSES.requests.filter(() => random.chance(0.35)) : [];
   return [...kinds, ...requests, ...FAULT_CLASSES.steady.filter(() => random.chance(0.12))];
+}
+
+function drawRestartsAndTraffic(seed: number): FaultKind[] {
+  const random = new SeededRandom(seed ^ 0x4e57);
+  if (random.chance(0.6)) return [];
+  return [...FAULT_CLASSES.restarts, ...FAULT_CLASSES.traffic].filter(() => random.chance(0.5));
 }
 
 function drawFault(random: SeededRandom, kind: FaultKind, durationMs: number): Omit<Fault, 'id'> {

@@ -10,7 +10,7 @@ const SEEDS: readonly (readonly [seed: number, promise: string, options: PlanOpt
     'no retry runs twice when all clocks jump ahead and then behind',
     { kinds: ['clocksJump'], durationMs: 10_000 },
   ],
-  [2000961, 'group 0 shrinks from two replicas', {}],
+  [2000961, 'group 0 shrinks from two replicas', { keep: Array.from({ length: 16 }, (_, id) => id) }],
 ];
 
 it.each(SEEDS)('in seed %i, %s', async (seed, _promise, given) => {

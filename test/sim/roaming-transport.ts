@@ -16,6 +16,10 @@ interface Read {
   readonly read?: pb.ReadOptions.$Properties | null;
 }
 
+interface Answer {
+  readonly asOf?: pb.AsOf.$Properties | null;
+}
+
 export class RoamingTransport extends SimClientTransport {
   constructor(
     cluster: Cluster,
@@ -30,13 +34,24 @@ export class RoamingTransport extends SimClientTransport {
     request: Q,
     attempt: Attempt,
   ): Promise<DR> {
-    return super.unary(this.#elsewhere(request as Read) ?? address, method, request, attempt);
+    const call = super.unary(this.#elsewhere(request as Read) ?? address, method, request, attempt);
+    if (this.cluster.network.weather.readsAtFollowers !== true) return call;
+    return call.then((response) => {
+      // The SDK would otherwise send its next reads over the node's query stream, on which they cannot be redirected.
+      const { asOf } = response as Answer;
+      if (asOf) asOf.queryStream = false;
+      return response;
+    });
   }
 
   #elsewhere({ routed, read }: Read): string | undefined {
-    if (read?.level !== pb.ReadLevel.READ_LEVEL_LINEARIZABLE || !this.random.chance(ELSEWHERE))
-      return undefined;
-    const carriers = this.cluster.nodes.filter((node) => node.replica(routed?.group ?? 0) !== undefined);
+    const { readsAtFollowers = false } = this.cluster.network.weather;
+    if (read?.level !== pb.ReadLevel.READ_LEVEL_LINEARIZABLE) return undefined;
+    if (!readsAtFollowers && !this.random.chance(ELSEWHERE)) return undefined;
+    const carriers = this.cluster.nodes.filter((node) => {
+      const replica = node.replica(routed?.group ?? 0);
+      return replica !== undefined && !(readsAtFollowers && replica.isLeader);
+    });
     return carriers.length === 0 ? undefined : this.random.pick(carriers).address;
   }
 }

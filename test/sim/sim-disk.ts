@@ -10,6 +10,7 @@ import { DiskError, type DiskOperation } from '../../src/store/memory/faults.js'
 import { MemoryDisk } from '../../src/store/memory/memory-disk.js';
 import { StoreError } from '../../src/store/store-error.js';
 import { entryHashOfRow } from './entry-hash.js';
+import { PageCache } from './page-cache.js';
 import type { SeededRandom } from './seeded-random.js';
 import type { VirtualTime } from './virtual-clock.js';
 import type { DurableGroup, EntrySeen } from './world.js';
@@ -36,7 +37,8 @@ export const PROMPT_DISK: DiskWeather = { syncMsMin: 1, syncMsMax: 3, readMsMax:
 export type DiskBoundary = 'before' | 'during' | 'after';
 
 export interface DiskEvents {
-  durable(groups: readonly DurableGroup[]): void;
+  /** @param whole whether `groups` are all the logs on the disk, and not the contents of one write */
+  durable(groups: readonly DurableGroup[], whole: boolean): void;
   /** Called when an operation reaches the point that was chosen with `arm`. The node then loses power. */
   boundary(at: DiskBoundary, operation: DiskOperation): void;
   /** Delivers the completion of a disk operation to the process. */
@@ -78,6 +80,7 @@ export interface ArmOptions {
 
 export class SimDisk {
   readonly memory: MemoryDisk;
+  readonly cache: PageCache;
   weather = PROMPT_DISK;
   /** No operation completes before this time. 0 means that the disk is not stalled. */
   stalledUntilMs = 0;
@@ -107,6 +110,7 @@ export class SimDisk {
         survivingBytes: (_target, bytes) => random.between(0, bytes),
       },
     });
+    this.cache = new PageCache(this.memory, random);
   }
 
   /**
@@ -146,6 +150,8 @@ export class SimDisk {
     return {
       openEngine: async (name, options) => {
         const engine = await memory.openEngine(name, options);
+        if (name === 'log' && this.cache.has(name)) this.events.durable(this.logs(), true);
+        this.cache.synced(name);
         return name === 'log' ? this.#observed(engine) : this.#watched(engine);
       },
       openFile: (name, options) => memory.openFile(name, options),
@@ -191,6 +197,7 @@ export class SimDisk {
         this.events.boundary('during', operation);
         return;
       }
+      if (operation.sync) this.cache.synced(operation.target);
       complete();
       if (after) this.events.boundary('after', operation);
     };
@@ -257,7 +264,7 @@ export class SimDisk {
       write: async (ops, options) => {
         const groups = options.sync ? groupsOf(ops) : [];
         await engine.write(ops, options);
-        if (groups.length > 0) this.events.durable(groups);
+        if (groups.length > 0) this.events.durable(groups, false);
       },
       clear: (range) => engine.clear(range),
       ...readsOf(engine),

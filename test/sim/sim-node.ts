@@ -1,6 +1,6 @@
 /**
  * A simulated machine: a persistent disk and a succession of processes, each with its own clock, run queue and transport. A process
- * ends by a power cut, by its own decision, or gracefully.
+ * ends by a power cut, by a crash, by its own decision, or gracefully.
  */
 
 import { WorkScheduler } from '../../src/edge/admission/work-scheduler.js';
@@ -11,6 +11,7 @@ import type { Versions } from '../../src/proto/versions.js';
 import type { GroupId } from '../../src/raft/ids.js';
 import { DEFAULT_LIMITS } from '../../src/server/config/limits.js';
 import type { NodeAddress, NodeConfig } from '../../src/server/host/node-config.js';
+import { listensAt } from '../../src/server/host/peers/peer-addresses.js';
 import type { HostedReplica } from '../../src/server/host/replica/hosted-replica.js';
 import { RailNode } from '../../src/server/node.js';
 import type { Services } from '../../src/server/node-api.js';
@@ -44,6 +45,8 @@ export class SimNode implements NodeView {
   lost = false;
   /** Whether the node is being decommissioned. */
   leaving = false;
+  /** If set, the machine stays up when the current process ends, so that the next one finds its unsynced writes. */
+  keepsPower = false;
   /** Incremented each time a process starts on this node. */
   life = 0;
   /** Called when a scheduled crash point is reached, just before the process is killed. */
@@ -60,7 +63,7 @@ export class SimNode implements NodeView {
     this.#random = cluster.random.fork();
     this.clock = new NodeClock(cluster.time);
     this.store = new SimDisk(cluster.time, this.#random.fork(), {
-      durable: (groups) => cluster.emit({ kind: 'durable', node: this.id, whole: false, groups }),
+      durable: (groups, whole) => cluster.emit({ kind: 'durable', node: this.id, whole, groups }),
       boundary: (at, operation) => this.#crashAt(`${at} a ${operation.kind} of ${operation.target}`),
       pass: (run) => this.clock.runQueue.pass(run),
     });
@@ -152,14 +155,16 @@ export class SimNode implements NodeView {
   /** Starts a process. The previous process must have ended. The promise never resolves if the process dies while starting. */
   async start(): Promise<void> {
     const { rate, errorMs } = this.clock;
-    const clock = new NodeClock(this.cluster.time);
+    const clock = new NodeClock(this.cluster.time, this.cluster.restartsClocks);
     clock.rate = rate;
     clock.offsetMs = errorMs;
     this.clock = clock;
     this.exitReason = undefined;
     this.life += 1;
-    this.cluster.emit({ kind: 'durable', node: this.id, whole: true, groups: this.store.logs() });
-    const transport = this.cluster.network.transport(this.id, clock);
+    // A log with unsynced writes is reported once the process has opened it.
+    if (!this.store.cache.has('log'))
+      this.cluster.emit({ kind: 'durable', node: this.id, whole: true, groups: this.store.logs() });
+    const transport = this.cluster.network.transport(this.id, clock, listensAt(this.config).peerAddress);
     this.transport = transport;
     const env = this.#env(clock);
     const node = new RailNode({
@@ -211,6 +216,7 @@ export class SimNode implements NodeView {
 
   disarm(): void {
     this.#armed = undefined;
+    this.keepsPower = false;
     this.store.disarm();
   }
 
@@ -237,7 +243,8 @@ export class SimNode implements NodeView {
   #fall(): void {
     this.clock.kill();
     this.transport?.kill();
-    this.disk.crash();
+    if (this.keepsPower) this.store.cache.crashProcess();
+    else this.store.cache.cutPower();
     this.node = undefined;
     this.disarm();
   }

@@ -274,6 +274,7 @@ class Simulation implements World {
   async #live(): Promise<void> {
     for (const checker of this.#checkers) checker.begin?.(this);
     this.cluster.network.silentDeaths = SILENT_DEATHS;
+    this.cluster.network.checksPeers = true;
     if (this.#stepping.length > 0)
       this.cluster.time.afterEvent = () => {
         const changed = this.#changed.find(this.cluster.nodes);
@@ -460,6 +461,7 @@ class Simulation implements World {
     const { cluster } = this;
     cluster.network.heal();
     cluster.network.weather = CALM;
+    cluster.network.replay = undefined;
     for (const node of cluster.nodes) {
       node.store.weather = PROMPT_DISK;
       node.store.stalledUntilMs = 0;

@@ -170,11 +170,17 @@ export class NodeClock implements Clock {
   /** An offset that applies to the wall clock, but not to the monotonic clock. */
   offsetMs = 0;
   #rate = 1;
-  /** The virtual time (`#since`) and this clock's monotonic time (`#elapsed`) at the last change of the rate. */
+  /** The virtual time (`#since`) and this clock's running time (`#elapsed`) at the last change of the rate. */
   #since = 0;
   #elapsed = 0;
+  readonly #originMs: number;
 
-  constructor(private readonly time: VirtualTime) {
+  /** @param restarts whether the monotonic time begins at 0, and not at the virtual time */
+  constructor(
+    private readonly time: VirtualTime,
+    restarts = false,
+  ) {
+    this.#originMs = restarts ? time.nowMs : 0;
     this.runQueue = new RunQueue(time);
     this.#since = time.nowMs;
     this.#elapsed = time.nowMs;
@@ -186,7 +192,7 @@ export class NodeClock implements Clock {
   }
 
   set rate(rate: number) {
-    this.#elapsed = this.monotonicMs();
+    this.#elapsed = this.#runningMs();
     this.#since = this.time.nowMs;
     this.#rate = rate;
   }
@@ -203,10 +209,14 @@ export class NodeClock implements Clock {
   }
 
   wallMs(): number {
-    return EPOCH_MS + this.monotonicMs() + this.offsetMs;
+    return EPOCH_MS + this.#runningMs() + this.offsetMs;
   }
 
   monotonicMs(): number {
+    return this.#runningMs() - this.#originMs;
+  }
+
+  #runningMs(): number {
     return this.#elapsed + (this.time.nowMs - this.#since) * this.#rate;
   }
 

@@ -7,7 +7,7 @@
 import { fail, InvariantError } from '../../env/invariant.js';
 import { seededRandom, type TestRandom } from '../../env/seeded-random.js';
 import type { ReplicaId } from '../ids.js';
-import type { ConfChange } from '../message.js';
+import type { ConfChange, Message } from '../message.js';
 import { Network, type Witness } from './network.js';
 import type { ReplicaOptions, TestReplica } from './replica.js';
 
@@ -17,6 +17,8 @@ export interface Schedule {
   readonly voters: number;
   readonly ackQuorum: number;
   readonly changesMembers: boolean;
+  /** Whether a restarted replica receives the last message of each type again, which was meant for its predecessor. */
+  readonly replays?: boolean;
   /** Overrides for the Raft options of the replicas. */
   readonly options?: ReplicaOptions;
 }
@@ -75,12 +77,15 @@ class Run {
   readonly #network: Network;
   readonly #random: TestRandom;
   readonly #changesMembers: boolean;
+  /** For each receiver and type, the last message and the core that received it. Undefined unless the schedule replays. */
+  readonly #last: Map<string, { readonly message: Message; readonly core: object }> | undefined;
   #proposals = 0;
 
   constructor(network: Network, random: TestRandom, schedule: Schedule) {
     this.#network = network;
     this.#random = random;
     this.#changesMembers = schedule.changesMembers;
+    this.#last = schedule.replays === true ? new Map() : undefined;
   }
 
   step(): void {
@@ -109,7 +114,18 @@ class Run {
     const message = inFlight[at] ?? fail('no message there');
     if (!this.#random.chance(0.05)) inFlight.splice(at, 1);
     if (this.#random.chance(0.04)) return;
+    this.#replayBefore(message);
     this.#network.deliver(message);
+  }
+
+  /** A late message is most harmful just before the next one of its type, because the receiver then awaits such a message. */
+  #replayBefore(message: Message): void {
+    const receiver = this.#network.all.find(({ id }) => id === message.to);
+    if (this.#last === undefined || receiver?.up !== true) return;
+    const key = `${message.to} ${message.type}`;
+    const last = this.#last.get(key);
+    this.#last.set(key, { message, core: receiver.node });
+    if (last !== undefined && last.core !== receiver.node) this.#network.deliver(last.message);
   }
 
   #propose(any: TestReplica): void {

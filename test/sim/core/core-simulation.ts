@@ -46,6 +46,7 @@ export function drawSchedule(seed: number): Schedule {
       // Down to one entry a message, so that a log is caught up in many steps.
       maxSizePerMessage: random.pick([0, 60, 200]),
     },
+    replays: random.chance(0.5),
   };
 }
 

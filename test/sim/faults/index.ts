@@ -12,7 +12,9 @@ import * as partitions from './partitions.js';
 import * as placement from './placement.js';
 import * as processes from './processes.js';
 import * as requests from './requests.js';
+import * as restarts from './restarts.js';
 import * as splits from './splits.js';
+import * as traffic from './traffic.js';
 import { upgrade } from './versions.js';
 import * as weather from './weather.js';
 
@@ -31,5 +33,7 @@ export const FAULTS: Readonly<Record<Exclude<FaultKind, LateFaultKind>, Begin>> 
   ...splits,
   ...placement,
   ...machines,
+  ...restarts,
+  ...traffic,
   upgrade,
 };
