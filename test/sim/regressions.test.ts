@@ -1,4 +1,4 @@
-/** Runs the seeds that fail if the fix of their bug is undone. Each of these bugs also has a directed test, which regressions.md names. */
+/** Runs the seeds that fail if the fix of their bug is undone. Each bug of the product also has a directed test, which regressions.md names. */
 import { expect, it } from 'vitest';
 import type { PlanOptions } from './plan.js';
 import { ALONE, complaint } from './seed-tests.js';
@@ -11,6 +11,11 @@ const SEEDS: readonly (readonly [seed: number, promise: string, options: PlanOpt
     { kinds: ['clocksJump'], durationMs: 10_000 },
   ],
   [2000961, 'group 0 shrinks from two replicas', { keep: Array.from({ length: 16 }, (_, id) => id) }],
+  [
+    1799058477,
+    'no service runs while the groups must stay quiesced',
+    { services: true, keys: true, backup: true, keep: [4, 5, 6] },
+  ],
 ];
 
 it.each(SEEDS)('in seed %i, %s', async (seed, _promise, given) => {

@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import { drawPlan, type FaultKind } from './plan.js';
+import { drawPlan, FAULT_CLASSES, type FaultKind } from './plan.js';
 import { ALONE, complaint } from './seed-tests.js';
 import { simulate } from './simulation.js';
 
@@ -48,6 +48,14 @@ describe('a simulated cluster', () => {
     const outcome = await simulate(SEED_WITH_A_SPARE_VOTER, options);
     expect(complaint(outcome, options)).toBeUndefined();
     expect(Object.keys(outcome.figures.byKind)).toEqual(expect.arrayContaining(kinds.slice(-2)));
+  });
+
+  it('keeps every promise when processes inherit from their predecessors, and send queues fill', async () => {
+    const kinds = [...FAULT_CLASSES.restarts, ...FAULT_CLASSES.traffic];
+    const options = { ...ALONE, kinds, durationMs: 6_000 };
+    const outcome = await simulate(SEED_WITH_A_SPARE_VOTER, options);
+    expect(complaint(outcome, options)).toBeUndefined();
+    expect(Object.keys(outcome.figures.byKind)).toEqual(expect.arrayContaining(kinds));
   });
 
   it('runs each typed call once, and reads current data, under splits and crashes', async () => {

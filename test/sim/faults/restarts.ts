@@ -5,6 +5,16 @@ import { type Begin, type FaultContext, NOTHING_TO_UNDO, pickUp, type Undo, unti
 
 const RESTARTS_MAX = 3;
 const DOWN_MS_MAX = 500;
+const LAG_MS_MAX = 4_000;
+
+/** Keeps entries from a node for a while, because a wrongly confirmed read is stale only at a replica that lags. */
+function withholdEntries({ cluster, random }: FaultContext, node: SimNode): void {
+  const { network, time, nodes } = cluster;
+  for (const { id } of nodes) network.filter(id, node.id, 'app');
+  time.at(time.nowMs + random.between(DOWN_MS_MAX, LAG_MS_MAX), () => {
+    for (const { id } of nodes) network.filter(id, node.id, undefined);
+  });
+}
 
 /** Restarts a few nodes during the fault. They are down only briefly, so that their peers still respond to the old processes. */
 function restartSome(context: FaultContext): Undo {
@@ -15,6 +25,7 @@ function restartSome(context: FaultContext): Undo {
     tell(node.id);
     node.kill();
     keeper.startIn(node, random.between(1, DOWN_MS_MAX));
+    if (random.chance(0.7)) withholdEntries(context, node);
     return true;
   };
   for (let left = random.between(1, RESTARTS_MAX); left > 0; left -= 1)
