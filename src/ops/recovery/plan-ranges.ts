@@ -80,9 +80,6 @@ export function planRanges(
       keepsRangeVersion,
     });
   }
-  const placement = leaderAmong(survivors.get(PLACEMENT_GROUP) ?? [])?.replica;
-  if (placement?.behindPlacement)
-    repairs.unshift({ group: PLACEMENT_GROUP, rangeVersion: placement.epoch.rangeVersion, mayLose: false });
   const format = redraws || repairs.length > 0 ? RECOVERY_PLAN_FORMAT : FIRST_RECOVERY_PLAN_FORMAT;
   return { format, groups, gone, repairs, absorbed };
 }
