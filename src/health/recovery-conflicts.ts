@@ -47,14 +47,18 @@ export const followsRecovery = (groups: readonly GroupView[]): boolean =>
   groups.some(({ leader }) => (leader?.status.recoveryEpoch ?? 0) > 0);
 
 /** A node that has just joined is unknown to some others for a moment, but never to the leader of group 0. */
-function forgottenNodes({ groups, nodes }: ClusterView): Problem[] {
-  const leader = groups.find(({ group }) => group === PLACEMENT_GROUP)?.leader;
-  if (!leader?.status.recoveryEpoch) return [];
-  const { unknownPeers = [] } = nodes.find(({ node }) => node.nodeId === leader.nodeId)?.status ?? {};
-  return unknownPeers.map((nodeId) => ({
-    kind: 'node-forgotten',
-    subject: nodeId,
-    message: `node ${nodeId} tries to connect, but the recovered group 0 does not list it, so its replicas take no part`,
-    ...REPAIR,
-  }));
+function forgottenNodes({ cluster, groups, nodes }: ClusterView): Problem[] {
+  const driver = groups.find(({ group }) => group === PLACEMENT_GROUP)?.leader;
+  if (!driver?.status.recoveryEpoch) return [];
+  const { unknownPeers = [] } = nodes.find(({ node }) => node.nodeId === driver.nodeId)?.status ?? {};
+  const listed = new Set(cluster.nodes.map(({ nodeId }) => nodeId));
+  const members = groups.flatMap(({ leader }) => leader?.status.replicas ?? []).map(({ nodeId }) => nodeId);
+  return [...new Set([...unknownPeers, ...members.filter((nodeId) => !listed.has(nodeId))])].map(
+    (nodeId) => ({
+      kind: 'node-forgotten',
+      subject: nodeId,
+      message: `the recovered group 0 does not list node ${nodeId}, so its replicas take no part, and their groups are not repaired`,
+      ...REPAIR,
+    }),
+  );
 }

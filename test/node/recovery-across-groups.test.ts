@@ -3,7 +3,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { planRecovery } from '../../src/ops/recovery/plan.js';
 import { VERSIONS } from '../../src/proto/versions.js';
 import { changeGroup, move } from '../sim/change-group.js';
-import type { ClusterOptions } from '../sim/cluster.js';
+import type { ClusterOptions, SimNode } from '../sim/cluster.js';
 import { OPERATOR } from '../sim/operators.js';
 import { apply, planned, survey } from '../sim/recover.js';
 import { at, connect } from '../sim/split-world.js';
@@ -102,6 +102,19 @@ describe('a survivor from before a split', () => {
     await disaster.decommission();
     await disaster.expectWhole();
     expect(await disaster.split('G3', false)).toBeGreaterThan(child);
+  });
+
+  it('removes a corrupt replica of the child whose keys it keeps', async () => {
+    const disaster = await start();
+    await disaster.stopSurvivor();
+    const child = await disaster.split('G5', true);
+    await disaster.loseDisks();
+    const holder = disaster.cluster.live().find((node) => node.replica(child));
+    holder?.replica(child)?.halt('a row is corrupt');
+    expect(holder?.running.core.damaged.has(child)).toBe(true);
+    await disaster.recover();
+    await disaster.decommission();
+    await disaster.expectWhole();
   });
 
   it('makes a new group of the keys that lie beyond a surviving child', async () => {
@@ -208,6 +221,28 @@ describe('a recovered group', () => {
 });
 
 describe('a recovered group 0', () => {
+  it('admits a forgotten node that an earlier recovery has declared lost', async () => {
+    const disaster = await start({ withoutPlacement: 2 });
+    const { cluster, parent } = disaster;
+    const [survivor, ...doomed] = cluster.nodes.slice(0, 3) as [SimNode, SimNode, SimNode];
+    await disaster.cli('maintenance on');
+    await cluster.run(1_000);
+    survivor.kill();
+    const joined = await cluster.join('n6');
+    await cluster.run(3_000);
+    await changeGroup(cluster, parent, { addReplica: { nodeId: joined.id, learner: true } });
+    for (const node of [...doomed, joined]) node.kill();
+    await cluster.finish(survivor.start());
+    await cluster.run(5_000);
+    const lost = [...doomed, joined].map(({ id }) => id);
+    const plan = await planned(cluster, lost);
+    await apply(cluster, { ...plan, groups: plan.groups.filter(({ group }) => group === 0) });
+    await cluster.run(5_000);
+    expect((await disaster.problems())[0]).toMatchObject({ kind: 'node-forgotten', subject: 'n6' });
+    await disaster.recover('');
+    expect((await disaster.problems()).map(({ kind }) => kind)).not.toContain('node-forgotten');
+  });
+
   it('admits the nodes that it has forgotten, and replaces the replicas on those that are lost', async () => {
     const disaster = await start({ nodes: 3 });
     const { cluster, parent, doomed, survivor } = disaster;

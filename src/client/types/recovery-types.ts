@@ -41,6 +41,8 @@ export interface RecoveryRequest {
     readonly unwantedChildren?: readonly number[];
     /** True if the placement driver must still learn of the group's last split, whose child is gone. */
     readonly keepsRangeVersion?: boolean;
+    /** True if other groups continue with this group's keys. A replica that cannot run is then deleted. */
+    readonly remove?: boolean;
   }[];
 }
 

@@ -5,6 +5,7 @@
 import type { RecoveryRequest } from '../../client/index.js';
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import { overlappingPairs, sameRange } from '../../proto/range-map.js';
+import { replicaId } from '../../raft/ids.js';
 import type {
   PlannedGroup,
   PlannedReplica,
@@ -31,6 +32,15 @@ export function ordersOf(plan: RecoveryPlan): {
   giveUp: readonly NodeOrder[];
   takeOver: readonly NodeOrder[];
 } {
+  const successor = replicaId(plan.recoveryEpoch, 1);
+  const removals = (plan.absorbed ?? []).map(({ group }) => ({
+    ...NO_REPLICA,
+    group,
+    successor,
+    confVersion: 0,
+    takeOver: false,
+    remove: true,
+  }));
   // A node without a replica gets a tombstone too, because a split that it has not applied could still create an old one.
   const giveUp = plan.nodes.map((node) => {
     const elsewhere = plan.groups.filter(({ survivor }) => survivor.node !== node);
@@ -40,7 +50,7 @@ export function ordersOf(plan: RecoveryPlan): {
         group.others.find((other) => other.node === node),
       ),
     );
-    return { node, request: requestOf(plan, actions) };
+    return { node, request: requestOf(plan, [...actions, ...removals]) };
   });
   const takeOver = plan.nodes.flatMap((node) => {
     const actions = plan.groups.filter(({ survivor }) => survivor.node === node).map(takeoverOf);
@@ -76,8 +86,8 @@ function actionOf(
   { group, successor, confVersion }: PlannedGroup,
   replica: PlannedReplica | undefined,
 ): Action {
-  const { replicaId, lastTerm, lastIndex } = replica ?? NO_REPLICA;
-  return { group, replicaId, lastTerm, lastIndex, successor, confVersion, takeOver: false };
+  const { replicaId: id, lastTerm, lastIndex } = replica ?? NO_REPLICA;
+  return { group, replicaId: id, lastTerm, lastIndex, successor, confVersion, takeOver: false };
 }
 
 function takeoverOf(planned: PlannedGroup): Action {

@@ -20,7 +20,8 @@ export async function admitForgotten(
   const inUse = [...survivorsOf(survey).values()].flatMap(
     (list) => leaderAmong(list)?.replica.replicas ?? [],
   );
-  const lost = plan.lostNodes.filter((id) => inUse.some(({ nodeId }) => nodeId === id));
+  const declared = new Set([...plan.lostNodes, ...survey.nodes.flatMap(({ lostNodes }) => lostNodes)]);
+  const lost = [...declared].filter((id) => inUse.some(({ nodeId }) => nodeId === id));
   const problems: string[] = [];
   for (const nodeId of [...plan.nodes, ...lost].filter((id) => !known.has(id))) {
     const status = survey.nodes.find((each) => each.nodeId === nodeId);

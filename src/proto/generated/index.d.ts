@@ -69,6 +69,9 @@ export namespace railkv {
             /** ReplicaRecovery keepsRangeVersion. */
             keepsRangeVersion: boolean;
 
+            /** ReplicaRecovery remove. */
+            remove: boolean;
+
             /**
              * Creates a new ReplicaRecovery instance using the specified properties.
              * @param [properties] Properties to set
@@ -142,6 +145,9 @@ export namespace railkv {
 
                 /** ReplicaRecovery keepsRangeVersion */
                 keepsRangeVersion?: (boolean|null);
+
+                /** ReplicaRecovery remove */
+                remove?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -20,6 +20,7 @@ async function waitOf(leaderNode: string | undefined, isReachable: boolean): Pro
     group: 2,
     applied: { index: 5, term: 1 },
     leaderNode,
+    meta: { recoveryEpoch: 0 },
     catchUp: () => 0,
     whenApplied: () => () => {},
   };
@@ -51,6 +52,7 @@ describe('a session read', () => {
       applied: { index: 5, term: 1 },
       closed: false,
       leaderNode: 'n2',
+      meta: { recoveryEpoch: 0 },
       catchUp: () => 0,
       whenApplied: (_index: number, run: () => void) => {
         waiting.add(run);

@@ -32,6 +32,7 @@ interface Order extends Repair {
   readonly repair: pb.RepairStep;
   readonly unwantedChildren: readonly GroupId[];
   readonly keepsRangeVersion: boolean;
+  readonly remove: boolean;
   /** True if the plan was made by a release before 0.9, which compares no key ranges. */
   readonly isOldPlan: boolean;
   readonly id: string;
@@ -71,6 +72,8 @@ export async function recoverReplicas(
       core.registry.recovering.delete(order.group);
     }
   }
+  // No leader is left to confirm the removal of such a replica, and its rows would keep the group that has its keys off this node.
+  for (const { group, successor, remove } of orders) if (remove) core.membership.remove(group, successor - 1);
   for (const order of orders.filter(({ repair }) => repair)) {
     const step = order.repair === pb.RepairStep.REPAIR_STEP_STOP ? stopGroup : resetGroup;
     if (await step(core, order, deadlineMs)) changed += 1;
@@ -137,6 +140,7 @@ function ordersOf(core: NodeCore, request: pb.RecoverRequest.$Properties): reado
     takeOver: wire.takeOver ?? false,
     isPending: wire.isPending ?? false,
     isOldPlan: format === 0,
+    remove: wire.remove ?? false,
     unwantedChildren: wire.unwantedChildren ?? [],
     keepsRangeVersion: wire.keepsRangeVersion ?? false,
     mayLose: format === 0 || wire.mayLose === true,
