@@ -49,7 +49,8 @@ export class Remedies {
   ) {
     this.#network = new Network(view);
     this.#nodes = new Map(view.nodes.map((each) => [each.node.nodeId, each]));
-    const ids = [...this.#nodes.keys()];
+    // A replica may name nodes that group 0 has removed or forgotten.
+    const ids = [...new Set([...this.#nodes.keys(), ...view.groups.flatMap(({ members }) => members)])];
     const recovered = declaredLost(view);
     this.#lost = ids.filter((id) => recovered.has(id) || placement?.nodes.get(id)?.node?.lost === true);
     this.#refused = [...refusedNodes(view)].filter((id) => !this.#lost.includes(id));
@@ -64,7 +65,7 @@ export class Remedies {
     const absent = [...this.#lost, ...this.#refused, ...this.#stopped, ...this.#hung];
     // Every node must either take part in a recovery or be lost, so all of them are repaired before one.
     const isRecovered = this.#needsRecovery(group, absent);
-    const scope = isRecovered ? [...this.#nodes.keys()] : voters;
+    const scope = isRecovered ? [...this.#nodes.keys(), ...voters] : voters;
     const within = (nodes: readonly string[]): string[] => nodes.filter((id) => scope.includes(id));
     const full = voters.filter((id) => !absent.includes(id) && !storesSales(this.#can(id)));
     const last = isRecovered ? this.#recovery(group, absent) : this.#replacement(group, within(absent), full);
@@ -208,8 +209,16 @@ export class Remedies {
       );
     const leader = leaderNodeOf(group, this.#network);
     const keepsLeader = leader !== undefined && !gone.includes(leader);
+    // An old replica may count on voters that have been removed since. Without a leader, nothing creates them again.
+    const isMissing = (id: string): boolean =>
+      !keepsLeader &&
+      gone.length > 0 &&
+      this.#nodes.get(id)?.status !== undefined &&
+      !hasVoterOn(group, status, id);
     return halvesOf(status).some(({ nodes, ackQuorum }) => {
-      const left = nodes.filter((id) => !gone.includes(id) && !isCorruptOn(group, id)).length;
+      const left = nodes.filter(
+        (id) => !gone.includes(id) && !isCorruptOn(group, id) && !isMissing(id),
+      ).length;
       const commitQuorum = Math.min(ackQuorum, Math.floor(nodes.length / 2) + 1);
       return left < (keepsLeader ? commitQuorum : electionQuorumOf(nodes.length, ackQuorum));
     });
@@ -293,8 +302,16 @@ export class Remedies {
 const isCorruptOn = ({ replicas }: GroupView, nodeId: string): boolean =>
   replicas.some((replica) => replica.nodeId === nodeId && replica.status.role === 'damaged');
 
+/** Whether the node has the replica that `status` lists for it. */
+const hasVoterOn = ({ replicas }: GroupView, status: GroupStatus, nodeId: string): boolean =>
+  replicas.some(
+    (each) =>
+      each.nodeId === nodeId && status.replicas.some(({ replicaId }) => replicaId === each.status.replicaId),
+  );
+
 const hasDataWithout = (group: GroupView, gone: readonly string[]): boolean =>
-  group.members.some((id) => !gone.includes(id) && !isCorruptOn(group, id));
+  group.members.some((id) => !gone.includes(id) && !isCorruptOn(group, id)) ||
+  group.replicas.some(({ nodeId }) => !gone.includes(nodeId) && !isCorruptOn(group, nodeId));
 
 /** Returns the status of the sound replica that has the newest configuration, if one responded. */
 function newestOf({ replicas }: GroupView): GroupStatus | undefined {

@@ -9,9 +9,11 @@ import type { pb } from '../proto/index.js';
 import { compareKeys, PLACEMENT_GROUP } from '../proto/keys.js';
 import { compareEnds, isEmptyRange, type KeyRange, overlaps } from '../proto/range-map.js';
 import { epochStart, type GroupId } from '../raft/ids.js';
+import { quorumSizes } from '../raft/quorum-sizes.js';
 import { type PlacedGroup, replicasFromWire } from './descriptor.js';
 import type { LatestReports } from './driver/reports.js';
 import { inheritedIntent } from './intent.js';
+import { Loads } from './place-group.js';
 import type { PlacementAnswer } from './placement-answer.js';
 import { refuse } from './placement-check.js';
 import type { PlacementState } from './placement-state.js';
@@ -132,6 +134,26 @@ export function described(
  */
 export const NOT_ALL_REPORTED =
   'the placement driver was recovered from a lost quorum and may have lost track of running groups: it creates no new group until every surviving node has reported its groups';
+
+/** Returns the nodes that a recovery has declared lost, if a new group could be placed on so many of them that it could not sell. */
+export function lostCandidates({
+  view,
+  defaultReplicas,
+  defaultAckQuorum,
+}: {
+  readonly view: PlacementView;
+  readonly defaultReplicas: number;
+  readonly defaultAckQuorum: number;
+}): string[] {
+  if (view.recoveries.length === 0) return [];
+  const candidates = new Loads(view.nodes(), []).list(defaultReplicas).map(({ node }) => node);
+  const lost = candidates.filter((node) => lostIn(view.recoveries, node) !== undefined);
+  const voters = Math.min(defaultReplicas, candidates.length);
+  const ackQuorum = Math.min(defaultAckQuorum, voters);
+  return lost.length > 0 && voters - lost.length < Math.max(ackQuorum, quorumSizes(voters, ackQuorum).elect)
+    ? lost
+    : [];
+}
 
 /**
  * Applies a NoteRecoveries command: stores the recoveries that nodes reported, and whether all nodes have reported their groups

@@ -6,6 +6,7 @@ import { changeGroup, move } from '../sim/change-group.js';
 import type { ClusterOptions, SimNode } from '../sim/cluster.js';
 import { OPERATOR } from '../sim/operators.js';
 import { apply, planned, survey } from '../sim/recover.js';
+import { lineEntry } from '../sim/sample-commands.js';
 import { at, connect } from '../sim/split-world.js';
 import { SplitDisaster } from './split-disaster.js';
 
@@ -167,6 +168,22 @@ describe('a survivor from before a split', () => {
   });
 });
 
+describe('the status', () => {
+  it('advises a recovery if the survivor counts on a voter that has moved to a lost node', async () => {
+    const disaster = await start();
+    const { cluster, parent, doomed } = disaster;
+    const spare = cluster.live().find((node) => !node.replica(parent))!;
+    await disaster.stopSurvivor();
+    await changeGroup(cluster, parent, move(doomed[1].id, spare.id));
+    await cluster.run(3_000);
+    for (const node of [doomed[0], spare]) node.kill();
+    await cluster.finish(disaster.survivor.start());
+    await cluster.run(5_000);
+    const problem = (await disaster.problems()).find(({ subject }) => subject === `group ${parent}`);
+    expect(problem?.next).toContain(`--lost ${[doomed[0].id, spare.id].sort().join(',')}`);
+  });
+});
+
 describe('a recovered group', () => {
   it('serves the session reads of a client that has seen lost entries', async () => {
     const disaster = await start({ nodes: 3 });
@@ -221,6 +238,33 @@ describe('a recovered group', () => {
 });
 
 describe('a recovered group 0', () => {
+  it('refuses a new line that could only be placed on the lost nodes, until they are replaced', async () => {
+    const disaster = await start({ nodes: 3 });
+    const { cluster } = disaster;
+    await disaster.loseDisks();
+    await disaster.recover();
+    await cluster.run(2_000);
+    await expect(cluster.registerLines([lineEntry('new')])).rejects.toThrow('railkv node decommission');
+    await disaster.decommission();
+    await cluster.join('n4');
+    await cluster.run(3_000);
+    const [group] = await cluster.registerLines([lineEntry('new')]);
+    expect((await cluster.waitForLeader(group!)).replica(group!)?.meta.configuration.ackQuorum).toBe(2);
+  });
+
+  it('places no new line on the lost nodes', async () => {
+    const disaster = await start({ withoutPlacement: 2 });
+    const { cluster } = disaster;
+    const lost = cluster.nodes.slice(0, 2);
+    for (const node of lost) node.kill();
+    await cluster.run(3_000);
+    await disaster.recover(` --lost ${lost.map(({ id }) => id).join(',')}`);
+    await cluster.run(2_000);
+    const [group] = await cluster.registerLines([lineEntry('new')]);
+    const { members = [] } = (await cluster.waitForLeader(group!)).replica(group!)?.meta ?? {};
+    expect(members.map(({ node }) => node).sort()).toEqual(['n3', 'n4', 'n5']);
+  });
+
   it('admits a forgotten node that an earlier recovery has declared lost', async () => {
     const disaster = await start({ withoutPlacement: 2 });
     const { cluster, parent } = disaster;
@@ -240,6 +284,7 @@ describe('a recovered group 0', () => {
     await cluster.run(5_000);
     expect((await disaster.problems())[0]).toMatchObject({ kind: 'node-forgotten', subject: 'n6' });
     await disaster.recover('');
+    await cluster.run(2_000);
     expect((await disaster.problems()).map(({ kind }) => kind)).not.toContain('node-forgotten');
   });
 

@@ -278,6 +278,8 @@ describe('placement that was recovered', () => {
       () => (leads.running.core.placement?.machine.reconciledEpoch ?? 0) === 1,
       'all were heard',
     );
+    await cluster.join('n6'); // Otherwise the line would need the lost nodes.
+    await cluster.run(3_000);
     expect(await register()).toMatchObject({ created: 1 });
   });
 });

@@ -123,7 +123,7 @@ export class SplitDisaster {
     await this.cluster.run(10_000);
   }
 
-  async problems(): Promise<{ kind: string; next: string }[]> {
+  async problems(): Promise<{ kind: string; subject: string; next: string }[]> {
     return JSON.parse((await this.cli('status -o json')).out).problems;
   }
 

@@ -9,6 +9,7 @@ import type { Caller } from '../../proto/principal.js';
 import { roomSettingsToWire } from '../../proto/rooms.js';
 import { PLACEMENT } from '../../proto/services.js';
 import { LEVEL_OF } from '../../proto/versions.js';
+import { lostCandidates } from '../../shard/after-recovery.js';
 import { clusterResponse } from '../../shard/cluster-response.js';
 import { checkRegisterLines } from '../../shard/placement-check.js';
 import { registrationAt } from '../../shard/placement-entry.js';
@@ -69,9 +70,18 @@ export class NodePlacementService implements PlacementService {
     deadlineMs: number,
   ): Promise<pb.RegisterLinesResponse.$Properties> {
     const { core } = this.node;
-    const { view } = placementLeader(core).machine;
+    const { machine, meta } = placementLeader(core);
+    const { view } = machine;
     const refusal = checkRegisterLines(request);
     if (refusal !== undefined) throw new RailkvError(refusal.reason, refusal.message);
+    // Until every node has reported, the state machine refuses new groups itself.
+    const lost = machine.reconciledEpoch < meta.recoveryEpoch ? [] : lostCandidates(machine);
+    if (lost.length > 0 && request.lines?.some(({ line }) => view.groupForLine(line ?? '') === undefined))
+      throw new RailkvError(
+        'RECOVERY_PENDING',
+        `a new line would be placed on the lost nodes ${lost.join(', ')}, and could not sell: replace them first, beginning with railkv node decommission ${lost[0]} --lost`,
+        { retryAfterMs: 1_000 },
+      );
     const registerLines = registrationAt(view.level, request);
     const answer = await changePlacement(core, 'registered', caller, { registerLines }, deadlineMs);
     return answer.response;

@@ -127,7 +127,13 @@ function ordersOf(core: NodeCore, request: pb.RecoverRequest.$Properties): reado
       'VERSION_TOO_OLD',
       `node ${nodeId} does not know plan format ${format}: upgrade it, and apply the plan again`,
     );
-  if (epoch < 1 || (lostNodes.length === 0 && format < RECOVERY_PLAN_FORMAT) || lostNodes.includes(nodeId))
+  if (
+    epoch < 1 ||
+    (lostNodes.length === 0 &&
+      (request.replicas ?? []).some(({ repair }) => !repair) &&
+      format < RECOVERY_PLAN_FORMAT) ||
+    lostNodes.includes(nodeId)
+  )
     throw new RailkvError(
       'INVALID_REQUEST',
       `a recovery needs an epoch above 0 and a list of lost nodes that does not include this node (${nodeId})`,

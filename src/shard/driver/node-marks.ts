@@ -23,6 +23,7 @@ export interface MarkTimes {
  * Returns the changes of node health, version and address that group 0 should record.
  * @param level the cluster level (see ../cluster-level.ts). Address changes are recorded only once it has reached
  *   `LEVEL_OF.moves`.
+ * @param lost the nodes that a recovery has declared lost. They are down immediately, so that no new group is placed on them.
  */
 export function marksOf(
   nodes: readonly PlacedNode[],
@@ -30,12 +31,13 @@ export function marksOf(
   settings: PlacementSettings,
   times: MarkTimes,
   level: number,
+  lost: readonly string[] = [],
 ): pb.NodeMark.$Properties[] {
   return nodes.flatMap((node) => {
     if (node.state === 'removed') return [];
     const report = latestReports.node(node.node)?.report ?? {};
     const version = report.version ?? '';
-    const health = healthOf(node, latestReports, settings, times);
+    const health = lost.includes(node.node) ? 'down' : healthOf(node, latestReports, settings, times);
     const moved = level >= LEVEL_OF.moves ? newAddresses(node, report) : {};
     const same = health === node.health && (version === '' || version === node.version);
     if (same && Object.keys(moved).length === 0) return [];

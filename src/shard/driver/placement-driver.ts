@@ -14,6 +14,7 @@ import { OPERATOR_RESULTS } from '../../proto/placement-names.js';
 import { epochStart, recoveryEpochOf } from '../../raft/ids.js';
 import { deadlineOf, type PlacedOperator, planToWire } from '../operator.js';
 import type { PlacementAnswer } from '../placement-answer.js';
+import { lostNodes } from '../recoveries.js';
 import { notEmptyYet } from './emptied.js';
 import { LiveView, type PlacementFacts } from './live-view.js';
 import { marksOf } from './node-marks.js';
@@ -100,7 +101,14 @@ export class PlacementDriver {
     const commands: pb.PlacementCommand.$Properties[] = [];
     const times = { nowMs, sinceMs: this.#sinceMs, wallMs };
     const { view, settings } = facts;
-    const marks = marksOf(view.nodes(), this.parts.latestReports, settings, times, view.level);
+    const marks = marksOf(
+      view.nodes(),
+      this.parts.latestReports,
+      settings,
+      times,
+      view.level,
+      lostNodes(view.recoveries),
+    );
     if (marks.length > 0) commands.push({ markNodes: { marks } });
     const orders = this.#advance(facts, live, nowMs, wallMs, commands);
     this.#enough ||= this.#readiness(facts, nowMs).enough;
