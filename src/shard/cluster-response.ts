@@ -6,7 +6,7 @@ import { roomSettingsToWire } from '../proto/rooms.js';
 import { nodeToWire } from './descriptor.js';
 import type { PlacementView } from './placement-view.js';
 
-/** The facts that a routing table lacks. A node without a replica of group 0 takes them from its configuration. */
+/** A node without a replica of group 0 takes these from its configuration. The numbers are used only if the routing table lacks them. */
 interface ClusterFacts {
   readonly clusterId: string;
   readonly defaultReplicas: number;
@@ -22,8 +22,8 @@ export function clusterResponse(
     clusterId,
     revision: view.revision,
     nodes: view.nodes().map(nodeToWire),
-    defaultReplicas,
-    defaultAckQuorum,
+    defaultReplicas: view.defaults.defaultReplicas || defaultReplicas,
+    defaultAckQuorum: view.defaults.defaultAckQuorum || defaultAckQuorum,
     answeredBy,
     level: view.level,
     sales: salesToWire(view.sales),

@@ -145,10 +145,7 @@ export class PlacementState {
     }
     if (!state.bootstrapped && rows.size !== 0) fail('group 0 has rows but no head row');
     state.view.putGroups(groups);
-    state.view.setRevision(state.#head.revision);
-    state.view.setLevel(state.#head.level);
-    state.view.salesStopped = state.#head.salesStopped === true;
-    state.view.setRecoveries(state.#head.recoveries);
+    state.#showHead();
     state.view.sales = state.#settings.sales;
     state.view.backupExpected = state.#settings.backup !== undefined;
     state.operators.restore(counters, operators);
@@ -169,11 +166,17 @@ export class PlacementState {
   setHead(head: PlacementHead): void {
     if (head.revision <= this.#head.revision) fail('a change of group 0 did not increase the revision');
     this.#head = head;
-    this.view.setRevision(head.revision);
-    this.view.setLevel(head.level);
-    this.view.salesStopped = head.salesStopped === true;
-    this.view.setRecoveries(head.recoveries);
+    this.#showHead();
     this.#dirty.add(HEAD_ROW);
+  }
+
+  #showHead(): void {
+    const { revision, level, salesStopped, recoveries, defaultReplicas, defaultAckQuorum } = this.#head;
+    this.view.setRevision(revision);
+    this.view.setLevel(level);
+    this.view.salesStopped = salesStopped === true;
+    this.view.setRecoveries(recoveries);
+    this.view.defaults = { defaultReplicas, defaultAckQuorum };
   }
 
   /**

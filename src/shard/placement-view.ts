@@ -45,6 +45,8 @@ export class PlacementView {
   #recoveries: readonly Recovery[] = [];
   /** Whether a restore has stopped all sales. */
   salesStopped = false;
+  /** The numbers of a new group. They are 0 in a view that came from a release before 0.9. */
+  defaults = { defaultReplicas: 0, defaultAckQuorum: 0 };
   /** Whether orders are paid and buyers are notified. */
   sales: SalesMode = 'open';
   /** Whether nodes keep their logs for a continuous backup. */
@@ -162,6 +164,7 @@ export class PlacementView {
       level: levelToWire(this.#level),
       recoveries: recoveriesToWire(this.#recoveries),
       sales: salesToWire(this.sales),
+      ...this.defaults,
       ...(this.backupExpected && { backupExpected: true }),
       ...(this.rooms.length > 0 && { rooms: this.rooms.map(roomSettingsToWire) }),
       ...(this.leaderZones.size > 0 && { leaderZones: leaderZonesToWire(this.leaderZones) }),
@@ -193,6 +196,10 @@ export class PlacementView {
     this.setLevel(levelFromWire(delta.level));
     this.setRecoveries(recoveriesFromWire(delta.recoveries));
     this.sales = salesFromWire(delta.sales);
+    this.defaults = {
+      defaultReplicas: delta.defaultReplicas ?? 0,
+      defaultAckQuorum: delta.defaultAckQuorum ?? 0,
+    };
     this.backupExpected = delta.backupExpected === true;
     this.leaderZones = leaderZonesFromWire(delta.leaderZones);
     this.salesStopped = delta.salesStopped === true;

@@ -73,13 +73,16 @@ it.each(['an order', 'the mode paid'] as const)(
 
 it('a node without a replica of group 0 describes the cluster as the other nodes do', async () => {
   const { cluster } = await restored('the mode paid', {}, 2);
+  expect((await runOn(cluster, 'replication set 5 --ack-quorum 3 --yes --no-wait')).code).toBe(0);
+  await cluster.run(60_000);
   const responses = await Promise.all(
     cluster.nodes.map(async ({ services }) => ({
       ...(await services.placement.getCluster(OPERATOR, {}, Infinity)),
       answeredBy: '',
     })),
   );
-  expect(responses[0]).toMatchObject({ salesStopped: true });
+  expect(responses[0]).toMatchObject({ salesStopped: true, defaultReplicas: 5, defaultAckQuorum: 3 });
+  expect(cluster.nodes.at(-1)?.replica(0)).toBeUndefined();
   expect(responses.at(-1)).toEqual(responses[0]);
 });
 

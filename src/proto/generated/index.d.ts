@@ -7618,6 +7618,12 @@ export namespace railkv {
             /** PlacementDelta backupExpected. */
             backupExpected: boolean;
 
+            /** PlacementDelta defaultReplicas. */
+            defaultReplicas: number;
+
+            /** PlacementDelta defaultAckQuorum. */
+            defaultAckQuorum: number;
+
             /**
              * Creates a new PlacementDelta instance using the specified properties.
              * @param [properties] Properties to set
@@ -7683,6 +7689,12 @@ export namespace railkv {
                 /** PlacementDelta backupExpected */
                 backupExpected?: (boolean|null);
 
+                /** PlacementDelta defaultReplicas */
+                defaultReplicas?: (number|null);
+
+                /** PlacementDelta defaultAckQuorum */
+                defaultAckQuorum?: (number|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -7700,6 +7712,8 @@ export namespace railkv {
               rooms?: railkv.v1.RoomSettings.$Shape[]|null;
               leaderZones?: railkv.v1.LeaderZone.$Shape[]|null;
               backupExpected?: boolean|null;
+              defaultReplicas?: number|null;
+              defaultAckQuorum?: number|null;
               $unknowns?: Uint8Array[];
             };
         }
