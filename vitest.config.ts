@@ -68,6 +68,7 @@ const SLOW = [
   'test/sim/regressions.test.ts',
   'test/sim/reverts/reverts.test.ts',
   'test/sim/lasting/*.test.ts',
+  'test/sim/disasters/disasters.test.ts',
   'test/sim/interruptions/interruptions.test.ts',
   'bench/{builds,failover}.test.ts',
   'examples/**/*.test.ts',

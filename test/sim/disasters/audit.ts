@@ -1,11 +1,13 @@
 /** Compares the cluster's orders with the acknowledged sales, and with the money at the bank. */
 import { type Order, type RailkvClient, RailkvError } from '../../../src/client/index.js';
+import { DAY_MS } from '../../../src/proto/dates.js';
 import { balanceOf } from '../../../src/railway/services/payments/sandbox/book.js';
 import { seatOf } from './buyers.js';
 import type { Ledger, Sale } from './ledger.js';
 import { FARE, type Services } from './services.js';
 import type { Site } from './site.js';
 import { attempt, type Story } from './story.js';
+import { isOfLaterLine } from './timetable.js';
 
 /** An interrupted task of the services is delivered again within two minutes. */
 const SETTLED_WITHIN_MS = 150_000;
@@ -71,20 +73,23 @@ export class Audit {
   }
 
   async #unaccounted({ bank }: Services['bank']): Promise<string | undefined> {
-    const balances = new Map<string, { buyer: string; kept: number }>();
+    const balances = new Map<string, { buyer: string; kept: number; paidMs: number }>();
     for (const account of await bank.list(0)) {
       const { reference, buyer } = account.order;
-      balances.set(reference, { buyer, kept: (balances.get(reference)?.kept ?? 0) + balanceOf(account) });
+      const kept = (balances.get(reference)?.kept ?? 0) + balanceOf(account);
+      balances.set(reference, { buyer, kept, paidMs: account.paid?.atMs ?? Number.POSITIVE_INFINITY });
     }
     const { differences } = await this.client.payments.differences();
     const faults = await Promise.all(
-      [...balances].map(async ([reference, { buyer, kept }]) => {
+      [...balances].map(async ([reference, { buyer, kept, paidMs }]) => {
         const order = await this.#read(reference, buyer);
         // The fee is refunded too if the order was lost or ended by the reconciliation.
         const due = order?.state === 'sold' ? [FARE] : [0, this.ledger.sales.get(reference)?.fee];
         if (due.includes(kept)) return undefined;
         const open = differences.find((each) => each.reference === reference);
-        // No payment of this simulation is of a kind that the manual leaves to an operator.
+        // The manual leaves a payment to an operator if it is over a day old, and group 0 has forgotten its line.
+        const isOld = paidMs < this.site.clock.wallMs() - DAY_MS;
+        if (open !== undefined && order === undefined && isOld && isOfLaterLine(reference)) return undefined;
         return `the bank keeps ${kept} for ${reference}, which is ${order?.state ?? 'missing'}; its open difference: ${JSON.stringify(open)}`;
       }),
     );

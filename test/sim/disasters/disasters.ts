@@ -13,6 +13,7 @@ import { Aftermath } from './aftermath.js';
 import { Audit } from './audit.js';
 import { Buyers } from './buyers.js';
 import { Changes } from './changes.js';
+import { describeGroups } from './describe-groups.js';
 import { Disaster } from './disaster.js';
 import { Ledger } from './ledger.js';
 import { LostQuorum } from './lost-quorum.js';
@@ -88,7 +89,8 @@ class DisasterScene extends Scene {
   };
 
   #violate(property: string, message: string): Error {
-    this.#error ??= new PropertyViolation(property, [message, ...this.#account].join('\n  '));
+    const groups = this.cluster === undefined ? [] : describeGroups(this.cluster);
+    this.#error ??= new PropertyViolation(property, [message, ...this.#account, ...groups].join('\n  '));
     return this.#error;
   }
 

@@ -17,6 +17,8 @@ export const MAIN_RUNS = runsOf('jinghu', ['G1', 'G3', 'G5', 'G7', 'G9']);
 /** Returns the only run of a line that is registered later. */
 export const laterRun = (number: number): RunKey => runsOf(`later${number}`, [`D${number}`])[0]!;
 
+export const isOfLaterLine = (reference: string): boolean => reference.startsWith('later');
+
 export const keyOf = ({ line, train, date }: RunKey): Uint8Array => runKey(line, train, date);
 
 export const offerOf = (run: RunKey) => ({
