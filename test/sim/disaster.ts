@@ -8,6 +8,7 @@
  */
 
 import { recoveryToWire } from '../../src/client/admin/cluster.js';
+import { resumeRecovered } from '../../src/client/admin/possible-losses.js';
 import { ordersOf, verifyRecovery } from '../../src/ops/recovery/carry-out.js';
 import type { RecoveryPlan } from '../../src/ops/recovery/plan.js';
 import { RailkvError } from '../../src/proto/errors.js';
@@ -57,10 +58,8 @@ export class Disaster {
   /**
    * Loses the machines, recovers, and checks the result.
    * @param tell receives a readable description of the fault
-   * @param mend repairs, as an administrator would, the groups that can elect a leader but have too few replicas for their ack
-   *   quorum
    */
-  async run(tell: (detail: string) => void, mend: () => void): Promise<void> {
+  async run(tell: (detail: string) => void): Promise<void> {
     const { cluster, random, machines } = this;
     const sale = this.#sale;
     await cluster.finish(sale.open());
@@ -76,7 +75,8 @@ export class Disaster {
     // A group that kept working with only its leader may lose that leader meanwhile, so repeat until nothing is left to recover.
     while (await this.#recover(lost)) await this.#verify();
     await cluster.finish(machines.hurry());
-    mend();
+    await cluster.finish(machines.replaceDead(random));
+    await this.#resumeSales();
     const before = sale.answered.length;
     await this.#until(SOLD_WITHIN_MS, 'SaleGoesOn', () =>
       sale.answered.length >= before + SALES_AFTER ? undefined : `${sale.describe()} after the recovery`,
@@ -86,6 +86,28 @@ export class Disaster {
       sale.ended ? undefined : 'a purchase does not end',
     );
     await cluster.finish(sale.audit(this.#plans), 600_000);
+  }
+
+  /** Does what `railkv payments resume-sales` does, because a recovery may stop the sales of a cluster that has taken payments. */
+  async #resumeSales(): Promise<void> {
+    const { cluster, world } = this;
+    const client = await cluster.finish(world.connect('operator'));
+    const timing = {
+      now: () => world.wallMs,
+      pause: (ms: number) => new Promise<void>((resolve) => world.after(ms, resolve)),
+    };
+    const endMs = cluster.time.nowMs + SOLD_WITHIN_MS;
+    for (;;) {
+      try {
+        await cluster.finish(resumeRecovered(client, timing));
+        return;
+      } catch (error) {
+        if (!(error instanceof RailkvError)) throw error;
+        if (cluster.time.nowMs >= endMs)
+          world.fail('SaleGoesOn', `the sale is not resumed: ${error.message}`);
+      }
+      await cluster.run(AGAIN_MS);
+    }
   }
 
   /** Picks machines to lose, such that some group cannot elect a leader but every group keeps at least one voter. */

@@ -406,12 +406,8 @@ class Simulation implements World {
     cluster.time.afterEvent = undefined;
     const random = this.random();
     this.#disaster = new Disaster(this, cluster, this.#keeper, this.#machines, random);
-    await this.#disaster.run(
-      (detail) => this.#tell('lostQuorum', detail),
-      () => this.#mendLosses(),
-    );
+    await this.#disaster.run((detail) => this.#tell('lostQuorum', detail));
     await this.#eventually('ChangesEnd', CHANGED_WITHIN_MS, () => this.#operator.open[0]);
-    await cluster.finish(this.#machines.replaceDead(random));
     await this.#eventually('FullStrength', WHOLE_WITHIN_MS, () => weakened(cluster, this.#record));
     await this.#eventually('Convergence', TOGETHER_WITHIN_MS, () => apart(cluster));
     const difference = this.#failed() ? undefined : differing(cluster);
