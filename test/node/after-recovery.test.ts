@@ -1,7 +1,9 @@
 /** Tests the stop of sales after a recovery that has lost sales: what `status` reports, and how an operator ends it. */
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { endLosses, surveyLosses } from '../../src/client/admin/possible-losses.js';
+import { connectOver } from '../../src/client/connect.js';
 import type { RailkvClient, ReconcileOptions } from '../../src/client/index.js';
+import { silentLogger } from '../../src/env/env.js';
 import { DAY_MS } from '../../src/proto/dates.js';
 import type { pb } from '../../src/proto/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
@@ -9,6 +11,7 @@ import { returnedBy } from '../../src/railway/services/payments/refund-coverage.
 import { OPERATOR } from '../sim/operators.js';
 import { OrderServices } from '../sim/order-services.js';
 import { apply, planned } from '../sim/recover.js';
+import { ServicesTransport } from '../sim/services-transport.js';
 import { at, connect, runOf } from '../sim/split-world.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
 import { lose } from './answered-sales.js';
@@ -179,6 +182,24 @@ it('ending a loss includes the child of a later split, but no loss that the surv
   expect(await shop.finish(endLosses(shop.railkv, ofLine, true, timing))).toEqual([]);
   expect((await losses()).map((loss) => loss.group)).toEqual([0, 1]);
   await order('later', 'G5');
+});
+
+it('the CLI reports a recovery or a restore that the payment service has not reconciled', async () => {
+  const { cluster, shop } = await recovered();
+  const env = { clock: shop.clock, random: cluster.random.fork(), log: silentLogger };
+  const options = { seeds: cluster.live().map(({ address }) => address), caller: OPERATOR.id };
+  const transport = new ServicesTransport(cluster, OPERATOR, () => shop);
+  const { payments } = await cluster.finish(connectOver(transport, env, options));
+  const alter = (client: RailkvClient): void => void Object.assign(client, { payments });
+  const dry = await runOn(cluster, 'payments reconcile --dry-run', { alter });
+  expect(dry.err).toContain('next: apply the repairs');
+
+  await runOn(cluster, 'payments reconcile', { alter });
+  vi.spyOn(shop.payments, 'reconcile').mockImplementation(async function* () {
+    yield { done: true, restoredFrom: 'former', restoreReconciled: false };
+  });
+  const { code, out } = await runOn(cluster, 'payments reconcile -o json', { alter });
+  expect([code, JSON.parse(out).restore]).toEqual([5, { from: 'former', reconciled: false }]);
 });
 
 it('the CLI says that the stop remains if the payment service is too old to end it', async () => {

@@ -90,18 +90,19 @@ export class Payments implements PaymentsApi {
       { sinceMs, onlyLook: dryRun || onlyLook, formerGone, ...archive, archivedShares: [...archivedShares] },
       { timeoutMs: RECONCILE_TIMEOUT_MS, ...call },
     );
-    for await (const { compared, differences, lostSinceMs, ...last } of responses)
+    for await (const response of responses) {
+      // A rest pattern would drop the fields that are false, because a decoded message inherits its defaults.
+      const { restoredFrom, restoreReconciled, recoveredGroups, recoveryReconciled, lostSinceMs } = response;
       yield {
-        compared,
-        differences: differences.map(differenceFrom),
-        ...(last.restoredFrom && {
-          restore: { from: last.restoredFrom, reconciled: last.restoreReconciled },
-        }),
-        ...(last.recoveredGroups.length > 0 && {
-          recovery: { groups: last.recoveredGroups, reconciled: last.recoveryReconciled },
+        compared: response.compared,
+        differences: response.differences.map(differenceFrom),
+        ...(restoredFrom && { restore: { from: restoredFrom, reconciled: restoreReconciled } }),
+        ...(recoveredGroups.length > 0 && {
+          recovery: { groups: recoveredGroups, reconciled: recoveryReconciled },
         }),
         ...(lostSinceMs && { lostSinceMs }),
       };
+    }
   }
 }
 
