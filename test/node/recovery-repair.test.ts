@@ -1,6 +1,8 @@
 /** Tests that `railkv status` reports what a recovery by release 0.8 has left, and that its step repairs that. */
 import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
+import type { RailkvClient } from '../../src/client/index.js';
+import { RailkvError } from '../../src/proto/errors.js';
 import { changeGroup } from '../sim/change-group.js';
 import { connect } from '../sim/split-world.js';
 import { SplitDisaster } from './split-disaster.js';
@@ -58,6 +60,28 @@ describe('the repair of an earlier recovery', () => {
     ]);
     await disaster.decommission();
     await disaster.expectWhole();
+  });
+
+  it('resets the child before its parent gives way, and is finished by the same plan after an interruption', async () => {
+    disaster = await SplitDisaster.start();
+    await disaster.stopSurvivor();
+    const child = await disaster.split('G5', true);
+    await recoverAsBefore(child);
+    await disaster.cli(`recover plan --lost ${disaster.lost} --out ${disaster.file}`);
+    const failAtCut = ({ cluster }: RailkvClient): void => {
+      const recover = cluster.recover.bind(cluster);
+      cluster.recover = async (address, request) => {
+        if (request.replicas.some(({ repair, cuts }) => repair === 'reset' && cuts?.length))
+          throw new RailkvError('UNREACHABLE', `${address} cannot be reached`);
+        return await recover(address, request);
+      };
+    };
+    const apply = `recover apply ${disaster.file} --yes`;
+    const { code, err } = await disaster.cli(apply, { alter: failAtCut });
+    expect([code, err]).toEqual([4, expect.stringContaining('apply the same plan again')]);
+    expect((await disaster.cluster.waitForLeader(child)).replica(child)?.meta.recoveryEpoch).toBe(2);
+    expect((await disaster.cli(apply)).code).toBe(0);
+    expect([(await disaster.buy('G1')).seat, (await disaster.buy('G7')).seat]).toEqual(['1-1A', '1-1A']);
   });
 
   it('gives a parent the keys of its lost child in the routing table', async () => {

@@ -11,7 +11,7 @@ import { encodeConfChange } from '../../src/server/host/replica/raft-codec.js';
 import { changeGroup, move } from '../sim/change-group.js';
 import type { Cluster, ClusterOptions, SimNode } from '../sim/cluster.js';
 import { at, connect, onSale, runOf } from '../sim/split-world.js';
-import { runOn } from './simulated-cli.js';
+import { runOn, type Setup } from './simulated-cli.js';
 
 export class SplitDisaster {
   readonly file = join(mkdtempSync(join(tmpdir(), 'plan-')), 'plan.json');
@@ -74,13 +74,14 @@ export class SplitDisaster {
     await this.cluster.run(5_000);
   }
 
-  cli(line: string): ReturnType<typeof runOn> {
+  cli(line: string, setup?: Setup): ReturnType<typeof runOn> {
     return runOn(
       this.cluster,
       `${line} --cluster ${this.cluster
         .live()
         .map(({ address }) => address)
         .join(',')}`,
+      setup,
     );
   }
 

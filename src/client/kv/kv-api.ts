@@ -99,8 +99,8 @@ export interface KvApi {
   /**
    * Follows a key, a prefix or a range. Without a cursor, it begins with the keys that exist. It continues through leader changes and
    * splits. Leave the loop or abort `signal` to end it.
-   * @throws RailkvError CURSOR_EXPIRED if deletions since the cursor are not stored any more. Discard the state that was built from
-   *   the watch, and start again without a cursor.
+   * @throws RailkvError CURSOR_EXPIRED if deletions since the cursor are not stored any more, or the keys' group was recovered from
+   *   a lost quorum. Discard the state that was built from the watch, and start again without a cursor.
    */
   watch(options?: KvWatchOptions): AsyncIterable<ChangeBatch<KvChange>>;
 

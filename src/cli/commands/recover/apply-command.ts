@@ -8,6 +8,7 @@ import { differences } from '../../../ops/recovery/plan-differences.js';
 import { readPlan } from '../../../ops/recovery/plan-file.js';
 import type { RecoveryPlan, RepairedGroup } from '../../../ops/recovery/plan-types.js';
 import { leaderAmong, type Surveyed, survivorsOf } from '../../../ops/recovery/survey.js';
+import { ERRORS } from '../../../proto/errors.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { summaryOf } from '../../../store/stored-orders.js';
 import { CommandFailed } from '../../../text/command-failed.js';
@@ -44,7 +45,11 @@ export async function applyPlan(invocation: Invocation, path: string, values: Ap
     );
   invocation.note(renderPlan(plan, survey, invocation.asideColours));
   if (values.yes !== true) await confirm(invocation, lossWarning(plan));
-  const { changed, lostOrders } = await new Application(invocation, values, plan).run(path, survey);
+  const { changed, lostOrders } = await new Application(invocation, values, plan)
+    .run(path, survey)
+    .catch((error: unknown) => {
+      throw withRetryAdvice(error, path);
+    });
   const { verified, survey: now } = await settle(invocation, plan, values);
   const { colours } = invocation;
   const word = verified.problems.length === 0 ? colours.green('done') : colours.red('not verified');
@@ -71,6 +76,27 @@ export async function applyPlan(invocation: Invocation, path: string, values: Ap
   };
 }
 
+/** A new plan is not advised, because it would not see a repair that has made its cuts but has not ended its stop of sales. */
+function withRetryAdvice(error: unknown, path: string): unknown {
+  if (!(error instanceof RailkvError) || ERRORS[error.reason].retry === 'never') return error;
+  return new CommandFailed(error.reason, error.message, {
+    metadata: error.metadata,
+    next: `the plan may be partly applied; once every surviving node responds, apply the same plan again: railkv recover apply ${shellWord(path)}`,
+  });
+}
+
+/**
+ * Puts each group before those that give up keys to it. It must record its possible loss before their cuts, because nothing shows
+ * the conflict afterwards.
+ */
+function ownersFirst(repairs: readonly RepairedGroup[]): RepairedGroup[] {
+  const depthOf = ({ cuts = [] }: RepairedGroup): number => {
+    const owners = repairs.filter(({ group }) => cuts.some(({ owner }) => owner === group));
+    return 1 + Math.max(0, ...owners.map(depthOf));
+  };
+  return repairs.toSorted((a, b) => depthOf(a) - depthOf(b));
+}
+
 class Application {
   #changed = 0;
 
@@ -84,7 +110,7 @@ class Application {
   async run(path: string, survey: Surveyed): Promise<{ changed: number; lostOrders: string | undefined }> {
     const { plan, invocation } = this;
     const { cluster } = await invocation.client();
-    const { repairs = [] } = plan;
+    const repairs = ownersFirst(plan.repairs ?? []);
     for (const repaired of repairs) if (repaired.hasSoldThem) await this.#repair(repaired, 'stop');
     const lostOrders = await this.#saveOrders(`${path.replace(/\.json$/, '')}.lost-orders.jsonl`, survey);
     const { giveUp, takeOver } = ordersOf(plan);
