@@ -42,6 +42,7 @@ export async function findLostOrders(
   for (const { group, cuts = [] } of groups)
     for (const cut of cuts.filter(({ owner, child }) => owner !== child)) {
       for await (const stored of ordersIn(group, cut)) lost.set(keyOf(stored), stored);
+      if (!survivors.has(cut.owner)) continue; // A pending split has yet to create it.
       for await (const stored of ordersIn(cut.owner, cut)) {
         // A hold from before the split may have been paid on one side only.
         const payment = lost.get(keyOf(stored))?.payment;

@@ -34,18 +34,24 @@ interface Claimant extends Claim {
 const MISSED_SPLIT = 'the survivor has missed a split: later sales may be lost';
 const SOLD_ELSEWHERE = 'another group has sold some of its trains: those sales are lost';
 
-/** @param takeovers The groups that have lost their quorum, each planned alone. */
+/**
+ * @param takeovers The groups that have lost their quorum, each planned alone.
+ * @param earlierEpochs Those of earlier recoveries. A restore has an epoch too, but leaves no overlap.
+ */
 export function planRanges(
   survivors: Survivors,
   takeovers: readonly PlannedGroup[],
   table: Table,
   recoveryEpoch: number,
+  earlierEpochs: ReadonlySet<number>,
 ): PlannedRanges | { readonly refused: readonly string[] } {
   const claimants = claimantsOf(survivors, takeovers);
   let nextGroup = firstPlannedGroup(recoveryEpoch);
   const owners = new KeyOwners(claimants, () => nextGroup++);
   const continuing = claimants.filter(({ group }) => owners.piecesOf(group) !== undefined);
-  const changes = new Map(continuing.map((each) => [each.group, changesOf(each, owners, () => nextGroup++)]));
+  const changes = new Map(
+    continuing.map((each) => [each.group, changesOf(each, owners, earlierEpochs, () => nextGroup++)]),
+  );
   const refused = claimants.flatMap((each) => whyImpossible(each, changes.get(each.group), owners));
   if (refused.length > 0) return { refused };
   const { gone, absorbed } = missingGroups(table, survivors, owners);
@@ -120,6 +126,7 @@ const latestRange = (list: readonly Survivor[]): Survivor =>
 function changesOf(
   { group, replica, takeover, isPending }: Claimant,
   owners: KeyOwners,
+  earlierEpochs: ReadonlySet<number>,
   newGroup: () => GroupId,
 ): Required<RangeChanges> {
   // Any other running group is splitting at this moment, and gives the keys up by itself.
@@ -134,7 +141,9 @@ function changesOf(
     }),
   );
   // Only a release before 0.9 leaves the range version below the recovery epoch.
-  const wasNotCut = replica.epoch.rangeVersion < epochStart(replica.recoveryEpoch);
+  const wasNotCut =
+    earlierEpochs.has(replica.recoveryEpoch) &&
+    replica.epoch.rangeVersion < epochStart(replica.recoveryEpoch);
   return {
     group,
     cuts: cuts.reverse(),

@@ -59,7 +59,7 @@ export function planRecovery(
     return {
       refused: ['no node is declared lost: use --lost to name the nodes whose disks are permanently lost'],
     };
-  const ranges = planRanges(survivors, takeovers, placed, recoveryEpoch);
+  const ranges = planRanges(survivors, takeovers, placed, recoveryEpoch, new Set(earlierEpochs(survey)));
   if ('refused' in ranges) return ranges;
   const plan: RecoveryPlan = {
     clusterId: survey.nodes[0]?.clusterId ?? '',
@@ -86,12 +86,18 @@ const randomId = (random: Random): string =>
     )
     .join('');
 
-/** A group that is gone may have had the latest epoch, which its record in group 0 then shows. */
-const latestEpoch = ({ nodes, placed }: Survey): number =>
+const earlierEpochs = ({ nodes }: Survey): number[] =>
+  nodes.flatMap(({ recoveryEpoch, recoveries = [] }) => [
+    recoveryEpoch,
+    ...recoveries.map(({ epoch }) => epoch),
+  ]);
+
+/** A restore or a repair gives its epoch only to the groups, and a group that is gone has left it in its record in group 0. */
+const latestEpoch = (survey: Survey): number =>
   [
-    ...nodes.flatMap((node) => [node, ...node.groups].map(({ recoveryEpoch }) => recoveryEpoch)),
-    ...nodes.flatMap(({ recoveries = [] }) => recoveries.map(({ epoch }) => epoch)),
-    ...placed.map(({ epoch }) => recoveryEpochOf(epoch.confVersion)),
+    ...earlierEpochs(survey),
+    ...survey.nodes.flatMap(({ groups }) => groups.map(({ recoveryEpoch }) => recoveryEpoch)),
+    ...survey.placed.map(({ epoch }) => recoveryEpochOf(epoch.confVersion)),
   ].reduce((latest, each) => Math.max(latest, each), 0);
 
 /** Only a recovery of group 0 can forget a node. */
