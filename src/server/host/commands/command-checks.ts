@@ -302,7 +302,10 @@ export class CommandChecks {
   absent(group: GroupId): RailkvError {
     const { config, damaged, installs, view } = this.node;
     const damage = damaged.get(group);
-    if (damage !== undefined)
+    const placed = view.group(group);
+    // A group that has left this node is reported as not found, because only that makes a client look up its route again.
+    const hasLeft = placed?.replicas.every(({ node }) => node !== config.nodeId) === true;
+    if (damage !== undefined && !hasLeft)
       return new RailkvError(
         'REPLICA_DAMAGED',
         `the replica of group ${group} on this node is damaged: ${damage}`,
@@ -312,7 +315,6 @@ export class CommandChecks {
         'READ_TOO_OLD',
         `group ${group} is being copied to this node: ask another replica`,
       );
-    const placed = view.group(group);
     return new RailkvError('GROUP_NOT_FOUND', `node ${config.nodeId} has no replica of group ${group}`, {
       routes: placed === undefined ? [] : [routeToWire(placed, 0)],
     });
