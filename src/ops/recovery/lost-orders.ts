@@ -12,6 +12,8 @@ import { CommandFailed } from '../../text/command-failed.js';
 import type { PlannedCut, RangeChanges } from './plan-types.js';
 import { leaderAmong, type Survey, survivorsOf } from './survey.js';
 
+export { summaryOf } from '../../store/stored-orders.js';
+
 type Cluster = Pick<RailkvClient['cluster'], 'exportReplica'>;
 
 /** Returns the orders in the keys that the groups give up, unless the owners of those keys have them too. */

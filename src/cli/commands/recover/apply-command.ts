@@ -3,14 +3,13 @@
 import { RailkvError } from '../../../client/index.js';
 import { ordersOf, repairOf, type Verified, verifyRecovery } from '../../../ops/recovery/carry-out.js';
 import { admitForgotten } from '../../../ops/recovery/forgotten-nodes.js';
-import { findLostOrders, saveLostOrders } from '../../../ops/recovery/lost-orders.js';
+import { findLostOrders, saveLostOrders, summaryOf } from '../../../ops/recovery/lost-orders.js';
 import { differences } from '../../../ops/recovery/plan-differences.js';
 import { readPlan } from '../../../ops/recovery/plan-file.js';
 import type { RecoveryPlan, RepairedGroup } from '../../../ops/recovery/plan-types.js';
 import { leaderAmong, type Surveyed, survivorsOf } from '../../../ops/recovery/survey.js';
 import { ERRORS } from '../../../proto/errors.js';
 import { EXIT } from '../../../proto/exit-codes.js';
-import { summaryOf } from '../../../store/stored-orders.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
