@@ -1,0 +1,24 @@
+import { expect, it } from 'vitest';
+import { simulateDisaster } from './disasters.js';
+
+const SEEDS = [2, 3, 5, 8, 9, 10, 18, 25, 50, 102];
+
+it('keeps the guarantees when disks are lost during a change, and an operator follows the manual', async () => {
+  const events = new Set<string>();
+  for (const seed of SEEDS) {
+    const { failure, figures } = await simulateDisaster(seed);
+    expect(failure, `npm run sim -- --disasters --seed ${seed}`).toBeUndefined();
+    for (const event of Object.keys(figures.happened)) events.add(event);
+  }
+  expect([...events]).toEqual(
+    expect.arrayContaining([
+      'cluster: takes payments',
+      'moment: split, in progress',
+      'way back: recover apply',
+      'way back: recover placement',
+      'way back: disk images',
+      'way back: a restore',
+      'outcome: sales were lost, as announced',
+    ]),
+  );
+});
