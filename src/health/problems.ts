@@ -17,6 +17,7 @@ import { oldCopyProblems } from './old-copies.js';
 import { outboxProblems } from './outbox.js';
 import { overloadNotes } from './overload.js';
 import type { PlacementStatus } from './placement.js';
+import { lossProblems } from './possible-losses.js';
 import type { Problem } from './problem.js';
 import { recoveryConflicts } from './recovery-conflicts.js';
 import { hasWrongCertificate, Remedies } from './remedies.js';
@@ -97,6 +98,7 @@ export function nodeProblems(view: ClusterView, placement?: PlacementStatus): Pr
     ...oldCopyProblems(view, remedies),
     ...recoveryConflicts(view),
     ...groupProblems(view, remedies),
+    ...lossProblems(view),
     ...clocksOfAllNodes(view),
     ...silentNodes(view, remedies),
     ...networkProblems(view),

@@ -13,7 +13,6 @@ import { isLevelHeld } from './level-hold.js';
 import { type Blocker, findBlocker } from './on-sale.js';
 import { unlessFailed } from './optional-check.js';
 import { askGivenUp, type OutboxView, startServices } from './outbox.js';
-import { lossProblems } from './possible-losses.js';
 import type { Problem } from './problem.js';
 import { RoomCheck } from './room-openings.js';
 import { type EmptyDates, findEmptyDates, windowShort } from './sale-window.js';
@@ -113,7 +112,6 @@ export const isTimetableNote = ({ kind }: Problem): boolean =>
 export const salesProblems = (view: SalesView): Problem[] => [
   ...missingServices(view),
   ...withSalesStop(view, serviceProblems(view.services)),
-  ...lossProblems(view),
   ...missingProcesses(view.nodes, view.services),
   ...jobProblems(view.jobs),
   ...unstartedBackup(view.nodes),

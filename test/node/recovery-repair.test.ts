@@ -2,8 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
+import { repairOf } from '../../src/ops/recovery/carry-out.js';
 import { RailkvError } from '../../src/proto/errors.js';
 import { changeGroup } from '../sim/change-group.js';
+import { planned } from '../sim/recover.js';
 import { connect } from '../sim/split-world.js';
 import { SplitDisaster } from './split-disaster.js';
 
@@ -82,6 +84,19 @@ describe('the repair of an earlier recovery', () => {
     expect((await disaster.cluster.waitForLeader(child)).replica(child)?.meta.recoveryEpoch).toBe(2);
     expect((await disaster.cli(apply)).code).toBe(0);
     expect([(await disaster.buy('G1')).seat, (await disaster.buy('G7')).seat]).toEqual(['1-1A', '1-1A']);
+  });
+
+  it('is finished by a new plan if it was interrupted after the stop', async () => {
+    disaster = await SplitDisaster.start();
+    const { cluster, app, parent, survivor } = disaster;
+    await recoverAsBefore();
+    const plan = { ...(await planned(cluster, disaster.lost.split(','))), format: 2 };
+    const stop = repairOf(plan, { group: parent, rangeVersion: 1, mayLose: true }, 'stop');
+    await cluster.finish(app.cluster.recover(survivor.id, stop));
+    await expect(disaster.buy('G1')).rejects.toMatchObject({ reason: 'SALE_CLOSED' });
+    await expectRepairStep('group-behind-placement');
+    await disaster.recover();
+    expect((await disaster.buy('G1')).seat).toBe('1-1A');
   });
 
   it('gives a parent the keys of its lost child in the routing table', async () => {

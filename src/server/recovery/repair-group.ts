@@ -22,7 +22,10 @@ export interface Repair {
   readonly cuts: readonly Cut[];
 }
 
-/** Whether group 0 has a later term of this leader's group, or a later owner of its keys, and therefore ignores its reports. */
+/**
+ * Whether group 0 has a later term of this leader's group, or a later owner of its keys, and therefore ignores its reports. A repair
+ * that has stopped the group and has not reset it counts too, so that a new plan finishes it.
+ */
 export function isBehindPlacement(
   view: PlacementView,
   { group, meta, term, isCurrentLeader }: HostedReplica,
@@ -34,6 +37,7 @@ export function isBehindPlacement(
   } = meta;
   const placed = view.group(group);
   return (
+    (lossOf(meta)?.recoveryEpoch ?? 0) > meta.recoveryEpoch ||
     view.displacedBy([{ group, range }]).some(({ epoch }) => epoch.rangeVersion >= rangeVersion) ||
     (placed !== undefined &&
       (placed.epoch.rangeVersion > rangeVersion ||
@@ -85,7 +89,7 @@ export async function resetGroup(core: NodeCore, repair: Repair, deadlineMs: num
     } else if (needsReset) {
       const loss = mayLose && isPaid && repair.cuts.length === 0 ? lossIn(core, replica, repair) : null;
       replica.proposeConfChange(noteOf(ackQuorum, { ...resetContext(epoch), loss }));
-    } else if (!isPaid && lossOf(meta)?.recoveryEpoch === epoch) {
+    } else if (!isPaid && lossOf(meta) !== undefined) {
       replica.proposeConfChange(noteOf(ackQuorum, { loss: {} }));
     } else {
       if (replica.term >= epochStart(epoch)) return true;
