@@ -49,6 +49,7 @@ const DEMOS: Readonly<Record<string, string>> = {
   bookings: 'orders --scene bookings',
   disaster: 'orders --scene disaster',
   images: 'orders --scene images',
+  recovery: 'orders --scene recovery',
   storm: 'storm',
   rush: 'rush',
 };

@@ -23,11 +23,21 @@ import { restoreImages } from './images.js';
 import { measure } from './measure.js';
 import { OrderExport } from './order-export.js';
 import { playOn } from './play-on.js';
+import { recoverFromMissedSplit } from './recovery.js';
 import { Sale, targetsOf } from './sale.js';
 import type { NewStageOptions, Stage } from './stage.js';
 import { walk } from './walk.js';
 
-const SCENES = ['walk', 'sale', 'bookings', 'disaster', 'images', 'measure', 'measure-itineraries'] as const;
+const SCENES = [
+  'walk',
+  'sale',
+  'bookings',
+  'disaster',
+  'images',
+  'recovery',
+  'measure',
+  'measure-itineraries',
+] as const;
 
 interface Flags {
   readonly killsMax?: number;
@@ -169,6 +179,12 @@ if (scene === 'disaster')
 if (scene === 'images')
   good = await on('images', { nodes: 5, services: [ALL, ALL], trouble: 0, fares: bookingFares() }, (stage) =>
     restoreImages(stage, values, say),
+  );
+if (scene === 'recovery')
+  good = await on(
+    'recovery',
+    { nodes: 5, services: [ALL, ALL], trouble: 0, fares: bookingFares() },
+    (stage) => recoverFromMissedSplit(stage, say),
   );
 if (scene === undefined || scene === 'walk')
   good = await on('walk', { services: EACH, trouble: 0 }, (stage) => walk(stage, say));

@@ -9,6 +9,7 @@ import { START_MS_MAX } from '../server-process.js';
 export interface Status {
   readonly level: number;
   readonly levelHeld: boolean | null;
+  readonly nodes: readonly { readonly nodeId: string; readonly up: boolean }[];
   readonly problems: readonly { readonly kind: string; readonly subject?: string }[];
   readonly migratingGroups: readonly number[];
 }
@@ -37,6 +38,25 @@ export class OperatorCli {
     const { code, out, err } = await this.run('status', '-o', 'json');
     if (code !== 0 && code !== 5) throw new Error(`railkv status exited with code ${code}: ${out}${err}`);
     return JSON.parse(out) as Status;
+  }
+
+  /** Replaces nodes that a recovery has declared lost with nodes of the project's own build, and waits until the cluster is healthy. */
+  async replace(lost: readonly string[], joining: readonly string[]): Promise<void> {
+    const { nodes } = this.stage;
+    for (const id of joining) {
+      nodes.upgraded.add(id);
+      await nodes.join(id, { zone: id });
+      await nodes.ready([id]);
+    }
+    for (const id of lost) await this.done('node', 'decommission', id, '--yes');
+    await this.until('the cluster is healthy', ({ problems }) => problems.length === 0);
+  }
+
+  /** Waits until a node responds, which it does even if none of its groups has a leader. */
+  async untilUp(id: string): Promise<void> {
+    await this.stage.nodes.running
+      .get(id)
+      ?.until(async () => (await this.status()).nodes.some(({ nodeId, up }) => nodeId === id && up));
   }
 
   async until(what: string, holds: (status: Status) => boolean | Promise<boolean>): Promise<void> {
