@@ -74,7 +74,7 @@ const program = developmentCommand('npm run campaign --')
     'after',
     `
 Examples:
-  npm run campaign -- --older ../railkv-0.7
+  npm run campaign -- --older ../railkv-0.8
   npm run campaign -- operations demo/rush
   npm run campaign -- --status HEAD~3
   npm run campaign -- sim --status

@@ -141,7 +141,7 @@ export class NodeProcesses {
       ...(this.options.flags ?? []),
       this.upgraded.has(node) ? mainOf() : this.#bin,
       'serve',
-      ...this.#serveOptions(node),
+      ...this.serveOptions(node),
       ...more,
     ];
     const { http } = this.nodes.find(({ id }) => id === node)!;
@@ -155,7 +155,7 @@ export class NodeProcesses {
     this.#started.set(node, server);
   }
 
-  #serveOptions(node: string): readonly string[] {
+  serveOptions(node: string): readonly string[] {
     const joining = this.#joining.get(node);
     if (joining === undefined) return ['--config', this.configPath, '--node', node];
     const data = ['--data', this.dataDirectory(node)];

@@ -1,30 +1,32 @@
 /**
  * `npm run demo -- downgrade --from TREE`: follows "Trying an upgrade and taking it back" in docs/upgrading.md. A selling cluster of the
- * previous release is upgraded with its level held, downgraded, upgraded and released. Exits 0 only if every sale is kept.
+ * previous release is upgraded with its level held, recovered, downgraded, upgraded and released. A second cluster needs a recovery that
+ * rules out the downgrade. Exits 0 only if every sale is kept.
  */
-import { spawnSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { RailkvClient } from '../../../src/client/index.js';
 import { VERSIONS } from '../../../src/proto/versions.js';
 import { developmentCommand } from '../../command-line.js';
 import { freePorts, mainOf } from '../node-processes.js';
+import { lose } from '../orders/missed-split.js';
+import { playOn } from '../orders/play-on.js';
 import { readSeen } from '../orders/received.js';
 import { Sale } from '../orders/sale.js';
 import { Stage } from '../orders/stage.js';
 import type { SoldJourney } from '../orders/wishes.js';
 import { RailwayProcesses } from '../railway-processes.js';
 import { sdkOf } from '../sdk-of-build.js';
-import { ServerProcess, START_MS_MAX } from '../server-process.js';
+import { ServerProcess } from '../server-process.js';
 import { checkBuyers } from './buyer-lists.js';
-import { OperatorCli } from './operator-cli.js';
+import { expectRefused, recoverWithoutDowngrade } from './no-downgrade.js';
+import { OperatorCli, type Status } from './operator-cli.js';
 import { ShopBuyers } from './shop-buyers.js';
 
 const program = developmentCommand('demo downgrade')
   .description(
-    'Holds the cluster level of a selling cluster of an older build. Then upgrades, downgrades and again upgrades its nodes, services, ' +
+    'Holds the cluster level of a selling cluster of an older build. Then upgrades, recovers, downgrades and again upgrades its nodes, services, ' +
       'gateway and backup, and releases the level. Exit code 1 when a sale is missing, or when the older build cannot read ' +
       'a data directory, a snapshot or the backup, or does not refuse the directories after the release.',
   )
@@ -48,16 +50,6 @@ const BACKUP = ['--target', './backup', '--key-from', './keys/backup.key'];
 const say = (text: string): void => {
   process.stdout.write(`${text}\n`);
 };
-
-/** A hash of the names and contents of all files in a directory. */
-function hashOf(directory: string): string {
-  const hash = createHash('sha256');
-  for (const name of readdirSync(directory, { recursive: true, encoding: 'utf8' }).sort()) {
-    const path = join(directory, name);
-    hash.update(name).update(statSync(path).isFile() ? readFileSync(path) : '');
-  }
-  return hash.digest('hex');
-}
 
 /** The processes that the stage does not have. */
 interface Sidecars {
@@ -116,6 +108,8 @@ class Trial {
       await this.#upgrade();
       await cli.done('snapshot', 'save', './snapshot');
     });
+    await this.#recover('new', ['n4', 'n5']);
+    await this.#recover('old', ['n6', 'n7']);
     await this.#step('downgrade', async () => {
       for (const each of [gateway, ...this.stage.services]) await this.#restart(each, 'old');
       await this.#restartNodes('old');
@@ -131,7 +125,10 @@ class Trial {
       say((await cli.done('level', 'release')).trim());
       await cli.until('the level has risen', ({ level }) => level === VERSIONS.level);
     });
-    await this.#tryOldAfterRelease();
+    for (const { id } of this.stage.nodes.nodes) {
+      say(await expectRefused(this.stage.nodes, id, id === KILLED ? 'SIGKILL' : 'SIGTERM'));
+      await cli.until(`${id} is healthy`, ({ problems }) => problems.length === 0);
+    }
     const left = await last.settle();
     if (left !== undefined) say(`FAILED: ${left}`);
     const ended = [gateway, backup, ...this.stage.services].filter(({ hasFailed }) => hasFailed);
@@ -164,23 +161,29 @@ class Trial {
     return sale;
   }
 
-  /** Once the level has risen, the older build must refuse every directory without writing to it. */
-  async #tryOldAfterRelease(): Promise<void> {
+  /**
+   * Loses two of the three nodes, and follows "Lost quorum" in docs/operations.md with the CLI of one build. No passenger buys meanwhile, and
+   * the lost nodes stop in turn, so the survivor has every sale although the plan cannot know that.
+   */
+  async #recover(build: Build, joining: readonly string[]): Promise<void> {
     const { nodes } = this.stage;
-    for (const { id } of nodes.nodes) {
-      await nodes.end(id, id === KILLED ? 'SIGKILL' : 'SIGTERM');
-      const before = hashOf(nodes.dataDirectory(id));
-      const args = [MAIN.old, 'serve', '--config', nodes.configPath, '--node', id];
-      const { stderr } = spawnSync(process.execPath, args, { encoding: 'utf8', timeout: START_MS_MAX });
-      if (!stderr.includes('this directory has format'))
-        throw new Error(`the old build has not refused the directory of ${id}:\n${stderr}`);
-      if (hashOf(nodes.dataDirectory(id)) !== before)
-        throw new Error(`the old build has changed the directory of ${id}`);
-      say(`the old build refuses the directory of ${id}, and leaves it unchanged`);
-      nodes.start(id);
-      await nodes.ready([id]);
-      await this.#cli.new.until(`${id} is healthy`, ({ problems }) => problems.length === 0);
-    }
+    const { new: cli, [build]: planner } = this.#cli;
+    const lost = nodes.nodes.map(({ id }) => id).filter((id) => id !== KILLED);
+    for (const id of lost) await nodes.end(id, 'SIGTERM');
+    await lose(nodes, lost);
+    await nodes.end(KILLED, 'SIGTERM');
+    nodes.start(KILLED);
+    await cli.untilUp(KILLED);
+    const plan = await planner.done('recover', 'plan', '--lost', lost.join(), '--out', `${build}.json`);
+    if (plan.includes('no downgrade')) throw new Error(`the plan rules out the downgrade:\n${plan}`);
+    await planner.done('recover', 'apply', `${build}.json`, '--yes');
+    const isStopped = ({ problems }: Status): boolean =>
+      problems.some(({ kind }) => kind === 'recovery-stops-sales');
+    await cli.until('the sales are stopped', isStopped);
+    say(`${KILLED} has taken over by a plan of the ${build} build, and has stopped the sales`);
+    await cli.until('the services have registered', () => this.stage.railkv.orders.available());
+    await cli.done('payments', 'reconcile');
+    await cli.replace(lost, joining);
   }
 
   async #upgrade(): Promise<void> {
@@ -243,6 +246,11 @@ try {
   await stage?.end();
   if (good && !flags.keep) rmSync(directory, { recursive: true });
   else say(`everything is kept in ${directory}`);
+}
+if (good) {
+  const options = { dist: oldDist, nodes: 5, services: [], trouble: 0, queue: false, days: 1 };
+  const play = (second: Stage) => recoverWithoutDowngrade(second, say);
+  good = await playOn('no-downgrade', { ...options, keep: flags.keep === true }, play, say);
 }
 say(good ? 'demo: passed' : 'demo: FAILED');
 process.exit(good ? 0 : 1); // after a failure, clients may still be retrying
