@@ -31,14 +31,12 @@ it('saves and refunds the paid order of the group that gives way, and leaves eac
   await cluster.ready(survivors);
   const problems = async (): Promise<{ kind: string }[]> =>
     ((await old.run('status')).json as { problems: { kind: string }[] }).problems;
-  await expect
-    .poll(problems, POLL)
-    .toContainEqual(
-      expect.objectContaining({
-        kind: 'range-overlap',
-        next: expect.stringContaining('railkv recover plan'),
-      }),
-    );
+  await expect.poll(problems, POLL).toContainEqual(
+    expect.objectContaining({
+      kind: 'range-overlap',
+      next: expect.stringContaining('railkv recover plan'),
+    }),
+  );
 
   const plan = join(directory, 'plan.json');
   await old.done(`recover plan --out ${plan}`);
