@@ -111,8 +111,9 @@ async function expectRefundsGoOn(old: OlderFixture, { railkv }: Stage): Promise<
   await expect.poll(() => keptAtBank(old), POLL).toEqual({ ...before, retimed: 0, reseated: 0, party: 0 });
 }
 
-async function expectWhole(old: OlderFixture, stage: Stage): Promise<void> {
-  await old.replay(script.reads, [...PASSING, 'serving', 'rate']);
+/** @param moving Further fields of the output that change with time. */
+async function expectWhole(old: OlderFixture, stage: Stage, moving: readonly string[] = []): Promise<void> {
+  await old.replay(script.reads, [...PASSING, 'serving', 'rate', ...moving]);
   await expectRecognised(old);
   await expectChecksGoOn(old);
   await expectRoomGoesOn(old, stage);
@@ -136,6 +137,7 @@ describe('of commit 892d2f25', () => {
     const before = await keptAtBank(old);
     await old.run(`payments reconcile --former-gone ${script.clusterId}`);
     expect(await keptAtBank(old)).toEqual(before);
-    await expectWhole(old, stage);
+    // A restored room skips places, because it may have lost passes.
+    await expectWhole(old, stage, ['joined', 'waiting']);
   });
 });
