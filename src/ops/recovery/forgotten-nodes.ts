@@ -15,7 +15,8 @@ export async function admitForgotten(
   survey: Surveyed,
 ): Promise<string[]> {
   const listed = await operations.nodes({ ...CALL, removed: true }).catch(ifRefused);
-  if (listed instanceof RailkvError) return []; // The verification reports a group 0 without a leader.
+  if (listed instanceof RailkvError)
+    return [`group 0 did not list its nodes, so it may have forgotten some: ${listed.message}`];
   const known = new Set(listed.nodes.map(({ node }) => node?.nodeId));
   const inUse = [...survivorsOf(survey).values()].flatMap(
     (list) => leaderAmong(list)?.replica.replicas ?? [],

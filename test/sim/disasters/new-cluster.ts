@@ -105,7 +105,7 @@ export class NewCluster {
     const { site, story, buyers } = this;
     story.count(`way back: ${source}`);
     story.tell(`a new cluster is made from ${source}`);
-    site.cluster.shutDown();
+    site.shutDown();
     site.cluster.network.heal();
     await buyers.stop();
     const old = buyers.clients[0]!;

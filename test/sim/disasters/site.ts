@@ -29,6 +29,7 @@ export class Site {
   services: (() => SimServices) | undefined;
   /** The ids of all nodes that have asked to join, including those whose machine never started. */
   readonly ids: string[];
+  #shutdowns = 0;
 
   /** @param check throws if a task in the background has found a violation */
   constructor(
@@ -129,6 +130,12 @@ export class Site {
     );
   }
 
+  /** Stops every machine, including one that is still joining. */
+  shutDown(): void {
+    this.#shutdowns++;
+    this.cluster.shutDown();
+  }
+
   /** Starts the intact nodes that are down, and waits until they run. */
   async startAll(): Promise<void> {
     for (const node of this.intact) if (!node.up) this.start(node);
@@ -152,6 +159,7 @@ export class Site {
       labels: { zone: `zone-${nodeId}` },
     };
     const { clusterId, cluster } = this;
+    const shutdowns = this.#shutdowns;
     const asked = { ...own, version: 'sim', level: VERSIONS.level, joinId: `join-${nodeId}` };
     const { nodes } = await client.operations.join(clusterId, asked, { timeoutMs: 10_000 });
     const others = nodes
@@ -165,6 +173,7 @@ export class Site {
       }));
     const node = cluster.machine({ ...own, placement: false }, others);
     await node.init();
+    if (this.#shutdowns !== shutdowns) return;
     cluster.nodes.push(node);
     this.start(node);
   }
