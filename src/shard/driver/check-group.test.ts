@@ -35,6 +35,20 @@ describe('a running operator', () => {
   });
 
   it.each([
+    [[{ kind: 'setAckQuorum', ackQuorum: 3 }], 7],
+    [[{ kind: 'joint', add: 'n5', remove: '', ackQuorum: 4 }], 7],
+    [[{ kind: 'joint', add: 'n5', remove: '', ackQuorum: 3 }], undefined],
+  ] as const)(
+    'with the steps %j yields to a repair if its ack quorum needs a lost voter',
+    (steps, replaces) => {
+      const operator = { id: 7, kind: 'admin', steps, doing: '' } as const;
+      const sim = clusterOf(nodes(5), [simGroup(1, THREE, { operator })]);
+      sim.putNode(simNode('n3', { health: 'down' }));
+      expect(sim.decide()[0]?.replaces).toBe(replaces);
+    },
+  );
+
+  it.each([
     [4, [{ kind: 'repair', replaces: 7, steps: moveSteps('n6', 'n5') }]],
     [3, []],
   ])(

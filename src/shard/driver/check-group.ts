@@ -126,15 +126,17 @@ function supersedes(
 }
 
 /**
- * Whether the step has yet to remove a voter, and the voters that would then work are no ack quorum. For example, a corrupt replica
- * of five with an ack quorum of 4 is to be rebuilt on its node, and another node dies first. The leader refuses the removal, and only
- * a move to a sixth node lets the group sell again.
+ * Whether the step has yet to remove a voter or to raise the ack quorum, and the voters that would then work are no ack quorum. For
+ * example, a corrupt replica of five with an ack quorum of 4 is to be rebuilt on its node, and another node dies first. The leader
+ * refuses the removal, and only a move to a sixth node lets the group sell again.
  */
 function leavesTooFew(cluster: SchedulerView, group: ViewGroup, step: OperatorStep): boolean {
+  if (step.kind !== 'joint' && step.kind !== 'setAckQuorum') return false;
+  const { add, remove } = step.kind === 'joint' ? step : { add: '', remove: '' };
   const voters = votersOf(group);
-  if (step.kind !== 'joint' || !voters.some(({ node }) => node === step.remove)) return false;
-  const others = voters.filter(({ node }) => node !== step.remove);
-  const added = Number(step.add !== '');
+  const others = voters.filter(({ node }) => node !== remove);
+  if (others.length === voters.length && (step.ackQuorum ?? 0) <= group.ackQuorum) return false;
+  const added = Number(add !== '');
   // The ack quorum of group 0 is always a majority, so it changes with the voters.
   const majority = Math.floor((others.length + added) / 2) + 1;
   const needed = group.group === PLACEMENT_GROUP ? majority : (step.ackQuorum ?? group.ackQuorum);

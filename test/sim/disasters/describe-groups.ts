@@ -11,8 +11,13 @@ const namesOf = (members: readonly Member[]): string =>
   members.map(({ replica, node, learner }) => `${node}:${replica}${learner ? ' (learner)' : ''}`).join(' ');
 
 export function describeGroups(cluster: Cluster): string[] {
-  const placement = cluster.leaderOf(PLACEMENT_GROUP)?.running.core.view.groups() ?? [];
+  const core = cluster.leaderOf(PLACEMENT_GROUP)?.running.core;
+  const placement = core?.view.groups() ?? [];
   const lines = [
+    ...[...(core?.placement?.machine.operators.running() ?? [])].map(
+      ({ id, kind, group, node, steps, doing, waitsFor }) =>
+        `operator ${id} (${kind}) of ${node || `group ${group}`}: ${JSON.stringify(steps)}, ${doing}, ${waitsFor}`,
+    ),
     ...placement.map(
       ({ group, epoch, replicas }) => `group ${group} by group 0: ${versionsOf(epoch)}, ${namesOf(replicas)}`,
     ),
