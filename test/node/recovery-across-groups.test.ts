@@ -4,10 +4,11 @@ import { planRecovery } from '../../src/ops/recovery/plan.js';
 import { VERSIONS } from '../../src/proto/versions.js';
 import { changeGroup, move } from '../sim/change-group.js';
 import type { ClusterOptions, SimNode } from '../sim/cluster.js';
+import { importRuns, offerOf } from '../sim/disasters/timetable.js';
 import { OPERATOR } from '../sim/operators.js';
 import { apply, planned, survey } from '../sim/recover.js';
 import { lineEntry } from '../sim/sample-commands.js';
-import { at, connect } from '../sim/split-world.js';
+import { at, connect, runOf } from '../sim/split-world.js';
 import { SplitDisaster } from './split-disaster.js';
 
 let current: SplitDisaster | undefined;
@@ -250,6 +251,26 @@ describe('a recovered group 0', () => {
     await cluster.run(3_000);
     const [group] = await cluster.registerLines([lineEntry('new')]);
     expect((await cluster.waitForLeader(group!)).replica(group!)?.meta.configuration.ackQuorum).toBe(2);
+  });
+
+  it('serves session reads of a forgotten line that is imported again', async () => {
+    const disaster = await start({ nodes: 3 });
+    const { cluster, app } = disaster;
+    const run = { ...runOf('D1'), line: 'forgotten' };
+    await disaster.stopSurvivor();
+    await cluster.finish(importRuns(app, [run]));
+    for (let sale = 0; sale < 10; sale += 1)
+      await cluster.finish(
+        app.tickets.buy({ offer: offerOf(run), class: 'second', passengers: [`p${sale}`] }),
+      );
+    await disaster.loseDisks();
+    await disaster.recover();
+    for (const id of ['n4', 'n5']) await cluster.join(id);
+    await disaster.decommission();
+    await cluster.finish(importRuns(await connect(cluster, 'importer'), [run]));
+    await cluster.run(15 * 60_000); // The client's route expires.
+    await cluster.finish(app.tickets.buy({ offer: offerOf(run), class: 'second', passengers: ['later'] }));
+    expect(await cluster.finish(app.tickets.run(run, { read: 'session' }))).toMatchObject({ run });
   });
 
   it('places no new line on the lost nodes', async () => {

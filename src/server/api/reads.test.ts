@@ -9,7 +9,7 @@ import { type ReadableReplica, readAt } from './reads.js';
 const nodeWith = (clock: Clock, isReachable: boolean): NodeView => {
   const config = { nodeId: 'n1', limits: HOST_LIMITS };
   const liveness = { isReachable: () => isReachable };
-  return { env: { ...testEnv(), clock }, config, liveness } as unknown as NodeView;
+  return { env: { ...testEnv(), clock }, config, liveness, view: { revision: 1 } } as unknown as NodeView;
 };
 
 const never = () => ({ missing: () => [], read: () => 'never' });

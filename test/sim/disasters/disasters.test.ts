@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { simulateDisaster } from './disasters.js';
 
-const SEEDS = [2, 3, 5, 8, 9, 10, 18, 25, 50, 102, 1_799_071_398, 1_799_074_181];
+const SEEDS = [2, 3, 5, 8, 9, 10, 18, 25, 50, 102, 1_799_071_398, 1_799_074_181, 1_799_078_997];
 
 it('keeps the guarantees when disks are lost during a change, and an operator follows the manual', async () => {
   const events = new Set<string>();
