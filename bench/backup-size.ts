@@ -10,7 +10,7 @@ import { pieceName } from '../src/ops/backup/continuous/bases.js';
 import { positionsAt, readSegment } from '../src/ops/backup/continuous/segments.js';
 import { Shipper } from '../src/ops/backup/continuous/shipper.js';
 import { MemoryTarget, seededStore } from '../src/ops/backup/continuous/testing/memory-target.js';
-import { DAY_MS } from '../src/proto/dates.js';
+import { DAY_MS } from '../src/rules/dates.js';
 import { counts, developmentCommand } from '../test/command-line.js';
 import { Cluster } from '../test/sim/cluster.js';
 import { connect } from '../test/sim/split-world.js';

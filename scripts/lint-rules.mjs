@@ -2,25 +2,26 @@
 // .oxlintrc.json names the files that each rule applies to.
 import { dirname, relative, resolve, sep } from 'node:path';
 
-/** The folders of src, each with the folders that it may import. */
+/** The lowest folders of src, each with the folders that it may import. */
+const BASE = { env: [], proto: ['env'], rules: ['env', 'proto'], raft: ['env'] };
+const SHARED = ['env', 'proto', 'rules'];
+
+/** The other folders of src, each with the folders that it may import in addition to SHARED. */
 const ARROWS = {
-  env: [],
-  proto: ['env'],
-  edge: ['env', 'proto'],
-  text: ['env', 'proto'],
-  raft: ['env'],
-  store: ['raft', 'env', 'proto'],
-  shard: ['raft', 'store', 'env', 'proto'],
-  client: ['env', 'proto'],
-  server: ['raft', 'store', 'shard', 'client', 'edge', 'text', 'env', 'proto'],
-  'railway/config': ['server', 'edge', 'text', 'env', 'proto'],
-  'railway/sales': ['client', 'text', 'env', 'proto'],
-  'railway/services': ['railway/sales', 'railway/fares', 'client', 'edge', 'text', 'env', 'proto'],
-  'railway/timetable': ['client', 'text', 'env', 'proto'],
-  'railway/fares': ['railway/timetable', 'client', 'text', 'env', 'proto'],
-  health: ['client', 'text', 'env', 'proto'],
-  'railway/web': ['railway/sales', 'health', 'client', 'edge', 'text', 'env', 'proto'],
-  'ops/config': ['railway/config', 'server', 'shard', 'edge', 'text', 'env', 'proto'],
+  edge: [],
+  text: [],
+  store: ['raft'],
+  shard: ['raft', 'store'],
+  client: [],
+  server: ['raft', 'store', 'shard', 'client', 'edge', 'text'],
+  'railway/config': ['server', 'edge', 'text'],
+  'railway/sales': ['client', 'text'],
+  'railway/services': ['railway/sales', 'railway/fares', 'client', 'edge', 'text'],
+  'railway/timetable': ['client', 'text'],
+  'railway/fares': ['railway/timetable', 'client', 'text'],
+  health: ['client', 'text'],
+  'railway/web': ['railway/sales', 'health', 'client', 'edge', 'text'],
+  'ops/config': ['railway/config', 'server', 'shard', 'edge', 'text'],
   'ops/local-cluster': [
     'ops/config',
     'railway/config',
@@ -30,8 +31,6 @@ const ARROWS = {
     'store',
     'edge',
     'text',
-    'env',
-    'proto',
   ],
   'ops/deploy': [
     'ops/config',
@@ -42,21 +41,8 @@ const ARROWS = {
     'store',
     'edge',
     'text',
-    'env',
-    'proto',
   ],
-  'ops/recovery': [
-    'ops/backup',
-    'ops/local-cluster',
-    'client',
-    'server',
-    'shard',
-    'store',
-    'raft',
-    'text',
-    'env',
-    'proto',
-  ],
+  'ops/recovery': ['ops/backup', 'ops/local-cluster', 'client', 'server', 'shard', 'store', 'raft', 'text'],
   'ops/backup': [
     'ops/config',
     'ops/local-cluster',
@@ -67,8 +53,6 @@ const ARROWS = {
     'store',
     'raft',
     'text',
-    'env',
-    'proto',
   ],
   'ops/launch': [
     'ops/config',
@@ -85,8 +69,6 @@ const ARROWS = {
     'store',
     'edge',
     'text',
-    'env',
-    'proto',
   ],
   cli: [
     'ops/launch',
@@ -100,8 +82,6 @@ const ARROWS = {
     'railway/timetable',
     'client',
     'text',
-    'env',
-    'proto',
   ],
 };
 
@@ -115,7 +95,7 @@ function folderOf(path) {
 const importsDownward = {
   create(context) {
     const folder = folderOf(context.filename);
-    const allowed = ARROWS[folder] ?? [];
+    const allowed = BASE[folder] ?? [...(ARROWS[folder] ?? []), ...SHARED];
     const check = ({ source }) => {
       if (!source?.value?.startsWith('.')) return;
       const target = folderOf(resolve(dirname(context.filename), source.value));
@@ -124,6 +104,8 @@ const importsDownward = {
         context.report({ node: source, message: 'In src/server, only typed/ may import client.' });
       // The SDK limits its searches with the same class as the servers. That file imports nothing.
       if (folder === 'client' && source.value.endsWith('/edge/admission/delay-limit.js')) return;
+      // The consensus core shares the formulas of the quorums. That file imports nothing.
+      if (folder === 'raft' && source.value.endsWith('/rules/quorums.js')) return;
       if (target === folder || target === '..' || allowed.includes(target)) return;
       const message = `src/${folder} may import only: ${allowed.join(', ') || 'no other folder of src'}.`;
       context.report({ node: source, message });

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import type { Sql } from 'postgres';
 import type { RunPlan } from '../../src/client/index.js';
-import { addDays } from '../../src/proto/dates.js';
+import { addDays } from '../../src/rules/dates.js';
 import { freePorts } from '../../test/cluster/node-processes.js';
 import { DAY_S, searchPaths, type Timetable } from '../day/timetable.js';
 import { isComplete, type OfferList, type SearchOptions, searches } from '../web/searches.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { addDays, daysBetween } from '../proto/dates.js';
+import { addDays, daysBetween } from '../rules/dates.js';
 import { checkTimezone, parseDate } from '../text/dates.js';
 import { dateIn, isoIn, timeIn } from '../text/time-zones.js';
 import { UsageError } from '../text/usage-error.js';

@@ -6,8 +6,8 @@
 import { describe } from '../env/describe.js';
 import { type ProcessState, writeJobState } from '../ops/deploy/job-state.js';
 import { EXIT } from '../proto/exit-codes.js';
-import { JOB_EVERY_MS, type JobSuccess, type PeriodicJob } from '../proto/jobs.js';
 import { JOB_KEYS } from '../proto/keys.js';
+import { JOB_EVERY_MS, type JobSuccess, type PeriodicJob } from '../rules/cluster/jobs.js';
 import { parseDurationFlag } from './dates.js';
 import type { Invocation } from './invocation.js';
 import { errorReportOf } from './output/errors.js';

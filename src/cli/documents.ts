@@ -1,7 +1,7 @@
 /** `--document`: names a passenger by the number of an identity document, as the shop does, instead of by a passenger id. */
 import { Option } from 'commander';
 import { normalizeDocument, type Passenger } from '../client/index.js';
-import { DOCUMENT_SHAPE } from '../proto/passenger-document.js';
+import { DOCUMENT_SHAPE } from '../rules/orders/passenger-document.js';
 import { UsageError } from '../text/usage-error.js';
 import type { Invocation } from './invocation.js';
 

@@ -6,13 +6,13 @@
 import type { RailkvClient, RunKey, RunSummary } from '../client/index.js';
 import { inParallel } from '../env/in-parallel.js';
 import { compareText } from '../env/sorted.js';
-import { matchingTrains, mayBeCalled, trainLabelOf } from '../proto/train-names.js';
 import {
   departureDayOf,
   type FirstDeparture,
   leavesOnOtherDay,
   serviceDatesAround,
 } from '../railway/sales/run-days.js';
+import { matchingTrains, mayBeCalled, trainLabelOf } from '../rules/trains/train-names.js';
 import { CommandFailed } from '../text/command-failed.js';
 import { shellWord } from '../text/shell-word.js';
 import { isoIn } from '../text/time-zones.js';

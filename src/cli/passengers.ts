@@ -5,7 +5,7 @@ import {
   PASSENGER_KIND_SHAPE,
   PASSENGERS_MAX,
   parseSeatName,
-} from '../proto/passenger-choices.js';
+} from '../rules/orders/passenger-choices.js';
 import { UsageError } from '../text/usage-error.js';
 
 export function parsePassengers(texts: readonly string[]): Passenger[] {

@@ -12,10 +12,10 @@ import {
   type SearchRequest,
   type SearchResult,
 } from '../client/index.js';
-import { matchingTrains } from '../proto/train-names.js';
 import { type OrderView, type ReadOrder, viewOrder } from '../railway/sales/order-view.js';
 import { cancelledTrains } from '../railway/sales/search/cancelled-trains.js';
 import { departureTime } from '../railway/sales/search/selection.js';
+import { matchingTrains } from '../rules/trains/train-names.js';
 import { CommandFailed } from '../text/command-failed.js';
 import { shellWord } from '../text/shell-word.js';
 import { UsageError } from '../text/usage-error.js';

@@ -8,15 +8,19 @@ import type { ConnectOptions, SecurityOptions } from './options.js';
 import { TranslatingTransport } from './routing/translating-transport.js';
 
 export type { CertificateInUse, CredentialFinding, CredentialReport } from '../env/credential-report.js';
-export { BarcodeVerifier, type SignedTicket, type VerifiedBarcode } from '../proto/barcode.js';
 export { ERRORS, isReason, RailkvError, type Reason, type Retry } from '../proto/errors.js';
-export type { NodeFault, StatedCondition } from '../proto/node-condition.js';
-export type { NodeFaultReason } from '../proto/node-faults.js';
-export { formatOrderReference, type OrderAddress, parseOrderReference } from '../proto/order-reference.js';
-export { documentEnding, normalizeDocument } from '../proto/passenger-document.js';
-export { passStanding } from '../proto/room-pass.js';
-export { roomOfRun } from '../proto/rooms.js';
 export type { WithdrawalSummary } from '../proto/withdrawal-summary.js';
+export type { NodeFault, StatedCondition } from '../rules/cluster/node-condition.js';
+export type { NodeFaultReason } from '../rules/cluster/node-faults.js';
+export { BarcodeVerifier, type SignedTicket, type VerifiedBarcode } from '../rules/orders/barcode.js';
+export {
+  formatOrderReference,
+  type OrderAddress,
+  parseOrderReference,
+} from '../rules/orders/order-reference.js';
+export { documentEnding, normalizeDocument } from '../rules/orders/passenger-document.js';
+export { passStanding } from '../rules/orders/room-pass.js';
+export { roomOfRun } from '../rules/orders/rooms.js';
 export type * from './admin/operations-api.js';
 export type * from './api.js';
 export type * from './call-options.js';

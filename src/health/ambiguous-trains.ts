@@ -6,7 +6,7 @@ import {
   RESOLVE_AMBIGUITY,
   type RecordKeys,
   readAmbiguous,
-} from '../proto/ambiguous-trains.js';
+} from '../rules/trains/ambiguous-trains.js';
 import { plural } from '../text/format.js';
 import { dateIn } from '../text/time-zones.js';
 import type { Problem } from './problem.js';

@@ -3,9 +3,9 @@ import { runWith } from '../cli/testing/fakes.js';
 import { sampleCluster, sampleGroup, sampleNode, sampleTimetable } from '../cli/testing/samples.js';
 import { connectionHint } from '../client/grpc/channel-credentials.js';
 import { RailkvError } from '../client/index.js';
-import { DAY_MS } from '../proto/dates.js';
 import { EXIT } from '../proto/exit-codes.js';
 import { lineKey, plainKey, prefixEnd } from '../proto/keys.js';
+import { DAY_MS } from '../rules/dates.js';
 
 const IDS = ['n1', 'n2', 'n3'];
 const range = { start: lineKey('jinghu'), end: prefixEnd(lineKey('jinghu')) };

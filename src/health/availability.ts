@@ -1,6 +1,11 @@
 /** Decides whether passengers can buy, and which single failure would stop that. This is the first line of `railkv status` and the console. */
 import { isPlainSpace, PLACEMENT_GROUP } from '../proto/keys.js';
-import { type ClusterFacts, type GroupFacts, sellsNow, sellsWithout } from '../proto/selling-quorum.js';
+import {
+  type ClusterFacts,
+  type GroupFacts,
+  sellsNow,
+  sellsWithout,
+} from '../rules/cluster/selling-quorum.js';
 import { plural } from '../text/format.js';
 import { type ClusterView, conditionOf, type GroupView, laggingOf } from './cluster-view.js';
 import { hasExpiredCertificate } from './credentials.js';

@@ -11,8 +11,8 @@ import {
   type StatedCondition,
   type WithdrawalSummary,
 } from '../client/index.js';
-import { DAY_MS } from '../proto/dates.js';
-import { hasFault } from '../proto/node-condition.js';
+import { hasFault } from '../rules/cluster/node-condition.js';
+import { DAY_MS } from '../rules/dates.js';
 import { throwWhereAllRefuse } from './caller-refused.js';
 import { contentOf } from './group-content.js';
 

@@ -6,7 +6,7 @@ import type {
   RailkvError,
   ServiceStatus,
 } from '../client/index.js';
-import { DAY_MS } from '../proto/dates.js';
+import { DAY_MS } from '../rules/dates.js';
 import { escapeControls } from '../text/escape.js';
 import { plural } from '../text/format.js';
 import { CERTIFICATE_DAYS, type NodeView } from './cluster-view.js';

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { each, fakeClient } from '../cli/testing/fakes.js';
 import { sampleCluster, sampleNode } from '../cli/testing/samples.js';
 import type { KvPair } from '../client/index.js';
-import type { Deployed } from '../proto/jobs.js';
+import type { Deployed } from '../rules/cluster/jobs.js';
 import { type ClusterView, viewCluster } from './cluster-view.js';
 import { findJobs, jobProblems, missingProcesses, startNode, unstartedBackup } from './jobs.js';
 

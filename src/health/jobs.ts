@@ -1,7 +1,7 @@
 /** Compares a cluster with its deployment, and reports the jobs that are overdue and the service processes that are missing. */
 import { type CallOptions, type NodeStatus, type RailkvClient, RailkvError } from '../client/index.js';
-import { JOB_EVERY_MS, type JobSuccess, parseSuccess } from '../proto/jobs.js';
 import { JOB_KEYS } from '../proto/keys.js';
+import { JOB_EVERY_MS, type JobSuccess, parseSuccess } from '../rules/cluster/jobs.js';
 import { formatElapsed } from '../text/format.js';
 import { shellWord } from '../text/shell-word.js';
 import { type ClusterView, clusterTimeMs, type NodeView } from './cluster-view.js';

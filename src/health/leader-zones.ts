@@ -1,5 +1,5 @@
 /** Compares the preferred zones for leaders with the zones that the leaders are in. */
-import { type LeaderZone, leaderZoneOf, leaderZonesFromWire } from '../proto/leader-zones.js';
+import { type LeaderZone, leaderZoneOf, leaderZonesFromWire } from '../rules/cluster/leader-zones.js';
 import { plural } from '../text/format.js';
 import { shellWord } from '../text/shell-word.js';
 import type { ClusterView } from './cluster-view.js';

@@ -1,6 +1,6 @@
 /** Reports that an operator holds the cluster level. */
 import { type CallOptions, type RailkvClient, RailkvError } from '../client/index.js';
-import { LEVEL_HOLD_KEY } from '../proto/level-hold.js';
+import { LEVEL_HOLD_KEY } from '../rules/cluster/level-hold.js';
 import { clusterLevel, type NodeView } from './cluster-view.js';
 import type { Problem } from './problem.js';
 

@@ -4,8 +4,8 @@
  */
 
 import { type OutboxStats, type RailkvClient, RailkvError } from '../client/index.js';
-import { DAY_MS } from '../proto/dates.js';
 import { NO_CONTACT } from '../proto/order-reports.js';
+import { DAY_MS } from '../rules/dates.js';
 import { escapeControls, escapeControlsInLines } from '../text/escape.js';
 import { formatElapsed, plural } from '../text/format.js';
 import { shellWord } from '../text/shell-word.js';

@@ -1,6 +1,6 @@
 /** Reports the conflicts that a recovery from lost quorum has left. Releases before 0.9 could leave all of them unnoticed. */
 import { PLACEMENT_GROUP } from '../proto/keys.js';
-import { overlappingPairs } from '../proto/range-map.js';
+import { overlappingPairs } from '../rules/cluster/range-map.js';
 import type { ClusterView, GroupView } from './cluster-view.js';
 import type { Problem } from './problem.js';
 import { advice } from './step.js';

@@ -5,10 +5,10 @@
 
 import type { GroupStatus, StatedCondition } from '../client/index.js';
 import { PLACEMENT_GROUP } from '../proto/keys.js';
-import { hasFault } from '../proto/node-condition.js';
-import { type Capabilities, capabilitiesOf, storesSales } from '../proto/node-faults.js';
-import { overlaps } from '../proto/range-map.js';
-import { electionQuorumOf } from '../proto/selling-quorum.js';
+import { hasFault } from '../rules/cluster/node-condition.js';
+import { type Capabilities, capabilitiesOf, storesSales } from '../rules/cluster/node-faults.js';
+import { overlaps } from '../rules/cluster/range-map.js';
+import { commitQuorumOf, electionQuorumOf } from '../rules/quorums.js';
 import { leaderNodeOf } from './availability.js';
 import { isCallerRefused } from './caller-refused.js';
 import { type ClusterView, conditionOf, type GroupView, laggingOf, type NodeView } from './cluster-view.js';
@@ -219,7 +219,7 @@ export class Remedies {
       const left = nodes.filter(
         (id) => !gone.includes(id) && !isCorruptOn(group, id) && !isMissing(id),
       ).length;
-      const commitQuorum = Math.min(ackQuorum, Math.floor(nodes.length / 2) + 1);
+      const commitQuorum = commitQuorumOf(nodes.length, ackQuorum);
       return left < (keepsLeader ? commitQuorum : electionQuorumOf(nodes.length, ackQuorum));
     });
   }

@@ -2,8 +2,8 @@
 import type { CallOptions, Line, RailkvClient, RoomSettings, RunSummary } from '../client/index.js';
 import { inParallel } from '../env/in-parallel.js';
 import { compareText } from '../env/sorted.js';
-import { addDays } from '../proto/dates.js';
-import { plannedEndOf, roomOfRun } from '../proto/rooms.js';
+import { addDays } from '../rules/dates.js';
+import { plannedEndOf, roomOfRun } from '../rules/orders/rooms.js';
 import { plural } from '../text/format.js';
 import { dateIn, timeIn } from '../text/time-zones.js';
 import type { Problem } from './problem.js';

@@ -1,7 +1,7 @@
 /** Finds out whether the published timetable is about to run out, which happens if nothing imports further dates. */
 import type { CallOptions, Line, RailkvClient } from '../client/index.js';
 import { inParallel } from '../env/in-parallel.js';
-import { addDays } from '../proto/dates.js';
+import { addDays } from '../rules/dates.js';
 import { dateIn } from '../text/time-zones.js';
 import type { Problem } from './problem.js';
 

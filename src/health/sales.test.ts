@@ -17,8 +17,8 @@ import {
   type ServiceStatus,
   type TicketsApi,
 } from '../client/index.js';
-import { DAY_MS } from '../proto/dates.js';
 import { EXIT } from '../proto/exit-codes.js';
+import { DAY_MS } from '../rules/dates.js';
 import type { Problem } from './problem.js';
 import { RoomCheck } from './room-openings.js';
 import { askStatus } from './status.js';

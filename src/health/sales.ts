@@ -1,8 +1,8 @@
 /** Finds the reasons, other than failed nodes, why passengers cannot buy: a missing service, or a timetable with nothing on sale. */
 
 import { type Line, type RailkvClient, RailkvError, type RunSummary } from '../client/index.js';
-import { type AmbiguousTrains, UNAMENDED_KEYS } from '../proto/ambiguous-trains.js';
 import { LEVEL_OF } from '../proto/versions.js';
+import { type AmbiguousTrains, UNAMENDED_KEYS } from '../rules/trains/ambiguous-trains.js';
 import { plural } from '../text/format.js';
 import { shellWord } from '../text/shell-word.js';
 import { ambiguousProblems, findAmbiguous, unamendedProblems } from './ambiguous-trains.js';

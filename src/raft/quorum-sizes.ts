@@ -1,17 +1,7 @@
-/**
- * Computes how many of n voters must store an entry, grant a vote or confirm a read. The ack quorum d is the number of voters
- * that must have an entry on disk before the client gets a response.
- *
- * An election needs max(majority, n - d + 1) votes. Requiring n - d + 1 votes makes every election quorum overlap every commit
- * quorum (FlexiRaft, CIDR 2023, section 4). Suppose that a majority were enough among the voters A, B and C with d = 1:
- * 1. A leads term 1. It stores a sale as entry 5, acknowledges it, and is cut off before B or C has the entry.
- * 2. B wins term 2 with C's vote, and later overwrites A's entry 5. The sale is lost although no disk has failed.
- * With n - d + 1 = 3, B needs A's vote too, and A refuses it because B's log lacks entry 5.
- *
- * A majority is required too. With d = 3, n - d + 1 is 1, so A and B could each win term 2 with their own vote, and write
- * different entries with the same term and index.
- */
+/** The sizes of a configuration's quorums, and the decisions that follow from them. ../rules/quorums.ts explains the formulas. */
+
 import { fail } from '../env/invariant.js';
+import { commitQuorumOf, electionQuorumOf } from '../rules/quorums.js';
 
 export interface QuorumSizes {
   readonly voters: number;
@@ -38,12 +28,11 @@ export interface QuorumSizes {
 export function quorumSizes(voters: number, ackQuorum: number): QuorumSizes {
   if (voters < 1) fail('a quorum needs at least one voter');
   if (ackQuorum < 1 || ackQuorum > voters) fail('the ack quorum must be between 1 and the number of voters');
-  const majority = Math.floor(voters / 2) + 1;
-  const elect = Math.max(majority, voters - ackQuorum + 1);
+  const elect = electionQuorumOf(voters, ackQuorum);
   return {
     voters,
     answer: ackQuorum,
-    commit: Math.min(ackQuorum, majority),
+    commit: commitQuorumOf(voters, ackQuorum),
     elect,
     confirm: voters - elect + 1,
   };

@@ -6,6 +6,7 @@
  * acknowledgement or vote of a removed replica does not count.
  */
 
+import { majorityOf } from '../rules/quorums.js';
 import type { LogIndex, ReplicaId } from './ids.js';
 import type { Configuration } from './message.js';
 import { kthLargest, type QuorumSizes, quorumSizes, type VoteOutcome, voteOutcome } from './quorum-sizes.js';
@@ -129,5 +130,5 @@ function count(half: Half, active: (id: ReplicaId) => boolean): number {
 }
 
 function tight(half: Half): boolean {
-  return half.sizes.elect > Math.floor(half.sizes.voters / 2) + 1;
+  return half.sizes.elect > majorityOf(half.sizes.voters);
 }

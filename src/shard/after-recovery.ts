@@ -7,9 +7,9 @@
  */
 import type { pb } from '../proto/index.js';
 import { compareKeys, PLACEMENT_GROUP } from '../proto/keys.js';
-import { compareEnds, isEmptyRange, type KeyRange, overlaps } from '../proto/range-map.js';
 import { epochStart, type GroupId } from '../raft/ids.js';
 import { quorumSizes } from '../raft/quorum-sizes.js';
+import { compareEnds, isEmptyRange, type KeyRange, overlaps } from '../rules/cluster/range-map.js';
 import { type PlacedGroup, replicasFromWire } from './descriptor.js';
 import type { LatestReports } from './driver/reports.js';
 import { inheritedIntent } from './intent.js';

@@ -4,8 +4,8 @@
  */
 
 import type { pb } from '../proto/index.js';
-import { UNLESS_HELD } from '../proto/level-hold.js';
 import { formatsOf, levelFromWire } from '../proto/versions.js';
+import { UNLESS_HELD } from '../rules/cluster/level-hold.js';
 import type { PlacedNode } from './descriptor.js';
 import type { PlacementAnswer } from './placement-answer.js';
 import { type PlacementRefusal, refuse } from './placement-check.js';

@@ -1,8 +1,8 @@
 /** Builds the response of GetCluster from a routing table, so that nodes with and without a replica of group 0 report the same. */
 import type { pb } from '../proto/index.js';
-import { leaderZonesToWire } from '../proto/leader-zones.js';
 import { salesToWire } from '../proto/placement-names.js';
-import { roomSettingsToWire } from '../proto/rooms.js';
+import { leaderZonesToWire } from '../rules/cluster/leader-zones.js';
+import { roomSettingsToWire } from '../rules/orders/rooms.js';
 import { nodeToWire } from './descriptor.js';
 import type { PlacementView } from './placement-view.js';
 

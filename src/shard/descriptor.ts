@@ -9,9 +9,10 @@ import { type Epoch, FIRST_EPOCH } from '../proto/epoch.js';
 import { pb } from '../proto/index.js';
 import { PLACEMENT_GROUP, prefixEnd } from '../proto/keys.js';
 import { NODE_HEALTHS, NODE_STATES, type NodeHealth, type NodeState } from '../proto/placement-names.js';
-import type { KeyRange } from '../proto/range-map.js';
 import { levelFromWire, levelToWire } from '../proto/versions.js';
 import { type GroupId, type ReplicaId, replicaId, type Term } from '../raft/ids.js';
+import type { KeyRange } from '../rules/cluster/range-map.js';
+import { majorityOf } from '../rules/quorums.js';
 import { BUCKET_PLACEMENT } from '../store/state/key-bytes.js';
 import { type GroupIntent, intentFromWire, intentToWire, type WantedState, wantedState } from './intent.js';
 
@@ -140,7 +141,7 @@ export function placementGroup(nodes: readonly PlacedNode[], createdAtMs = 0): P
     .filter((node) => node.placement)
     .map((node) => node.node)
     .sort(compareText);
-  const ackQuorum = Math.floor(carriers.length / 2) + 1;
+  const ackQuorum = majorityOf(carriers.length);
   const made = { ackQuorum, revision: 1, createdAtMs };
   return { ...newGroup(PLACEMENT_GROUP, PLACEMENT_RANGE, carriers, made), wantedReplicas: carriers.length };
 }

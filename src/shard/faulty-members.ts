@@ -1,5 +1,5 @@
 /** Finds the faults of nodes that hold up a change of a group's members. The placement driver and the group's leader share these rules. */
-import { type FaultRow, type Faulty, faultRowsOf } from '../proto/node-faults.js';
+import { type FaultRow, type Faulty, faultRowsOf } from '../rules/cluster/node-faults.js';
 
 /** Returns the fault for which a node gets no replica, and its learners are not promoted. */
 export const promotionFault = (condition: Faulty): FaultRow | undefined =>
@@ -11,10 +11,6 @@ export interface StoringVoter {
   /** A leader appends to its own log even on a full disk, and so does every replica of group 0. */
   readonly ignoresSpace: boolean;
 }
-
-/** A change of members needs no more than a majority, so that a group with an ack quorum of all its voters can replace one. */
-export const changeQuorum = (voters: number, ackQuorum: number): number =>
-  Math.min(Math.floor(voters / 2) + 1, ackQuorum);
 
 /** Returns the reason with the next step, or '' if the faults leave at least `needed` voters that store entries. */
 export function whyTooFewStore(voters: readonly StoringVoter[], needed: number): string {

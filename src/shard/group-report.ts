@@ -6,8 +6,8 @@
 
 import type { Epoch } from '../proto/epoch.js';
 import type { pb } from '../proto/index.js';
-import type { KeyRange } from '../proto/range-map.js';
 import { type GroupId, type ReplicaId, recoveryEpochOf, type Term } from '../raft/ids.js';
+import type { KeyRange } from '../rules/cluster/range-map.js';
 import { type PlacedGroup, type PlacedReplica, replicasFromWire } from './descriptor.js';
 import { type GroupRequest, requestToWire } from './intent.js';
 import { keptAfter } from './kept-ack-quorum.js';

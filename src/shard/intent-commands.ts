@@ -8,12 +8,14 @@
  * All functions are deterministic and accept any input. The texts in this file that end an operator are stored in replicated rows.
  * Do not reword them, because replicas that run different versions compare the digests of their rows.
  */
+
 import { fail } from '../env/invariant.js';
 import type { pb } from '../proto/index.js';
 import { PLACEMENT_GROUP } from '../proto/keys.js';
-import { placementReplicasFor } from '../proto/placement-size.js';
 import { LEVEL_OF, LOWERING_PLACEMENT_FORMAT } from '../proto/versions.js';
 import type { GroupId } from '../raft/ids.js';
+import { placementReplicasFor } from '../rules/cluster/placement-size.js';
+import { majorityOf } from '../rules/quorums.js';
 import { type PlacedGroup, wantedOf, withIntent } from './descriptor.js';
 import {
   firstIntent,
@@ -258,7 +260,7 @@ export function planReplication(
   asked: pb.SetReplicationRequest.$Properties,
 ): ReplicationPlan | PlacementRefusal {
   const replicas = asked.replicas || head.defaultReplicas;
-  const ackQuorum = asked.ackQuorum || Math.floor(replicas / 2) + 1;
+  const ackQuorum = asked.ackQuorum || majorityOf(replicas);
   const staying = stayingNodes(view.nodes());
   if (replicas < 1 || replicas > REPLICAS_MAX)
     return refuse('INVALID_REQUEST', `a group has 1 to ${REPLICAS_MAX} replicas, not ${replicas}`);

@@ -2,7 +2,7 @@
 import { compareText } from '../env/sorted.js';
 import type { pb } from '../proto/index.js';
 import { COMPONENT_BYTES_MAX } from '../proto/keys.js';
-import { isShared } from '../proto/line-ranges.js';
+import { isShared } from '../rules/cluster/line-ranges.js';
 import type { PlacementAnswer } from './placement-answer.js';
 import { isText, type PlacementRefusal, refuse } from './placement-check.js';
 import type { PlacementState } from './placement-state.js';

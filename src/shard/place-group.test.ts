@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { describeRange } from '../proto/boundary.js';
 import { LEVEL_OF } from '../proto/versions.js';
+import { describeRange } from '../rules/cluster/boundary.js';
 import { refusedAt } from './cluster-level.js';
 import { registrationAt } from './placement-entry.js';
 import type { PlacementMachine } from './placement-machine.js';

@@ -4,9 +4,9 @@
  */
 
 import { fail } from '../env/invariant.js';
-import { compareLines, lineRange } from '../proto/line-ranges.js';
-import type { KeyRange } from '../proto/range-map.js';
 import type { GroupId } from '../raft/ids.js';
+import { compareLines, lineRange } from '../rules/cluster/line-ranges.js';
+import type { KeyRange } from '../rules/cluster/range-map.js';
 import { newGroup, type PlacedGroup, type PlacedNode } from './descriptor.js';
 import type { PlacementView } from './placement-view.js';
 import { type NodeLoad, placeReplicas } from './replica-placement.js';

@@ -1,7 +1,7 @@
 /** The result that group 0's state machine returns for each kind of command. */
 import type { pb } from '../proto/index.js';
-import type { RoomSettings } from '../proto/rooms.js';
 import type { GroupId } from '../raft/ids.js';
+import type { RoomSettings } from '../rules/orders/rooms.js';
 import type { PlacedNode } from './descriptor.js';
 import type { WantedState } from './intent.js';
 import type { PlacedOperator } from './operator.js';

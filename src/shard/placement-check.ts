@@ -7,11 +7,15 @@
 import type { Reason } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
 import { COMPONENT_BYTES_MAX } from '../proto/keys.js';
-import { LINES_PER_GROUP_MAX, NAME_BYTES_MAX, STATIONS_PER_LINE_MAX } from '../proto/placement-limits.js';
-import { ALTERNATIVE_NAMES_MAX } from '../proto/station-names.js';
-import { TRANSFER_BYTES_MAX, TRANSFER_S_MAX, transferBytes } from '../proto/station-transfers.js';
-import { isOnEarth, stationFromWire } from '../proto/stations.js';
-import { LANGUAGE_TAG, TRANSLATIONS_MAX, type Translation } from '../proto/translations.js';
+import {
+  LINES_PER_GROUP_MAX,
+  NAME_BYTES_MAX,
+  STATIONS_PER_LINE_MAX,
+} from '../rules/cluster/placement-limits.js';
+import { ALTERNATIVE_NAMES_MAX } from '../rules/stations/station-names.js';
+import { TRANSFER_BYTES_MAX, TRANSFER_S_MAX, transferBytes } from '../rules/stations/station-transfers.js';
+import { isOnEarth, stationFromWire } from '../rules/stations/stations.js';
+import { LANGUAGE_TAG, TRANSLATIONS_MAX, type Translation } from '../rules/stations/translations.js';
 
 export interface PlacementRefusal {
   readonly kind: 'refused';
@@ -19,7 +23,7 @@ export interface PlacementRefusal {
   readonly message: string;
 }
 
-export { GROUPS_MAX, STATIONS_PER_LINE_MAX } from '../proto/placement-limits.js';
+export { GROUPS_MAX, STATIONS_PER_LINE_MAX } from '../rules/cluster/placement-limits.js';
 
 const LINES_PER_REQUEST_MAX = 256;
 export const STATIONS_PER_QUERY_MAX = 64;

@@ -1,7 +1,6 @@
 /** Encodes and decodes the log entries of group 0. Only the leader of group 0 encodes them. */
 
 import { pb } from '../proto/index.js';
-import { searchFieldsOf } from '../proto/stations.js';
 import {
   FIRST_LEVEL,
   LEVEL_OF,
@@ -9,6 +8,7 @@ import {
   REDRAWING_PLACEMENT_FORMAT,
   TRANSLATIONS_PLACEMENT_FORMAT,
 } from '../proto/versions.js';
+import { searchFieldsOf } from '../rules/stations/stations.js';
 
 /**
  * Returns the lowest entry format that can express the command. Older nodes can therefore apply entries during a rolling upgrade,

@@ -4,7 +4,7 @@
  * A node that is merely unresponsive still counts, so only removing a node lowers the result.
  */
 import type { NodeState } from '../proto/placement-names.js';
-import { placementReplicasFor } from '../proto/placement-size.js';
+import { placementReplicasFor } from '../rules/cluster/placement-size.js';
 import type { PlacedNode } from './descriptor.js';
 
 const LEAST_ODD = 3;

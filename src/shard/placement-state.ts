@@ -4,12 +4,12 @@ import { fail } from '../env/invariant.js';
 import { compareText } from '../env/sorted.js';
 import { pb } from '../proto/index.js';
 import { PLACEMENT_GROUP } from '../proto/keys.js';
-import { leaderZonesFromWire, leaderZonesToWire } from '../proto/leader-zones.js';
-import { type RoomSettings, roomSettingsFromWire, roomSettingsToWire } from '../proto/rooms.js';
-import { Catalogue, type CatalogueStation } from '../proto/station-catalogue.js';
-import { stationFromWire, wholeStationToWire } from '../proto/stations.js';
 import { FIRST_LEVEL } from '../proto/versions.js';
 import { epochStart } from '../raft/ids.js';
+import { leaderZonesFromWire, leaderZonesToWire } from '../rules/cluster/leader-zones.js';
+import { type RoomSettings, roomSettingsFromWire, roomSettingsToWire } from '../rules/orders/rooms.js';
+import { Catalogue, type CatalogueStation } from '../rules/stations/station-catalogue.js';
+import { stationFromWire, wholeStationToWire } from '../rules/stations/stations.js';
 import type { BucketStore, RowKey, Rows } from '../store/state/bucket.js';
 import {
   decodeGroup,

@@ -8,13 +8,13 @@ import { fail } from '../env/invariant.js';
 import { compareText } from '../env/sorted.js';
 import type { pb } from '../proto/index.js';
 import { lineKey } from '../proto/keys.js';
-import { type LeaderZones, leaderZonesFromWire, leaderZonesToWire } from '../proto/leader-zones.js';
-import { lineRange } from '../proto/line-ranges.js';
 import { type SalesMode, salesFromWire, salesToWire } from '../proto/placement-names.js';
-import { type KeyRange, RangeMap } from '../proto/range-map.js';
-import { type RoomSettings, roomSettingsFromWire, roomSettingsToWire } from '../proto/rooms.js';
 import { FIRST_LEVEL, levelFromWire, levelToWire } from '../proto/versions.js';
 import { type GroupId, type ReplicaId, recoveryEpochOf } from '../raft/ids.js';
+import { type LeaderZones, leaderZonesFromWire, leaderZonesToWire } from '../rules/cluster/leader-zones.js';
+import { lineRange } from '../rules/cluster/line-ranges.js';
+import { type KeyRange, RangeMap } from '../rules/cluster/range-map.js';
+import { type RoomSettings, roomSettingsFromWire, roomSettingsToWire } from '../rules/orders/rooms.js';
 import {
   groupFromWire,
   groupToWire,

@@ -5,7 +5,7 @@
  */
 import type { pb } from '../proto/index.js';
 import { compareKeys } from '../proto/keys.js';
-import type { KeyRange } from '../proto/range-map.js';
+import type { KeyRange } from '../rules/cluster/range-map.js';
 import { described, validRange } from './after-recovery.js';
 import type { PlacementState } from './placement-state.js';
 import type { PlacementView } from './placement-view.js';

@@ -6,9 +6,10 @@
  * - A leadership goes to the replica with the best rank, and only if `canElect` holds and `lacksLinks` does not.
  * - An unfit leader stays unless another replica has a strictly better rank, so a leadership cannot circle between unfit nodes.
  */
-import type { Capabilities } from '../proto/node-faults.js';
+
 import type { NodeState } from '../proto/placement-names.js';
-import { quorumSizes } from '../raft/quorum-sizes.js';
+import type { Capabilities } from '../rules/cluster/node-faults.js';
+import { electionQuorumOf } from '../rules/quorums.js';
 
 /** A lower rank is better. */
 export const RANK = {
@@ -67,9 +68,9 @@ export const liveVoters = (ranks: readonly Rank[], ackQuorum: number): LiveVoter
   ackQuorum,
 });
 
-/** The votes that an election needs. With an ack quorum below a majority, that is more than a majority. */
+/** The votes that an election needs. An unknown ack quorum (0) counts as 1. */
 export const electionQuorum = ({ voters, ackQuorum }: Omit<LiveVoters, 'live'>): number =>
-  voters === 0 ? 1 : quorumSizes(voters, Math.max(1, Math.min(ackQuorum, voters))).elect;
+  electionQuorumOf(voters, Math.max(1, ackQuorum));
 
 export const canElect = (group: LiveVoters): boolean => group.live >= electionQuorum(group);
 

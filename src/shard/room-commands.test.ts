@@ -2,8 +2,8 @@
 import { expect, it } from 'vitest';
 import type { pb } from '../proto/index.js';
 import { salesToWire } from '../proto/placement-names.js';
-import { roomOfRun } from '../proto/rooms.js';
 import { LEVEL_OF } from '../proto/versions.js';
+import { roomOfRun } from '../rules/orders/rooms.js';
 import { refusedAt } from './cluster-level.js';
 import { PLACEMENT_BUCKET } from './descriptor.js';
 import type { PlacementMachine } from './placement-machine.js';

@@ -2,10 +2,11 @@
  * Applies the commands that create, change and end waiting rooms. The settings of rooms are part of group 0's state, because
  * every node must refuse the purchases that would bypass a room (server/host/commands/command-checks.ts).
  */
-import { addDays, DAY_MS } from '../proto/dates.js';
+
 import type { pb } from '../proto/index.js';
 import { COMPONENT_BYTES_MAX } from '../proto/keys.js';
 import { CALLER_SHAPE } from '../proto/principal.js';
+import { addDays, DAY_MS } from '../rules/dates.js';
 import {
   addedRunFromWire,
   hasAddedRun,
@@ -15,7 +16,7 @@ import {
   type RoomSettings,
   remainingMsOf,
   roomSettingsFromWire,
-} from '../proto/rooms.js';
+} from '../rules/orders/rooms.js';
 import type { PlacementAnswer } from './placement-answer.js';
 import { type PlacementRefusal, refuse } from './placement-check.js';
 import type { PlacementState } from './placement-state.js';

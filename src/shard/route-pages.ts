@@ -4,7 +4,7 @@
  */
 import { pb } from '../proto/index.js';
 import { compareKeys } from '../proto/keys.js';
-import { compareEnds } from '../proto/range-map.js';
+import { compareEnds } from '../rules/cluster/range-map.js';
 import type { PlacedGroup } from './descriptor.js';
 
 /** The maximum number of routes in a page, even if the caller's limit is higher. */

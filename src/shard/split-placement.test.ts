@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { pb } from '../proto/index.js';
-import { lineRange } from '../proto/line-ranges.js';
+import { lineRange } from '../rules/cluster/line-ranges.js';
 import { FIRST_LINE_GROUP } from './descriptor.js';
 import type { PlacementMachine } from './placement-machine.js';
 import { apply, bootstrapped, ENVELOPE, line } from './testing/machine.js';

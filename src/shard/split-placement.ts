@@ -5,8 +5,8 @@
  */
 import type { pb } from '../proto/index.js';
 import { compareKeys, PLACEMENT_GROUP } from '../proto/keys.js';
-import { compareEnds, isEmptyRange, type KeyRange } from '../proto/range-map.js';
 import type { GroupId } from '../raft/ids.js';
+import { compareEnds, isEmptyRange, type KeyRange } from '../rules/cluster/range-map.js';
 import { type PlacedGroup, replicasFromWire } from './descriptor.js';
 import { inheritedIntent } from './intent.js';
 

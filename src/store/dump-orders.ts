@@ -1,7 +1,7 @@
 /** Lists the orders in a data directory, one in each line, so that two directories can be compared with `diff`. */
 import { PLACEMENT_GROUP } from '../proto/keys.js';
-import { formatOrderReference } from '../proto/order-reference.js';
 import type { GroupId } from '../raft/ids.js';
+import { formatOrderReference } from '../rules/orders/order-reference.js';
 import { type DumpedRow, dumpLog, dumpState } from './dump.js';
 import type { Disk } from './engine.js';
 import { RunOrders, type StoredOrder, summaryOf } from './stored-orders.js';

@@ -6,13 +6,13 @@
 import { die } from '../env/end-process.js';
 import { fail } from '../env/invariant.js';
 import type { pb } from '../proto/index.js';
-import type { KeyRange } from '../proto/range-map.js';
 import {
   directoryFormatOf,
   RECOVERIES_DIRECTORY_FORMAT,
   REDRAWING_DIRECTORY_FORMAT,
 } from '../proto/versions.js';
 import type { GroupId, LogIndex, ReplicaId } from '../raft/ids.js';
+import type { KeyRange } from '../rules/cluster/range-map.js';
 import { DirectoryWatch } from './directory/directory-watch.js';
 import { createIdentity, type NodeIdentity, readIdentity } from './directory/identity.js';
 import { PeerBootIds } from './directory/peer-boot-ids.js';

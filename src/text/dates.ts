@@ -1,5 +1,5 @@
 /** Parses the dates (`2026-12-01`, `today`, `+28d`) and time zones that a user writes. */
-import { addDays } from '../proto/dates.js';
+import { addDays } from '../rules/dates.js';
 import { isTimezone } from './time-zones.js';
 import { UsageError } from './usage-error.js';
 

@@ -2,7 +2,7 @@
  * Formats instants as local dates and times in an IANA time zone. Train times are shown in the time zone of each station. An unknown
  * zone counts as UTC, and a later instant as `LAST_INSTANT_MS`, because one run with such a value must not break a list of runs.
  */
-import { DAY_MS, LAST_INSTANT_MS } from '../proto/dates.js';
+import { DAY_MS, LAST_INSTANT_MS } from '../rules/dates.js';
 
 /** Returns the date (YYYY-MM-DD) in `timezone` at `ms` milliseconds since the epoch. */
 export function dateIn(timezone: string, ms: number): string {

@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { parseOrderReference } from '../../src/proto/order-reference.js';
+import { parseOrderReference } from '../../src/rules/orders/order-reference.js';
 import { lacksProgram } from '../prerequisites.js';
 import { until } from '../until.js';
 import { type Watched, watch } from './faults/command-line.js';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import bindings from 'gtfs-realtime-bindings';
 import { expect, it, onTestFinished } from 'vitest';
-import { addDays, DAY_MS } from '../../src/proto/dates.js';
+import { addDays, DAY_MS } from '../../src/rules/dates.js';
 import { dateIn } from '../../src/text/time-zones.js';
 import { until } from '../until.js';
 import { railkv, type Watched } from './faults/command-line.js';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, vi } from 'vitest';
 import { connect } from '../../src/client/index.js';
-import { restoreKey } from '../../src/proto/restore-record.js';
+import { restoreKey } from '../../src/rules/cluster/restore-record.js';
 import { railkvInProcess } from './faults/in-process.js';
 import { NodeProcesses } from './node-processes.js';
 import { projectRoot } from './project-root.js';

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { connect, type RailkvClient } from '../../src/client/index.js';
-import { addDays } from '../../src/proto/dates.js';
 import { TEXTS_IN } from '../../src/railway/web/shop/texts/texts.js';
+import { addDays } from '../../src/rules/dates.js';
 import { eventually } from '../eventually.js';
 import { booksOf } from '../hosts/books.js';
 import { faultsOf } from '../hosts/checker.js';

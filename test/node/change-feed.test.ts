@@ -1,7 +1,7 @@
 /** Tests the change feed on whole nodes, with the SDK as its consumer. */
 import { afterEach, expect, it } from 'vitest';
-import { plainPrefixRange } from '../../src/proto/changes.js';
 import { pb } from '../../src/proto/index.js';
+import { plainPrefixRange } from '../../src/rules/cluster/changes.js';
 import { PLAIN_GROUP } from '../../src/shard/descriptor.js';
 import { Cluster, type SimNode } from '../sim/cluster.js';
 import { OPERATOR } from '../sim/operators.js';

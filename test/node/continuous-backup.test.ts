@@ -20,7 +20,7 @@ import { Shipper } from '../../src/ops/backup/continuous/shipper.js';
 import { MemoryTarget, seededStore } from '../../src/ops/backup/continuous/testing/memory-target.js';
 import { LogGap, LogTail } from '../../src/ops/backup/log/log-tail.js';
 import { verifyDirectory } from '../../src/ops/backup/verify.js';
-import { DAY_MS } from '../../src/proto/dates.js';
+import { DAY_MS } from '../../src/rules/dates.js';
 import { BackgroundPace } from '../../src/server/host/state/background-pace.js';
 import { ServicesTransport } from '../sim/services-transport.js';
 import { runOf } from '../sim/split-world.js';

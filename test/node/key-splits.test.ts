@@ -2,9 +2,9 @@
 
 import { afterEach, describe, expect, it } from 'vitest';
 import type { KvScanOptions, RailkvClient } from '../../src/client/index.js';
-import { describeRange } from '../../src/proto/boundary.js';
 import { plainKey } from '../../src/proto/keys.js';
 import { LEVEL_OF, VERSIONS } from '../../src/proto/versions.js';
+import { describeRange } from '../../src/rules/cluster/boundary.js';
 import { PLAIN_GROUP } from '../../src/shard/descriptor.js';
 import { changeGroup, move } from '../sim/change-group.js';
 import { Cluster, type ClusterOptions } from '../sim/cluster.js';

@@ -1,9 +1,9 @@
 /** Tests that an operator's hold keeps the cluster level from rising, so that upgraded nodes can be downgraded. */
 import { afterEach, describe, expect, it } from 'vitest';
-import { LEVEL_HOLD_KEY } from '../../src/proto/level-hold.js';
 import type { Caller } from '../../src/proto/principal.js';
 import { KEYS } from '../../src/proto/services.js';
 import { VERSIONS, type Versions } from '../../src/proto/versions.js';
+import { LEVEL_HOLD_KEY } from '../../src/rules/cluster/level-hold.js';
 import { PLAIN_GROUP } from '../../src/shard/descriptor.js';
 import { Cluster } from '../sim/cluster.js';
 import { Crowd, connect, onSale, runOf, soldOf } from '../sim/split-world.js';

@@ -1,8 +1,8 @@
 /** Tests the recovery of a cluster from images of its disks. `test/sim/reverts/all-disks.ts` takes such images at random moments. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { askStatus } from '../../src/health/status.js';
-import { LEVEL_HOLD_KEY } from '../../src/proto/level-hold.js';
 import { VERSIONS } from '../../src/proto/versions.js';
+import { LEVEL_HOLD_KEY } from '../../src/rules/cluster/level-hold.js';
 import type { MemoryDiskImage } from '../../src/store/memory/memory-disk.js';
 import { BUCKET_PLACEMENT } from '../../src/store/state/key-bytes.js';
 import { TABLE_ROWS } from '../../src/store/state/physical-key.js';

@@ -2,8 +2,8 @@
 import { afterEach, expect, it } from 'vitest';
 import type { pb } from '../../src/proto/index.js';
 import { plainKey } from '../../src/proto/keys.js';
-import { restoreKey } from '../../src/proto/restore-record.js';
 import { replicaId } from '../../src/raft/ids.js';
+import { restoreKey } from '../../src/rules/cluster/restore-record.js';
 import { unadoptedRequestOf } from '../../src/server/host/replica/host-row.js';
 import {
   groupsOfRows,

@@ -2,11 +2,11 @@
 import { describe, expect, it } from 'vitest';
 import { passStanding, RailkvError, type Room, type RoomSettings } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
-import { restoreKey } from '../../src/proto/restore-record.js';
-import { roomFromWire } from '../../src/proto/room-pass.js';
 import { memoryKv } from '../../src/railway/services/orders/testing/memory-kv.js';
 import { CLEAN_UP_AFTER_MS, Rooms, type RoomsStore } from '../../src/railway/services/rooms/rooms.js';
 import { orUnavailable } from '../../src/railway/services/rooms/unavailable.js';
+import { restoreKey } from '../../src/rules/cluster/restore-record.js';
+import { roomFromWire } from '../../src/rules/orders/room-pass.js';
 import { SeededRandom } from '../sim/seeded-random.js';
 import { EPOCH_MS, NodeClock, VirtualTime } from '../sim/virtual-clock.js';
 

@@ -3,7 +3,6 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type RailkvClient, RailkvError } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
 import { askStatus } from '../../src/health/status.js';
-import { DAY_MS } from '../../src/proto/dates.js';
 import { EXIT } from '../../src/proto/exit-codes.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import { Contacts } from '../../src/railway/services/contacts.js';
@@ -12,6 +11,7 @@ import type { Message } from '../../src/railway/services/notifications/message.j
 import { Notifications } from '../../src/railway/services/notifications/notifications.js';
 import { Payments } from '../../src/railway/services/payments/payments.js';
 import { WebhookAddresses } from '../../src/railway/services/webhook-addresses.js';
+import { DAY_MS } from '../../src/rules/dates.js';
 import { Cluster } from '../sim/cluster.js';
 import { OrderServices } from '../sim/order-services.js';
 import { connect } from '../sim/split-world.js';

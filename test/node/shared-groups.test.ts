@@ -1,11 +1,11 @@
 /** Tests lines that share a group, through the SDK and the CLI. */
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
-import { describeRange } from '../../src/proto/boundary.js';
-import { DAY_MS } from '../../src/proto/dates.js';
 import { EXIT } from '../../src/proto/exit-codes.js';
-import { keyAfterLine } from '../../src/proto/line-ranges.js';
 import { LEVEL_OF, VERSIONS } from '../../src/proto/versions.js';
+import { describeRange } from '../../src/rules/cluster/boundary.js';
+import { keyAfterLine } from '../../src/rules/cluster/line-ranges.js';
+import { DAY_MS } from '../../src/rules/dates.js';
 import { changeGroup } from '../sim/change-group.js';
 import { Cluster, type ClusterOptions } from '../sim/cluster.js';
 import { OPERATOR } from '../sim/operators.js';

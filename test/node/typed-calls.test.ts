@@ -2,13 +2,13 @@
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WorkScheduler } from '../../src/edge/admission/work-scheduler.js';
 import type { AuditLine } from '../../src/edge/identity/audit.js';
-import { WATCH_READS_MAX } from '../../src/proto/changes.js';
 import type { RailkvError } from '../../src/proto/errors.js';
 import { pb } from '../../src/proto/index.js';
 import { plainKey } from '../../src/proto/keys.js';
 import type { Caller } from '../../src/proto/principal.js';
 import { KEYS, type Method, type Rpc, SALES_CALLS } from '../../src/proto/services.js';
 import { VERSIONS } from '../../src/proto/versions.js';
+import { WATCH_READS_MAX } from '../../src/rules/cluster/changes.js';
 import { WATCHES_MAX } from '../../src/server/typed/typed-service.js';
 import { PLAIN_GROUP } from '../../src/shard/descriptor.js';
 import { changeGroup } from '../sim/change-group.js';

@@ -2,11 +2,11 @@
 import { describe, expect, it } from 'vitest';
 import { silentLogger } from '../../src/env/env.js';
 import type { pb } from '../../src/proto/index.js';
-import { restoreKey } from '../../src/proto/restore-record.js';
 import { ProviderPayments } from '../../src/railway/services/payments/payments-service.js';
 import { returnedBy } from '../../src/railway/services/payments/refund-coverage.js';
 import { RIGS } from '../../src/railway/services/payments/testing/fakes/provider-rigs.js';
 import { OPERATOR } from '../../src/railway/services/payments/testing/restorable-shop.js';
+import { restoreKey } from '../../src/rules/cluster/restore-record.js';
 import { FARES, type Line, MINUTE_MS, type Sale, World } from './linked-sale.js';
 
 /** Writes the orders of the snapshot. `sell` records the payment in one order. */

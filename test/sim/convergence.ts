@@ -3,7 +3,7 @@
  * former members must have none of its data.
  */
 import { compareKeys, inRange } from '../../src/proto/keys.js';
-import type { KeyRange } from '../../src/proto/range-map.js';
+import type { KeyRange } from '../../src/rules/cluster/range-map.js';
 import type { GroupMeta } from '../../src/store/state/group-meta.js';
 import type { Cluster } from './cluster.js';
 import { newestMetas } from './members.js';

@@ -2,7 +2,7 @@
 import type { RailkvClient } from '../../src/client/index.js';
 import type { RunKey } from '../../src/client/types/ticket-types.js';
 import { RailkvError } from '../../src/proto/errors.js';
-import { formatOrderReference } from '../../src/proto/order-reference.js';
+import { formatOrderReference } from '../../src/rules/orders/order-reference.js';
 import type { Cluster } from './cluster.js';
 import { runs } from './workload/timetable.js';
 import type { World } from './world.js';

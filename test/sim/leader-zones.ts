@@ -3,7 +3,7 @@
  * LeadersInPreferredZone: every leader reaches its zone, returns after a crash or a drain, and then stays.
  */
 
-import { isolatingKeys } from '../../src/proto/line-ranges.js';
+import { isolatingKeys } from '../../src/rules/cluster/line-ranges.js';
 import { changeGroup } from './change-group.js';
 import type { Cluster } from './cluster.js';
 import { hanging } from './convergence.js';

@@ -6,8 +6,8 @@
 
 import type { RailkvClient } from '../../src/client/api.js';
 import type { GroupChange, GroupChangeProgress } from '../../src/client/routing/cluster-types.js';
-import { describeKey } from '../../src/proto/boundary.js';
 import { RailkvError } from '../../src/proto/errors.js';
+import { describeKey } from '../../src/rules/cluster/boundary.js';
 import type { Replication, RequestRecord } from './request-record.js';
 
 export interface OperatorWorld {

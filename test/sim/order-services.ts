@@ -4,7 +4,6 @@
  */
 import type { RailkvClient } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
-import type { BarcodeSigner } from '../../src/proto/barcode.js';
 import type { pb } from '../../src/proto/index.js';
 import type { Caller } from '../../src/proto/principal.js';
 import type { FareTable } from '../../src/railway/fares/fare-table.js';
@@ -18,6 +17,7 @@ import { ProviderPayments } from '../../src/railway/services/payments/payments-s
 import { BankInMemory } from '../../src/railway/services/payments/testing/bank-in-memory.js';
 import { Rooms } from '../../src/railway/services/rooms/rooms.js';
 import { WebhookAddresses } from '../../src/railway/services/webhook-addresses.js';
+import type { BarcodeSigner } from '../../src/rules/orders/barcode.js';
 import type { Cluster } from './cluster.js';
 import { connect } from './split-world.js';
 import { NodeClock } from './virtual-clock.js';

@@ -13,7 +13,7 @@ import { type Rebuilt, rebuild } from '../../src/ops/recovery/directories/rebuil
 import { planRecovery, type RecoveryPlan } from '../../src/ops/recovery/plan.js';
 import type { Survey } from '../../src/ops/recovery/survey.js';
 import { pb } from '../../src/proto/index.js';
-import { placementReplicasFor } from '../../src/proto/placement-size.js';
+import { placementReplicasFor } from '../../src/rules/cluster/placement-size.js';
 import {
   groupsOfRows,
   planRestore,

@@ -5,10 +5,10 @@
 
 import type { RailkvClient } from '../../src/client/api.js';
 import type { ClientTransport } from '../../src/client/client-transport.js';
-import type { KeyRange } from '../../src/proto/range-map.js';
 import type { GroupId, LogIndex, ReplicaId, Term } from '../../src/raft/ids.js';
 import type { Configuration, HardState, Message } from '../../src/raft/message.js';
 import type { Role } from '../../src/raft/ready.js';
+import type { KeyRange } from '../../src/rules/cluster/range-map.js';
 import type { HostedReplica } from '../../src/server/host/replica/hosted-replica.js';
 import type { RailNode } from '../../src/server/node.js';
 import type { MemoryDisk } from '../../src/store/memory/memory-disk.js';

@@ -1,8 +1,8 @@
 /** Changes a random timetable in the ways that real feeds do, and checks the published runs against the true trains. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { addDays } from '../../src/proto/dates.js';
 import { DEFAULTS } from '../../src/railway/timetable/testing/feeds.js';
+import { addDays } from '../../src/rules/dates.js';
 import { type Feed, RailwayInMemory } from './railway-in-memory.js';
 
 const [TRAINS, STATIONS, ROUTES] = [10, 6, 2];

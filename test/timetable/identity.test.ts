@@ -5,11 +5,11 @@ import { describe, expect, it } from 'vitest';
 import { renderTally, unpublishedAdvice } from '../../src/cli/commands/timetable/import-report.js';
 import { runWith } from '../../src/cli/testing/fakes.js';
 import { ambiguousProblems, findAmbiguous, unamendedProblems } from '../../src/health/ambiguous-trains.js';
-import { UNAMENDED_KEYS } from '../../src/proto/ambiguous-trains.js';
 import { EXIT } from '../../src/proto/exit-codes.js';
 import { recordUnamended } from '../../src/railway/timetable/amend/unamended-record.js';
 import type { Tally } from '../../src/railway/timetable/publish/tally.js';
 import { DEFAULTS, writeFeed } from '../../src/railway/timetable/testing/feeds.js';
+import { UNAMENDED_KEYS } from '../../src/rules/trains/ambiguous-trains.js';
 import { type Feed, filesOf, RailwayInMemory, type Trip } from './railway-in-memory.js';
 
 const NEXT_WEEK = '2026-12-08';

@@ -9,7 +9,6 @@ import {
   type RunPlan,
   type RunSummary,
 } from '../../src/client/index.js';
-import { Catalogue } from '../../src/proto/station-catalogue.js';
 import { type PublishValues, publishPlan } from '../../src/railway/timetable/publish/publish-plan.js';
 import { nameOf } from '../../src/railway/timetable/publish/published-runs.js';
 import type { Tally } from '../../src/railway/timetable/publish/tally.js';
@@ -17,6 +16,7 @@ import { readTimetable } from '../../src/railway/timetable/read-timetable.js';
 import { timeOf } from '../../src/railway/timetable/run-names.js';
 import { DEFAULTS, type FeedFiles, stopTimes, writeFeed } from '../../src/railway/timetable/testing/feeds.js';
 import type { TimetableOptions, TimetablePlan } from '../../src/railway/timetable/timetable-plan.js';
+import { Catalogue } from '../../src/rules/stations/station-catalogue.js';
 
 export interface Trip {
   readonly id: string;

@@ -3,12 +3,12 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { renderCounts } from '../../src/cli/commands/timetable/import-report.js';
 import { outlineJson, renderOutline } from '../../src/cli/commands/timetable/outline.js';
-import { addDays } from '../../src/proto/dates.js';
-import { TRANSFER_BYTES_MAX, transferBytes } from '../../src/proto/station-transfers.js';
 import { readRules } from '../../src/railway/sales/rules/rules.js';
 import { transferMs } from '../../src/railway/sales/rules/transfer-rules.js';
 import { Network } from '../../src/railway/sales/timetable/network.js';
 import { withinLimit } from '../../src/railway/timetable/match/match-transfers.js';
+import { addDays } from '../../src/rules/dates.js';
+import { TRANSFER_BYTES_MAX, transferBytes } from '../../src/rules/stations/station-transfers.js';
 import { type Feed, planOf, RailwayInMemory, type Trip } from './railway-in-memory.js';
 
 const trip = (number: string, calls: string, route = 'main'): Trip => ({

@@ -10,7 +10,6 @@ import {
 import { fareTablesFrom } from '../../src/client/itineraries/availability.js';
 import { VirtualClock } from '../../src/client/testing/virtual-clock.js';
 import { silentLogger } from '../../src/env/env.js';
-import { addDays } from '../../src/proto/dates.js';
 import { pb } from '../../src/proto/index.js';
 import { type FareTrip, NO_FARES } from '../../src/railway/fares/fare-table.js';
 import { FakeTimetable } from '../../src/railway/fares/testing/fare-fixtures.js';
@@ -22,6 +21,7 @@ import { RunPlans } from '../../src/railway/services/orders/run-plans.js';
 import type { Tariff } from '../../src/railway/services/orders/tariff.js';
 import type { Gateway } from '../../src/railway/web/gateway.js';
 import { FareMirror, type PricedRun } from '../../src/railway/web/search/fare-mirror.js';
+import { addDays } from '../../src/rules/dates.js';
 
 const DATES = Array.from({ length: 20 }, (_, at) => addDays('2030-01-01', at));
 const STOPS = ['ASH', 'ELM'].map((station, at) => ({

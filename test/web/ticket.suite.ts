@@ -2,8 +2,8 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { addDays } from '../../src/proto/dates.js';
 import { orderIdOf } from '../../src/railway/sales/ids.js';
+import { addDays } from '../../src/rules/dates.js';
 import { until } from '../until.js';
 import { lacksBrowser, launchBrowser, visit } from './browser.js';
 import { cluster } from './shared-cluster.js';

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { GrpcTransport } from '../../src/client/grpc/grpc-transport.js';
 import { type Offer, passStanding, type RailkvClient, type RailkvError } from '../../src/client/index.js';
-import { addDays } from '../../src/proto/dates.js';
 import { pb } from '../../src/proto/index.js';
 import type { CallerRole } from '../../src/proto/principal.js';
 import { ORDERS, ROOMS, TICKETS } from '../../src/proto/services.js';
+import { addDays } from '../../src/rules/dates.js';
 import { dateIn } from '../../src/text/time-zones.js';
 import { cluster, tokenOf } from './shared-cluster.js';
 

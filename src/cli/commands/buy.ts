@@ -9,8 +9,8 @@ import type {
   PlacedOrder,
   RailkvClient,
 } from '../../client/index.js';
-import { HOLD_MS_MAX } from '../../proto/run-limits.js';
 import { placeIfPriced, placeOrder } from '../../railway/sales/purchase.js';
+import { HOLD_MS_MAX } from '../../rules/trains/run-limits.js';
 import { UsageError } from '../../text/usage-error.js';
 import { type Cli, examples } from '../cli.js';
 import { parseDurationFlag } from '../dates.js';

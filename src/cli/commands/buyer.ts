@@ -1,8 +1,8 @@
 /** `railkv buyer erase`: deletes a buyer's contact details, saved passengers and order list, and reports which data remains and for how long. */
 import type { Command } from 'commander';
 import type { BuyerErasure, UnsettledOrder } from '../../client/index.js';
-import { DAY_MS } from '../../proto/dates.js';
-import { EVENT_KEPT_MS, LOG_KEPT_MS_MAX } from '../../proto/retention.js';
+import { DAY_MS } from '../../rules/dates.js';
+import { EVENT_KEPT_MS, LOG_KEPT_MS_MAX } from '../../rules/retention.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { plural } from '../../text/format.js';
 import { type Cli, examples } from '../cli.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { RailkvError } from '../../client/index.js';
 import { EXIT } from '../../proto/exit-codes.js';
-import { LEVEL_HOLD_KEY } from '../../proto/level-hold.js';
+import { LEVEL_HOLD_KEY } from '../../rules/cluster/level-hold.js';
 import { type FakeApis, runWith } from '../testing/fakes.js';
 import { sampleCluster, sampleNode, sampleTimetable } from '../testing/samples.js';
 

@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { clusterLevel, viewCluster } from '../../health/cluster-view.js';
 import { pendingLevel } from '../../health/level-hold.js';
-import { LEVEL_HOLD_KEY } from '../../proto/level-hold.js';
+import { LEVEL_HOLD_KEY } from '../../rules/cluster/level-hold.js';
 import { type Cli, examples } from '../cli.js';
 import { agree } from '../confirm.js';
 import type { Invocation, Result } from '../invocation.js';

@@ -3,8 +3,8 @@
 import type { Command } from 'commander';
 import { type Line, RailkvError, type Route } from '../../client/index.js';
 import { compareText } from '../../env/sorted.js';
-import { describeKey, describeRange } from '../../proto/boundary.js';
-import { isolatingKeys, isShared } from '../../proto/line-ranges.js';
+import { describeKey, describeRange } from '../../rules/cluster/boundary.js';
+import { isolatingKeys, isShared } from '../../rules/cluster/line-ranges.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { plural } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';

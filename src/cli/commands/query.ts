@@ -3,8 +3,6 @@
 import { type Command, Option } from 'commander';
 import type { Offer, ReadLevel, SearchResult, Station, TripFares } from '../../client/index.js';
 import { EXIT } from '../../proto/exit-codes.js';
-import { CHANGES_MAX } from '../../proto/itinerary-limits.js';
-import { PASSENGERS_MAX } from '../../proto/passenger-choices.js';
 import type { CancelledTrain } from '../../railway/sales/search/cancelled-trains.js';
 import type { NoTrains } from '../../railway/sales/search/no-trains.js';
 import { otherPlaces } from '../../railway/sales/search/places.js';
@@ -15,6 +13,8 @@ import {
   type SortOrder,
   selectOffers,
 } from '../../railway/sales/search/selection.js';
+import { CHANGES_MAX } from '../../rules/orders/itinerary-limits.js';
+import { PASSENGERS_MAX } from '../../rules/orders/passenger-choices.js';
 import { formatElapsed, formatJourney, plural } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';
 import { dateIn, isoIn, timeIn } from '../../text/time-zones.js';

@@ -10,7 +10,7 @@ import {
 } from '../../health/replication.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
-import { placementReplicasFor } from '../../proto/placement-size.js';
+import { placementReplicasFor } from '../../rules/cluster/placement-size.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { plural } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { connectionHint } from '../../client/grpc/channel-credentials.js';
 import { type GroupStatus, type NodeInfo, type PlacementOperator, RailkvError } from '../../client/index.js';
-import { DAY_MS } from '../../proto/dates.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { lineKey, prefixEnd, trainKey } from '../../proto/keys.js';
+import { DAY_MS } from '../../rules/dates.js';
 import { type FakeApis, runWith } from '../testing/fakes.js';
 import { sampleCluster, sampleGroup, sampleNode, sampleTimetable } from '../testing/samples.js';
 

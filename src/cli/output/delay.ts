@@ -1,6 +1,6 @@
 /** Formats the delay and the suspension of a journey as text and as JSON. */
 import type { JourneyDelay, Offer, Suspension } from '../../client/index.js';
-import { expectedMs } from '../../proto/expected-times.js';
+import { expectedMs } from '../../rules/trains/expected-times.js';
 import { dateIn, isoIn, timeIn } from '../../text/time-zones.js';
 import type { Json } from './json.js';
 

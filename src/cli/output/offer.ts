@@ -1,7 +1,7 @@
 /** Formats an offer's seats and prices for a table, and the offer as JSON. */
 
 import { formatAmount, type Offer, type TripFares } from '../../client/index.js';
-import { labelsOf } from '../../proto/stop-labels.js';
+import { labelsOf } from '../../rules/trains/stop-labels.js';
 import { isoIn } from '../../text/time-zones.js';
 import type { Colours } from './colour.js';
 import { delayJson, suspensionJson } from './delay.js';

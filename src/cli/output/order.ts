@@ -1,11 +1,11 @@
 /** Formats an order and its tickets as text and as JSON. */
 
 import { formatAmount, type Order } from '../../client/index.js';
-import { daysBetween } from '../../proto/dates.js';
-import { payerLink } from '../../proto/order-links.js';
-import { labelsOf } from '../../proto/stop-labels.js';
 import { statusOf } from '../../railway/sales/booking/status.js';
 import type { OrderView } from '../../railway/sales/order-view.js';
+import { daysBetween } from '../../rules/dates.js';
+import { payerLink } from '../../rules/orders/order-links.js';
+import { labelsOf } from '../../rules/trains/stop-labels.js';
 import { formatElapsed } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';
 import { dateIn, isoIn, timeIn } from '../../text/time-zones.js';

@@ -1,6 +1,6 @@
 /** Draws the coaches of a train as text, with one column for each row of seats. */
 import type { CoachSeats } from '../../client/index.js';
-import { seatName } from '../../proto/passenger-choices.js';
+import { seatName } from '../../rules/orders/passenger-choices.js';
 import type { Colours } from './colour.js';
 
 /** A longer coach continues in a second drawing, so that it fits into 100 columns. */

@@ -5,8 +5,8 @@
 import { z } from 'zod';
 import { RailkvError } from '../../proto/errors.js';
 import { isPlainSpace, PLACEMENT_GROUP } from '../../proto/keys.js';
-import { overlaps } from '../../proto/range-map.js';
-import { serviceKey } from '../../proto/service-records.js';
+import { overlaps } from '../../rules/cluster/range-map.js';
+import { serviceKey } from '../../rules/cluster/service-records.js';
 import type { GroupLoss, NodeStatus, RailkvClient } from '../index.js';
 import { type RecordStore, StoredRecords, updateJson } from '../kv/stored-records.js';
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { RailkvError } from '../../proto/errors.js';
-import { formatOrderReference } from '../../proto/order-reference.js';
 import { PLACEMENT } from '../../proto/services.js';
+import { formatOrderReference } from '../../rules/orders/order-reference.js';
 import { addressOf, type FakeCluster } from '../testing/fake-cluster.js';
 import { PURCHASE, type TestClient, testClient } from '../testing/test-client.js';
 

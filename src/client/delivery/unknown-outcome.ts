@@ -5,8 +5,8 @@
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { plainKey, runKey } from '../../proto/keys.js';
-import { formatOrderReference } from '../../proto/order-reference.js';
 import { errorFromFailure } from '../../proto/status-details.js';
+import { formatOrderReference } from '../../rules/orders/order-reference.js';
 import type { RunKey } from '../types/ticket-types.js';
 
 /** The train run, or the key in the key-value store, that a command concerns. */

@@ -5,7 +5,7 @@
  */
 import { RailkvError } from '../../proto/errors.js';
 import { compareKeys } from '../../proto/keys.js';
-import type { KeyRange } from '../../proto/range-map.js';
+import type { KeyRange } from '../../rules/cluster/range-map.js';
 
 const FORMAT = '1';
 const PART = /^([\w-]+)~([\w-]+)~([\w-]*)(~more)?$/;

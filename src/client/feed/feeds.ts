@@ -2,9 +2,9 @@
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { compareKeys, lineKey, prefixEnd, SPACE_LINES } from '../../proto/keys.js';
-import type { KeyRange } from '../../proto/range-map.js';
 import { CHANGES } from '../../proto/services.js';
 import { LEVEL_OF } from '../../proto/versions.js';
+import type { KeyRange } from '../../rules/cluster/range-map.js';
 import { checkList, checkString, invalidArgument, OptionChecker } from '../arguments.js';
 import type { CallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';

@@ -5,7 +5,7 @@
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { compareKeys } from '../../proto/keys.js';
-import { type KeyRange, RangeMap } from '../../proto/range-map.js';
+import { type KeyRange, RangeMap } from '../../rules/cluster/range-map.js';
 import type { CallOptions, ReadLevel } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import { Backoff } from '../retry/backoff.js';

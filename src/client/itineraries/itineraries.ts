@@ -5,10 +5,10 @@
 
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
-import { CHANGES_MAX } from '../../proto/itinerary-limits.js';
 import { compareKeys, lineKey, prefixEnd } from '../../proto/keys.js';
-import { PASSENGERS_MAX } from '../../proto/passenger-choices.js';
 import { ITINERARIES, ORDERS, TICKETS } from '../../proto/services.js';
+import { CHANGES_MAX } from '../../rules/orders/itinerary-limits.js';
+import { PASSENGERS_MAX } from '../../rules/orders/passenger-choices.js';
 import { checkInteger, checkObject, checkString, invalidArgument } from '../arguments.js';
 import type { CallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';

@@ -3,8 +3,8 @@
  * the next plan must avoid.
  */
 
-import { expectedArrivalMs, expectedDepartureMs } from '../../proto/expected-times.js';
-import { LONG_WAIT_MS, OBSTACLES_MAX } from '../../proto/itinerary-limits.js';
+import { LONG_WAIT_MS, OBSTACLES_MAX } from '../../rules/orders/itinerary-limits.js';
+import { expectedArrivalMs, expectedDepartureMs } from '../../rules/trains/expected-times.js';
 import type { TripFares } from '../orders/orders-api.js';
 import { type KnownStation, ranksOf } from '../tickets/search.js';
 import type { Offer, RunKey } from '../types/ticket-types.js';

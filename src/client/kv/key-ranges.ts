@@ -1,7 +1,8 @@
 /** Converts the key selections of `kv.scan` and `kv.watch` into ranges. */
-import { plainKeyRange, plainPrefixRange } from '../../proto/changes.js';
+
 import { compareKeys, endOfPrefix, isServiceKey, plainKey, SERVICE_KEYS } from '../../proto/keys.js';
-import type { KeyRange } from '../../proto/range-map.js';
+import { plainKeyRange, plainPrefixRange } from '../../rules/cluster/changes.js';
+import type { KeyRange } from '../../rules/cluster/range-map.js';
 import { invalidArgument } from '../arguments.js';
 import type { KvRange, KvWatchOptions } from './kv-types.js';
 

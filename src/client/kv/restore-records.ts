@@ -1,6 +1,6 @@
 /** The restore records of a cluster, by cluster id, with the progress that the services and operators have added to them. */
 import { z } from 'zod';
-import { RESTORE_KEYS } from '../../proto/restore-record.js';
+import { RESTORE_KEYS } from '../../rules/cluster/restore-record.js';
 import { type RecordStore, StoredRecords } from './stored-records.js';
 
 const recordSchema = z.object({

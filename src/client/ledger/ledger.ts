@@ -2,9 +2,9 @@
 
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
-import { usesLinks } from '../../proto/order-links.js';
 import { AUDIT, OWED } from '../../proto/services.js';
 import { LEVEL_OF } from '../../proto/versions.js';
+import { usesLinks } from '../../rules/orders/order-links.js';
 import type { CallOptions, HoldOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { Placement } from '../routing/placement.js';

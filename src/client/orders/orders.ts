@@ -2,9 +2,9 @@
 
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
-import { formatOrderReference } from '../../proto/order-reference.js';
-import { hasChoices } from '../../proto/passenger-choices.js';
 import { ORDERS, PAYMENTS } from '../../proto/services.js';
+import { formatOrderReference } from '../../rules/orders/order-reference.js';
+import { hasChoices } from '../../rules/orders/passenger-choices.js';
 import type { BuyerOption, CallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import { makeOrderId } from '../delivery/request-id.js';

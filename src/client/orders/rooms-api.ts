@@ -1,6 +1,6 @@
 /** Types of the waiting room API. */
-import type { PassStanding, Room } from '../../proto/room-pass.js';
-import type { RoomSettings } from '../../proto/rooms.js';
+import type { PassStanding, Room } from '../../rules/orders/room-pass.js';
+import type { RoomSettings } from '../../rules/orders/rooms.js';
 import type { BuyerOption, CallOptions } from '../call-options.js';
 import type { RunKey } from '../types/ticket-types.js';
 

@@ -4,10 +4,10 @@
  */
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
-import { parsePass, passStanding, roomFromWire } from '../../proto/room-pass.js';
-import { roomSettingsFromWire } from '../../proto/rooms.js';
 import { PLACEMENT, ROOMS } from '../../proto/services.js';
 import { LEVEL_OF } from '../../proto/versions.js';
+import { parsePass, passStanding, roomFromWire } from '../../rules/orders/room-pass.js';
+import { roomSettingsFromWire } from '../../rules/orders/rooms.js';
 import type { BuyerOption, CallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { Placement } from '../routing/placement.js';

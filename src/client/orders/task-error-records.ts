@@ -1,7 +1,7 @@
 /** The records in which the payment service leaves the latest errors of its pending tasks, for `railkv payments` to read. */
 
 import { z } from 'zod';
-import { serviceKey } from '../../proto/service-records.js';
+import { serviceKey } from '../../rules/cluster/service-records.js';
 import { type RecordStore, StoredRecords } from '../kv/stored-records.js';
 
 /** A task that still fails is retried every minute, so an older error is out of date. */

@@ -5,10 +5,10 @@
 
 import { type CredentialReport, FINDING_STATES } from '../../env/credential-report.js';
 import type { pb } from '../../proto/index.js';
-import { conditionFromWire, type StatedCondition } from '../../proto/node-condition.js';
 import { salesFromWire } from '../../proto/placement-names.js';
 import { levelFromWire } from '../../proto/versions.js';
 import { withdrawnFromWire } from '../../proto/withdrawal-summary.js';
+import { conditionFromWire, type StatedCondition } from '../../rules/cluster/node-condition.js';
 import type { ReplicaChunk } from '../types/export-types.js';
 import type {
   BackupStatus,

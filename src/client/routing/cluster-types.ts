@@ -3,11 +3,11 @@
 import type { CredentialReport } from '../../env/credential-report.js';
 import type { Epoch } from '../../proto/epoch.js';
 import type { RailkvError } from '../../proto/errors.js';
-import type { LeaderZone } from '../../proto/leader-zones.js';
-import type { StatedCondition } from '../../proto/node-condition.js';
 import type { SalesMode } from '../../proto/placement-names.js';
-import type { KeyRange } from '../../proto/range-map.js';
 import type { WithdrawalSummary } from '../../proto/withdrawal-summary.js';
+import type { LeaderZone } from '../../rules/cluster/leader-zones.js';
+import type { StatedCondition } from '../../rules/cluster/node-condition.js';
+import type { KeyRange } from '../../rules/cluster/range-map.js';
 
 export type { Epoch, KeyRange, LeaderZone, SalesMode };
 

@@ -3,7 +3,7 @@
  * never replaces a newer one that has not expired, and an accepted route evicts every route that it overlaps.
  */
 import { compareEpochs } from '../../proto/epoch.js';
-import { RangeMap } from '../../proto/range-map.js';
+import { RangeMap } from '../../rules/cluster/range-map.js';
 import type { Route } from './cluster-types.js';
 
 interface CachedRoute {

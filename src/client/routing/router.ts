@@ -5,8 +5,8 @@
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { decodeKey, inRange, SPACE_LINES } from '../../proto/keys.js';
-import { lineNotFound } from '../../proto/line-ranges.js';
 import { PLACEMENT } from '../../proto/services.js';
+import { lineNotFound } from '../../rules/cluster/line-ranges.js';
 import type { ClientContext } from '../context.js';
 import { Backoff } from '../retry/backoff.js';
 import type { Deadline } from '../retry/deadline.js';

@@ -2,7 +2,7 @@
  * Tracks what this client has seen, so that a session read never returns older data: the highest log index of each group, and the
  * ranges that came from splits.
  */
-import { overlaps } from '../../proto/range-map.js';
+import { overlaps } from '../../rules/cluster/range-map.js';
 import type { Route } from './cluster-types.js';
 
 /** The version of a range that was never split and did not come from a split. */

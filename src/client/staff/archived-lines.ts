@@ -8,7 +8,7 @@ import { inParallel } from '../../env/in-parallel.js';
 import { compareText } from '../../env/sorted.js';
 import { RailkvError } from '../../proto/errors.js';
 import { decodeKey, SPACE_LINES } from '../../proto/keys.js';
-import { NAME_LENGTH_MAX } from '../../proto/run-limits.js';
+import { NAME_LENGTH_MAX } from '../../rules/trains/run-limits.js';
 import type { ClusterApi, TicketsApi } from '../api.js';
 import type { ReadCallOptions } from '../call-options.js';
 import type { RunKey } from '../types/ticket-types.js';

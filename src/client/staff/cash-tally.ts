@@ -1,6 +1,6 @@
 /** The arithmetic of a cash report. Only an order's change history has the times at which its money was received and refunded. */
 import { compareText } from '../../env/sorted.js';
-import { forwarded, legShares, payerLink } from '../../proto/order-links.js';
+import { forwarded, legShares, payerLink } from '../../rules/orders/order-links.js';
 import { currencyOfChange } from '../currency.js';
 import type { OrderChange, RefundRecord } from '../types/money-types.js';
 import type { Order } from '../types/ticket-types.js';

@@ -1,6 +1,7 @@
 /** Converts the response to a `Checked` command, which records that staff inspected a ticket, into the result of `staff.check`. */
-import type { SignedTicket } from '../../proto/barcode.js';
+
 import type { pb } from '../../proto/index.js';
+import type { SignedTicket } from '../../rules/orders/barcode.js';
 import { orderFrom } from '../tickets/ticket-results.js';
 import type { CheckResult } from './staff-api.js';
 

@@ -4,8 +4,8 @@
  */
 import { inParallel } from '../../env/in-parallel.js';
 import { compareText } from '../../env/sorted.js';
-import { DAY_MS } from '../../proto/dates.js';
 import { RailkvError } from '../../proto/errors.js';
+import { DAY_MS } from '../../rules/dates.js';
 import type { ClusterApi, TicketsApi } from '../api.js';
 import type { ReadCallOptions } from '../call-options.js';
 import type { Order, RunKey, RunSummary } from '../types/ticket-types.js';

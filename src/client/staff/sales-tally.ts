@@ -1,7 +1,7 @@
 /** The arithmetic of a sales report: it adds up the tickets and money of orders, and computes load factors. */
 
 import { compareText } from '../../env/sorted.js';
-import { payerLink } from '../../proto/order-links.js';
+import { payerLink } from '../../rules/orders/order-links.js';
 import type { Order, RunDetail } from '../types/ticket-types.js';
 import type { Load, MoneyTotals, SalesTotals, SegmentLoad } from './report-types.js';
 

@@ -1,5 +1,5 @@
 /** The types of `railkv.staff`: the calls with which a railway's staff read the orders of all buyers. */
-import type { SignedTicket } from '../../proto/barcode.js';
+import type { SignedTicket } from '../../rules/orders/barcode.js';
 import type { CommandOptions, ReadCallOptions } from '../call-options.js';
 import type { ChangeBatch, LineFeedOptions } from '../feed/feed-types.js';
 import type { Order, RunKey } from '../types/ticket-types.js';

@@ -1,10 +1,10 @@
 /** Implements `StaffApi`. */
 
-import type { SignedTicket } from '../../proto/barcode.js';
 import { RailkvError } from '../../proto/errors.js';
 import { runKey } from '../../proto/keys.js';
 import { TICKETS } from '../../proto/services.js';
 import { LEVEL_OF } from '../../proto/versions.js';
+import type { SignedTicket } from '../../rules/orders/barcode.js';
 import type { ClusterApi, TicketsApi } from '../api.js';
 import type { CommandOptions, ReadCallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';

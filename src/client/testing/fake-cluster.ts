@@ -5,9 +5,9 @@
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { compareKeys, inRange, lineKey, prefixEnd, SPACE_PLAIN } from '../../proto/keys.js';
-import { formatOrderReference } from '../../proto/order-reference.js';
 import { CALLS, type Method, PLACEMENT } from '../../proto/services.js';
 import { failureFromError } from '../../proto/status-details.js';
+import { formatOrderReference } from '../../rules/orders/order-reference.js';
 import type {
   Attempt,
   CallMetadata,

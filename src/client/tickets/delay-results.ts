@@ -1,7 +1,7 @@
 /** Converts delays between the protobuf messages and the SDK's plain types. */
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
-import { DELAY_S_MAX } from '../../proto/run-limits.js';
+import { DELAY_S_MAX } from '../../rules/trains/run-limits.js';
 import type { DelayReport, JourneyDelay, RunDelays } from '../types/delay-types.js';
 
 /**

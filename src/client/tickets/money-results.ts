@@ -1,7 +1,7 @@
 /** Decodes an order's payment, refund, link and notification fields, and validates the numbers that ledger commands send. */
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
-import { LINK_KINDS, LINK_ROLES } from '../../proto/order-links.js';
+import { LINK_KINDS, LINK_ROLES } from '../../rules/orders/order-links.js';
 import type { OrderLink } from '../types/link-types.js';
 import type { FailedNotification, OrderChange, OrderMoney, RefundRecord } from '../types/money-types.js';
 import type { Order } from '../types/ticket-types.js';

@@ -1,11 +1,11 @@
 /** Builds the commands that create and change orders. Orders with and without a price share this code. */
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
-import { parseOrderReference } from '../../proto/order-reference.js';
-import { hasChoices } from '../../proto/passenger-choices.js';
-import { passengerIdRefusal } from '../../proto/passenger-id.js';
-import { matchingTrains } from '../../proto/train-names.js';
 import { LEVEL_OF } from '../../proto/versions.js';
+import { parseOrderReference } from '../../rules/orders/order-reference.js';
+import { hasChoices } from '../../rules/orders/passenger-choices.js';
+import { passengerIdRefusal } from '../../rules/orders/passenger-id.js';
+import { matchingTrains } from '../../rules/trains/train-names.js';
 import type { BuyerOption, CallOptions, CommandOptions, HoldOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { CommandBody } from '../delivery/command.js';

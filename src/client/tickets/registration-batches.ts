@@ -4,9 +4,9 @@
  */
 
 import type { pb } from '../../proto/index.js';
-import { compareLines } from '../../proto/line-ranges.js';
-import { transferBytes } from '../../proto/station-transfers.js';
-import { wholeStationToWire } from '../../proto/stations.js';
+import { compareLines } from '../../rules/cluster/line-ranges.js';
+import { transferBytes } from '../../rules/stations/station-transfers.js';
+import { wholeStationToWire } from '../../rules/stations/stations.js';
 import type { LineRegistration } from '../types/ticket-types.js';
 
 /** The placement driver's limit on lines per message. */

@@ -7,7 +7,7 @@ import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { compareKeys, lineKey, prefixEnd } from '../../proto/keys.js';
 import { PLACEMENT, TICKETS } from '../../proto/services.js';
-import { SUGGESTIONS_MAX } from '../../proto/station-names.js';
+import { SUGGESTIONS_MAX } from '../../rules/stations/station-names.js';
 import type { ReadLevel } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import { asOfFrom, LEVELS, type Reads } from '../delivery/reads.js';

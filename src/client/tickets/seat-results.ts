@@ -1,7 +1,7 @@
 /** Converts between the protobuf messages of seat maps and blocks and the SDK's plain types. */
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
-import { seatName } from '../../proto/passenger-choices.js';
+import { seatName } from '../../rules/orders/passenger-choices.js';
 import type { BlockRequest, SeatMap } from '../types/seat-types.js';
 import { coachFrom, runDetailFrom } from './ticket-results.js';
 

@@ -1,5 +1,5 @@
 /** Chooses the name under which a station is shown. */
-import { nameIn } from '../../proto/translations.js';
+import { nameIn } from '../../rules/stations/translations.js';
 import type { Station } from '../types/ticket-types.js';
 
 /**

@@ -2,9 +2,9 @@
 
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
-import { hashOfPlan } from '../../proto/plan-hash.js';
-import { stationFromWire } from '../../proto/stations.js';
-import { labelsOf } from '../../proto/stop-labels.js';
+import { stationFromWire } from '../../rules/stations/stations.js';
+import { hashOfPlan } from '../../rules/trains/plan-hash.js';
+import { labelsOf } from '../../rules/trains/stop-labels.js';
 import type { AsOf } from '../call-options.js';
 import { asOfFrom } from '../delivery/reads.js';
 import type { Amendment, Cancellation } from '../types/amendment-requests.js';

@@ -1,12 +1,12 @@
 /** Implements `TicketsApi`. Each method only translates its arguments into one command or one kind of read. */
 
-import { presentStops } from '../../proto/added-stops.js';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { compareKeys, lineKey, prefixEnd, runKey } from '../../proto/keys.js';
-import { LINES_PER_GROUP_MAX } from '../../proto/placement-limits.js';
 import { PLACEMENT, TICKETS } from '../../proto/services.js';
 import { LEVEL_OF } from '../../proto/versions.js';
+import { LINES_PER_GROUP_MAX } from '../../rules/cluster/placement-limits.js';
+import { presentStops } from '../../rules/trains/added-stops.js';
 import type { TicketsApi } from '../api.js';
 import type {
   BuyerOption,

@@ -1,7 +1,7 @@
 /** Types of a replica scan, which exports the rows of one replica. */
 
 import type { Epoch } from '../../proto/epoch.js';
-import type { KeyRange } from '../../proto/range-map.js';
+import type { KeyRange } from '../../rules/cluster/range-map.js';
 
 /** One part of a replica scan. */
 export interface ReplicaChunk {

@@ -1,9 +1,9 @@
 /** The request and result types of the tickets API. Times are milliseconds since the epoch, and dates are `YYYY-MM-DD`. */
 
 import type { ORDER_STATES } from '../../proto/order-limits.js';
-import type { StationTransfer, TransferTrains } from '../../proto/station-transfers.js';
-import type { Coordinates, Station } from '../../proto/stations.js';
-import type { Translation } from '../../proto/translations.js';
+import type { StationTransfer, TransferTrains } from '../../rules/stations/station-transfers.js';
+import type { Coordinates, Station } from '../../rules/stations/stations.js';
+import type { Translation } from '../../rules/stations/translations.js';
 import type { AsOf, ReadCallOptions } from '../call-options.js';
 import type { AmendmentEffects, AmendmentSummary, SaleTimes, Suspension } from './amendment-types.js';
 import type { JourneyDelay, RunDelays } from './delay-types.js';

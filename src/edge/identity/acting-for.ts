@@ -3,10 +3,11 @@
  * and the audit log also record the seller. An agency's name for its customer is mapped to a buyer id here. The gateway and the services
  * pass that id on under their own roles, and a node forwards a call with the unmapped name, so each name is mapped once.
  */
-import { agencyBuyerId, isAgencyBuyerId } from '../../proto/agency-buyers.js';
+
 import { RailkvError } from '../../proto/errors.js';
 import { CALLER_SHAPE, type Caller, type CallerRole } from '../../proto/principal.js';
 import { RESELLERS } from '../../proto/roles.js';
+import { agencyBuyerId, isAgencyBuyerId } from '../../rules/orders/agency-buyers.js';
 
 /** The roles that may act for a buyer: sellers, agencies, web gateways, the services that place and pay orders, operators and clerks. */
 const SELLERS: readonly CallerRole[] = ['seller', 'agency', 'operator', 'service', 'shop', 'clerk'];

@@ -3,8 +3,8 @@ import { type CredentialReport, mergeReports } from '../../env/credential-report
 import type { Env } from '../../env/env.js';
 import { FILES_POLL_MS, type ReloadResult } from '../../env/file-set.js';
 import { PeriodicTask } from '../../env/periodic-task.js';
-import { DAY_MS } from '../../proto/dates.js';
 import type { WithdrawalSummary } from '../../proto/withdrawal-summary.js';
+import { DAY_MS } from '../../rules/dates.js';
 
 /** A warning is logged once a day when a certificate expires in fewer than this many days. */
 const WARN_DAYS = 30;

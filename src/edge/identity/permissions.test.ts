@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { plainKeyRange, plainPrefixRange } from '../../proto/changes.js';
 import { COMMAND_KINDS, COMMANDS } from '../../proto/commands.js';
 import type { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { lineKey, plainKey } from '../../proto/keys.js';
 import { type CallerRole, ROLES } from '../../proto/principal.js';
 import { CLIENT_SERVICES, KV, ORDER_SERVICES, PEER, RPCS, TICKETS } from '../../proto/services.js';
+import { plainKeyRange, plainPrefixRange } from '../../rules/cluster/changes.js';
 import { fieldOf } from '../admission/command-kind.js';
 import { authoriseCall, authoriseCommand, authoriseKey, authoriseRange } from './permissions.js';
 

@@ -3,7 +3,6 @@
  * before it runs a call, and `host/commands/proposals.ts` before it proposes a command. A method without a row is denied.
  */
 
-import { plainPrefixRange } from '../../proto/changes.js';
 import {
   COMMANDS,
   type CommandKind,
@@ -15,9 +14,10 @@ import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { compareKeys, endOfPrefix, isServiceKey, plainKey, SERVICE_KEYS } from '../../proto/keys.js';
 import type { Caller, CallerRole } from '../../proto/principal.js';
-import type { KeyRange } from '../../proto/range-map.js';
 import { COUNTER_SELLERS, SENDERS, SERVICES } from '../../proto/roles.js';
 import { RPCS } from '../../proto/services.js';
+import { plainPrefixRange } from '../../rules/cluster/changes.js';
+import type { KeyRange } from '../../rules/cluster/range-map.js';
 import { bodyField, KIND_OF_FIELD } from '../admission/command-kind.js';
 
 /** The part of a caller's identity that decides what it may do. */

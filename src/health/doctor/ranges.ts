@@ -1,7 +1,7 @@
 /** Checks that every key in use belongs to exactly one group, and that the placement group agrees with each group about its epoch. */
 import type { Epoch, KeyRange, Route } from '../../client/index.js';
 import { compareKeys, lineKey, PLACEMENT_GROUP, prefixEnd, SPACE_PLAIN } from '../../proto/keys.js';
-import { compareEnds, overlappingPairs } from '../../proto/range-map.js';
+import { compareEnds, overlappingPairs } from '../../rules/cluster/range-map.js';
 import type { ClusterView, GroupView } from '../cluster-view.js';
 import { followsRecovery, leadersSharingKeys } from '../recovery-conflicts.js';
 import type { Examination } from './examination.js';

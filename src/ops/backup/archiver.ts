@@ -12,8 +12,8 @@ import {
   type RunDetail,
   type RunKey,
 } from '../../client/index.js';
-import { DAY_MS } from '../../proto/dates.js';
 import { pruneBuyerLists } from '../../railway/services/orders/list-pruning.js';
+import { DAY_MS } from '../../rules/dates.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { dateIn } from '../../text/time-zones.js';
 import type { ArchiveRecord, ArchiveWriter, LineDay } from './archive-files.js';

@@ -1,6 +1,6 @@
 /** The schema of the `backup` section of cluster.yaml. `railkv backup` uses it, and nodes do not. */
 import { z } from 'zod';
-import { DAY_MS } from '../../proto/dates.js';
+import { DAY_MS } from '../../rules/dates.js';
 import { checked, secretSource, webAddress } from '../../server/config/field-schemas.js';
 import { parseDuration } from '../../text/quantities.js';
 

@@ -7,6 +7,7 @@
 import type { ConfiguredBrand } from '../../railway/config/brand-section.js';
 import type { ConfiguredServices } from '../../railway/config/services-section.js';
 import type { ConfiguredWeb } from '../../railway/config/web-section.js';
+import { majorityOf } from '../../rules/quorums.js';
 import { DEFAULT_LIMITS, type Limits } from '../../server/config/limits.js';
 import type { StoreConfig } from '../../server/config/store-config.js';
 import type { ConfiguredBackup } from './backup-section.js';
@@ -41,7 +42,7 @@ const FOR_DEPLOY =
  */
 export function clusterConfigOf(document: ConfigDocument, data: unknown): ClusterConfig {
   const raw = document.parse(clusterSchema, data);
-  const ackQuorum = raw.cluster.ackQuorum ?? Math.floor(raw.cluster.replicas / 2) + 1;
+  const ackQuorum = raw.cluster.ackQuorum ?? majorityOf(raw.cluster.replicas);
   const limits = Object.freeze({ ...DEFAULT_LIMITS, ...definedOf(raw.limits) });
   document.refuse(crossChecks(raw, ackQuorum, limits));
   return freeze(raw, ackQuorum, limits, document.file);

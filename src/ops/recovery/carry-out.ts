@@ -4,8 +4,8 @@
  */
 import type { RecoveryRequest } from '../../client/index.js';
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
-import { overlappingPairs, sameRange } from '../../proto/range-map.js';
 import { replicaId } from '../../raft/ids.js';
+import { overlappingPairs, sameRange } from '../../rules/cluster/range-map.js';
 import type {
   PlannedGroup,
   PlannedReplica,

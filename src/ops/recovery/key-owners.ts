@@ -3,8 +3,8 @@
  * split can claim the keys of its children. The claim with the highest range version wins, because it is the latest.
  */
 import { compareKeys } from '../../proto/keys.js';
-import { compareEnds, type KeyRange, RangeMap } from '../../proto/range-map.js';
 import type { GroupId } from '../../raft/ids.js';
+import { compareEnds, type KeyRange, RangeMap } from '../../rules/cluster/range-map.js';
 import { uncovered } from './directories/key-ranges.js';
 
 export interface Claim {

@@ -3,9 +3,9 @@
  * and finds the keys that continue from older rows or are gone.
  */
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
-import { sameRange } from '../../proto/range-map.js';
 import { FIRST_RECOVERY_PLAN_FORMAT, RECOVERY_PLAN_FORMAT } from '../../proto/versions.js';
 import { epochStart, type GroupId } from '../../raft/ids.js';
+import { sameRange } from '../../rules/cluster/range-map.js';
 import { firstPlannedGroup } from '../../shard/after-recovery.js';
 import { type Claim, KeyOwners } from './key-owners.js';
 import { losing, planChild } from './plan-group.js';

@@ -4,8 +4,8 @@
  */
 import type { ClusterNode, GroupLoss, PendingSplit } from '../../client/index.js';
 import type { Epoch } from '../../proto/epoch.js';
-import type { KeyRange } from '../../proto/range-map.js';
 import type { GroupId, ReplicaId } from '../../raft/ids.js';
+import type { KeyRange } from '../../rules/cluster/range-map.js';
 
 export interface SurveyedReplica {
   readonly group: GroupId;

@@ -1,7 +1,7 @@
 /** The schema of the `services` section of cluster.yaml. `railkv services` uses it, and nodes do not. */
 import ipaddr from 'ipaddr.js';
 import { z } from 'zod';
-import { DAY_MS } from '../../proto/dates.js';
+import { DAY_MS } from '../../rules/dates.js';
 import {
   address,
   checked,

@@ -1,5 +1,5 @@
 /** Compares the class names of fare tables with those of seat layouts. */
-import { foldName } from '../../proto/station-names.js';
+import { foldName } from '../../rules/stations/station-names.js';
 
 /** China Railway's names for the classes of the built-in seat layout. */
 const CHINESE: ReadonlyMap<string, string> = new Map([

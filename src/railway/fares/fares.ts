@@ -1,6 +1,6 @@
 /** Computes the fare of a ticket: the fixed fare for the pair of stations, or else the fare by distance, or else the feed's fare. */
 import { LRUCache } from 'lru-cache';
-import { contentHash } from '../../proto/plan-hash.js';
+import { contentHash } from '../../rules/trains/plan-hash.js';
 import { classKey } from './class-names.js';
 import type { FareStop, FareTable, FareTrip, PairFare, Position, Rate } from './fare-table.js';
 import { coveredLines, linesInDoubt } from './resolve-fares.js';

@@ -3,7 +3,7 @@
  * for trains, so a name in a fare table means exactly what it means to `railkv query`.
  */
 import type { Line, RailkvClient, ReadCallOptions, Station, StationLines } from '../../client/index.js';
-import { foldName } from '../../proto/station-names.js';
+import { foldName } from '../../rules/stations/station-names.js';
 import type { FareTable } from './fare-table.js';
 
 /** The most names that a node accepts in one request. */

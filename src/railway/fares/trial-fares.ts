@@ -3,7 +3,7 @@
  * between the two stations. If a station has no coordinates, the distance is estimated from the travel time.
  */
 import { formatAmount } from '../../client/currency.js';
-import { contentHash } from '../../proto/plan-hash.js';
+import { contentHash } from '../../rules/trains/plan-hash.js';
 import { decimalNumber } from '../../text/decimal.js';
 import { FileError } from '../../text/file-error.js';
 import { readTable } from '../timetable/csv-table.js';

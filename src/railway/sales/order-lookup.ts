@@ -12,7 +12,7 @@ import {
 } from '../../client/index.js';
 import { inParallel } from '../../env/in-parallel.js';
 import { compareText } from '../../env/sorted.js';
-import { mayBeCalled } from '../../proto/train-names.js';
+import { mayBeCalled } from '../../rules/trains/train-names.js';
 import { dateIn } from '../../text/time-zones.js';
 import { bookingCode } from './booking-code.js';
 import { runsOfDay } from './run-days.js';

@@ -7,8 +7,8 @@
 
 import { currencyOfChange } from '../../client/currency.js';
 import type { Order, OrderChange, OrderLink, PlacedOrder, RefundRecord, Ticket } from '../../client/index.js';
-import { hasDeparted } from '../../proto/expected-times.js';
-import { legShares, payerLink } from '../../proto/order-links.js';
+import { legShares, payerLink } from '../../rules/orders/order-links.js';
+import { hasDeparted } from '../../rules/trains/expected-times.js';
 import { movableUntilMs } from './booking/itinerary-breaks.js';
 import { hasChangeLeft } from './booking/links.js';
 import { type OrderStatus, statusOf } from './booking/status.js';

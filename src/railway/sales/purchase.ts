@@ -18,7 +18,7 @@ import {
   RailkvError,
   type Trip,
 } from '../../client/index.js';
-import { parsePass } from '../../proto/room-pass.js';
+import { parsePass } from '../../rules/orders/room-pass.js';
 import { hasReason } from './public-error.js';
 import { sum } from './rules/refund-quote.js';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { RunSummary } from '../../client/index.js';
-import { DAY_MS } from '../../proto/dates.js';
+import { DAY_MS } from '../../rules/dates.js';
 import { runsOfDay } from './run-days.js';
 
 const DATE = '2026-12-20';

@@ -3,7 +3,7 @@
  * departure that the feed writes as 24:30, and for an evening departure west of the feed's time zone.
  */
 import type { ReadCallOptions, RunPlan, RunSummary, TicketsApi } from '../../client/index.js';
-import { addDays, DAY_MS } from '../../proto/dates.js';
+import { addDays, DAY_MS } from '../../rules/dates.js';
 import { dateIn } from '../../text/time-zones.js';
 
 /** When a run leaves its first station. */

@@ -1,6 +1,6 @@
 /** How late and how full a run is, and how a person's report changes its delays. The CLI, the console and the staff site share these. */
 import type { RunDetail, StopDelay } from '../../client/index.js';
-import { progressAt, takesTrainDelay } from '../../proto/expected-times.js';
+import { progressAt, takesTrainDelay } from '../../rules/trains/expected-times.js';
 import { sum } from './rules/refund-quote.js';
 
 export const ON_TIME: StopDelay = { arrivalS: 0, departureS: 0 };

@@ -8,9 +8,9 @@ import { z } from 'zod';
 import type { KvApi } from '../../client/api.js';
 import { updateJson } from '../../client/kv/stored-records.js';
 import type { Clock, Random } from '../../env/env.js';
-import { DAY_MS } from '../../proto/dates.js';
 import { RailkvError } from '../../proto/errors.js';
-import { serviceKey } from '../../proto/service-records.js';
+import { serviceKey } from '../../rules/cluster/service-records.js';
+import { DAY_MS } from '../../rules/dates.js';
 import type { WebhookAddresses } from './webhook-addresses.js';
 
 export const LANGUAGES = ['zh', 'en'] as const;

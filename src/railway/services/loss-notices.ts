@@ -5,7 +5,7 @@
 
 import { z } from 'zod';
 import { type RecordStore, StoredRecords } from '../../client/kv/stored-records.js';
-import { serviceKey } from '../../proto/service-records.js';
+import { serviceKey } from '../../rules/cluster/service-records.js';
 
 const noticeSchema = z.object({
   reference: z.string(),

@@ -3,7 +3,7 @@
  * adds and removes single dates.
  */
 
-import { addDays, daysBetween } from '../../proto/dates.js';
+import { addDays, daysBetween } from '../../rules/dates.js';
 import type { CsvRow } from '../../text/table.js';
 import { wholeNumber } from '../../text/whole-number.js';
 import { readTable } from './csv-table.js';

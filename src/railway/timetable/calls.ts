@@ -4,7 +4,7 @@
  * Consecutive rows for two platforms of one station become one call, which arrives at the first and departs from the second. A
  * call without times gets them by linear interpolation between its neighbours (GTFS reference, stop_times.txt).
  */
-import { STOPS_MAX } from '../../proto/run-limits.js';
+import { STOPS_MAX } from '../../rules/trains/run-limits.js';
 import type { FeedStation } from './stations.js';
 import { type StopUses, usesOfEither } from './stop-uses.js';
 import type { RefusalReason } from './timetable-plan.js';

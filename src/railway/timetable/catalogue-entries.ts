@@ -1,13 +1,13 @@
 /** Builds the catalogue's entry for each station of a feed: its names, its city, and the translations that are shown with it. */
-import { Catalogue } from '../../proto/station-catalogue.js';
-import { foldName } from '../../proto/station-names.js';
-import { languageFieldsOf, type Station } from '../../proto/stations.js';
+import { Catalogue } from '../../rules/stations/station-catalogue.js';
+import { foldName } from '../../rules/stations/station-names.js';
+import { languageFieldsOf, type Station } from '../../rules/stations/stations.js';
 import {
   GUESSED_LANGUAGES,
   mergeTranslations,
   type Translation,
   writingOf,
-} from '../../proto/translations.js';
+} from '../../rules/stations/translations.js';
 import { readCities, type Termini } from './cities.js';
 import type { Findings } from './finding.js';
 import { groupBy } from './group-by.js';

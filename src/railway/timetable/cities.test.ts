@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Catalogue } from '../../proto/station-catalogue.js';
+import { Catalogue } from '../../rules/stations/station-catalogue.js';
 import { planOf, stopTimes } from './testing/feeds.js';
 
 /** One degree of latitude is 111 km. Trains begin or end at A, B, C and H, but none runs from A to B. */

@@ -4,10 +4,10 @@
  * Every distance is measured from a city's main station and never from another member, so cities do not chain along a line.
  */
 import { compareText } from '../../env/sorted.js';
-import { NAME_LENGTH_MAX } from '../../proto/run-limits.js';
-import { ALTERNATIVE_NAMES_MAX, beginsWith, foldName } from '../../proto/station-names.js';
-import { distanceKm, NEARBY_KM, ONE_STATION_KM, type SearchFields } from '../../proto/stations.js';
-import type { Translation } from '../../proto/translations.js';
+import { ALTERNATIVE_NAMES_MAX, beginsWith, foldName } from '../../rules/stations/station-names.js';
+import { distanceKm, NEARBY_KM, ONE_STATION_KM, type SearchFields } from '../../rules/stations/stations.js';
+import type { Translation } from '../../rules/stations/translations.js';
+import { NAME_LENGTH_MAX } from '../../rules/trains/run-limits.js';
 import { isGiven, readTable } from './csv-table.js';
 import { isChinese } from './feed-language.js';
 import type { FeedSource } from './feed-source.js';

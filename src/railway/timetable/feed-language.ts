@@ -1,6 +1,6 @@
 /** Finds the language of a feed's names. The feed states it in feed_lang or agency_lang, and the script decides only if it is silent. */
-import type { Station } from '../../proto/stations.js';
-import { LANGUAGE_TAG, writingOf } from '../../proto/translations.js';
+import type { Station } from '../../rules/stations/stations.js';
+import { LANGUAGE_TAG, writingOf } from '../../rules/stations/translations.js';
 import { readAdvisoryTable } from './csv-table.js';
 import type { FeedSource } from './feed-source.js';
 import { Findings } from './finding.js';

@@ -5,8 +5,8 @@
 
 import type { RunKey, Station } from '../../client/index.js';
 import { compareText } from '../../env/sorted.js';
-import { addDays, DAY_MS } from '../../proto/dates.js';
-import { numbersOf } from '../../proto/train-names.js';
+import { addDays, DAY_MS } from '../../rules/dates.js';
+import { numbersOf } from '../../rules/trains/train-names.js';
 import { parseDate } from '../../text/dates.js';
 import { dateIn } from '../../text/time-zones.js';
 import { type Calendar, readCalendar } from './calendar.js';

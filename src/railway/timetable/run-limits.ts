@@ -3,8 +3,8 @@
  * that a feed gives directly are checked where they are read.
  */
 
-import { NAME_BYTES_MAX } from '../../proto/placement-limits.js';
-import { NAME_LENGTH_MAX, STOP_TIME_S_MAX, STOPS_MAX } from '../../proto/run-limits.js';
+import { NAME_BYTES_MAX } from '../../rules/cluster/placement-limits.js';
+import { NAME_LENGTH_MAX, STOP_TIME_S_MAX, STOPS_MAX } from '../../rules/trains/run-limits.js';
 import type { TripProblem } from './calls.js';
 import { publishedId } from './stations.js';
 import type { FeedTrip } from './trips.js';

@@ -8,8 +8,8 @@
  * Only the first trip is kept, because publishing both would sell each seat twice. Trips that take different branches are two trains.
  */
 
-import { NAME_LENGTH_MAX } from '../../proto/run-limits.js';
-import { numbersOf } from '../../proto/train-names.js';
+import { NAME_LENGTH_MAX } from '../../rules/trains/run-limits.js';
+import { numbersOf } from '../../rules/trains/train-names.js';
 import { diverge, sharedCalls } from './shared-sections.js';
 import type { FeedTrip } from './trips.js';
 

@@ -1,5 +1,5 @@
 /** Finds trips that run together for a part of their way. They are either one train that is listed twice, or a train that divides or merges. */
-import { numbersOf } from '../../proto/train-names.js';
+import { numbersOf } from '../../rules/trains/train-names.js';
 import { groupBy } from './group-by.js';
 import type { FeedTrip } from './trips.js';
 

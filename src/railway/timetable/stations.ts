@@ -6,11 +6,10 @@
  */
 
 import { compareText } from '../../env/sorted.js';
-
-import { NAME_LENGTH_MAX } from '../../proto/run-limits.js';
-import { ALTERNATIVE_NAMES_MAX, foldName, isAlike } from '../../proto/station-names.js';
-import { type Coordinates, isOnEarth, isOneStation } from '../../proto/stations.js';
-import type { Translation } from '../../proto/translations.js';
+import { ALTERNATIVE_NAMES_MAX, foldName, isAlike } from '../../rules/stations/station-names.js';
+import { type Coordinates, isOnEarth, isOneStation } from '../../rules/stations/stations.js';
+import type { Translation } from '../../rules/stations/translations.js';
+import { NAME_LENGTH_MAX } from '../../rules/trains/run-limits.js';
 import { checkTimezone } from '../../text/dates.js';
 import type { CsvRow } from '../../text/table.js';
 import { readTable } from './csv-table.js';

@@ -6,7 +6,7 @@
  * feed says that they are one train. The same block_id alone does not say so, because a vehicle often continues as another service.
  */
 
-import { numbersOf } from '../../proto/train-names.js';
+import { numbersOf } from '../../rules/trains/train-names.js';
 import type { FeedSource } from './feed-source.js';
 import type { Findings } from './finding.js';
 import { groupBy } from './group-by.js';

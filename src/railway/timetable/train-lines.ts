@@ -6,7 +6,7 @@
  * route and trip ids have changed. For that reason the hash and the line ids must never change.
  */
 import { createHash } from 'node:crypto';
-import { numbersOf } from '../../proto/train-names.js';
+import { numbersOf } from '../../rules/trains/train-names.js';
 import { TimetableError } from './finding.js';
 
 export const TRAIN_LINES_MAX = 1_000;

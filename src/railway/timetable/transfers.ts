@@ -1,6 +1,6 @@
 /** Reads the changes that transfers.txt guarantees (type 1), gives a time (type 2) or forbids (type 3). See through-trains.ts for types 4 and 5. */
 
-import { TRANSFER_S_MAX } from '../../proto/station-transfers.js';
+import { TRANSFER_S_MAX } from '../../rules/stations/station-transfers.js';
 import type { CsvRow } from '../../text/table.js';
 import { columnName } from '../../text/table-form.js';
 import { wholeNumber } from '../../text/whole-number.js';

@@ -3,8 +3,9 @@
  * text. It supports both the format of the GTFS reference and the older one with trans_id and lang. The file is optional, and
  * errors in it are only warnings.
  */
-import { NAME_LENGTH_MAX } from '../../proto/run-limits.js';
-import type { Translation } from '../../proto/translations.js';
+
+import type { Translation } from '../../rules/stations/translations.js';
+import { NAME_LENGTH_MAX } from '../../rules/trains/run-limits.js';
 import { readAdvisoryTable } from './csv-table.js';
 import { languageTagOf } from './feed-language.js';
 import type { FeedSource } from './feed-source.js';

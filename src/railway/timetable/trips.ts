@@ -1,6 +1,6 @@
 /** Reads the trips of a feed that run on the requested dates. Each has either its calls or the reason why it cannot be sold. */
-import { NAME_LENGTH_MAX, NAME_SHAPE, STOP_TIME_S_MAX } from '../../proto/run-limits.js';
-import { labelsOf, type StopLabels } from '../../proto/stop-labels.js';
+import { NAME_LENGTH_MAX, NAME_SHAPE, STOP_TIME_S_MAX } from '../../rules/trains/run-limits.js';
+import { labelsOf, type StopLabels } from '../../rules/trains/stop-labels.js';
 import type { CsvRow } from '../../text/table.js';
 import { wholeNumber } from '../../text/whole-number.js';
 import type { Calendar } from './calendar.js';

@@ -3,9 +3,9 @@
 import { statusFields } from '../../env/credential-report.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
-import { conditionToWire } from '../../proto/node-condition.js';
 import type { Caller } from '../../proto/principal.js';
 import { LEVEL_OF } from '../../proto/versions.js';
+import { conditionToWire } from '../../rules/cluster/node-condition.js';
 import { nodeToWire } from '../../shard/descriptor.js';
 import { mergeRecoveries, recoveriesToWire } from '../../shard/recoveries.js';
 import { formatDigest } from '../../store/state/digest.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { addDays } from '../../proto/dates.js';
+import { addDays } from '../../rules/dates.js';
 import { AvailabilityCache, ENTRY_BYTES } from './availability-cache.js';
 
 const TODAY = '2026-12-01';

@@ -5,7 +5,7 @@
  * same order, so LRU would drop each date before the next gateway reached it.
  */
 import type { Clock } from '../../env/env.js';
-import { DAY_MS } from '../../proto/dates.js';
+import { DAY_MS } from '../../rules/dates.js';
 import { toLatin1 } from '../../store/latin1.js';
 import type { RunRevision } from '../../store/tickets/reads/changed-runs.js';
 

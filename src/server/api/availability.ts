@@ -2,7 +2,7 @@
 import protobuf from 'protobufjs/minimal.js';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
-import { AVAILABILITY_MAX } from '../../proto/stop-pairs.js';
+import { AVAILABILITY_MAX } from '../../rules/trains/stop-pairs.js';
 import { availabilityOf, runsAfter } from '../../store/tickets/reads/availability.js';
 import type { RunRevision } from '../../store/tickets/reads/changed-runs.js';
 import type { TicketReplica } from '../host/commands/proposals.js';

@@ -7,8 +7,8 @@
  * group.
  */
 import { partitionPoint } from '../../env/sorted.js';
-import { CHANGES_WAITING_MAX } from '../../proto/changes.js';
 import { RailkvError } from '../../proto/errors.js';
+import { CHANGES_WAITING_MAX } from '../../rules/cluster/changes.js';
 import { keysChangedAfter } from '../../store/tickets/reads/changes.js';
 import type { TicketMachine } from '../../store/tickets/ticket-machine.js';
 import type { TicketReplica } from '../host/commands/proposals.js';

@@ -9,13 +9,13 @@
 
 import type { WorkScheduler } from '../../edge/admission/work-scheduler.js';
 import { authoriseRange } from '../../edge/identity/permissions.js';
-import { CHANGES_WAIT_MS_MAX } from '../../proto/changes.js';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
-import { UNLESS_HELD } from '../../proto/level-hold.js';
-import { lineOfKey, lineRange } from '../../proto/line-ranges.js';
 import type { Caller } from '../../proto/principal.js';
 import { LEVEL_OF } from '../../proto/versions.js';
+import { CHANGES_WAIT_MS_MAX } from '../../rules/cluster/changes.js';
+import { UNLESS_HELD } from '../../rules/cluster/level-hold.js';
+import { lineOfKey, lineRange } from '../../rules/cluster/line-ranges.js';
 import { fromLatin1, toLatin1 } from '../../store/latin1.js';
 import {
   type FeedKind,

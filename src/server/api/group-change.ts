@@ -6,11 +6,13 @@
  *
  * Failures are RailkvErrors. NOT_LEADER, NO_LEADER, UNKNOWN and CHANGE_PENDING are transient. The other errors name the next step.
  */
+
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { REQUEST_KINDS } from '../../proto/placement-names.js';
 import type { Caller } from '../../proto/principal.js';
 import { LEVEL_OF } from '../../proto/versions.js';
+import { majorityOf } from '../../rules/quorums.js';
 import { routeToWire } from '../../shard/descriptor.js';
 import { runningRequest } from '../../shard/intent.js';
 import { isText } from '../../shard/placement-check.js';
@@ -143,9 +145,7 @@ function responseOf(
     ...(request && {
       wanted: {
         voters: request.wanted.voters,
-        ackQuorum: isPlacement(replica.group)
-          ? Math.floor(request.wanted.voters / 2) + 1
-          : request.wanted.ackQuorum,
+        ackQuorum: isPlacement(replica.group) ? majorityOf(request.wanted.voters) : request.wanted.ackQuorum,
       },
       kind: REQUEST_KINDS.indexOf(request.kind),
       operatorId: request.operatorId,

@@ -3,8 +3,8 @@
 import { authoriseKey, authoriseRange, mayUseServiceKeys } from '../../edge/identity/permissions.js';
 import { pb } from '../../proto/index.js';
 import { plainKey } from '../../proto/keys.js';
-import { LEVEL_HOLD_KEY } from '../../proto/level-hold.js';
 import type { Caller } from '../../proto/principal.js';
+import { LEVEL_HOLD_KEY } from '../../rules/cluster/level-hold.js';
 import { kvScan, missingKvScan } from '../../store/tickets/reads/plain-scan.js';
 import { kvGet, missingKvGet } from '../../store/tickets/reads/reads.js';
 import type { NodeRef } from '../host/node/node-core.js';

@@ -6,9 +6,9 @@
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
-import { roomSettingsToWire } from '../../proto/rooms.js';
 import { PLACEMENT } from '../../proto/services.js';
 import { LEVEL_OF } from '../../proto/versions.js';
+import { roomSettingsToWire } from '../../rules/orders/rooms.js';
 import { lostCandidates } from '../../shard/after-recovery.js';
 import { clusterResponse } from '../../shard/cluster-response.js';
 import { checkRegisterLines } from '../../shard/placement-check.js';

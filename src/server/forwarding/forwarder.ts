@@ -8,7 +8,6 @@
 import { decodeRequest } from '../../edge/grpc/method-handlers.js';
 import { authoriseCall } from '../../edge/identity/permissions.js';
 import type { Timer } from '../../env/env.js';
-import { WATCH_READS_MAX } from '../../proto/changes.js';
 import { RailkvError } from '../../proto/errors.js';
 import { FORWARDABLE, FORWARDED_BYTES_MAX } from '../../proto/forwarding.js';
 import type { pb } from '../../proto/index.js';
@@ -16,6 +15,7 @@ import type { Caller } from '../../proto/principal.js';
 import { CHANGES } from '../../proto/services.js';
 import { errorFromFailure } from '../../proto/status-details.js';
 import { CANCELLATION_PROTOCOL } from '../../proto/versions.js';
+import { WATCH_READS_MAX } from '../../rules/cluster/changes.js';
 import { monotonicDeadline } from '../api/call-deadline.js';
 import type { NodeRef } from '../host/node/node-core.js';
 import type { ForwardingService } from '../node-api.js';

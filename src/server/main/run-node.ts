@@ -9,9 +9,9 @@ import { descriptorLimit, loweredWarning } from '../../edge/grpc/descriptors.js'
 import { HttpServer } from '../../edge/http/http-server.js';
 import type { Audit } from '../../edge/identity/audit.js';
 import type { Env, Timer } from '../../env/env.js';
-import { DAY_MS } from '../../proto/dates.js';
-import { DEPLOYED_FILE, deployedSchema } from '../../proto/jobs.js';
 import { VERSIONS } from '../../proto/versions.js';
+import { DEPLOYED_FILE, deployedSchema } from '../../rules/cluster/jobs.js';
+import { DAY_MS } from '../../rules/dates.js';
 import type { Disk } from '../../store/engine.js';
 import { LevelDisk } from '../../store/level/level-disk.js';
 import { type CacheSize, cacheSizeOf, memoryShareOf } from '../config/cache-size.js';

@@ -7,9 +7,9 @@
  */
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
-import { sameRange } from '../../proto/range-map.js';
 import { LEVEL_OF, RECOVERY_PLAN_FORMAT } from '../../proto/versions.js';
 import type { GroupId, ReplicaId } from '../../raft/ids.js';
+import { sameRange } from '../../rules/cluster/range-map.js';
 import type { LogEnd } from '../../store/group-recovery.js';
 import { isPlacement } from '../host/new-group.js';
 import type { NodeCore } from '../host/node/node-core.js';

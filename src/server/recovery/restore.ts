@@ -7,9 +7,9 @@ import { fail } from '../../env/invariant.js';
 import { compareText } from '../../env/sorted.js';
 import { pb } from '../../proto/index.js';
 import { inRange, PLACEMENT_GROUP, plainKey } from '../../proto/keys.js';
-import { PENDING_ERASURE_KEYS, type RestoreRecord, restoreKey } from '../../proto/restore-record.js';
 import { ENTRY_FORMAT, formatsOf, LEVEL_OF, SPLIT_ENTRY_FORMAT } from '../../proto/versions.js';
 import { type GroupId, replicaId } from '../../raft/ids.js';
+import { PENDING_ERASURE_KEYS, type RestoreRecord, restoreKey } from '../../rules/cluster/restore-record.js';
 import {
   decodeGroup,
   decodeNode,

@@ -1,6 +1,8 @@
 /** Decides how many voters and which ack quorum each group has after a restore. All functions are pure. */
+
 import type { OperatorStep } from '../../proto/operator-steps.js';
-import { placementReplicasFor } from '../../proto/placement-size.js';
+import { placementReplicasFor } from '../../rules/cluster/placement-size.js';
+import { majorityOf } from '../../rules/quorums.js';
 import { type PlacedGroup, wantedOf } from '../../shard/descriptor.js';
 import { runningRequest, type WantedState } from '../../shard/intent.js';
 import type { GroupMeta } from '../../store/state/group-meta.js';
@@ -8,8 +10,6 @@ import { isPlacement } from '../host/new-group.js';
 import { unadoptedRequestOf } from '../host/replica/host-row.js';
 
 export type Replication = Pick<WantedState, 'voters' | 'ackQuorum'>;
-
-const majorityOf = (voters: number): number => Math.floor(voters / 2) + 1;
 
 const byMajority = (voters: number): Replication => ({ voters, ackQuorum: majorityOf(voters) });
 

@@ -2,9 +2,9 @@
 import type { Offer, Order, Passenger, Trip, TripChoice } from '../../client/types/ticket-types.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
-import { parseOrderReference } from '../../proto/order-reference.js';
 import { CALLER_SHAPE } from '../../proto/principal.js';
 import type { SALES_CALLS } from '../../proto/services.js';
+import { parseOrderReference } from '../../rules/orders/order-reference.js';
 import {
   countProblem,
   isDate,

@@ -10,8 +10,8 @@
  */
 
 import { compareText } from '../../env/sorted.js';
-import { capabilitiesOf } from '../../proto/node-faults.js';
 import type { GroupId } from '../../raft/ids.js';
+import { capabilitiesOf } from '../../rules/cluster/node-faults.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import type { Movable } from './balance-replicas.js';
 import { tolerated, whyCannotStart } from './could-move.js';

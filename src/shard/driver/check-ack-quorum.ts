@@ -2,6 +2,7 @@
  * The checker that brings a group to its wanted ack quorum. They differ after new numbers were set for all groups, and after a
  * recovery from lost quorum, which restarts a group with an ack quorum of one.
  */
+import { majorityOf } from '../../rules/quorums.js';
 import { canElect, isLive, toleratedFailures } from '../replica-ranking.js';
 import type { SchedulerView, ViewGroup } from './scheduler-view.js';
 import { liveVotersOf, memberRank, votersOf } from './steps.js';
@@ -25,7 +26,7 @@ export function checkAckQuorum(cluster: SchedulerView, group: ViewGroup): Placem
   const ready = votersOf(group).filter(
     (member) => member.caughtUp && isLive(memberRank(cluster, member)),
   ).length;
-  const needed = Math.max(wanted, Math.floor(now.voters / 2) + 1);
+  const needed = Math.max(wanted, majorityOf(now.voters));
   if (group.leader === '' || ready < needed)
     return fine(`${later} ${needed} voters are caught up (${ready} so far)`);
   if (!canElect(after) && canElect(now))

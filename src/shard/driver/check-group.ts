@@ -6,6 +6,7 @@
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
 import type { OperatorKind } from '../../proto/placement-names.js';
+import { majorityOf } from '../../rules/quorums.js';
 import { targets } from '../operator.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import { isLive } from '../replica-ranking.js';
@@ -138,7 +139,7 @@ function leavesTooFew(cluster: SchedulerView, group: ViewGroup, step: OperatorSt
   if (others.length === voters.length && (step.ackQuorum ?? 0) <= group.ackQuorum) return false;
   const added = Number(add !== '');
   // The ack quorum of group 0 is always a majority, so it changes with the voters.
-  const majority = Math.floor((others.length + added) / 2) + 1;
+  const majority = majorityOf(others.length + added);
   const needed = group.group === PLACEMENT_GROUP ? majority : (step.ackQuorum ?? group.ackQuorum);
   return others.filter((member) => acknowledges(cluster, member)).length + added < needed;
 }

@@ -2,10 +2,11 @@
  * The checker that replaces lost replicas, adds missing ones and removes surplus ones. It removes a replica with data only when
  * another replica has that data.
  */
+
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
-import { faultRowsOf } from '../../proto/node-faults.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
-import { changeQuorum } from '../faulty-members.js';
+import { faultRowsOf } from '../../rules/cluster/node-faults.js';
+import { commitQuorumOf, majorityOf } from '../../rules/quorums.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import { isLive, RANK } from '../replica-ranking.js';
 import { colocation } from './isolation.js';
@@ -30,9 +31,9 @@ export function checkRepair(
 /** Returns why too few voters respond to commit any change, with the next step, or '' if enough do. */
 export function whyUnchangeable(cluster: SchedulerView, group: ViewGroup): string {
   const { voters, live } = liveVotersOf(cluster, group);
-  const majority = Math.floor(voters / 2) + 1;
+  const majority = majorityOf(voters);
   // If the ack quorum is below the majority, an existing leader can commit with fewer replicas than an election would need.
-  const needed = group.leader === '' ? majority : changeQuorum(voters, group.ackQuorum);
+  const needed = group.leader === '' ? majority : commitQuorumOf(voters, group.ackQuorum);
   if (live >= needed || voters === 0) return '';
   const away = votersOf(group).filter((member) => !isLive(memberRank(cluster, member)));
   const nodes = (holds: (member: ViewMember) => boolean): string[] =>
@@ -198,9 +199,7 @@ function tooMany(cluster: SchedulerView, group: ViewGroup, voters: readonly View
     const why = `${voters.length} replicas vote and ${group.wanted} are wanted, but the ack quorum is ${group.ackQuorum}`;
     return group.wantedAckQuorum > 0 && group.wantedAckQuorum < voters.length
       ? waits(`${why}: it is lowered to ${group.wantedAckQuorum} first, once enough voters are caught up`)
-      : blocked(
-          `${why}: run railkv group set-ack-quorum ${group.group} ${Math.floor(group.wanted / 2) + 1} first`,
-        );
+      : blocked(`${why}: run railkv group set-ack-quorum ${group.group} ${majorityOf(group.wanted)} first`);
   }
   const steps = leavingSteps(cluster, group, worst.node);
   if (steps === undefined)

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { conditionFromWire } from '../../proto/node-condition.js';
-import type { NodeFaultReason } from '../../proto/node-faults.js';
+import { conditionFromWire } from '../../rules/cluster/node-condition.js';
+import type { NodeFaultReason } from '../../rules/cluster/node-faults.js';
 import { clusterOf, counts, crowd, voters } from '../testing/cluster-views.js';
 import { type SimCluster, simGroup, simNode } from '../testing/sim-cluster.js';
 import { allVerdicts } from './check-group.js';

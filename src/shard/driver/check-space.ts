@@ -3,7 +3,7 @@
  * enough nodes can take a replica to end that. It moves one voter at a time, and stops as soon as the group writes again.
  */
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
-import { type Capabilities, capabilitiesOf, storesSales } from '../../proto/node-faults.js';
+import { type Capabilities, capabilitiesOf, storesSales } from '../../rules/cluster/node-faults.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import { whyLost } from './check-repair.js';
 import type { SchedulerView, ViewGroup, ViewMember } from './scheduler-view.js';

@@ -4,8 +4,8 @@
  */
 
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
-import type { LeaderZones } from '../../proto/leader-zones.js';
 import type { GroupId } from '../../raft/ids.js';
+import type { LeaderZones } from '../../rules/cluster/leader-zones.js';
 import type { OperatorRegistry } from '../operator-registry.js';
 import { stayingNodes } from '../placement-replicas.js';
 import type { PlacementSettings } from '../placement-settings.js';

@@ -6,8 +6,13 @@
 import { compareText } from '../../env/sorted.js';
 import type { pb } from '../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
-import { faultRowsOf, sellsAsLeader } from '../../proto/node-faults.js';
-import { type ClusterFacts, type GroupFacts, sellsNow, sellsWithout } from '../../proto/selling-quorum.js';
+import { faultRowsOf, sellsAsLeader } from '../../rules/cluster/node-faults.js';
+import {
+  type ClusterFacts,
+  type GroupFacts,
+  sellsNow,
+  sellsWithout,
+} from '../../rules/cluster/selling-quorum.js';
 import { placementReplicaCount, stays } from '../placement-replicas.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import { electionQuorum, isLive } from '../replica-ranking.js';

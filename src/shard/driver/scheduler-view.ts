@@ -8,10 +8,10 @@
  */
 
 import { compareText } from '../../env/sorted.js';
-import type { StatedCondition } from '../../proto/node-condition.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
 import type { NodeHealth, NodeState, OperatorKind } from '../../proto/placement-names.js';
 import type { GroupId, ReplicaId } from '../../raft/ids.js';
+import type { StatedCondition } from '../../rules/cluster/node-condition.js';
 import { arrivals, departures } from '../operator.js';
 
 export interface ViewNode {

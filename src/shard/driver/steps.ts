@@ -5,9 +5,10 @@
 
 import { compareText } from '../../env/sorted.js';
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
-import { capabilitiesOf } from '../../proto/node-faults.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
-import { changeQuorum, whyTooFewStore } from '../faulty-members.js';
+import { capabilitiesOf } from '../../rules/cluster/node-faults.js';
+import { commitQuorumOf } from '../../rules/quorums.js';
+import { whyTooFewStore } from '../faulty-members.js';
 import {
   canElect,
   canSurelyElect,
@@ -155,7 +156,7 @@ export function whyCannotStore(cluster: SchedulerView, group: ViewGroup): string
     condition: cluster.node(node)?.node.condition,
     ignoresSpace: node === group.leader || group.group === PLACEMENT_GROUP,
   }));
-  return whyTooFewStore(voters, changeQuorum(voters.length, group.ackQuorum));
+  return whyTooFewStore(voters, commitQuorumOf(voters.length, group.ackQuorum));
 }
 
 /** Ranks a replica by the facts that the placement driver has (see ../replica-ranking.ts). */

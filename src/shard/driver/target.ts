@@ -8,8 +8,8 @@
  */
 
 import { compareText } from '../../env/sorted.js';
-import { capabilitiesOf } from '../../proto/node-faults.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
+import { capabilitiesOf } from '../../rules/cluster/node-faults.js';
 import { promotionFault } from '../faulty-members.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import { colocation, type Place } from './isolation.js';

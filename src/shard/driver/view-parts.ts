@@ -1,8 +1,8 @@
 /** Builds one node or one group of the `SchedulerView` from its replicated descriptor and its latest report. */
 
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
-import { type LeaderZones, leaderZoneOf } from '../../proto/leader-zones.js';
-import { conditionFromWire } from '../../proto/node-condition.js';
+import { type LeaderZones, leaderZoneOf } from '../../rules/cluster/leader-zones.js';
+import { conditionFromWire } from '../../rules/cluster/node-condition.js';
 import { type PlacedGroup, type PlacedNode, wantedOf } from '../descriptor.js';
 import { type GroupIntent, runningRequest } from '../intent.js';
 import { departures, type PlacedOperator, targets } from '../operator.js';

@@ -6,9 +6,9 @@
  * rows, without needing any other node.
  */
 import { pb } from '../../proto/index.js';
-import type { KeyRange } from '../../proto/range-map.js';
 import { STATE_FORMAT } from '../../proto/versions.js';
 import type { GroupId, LogIndex, ReplicaId } from '../../raft/ids.js';
+import type { KeyRange } from '../../rules/cluster/range-map.js';
 import { startLog } from '../log/log-start.js';
 import type { LogStore } from '../log/log-store.js';
 import { decodeConfiguration, decodeMembers, decodeRange, type GroupMeta } from '../state/group-meta.js';

@@ -5,9 +5,9 @@
 
 import type { Epoch } from '../../proto/epoch.js';
 import { pb } from '../../proto/index.js';
-import type { KeyRange } from '../../proto/range-map.js';
 import type { GroupId, LogIndex, ReplicaId, Term } from '../../raft/ids.js';
 import type { Configuration } from '../../raft/message.js';
+import type { KeyRange } from '../../rules/cluster/range-map.js';
 import type { Digest } from './digest.js';
 
 export interface Member {

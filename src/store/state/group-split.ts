@@ -4,8 +4,8 @@
  */
 
 import { fail } from '../../env/invariant.js';
-import type { KeyRange } from '../../proto/range-map.js';
 import type { GroupId } from '../../raft/ids.js';
+import type { KeyRange } from '../../rules/cluster/range-map.js';
 import { verifyChecksum, withChecksum } from '../checksum.js';
 import type { Op } from '../engine.js';
 import { toLatin1 } from '../latin1.js';

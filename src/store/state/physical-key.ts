@@ -14,8 +14,8 @@
 
 import { fail } from '../../env/invariant.js';
 import { prefixEnd, SPACE_LINES, SPACE_PLAIN } from '../../proto/keys.js';
-import type { KeyRange } from '../../proto/range-map.js';
 import type { GroupId } from '../../raft/ids.js';
+import type { KeyRange } from '../../rules/cluster/range-map.js';
 import { readU53, writeU53 } from '../checksum.js';
 import type { BoundedRange, Range } from '../engine.js';
 import { fromLatin1, toLatin1 } from '../latin1.js';

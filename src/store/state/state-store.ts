@@ -5,8 +5,8 @@
 
 import { die } from '../../env/end-process.js';
 import { fail } from '../../env/invariant.js';
-import type { KeyRange } from '../../proto/range-map.js';
 import type { GroupId } from '../../raft/ids.js';
+import type { KeyRange } from '../../rules/cluster/range-map.js';
 import { withChecksum } from '../checksum.js';
 import type { Op, Pair } from '../engine.js';
 import type { Holding } from '../reclaimer.js';

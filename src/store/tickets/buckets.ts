@@ -4,8 +4,8 @@
  */
 
 import { decodeKey, encodeKey, SPACE_LINES, SPACE_PLAIN } from '../../proto/keys.js';
-import { memoiseLastRun } from '../../proto/last-run.js';
 import type { GroupId } from '../../raft/ids.js';
+import { memoiseLastRun } from '../../rules/trains/last-run.js';
 import type { BucketId, RowKey } from '../state/bucket.js';
 import {
   BUCKET_EVENTS,

@@ -2,9 +2,10 @@
  * How late a run is at each stop, according to the latest report. A delay is an estimate that can shrink again, so it is not part of the
  * plan: the sale still ends at the timetabled departure, and no order ends because of a delay.
  */
-import type { TimedRun } from '../../proto/expected-times.js';
+
 import type { pb } from '../../proto/index.js';
-import { DELAY_S_MAX } from '../../proto/run-limits.js';
+import type { TimedRun } from '../../rules/trains/expected-times.js';
+import { DELAY_S_MAX } from '../../rules/trains/run-limits.js';
 import { mayAlight, mayBoard, type RunPlan } from './run-plan.js';
 
 /** A buyer is notified when the delay of the journey first reaches each of these, in seconds. An order thus gets at most four messages. */

@@ -2,10 +2,10 @@
  * The limits of the ticket state machine. Those in sections marked "format" affect the result of applying an entry, so changing
  * one requires a new entry format.
  */
-import { RUN_SEATS_MAX } from '../../proto/run-limits.js';
+import { RUN_SEATS_MAX } from '../../rules/trains/run-limits.js';
 
 // --- shapes (format) ---
-export { PASSENGERS_MAX } from '../../proto/passenger-choices.js';
+export { PASSENGERS_MAX } from '../../rules/orders/passenger-choices.js';
 export {
   CLASSES_MAX,
   HOLD_MS_MAX,
@@ -13,7 +13,7 @@ export {
   RUN_SEATS_MAX,
   STOP_TIME_S_MAX,
   STOPS_MAX,
-} from '../../proto/run-limits.js';
+} from '../../rules/trains/run-limits.js';
 export const COACHES_MAX = 64;
 export const ROWS_MAX = 200;
 export const LETTERS_MAX = 10;

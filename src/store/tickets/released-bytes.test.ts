@@ -1,9 +1,9 @@
 /** Replicas of different versions compare digests during an upgrade, so an entry of a released format must write exactly the released rows. */
 import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { DAY_MS } from '../../proto/dates.js';
 import type { pb } from '../../proto/index.js';
 import { plainKey } from '../../proto/keys.js';
+import { DAY_MS } from '../../rules/dates.js';
 import { follow, MINUTE, publish, purchase, retire, seal, setSale, T0 } from './testing/commands.js';
 import { cut } from './testing/cut.js';
 import { answerBytes, Replica } from './testing/replica.js';

@@ -5,11 +5,11 @@
  */
 
 import { fail } from '../../env/invariant.js';
-import { stopAfter } from '../../proto/added-stops.js';
-import type { TrainProgress } from '../../proto/expected-times.js';
 import { pb } from '../../proto/index.js';
-import { hashOfPlan } from '../../proto/plan-hash.js';
-import { labelsOf, type StopLabels } from '../../proto/stop-labels.js';
+import { stopAfter } from '../../rules/trains/added-stops.js';
+import type { TrainProgress } from '../../rules/trains/expected-times.js';
+import { hashOfPlan } from '../../rules/trains/plan-hash.js';
+import { labelsOf, type StopLabels } from '../../rules/trains/stop-labels.js';
 import { SeatLayout } from './seats/seat-layout.js';
 
 export interface Stop extends StopLabels {

@@ -5,7 +5,6 @@
  */
 
 import { fail } from '../../env/invariant.js';
-import { boundaryOf } from '../../proto/boundary.js';
 import { commandPlainKey, commandRun } from '../../proto/commands.js';
 import { pb } from '../../proto/index.js';
 import { compareKeys, inRange, SPACE_PLAIN } from '../../proto/keys.js';
@@ -29,6 +28,7 @@ import {
   TTL_ENTRY_FORMAT,
 } from '../../proto/versions.js';
 import type { GroupId, LogIndex } from '../../raft/ids.js';
+import { boundaryOf } from '../../rules/cluster/boundary.js';
 import type { BucketId, Rows } from '../state/bucket.js';
 import {
   ROW_CORRECTIONS,

@@ -7,8 +7,8 @@
  * forward, because refunds cannot be undone.
  */
 
-import { expectedAt, progressAt, type TrainProgress } from '../../proto/expected-times.js';
 import type { pb } from '../../proto/index.js';
+import { expectedAt, progressAt, type TrainProgress } from '../../rules/trains/expected-times.js';
 import { type Delays, timedRun } from './delays.js';
 import type { BoughtJourney, RunPlan } from './run-plan.js';
 

@@ -3,8 +3,8 @@
  * intervals, and submits the prepared order at its turn. One early person in 40 cancels the order instead of paying.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { POLL_MS_MAX } from '../../../src/proto/room-pass.js';
 import { RENEW_MS } from '../../../src/railway/services/rooms/waitlist.js';
+import { POLL_MS_MAX } from '../../../src/rules/orders/room-pass.js';
 import { DISTANT_POLL } from './connections.js';
 import { type Buyer, CLASS, type Crowd, ROOM } from './crowd.js';
 import { type Gateways, payAtBank, Refusal } from './gateways.js';

@@ -13,7 +13,7 @@ import {
   type Room,
   type Trip,
 } from '../../../src/client/index.js';
-import { parsePass, placeOf } from '../../../src/proto/room-pass.js';
+import { parsePass, placeOf } from '../../../src/rules/orders/room-pass.js';
 import type { Stage } from '../orders/stage.js';
 import { type Buyer, CLASS, type Crowd, ROOM } from './crowd.js';
 import { type Gateways, payAtBank } from './gateways.js';

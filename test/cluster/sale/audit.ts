@@ -6,7 +6,7 @@
 
 import { connect, type TlsOptions } from '../../../src/client/index.js';
 import { inParallel } from '../../../src/env/in-parallel.js';
-import { describeRange } from '../../../src/proto/boundary.js';
+import { describeRange } from '../../../src/rules/cluster/boundary.js';
 import { readLedger } from './ledger.js';
 import { auditLedger, type LedgerCount } from './ledger-audit.js';
 import type { FoundRun } from './replica-rows.js';

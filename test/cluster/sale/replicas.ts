@@ -1,8 +1,8 @@
 /** All replicas of a group at one index, for audits. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RailkvClient, Route } from '../../../src/client/index.js';
-import { lineRange } from '../../../src/proto/line-ranges.js';
-import { overlaps } from '../../../src/proto/range-map.js';
+import { lineRange } from '../../../src/rules/cluster/line-ranges.js';
+import { overlaps } from '../../../src/rules/cluster/range-map.js';
 import { type ReplicaRows, readReplica } from './replica-rows.js';
 
 const TRIES = 60;

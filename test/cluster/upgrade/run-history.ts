@@ -7,10 +7,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { RailkvClient, RunDetail } from '../../../src/client/index.js';
 import { findArchived } from '../../../src/ops/backup/archive-files.js';
-import { addDays, DAY_MS } from '../../../src/proto/dates.js';
 import { httpSend } from '../../../src/railway/services/http/http-client.js';
 import { balanceOf } from '../../../src/railway/services/payments/sandbox/book.js';
 import { readLedgerFile } from '../../../src/railway/services/payments/sandbox/main/ledger-file.js';
+import { addDays, DAY_MS } from '../../../src/rules/dates.js';
 import type { Stage } from '../orders/stage.js';
 import type { SoldJourney } from '../orders/wishes.js';
 

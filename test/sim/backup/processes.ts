@@ -6,7 +6,7 @@ import { type Clock, silentLogger } from '../../../src/env/env.js';
 import { Shipper } from '../../../src/ops/backup/continuous/shipper.js';
 import { MemoryTarget, seededStore } from '../../../src/ops/backup/continuous/testing/memory-target.js';
 import { LogGap, LogTail, type Round } from '../../../src/ops/backup/log/log-tail.js';
-import { DAY_MS } from '../../../src/proto/dates.js';
+import { DAY_MS } from '../../../src/rules/dates.js';
 import { CLUSTER_NAME } from '../client-transport.js';
 import type { Cluster } from '../cluster.js';
 import type { SeededRandom } from '../seeded-random.js';

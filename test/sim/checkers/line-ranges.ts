@@ -3,10 +3,11 @@
  * registered line has exactly one group. OnlyRegisteredLines: no group that owns keys of the line that is never registered
  * has a command for it in its log.
  */
-import { boundaryOf } from '../../../src/proto/boundary.js';
+
 import { compareKeys, inRange, lineKey, prefixEnd, SPACE_LINES } from '../../../src/proto/keys.js';
-import type { KeyRange } from '../../../src/proto/range-map.js';
 import type { GroupId } from '../../../src/raft/ids.js';
+import { boundaryOf } from '../../../src/rules/cluster/boundary.js';
+import type { KeyRange } from '../../../src/rules/cluster/range-map.js';
 import type { PlacementMachine } from '../../../src/shard/placement-machine.js';
 import { MISTYPED_LINE } from '../workload/timetable.js';
 import type { Checker, Stepped, World } from '../world.js';

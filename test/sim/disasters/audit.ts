@@ -1,7 +1,7 @@
 /** Compares the cluster's orders with the acknowledged sales, and with the money at the bank. */
 import { type Order, type RailkvClient, RailkvError } from '../../../src/client/index.js';
-import { DAY_MS } from '../../../src/proto/dates.js';
 import { balanceOf } from '../../../src/railway/services/payments/sandbox/book.js';
+import { DAY_MS } from '../../../src/rules/dates.js';
 import { seatOf } from './buyers.js';
 import type { Ledger, Sale } from './ledger.js';
 import { FARE, type Services } from './services.js';

@@ -1,6 +1,6 @@
 /** OneGroupPerKey: no key belongs to two groups that sell. */
 import { PLACEMENT_GROUP } from '../../../src/proto/keys.js';
-import { overlaps } from '../../../src/proto/range-map.js';
+import { overlaps } from '../../../src/rules/cluster/range-map.js';
 import type { Cluster } from '../cluster.js';
 import type { Ledger } from './ledger.js';
 import type { Site } from './site.js';

@@ -1,6 +1,6 @@
 /** Splits groups concurrently with other faults, around a line, at the start of a train or a date, or before a plain key. */
 import { compareKeys, inRange, lineKey, plainKey, runKey, trainKey } from '../../../src/proto/keys.js';
-import { isolatingKeys } from '../../../src/proto/line-ranges.js';
+import { isolatingKeys } from '../../../src/rules/cluster/line-ranges.js';
 import type { GroupMeta } from '../../../src/store/state/group-meta.js';
 import { newestMetas } from '../members.js';
 import { HOT_KEYS_MAX, hotKey, STOCK_KEYS } from '../workload/plain-keys.js';

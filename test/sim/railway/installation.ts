@@ -13,7 +13,6 @@ import { BarcodeVerifier, type RailkvClient, RailkvError } from '../../../src/cl
 import { type Env, silentLogger } from '../../../src/env/env.js';
 import { readGroup, verifyGroup } from '../../../src/ops/backup/group-file.js';
 import { readManifest } from '../../../src/ops/backup/manifest.js';
-import { BarcodeSigner } from '../../../src/proto/barcode.js';
 import { SALES_MODES, type SalesMode } from '../../../src/proto/placement-names.js';
 import { loadFares } from '../../../src/railway/fares/fare-folder.js';
 import { readRules } from '../../../src/railway/sales/rules/rules.js';
@@ -24,6 +23,7 @@ import type { Tariff } from '../../../src/railway/services/orders/tariff.js';
 import { cardOf } from '../../../src/railway/services/payments/sandbox/cards.js';
 import { BankInMemory } from '../../../src/railway/services/payments/testing/bank-in-memory.js';
 import { Rooms } from '../../../src/railway/services/rooms/rooms.js';
+import { BarcodeSigner } from '../../../src/rules/orders/barcode.js';
 import { planRestore, restoreReplica, takePlacementRows } from '../../../src/server/recovery/restore.js';
 import { NodeStore } from '../../../src/store/node-store.js';
 import { SimClientTransport } from '../client-transport.js';

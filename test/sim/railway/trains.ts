@@ -3,7 +3,7 @@
  * railkv learns of them through feeds and operators' commands, and never sees the identities in this file.
  */
 import type { RunKey } from '../../../src/client/index.js';
-import { DAY_MS } from '../../../src/proto/dates.js';
+import { DAY_MS } from '../../../src/rules/dates.js';
 import { EPOCH_MS } from '../virtual-clock.js';
 
 export const MINUTE_MS = 60_000;

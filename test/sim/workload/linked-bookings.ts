@@ -15,8 +15,8 @@ import type {
   RailkvClient,
   RunKey,
 } from '../../../src/client/index.js';
-import { payerLink } from '../../../src/proto/order-links.js';
-import { formatOrderReference } from '../../../src/proto/order-reference.js';
+import { payerLink } from '../../../src/rules/orders/order-links.js';
+import { formatOrderReference } from '../../../src/rules/orders/order-reference.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';
 import { CLASS, LINKED_BUYER, LINKED_RUNS, planOf, SEGMENTS, stationOf } from './timetable.js';

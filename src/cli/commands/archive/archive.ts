@@ -9,8 +9,8 @@ import {
   type KeptRun,
   pruneLists,
 } from '../../../ops/backup/archiver.js';
-import { DAY_MS } from '../../../proto/dates.js';
-import { SEAL_AFTER_MS } from '../../../proto/run-limits.js';
+import { DAY_MS } from '../../../rules/dates.js';
+import { SEAL_AFTER_MS } from '../../../rules/trains/run-limits.js';
 import { formatBytes, plural } from '../../../text/format.js';
 import { formatDuration, parseDuration } from '../../../text/quantities.js';
 import { UsageError } from '../../../text/usage-error.js';

@@ -2,8 +2,8 @@
 import { type Command, Option } from 'commander';
 import { DEFAULT_DIRECTORY, fingerprint, type Validity } from '../../../ops/deploy/pki/authority.js';
 import { type NewFile, writeNewFiles } from '../../../ops/deploy/pki/secret-files.js';
-import { DAY_MS } from '../../../proto/dates.js';
 import { type CallerRole, NAME_SHAPE, ROLES } from '../../../proto/principal.js';
+import { DAY_MS } from '../../../rules/dates.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { parseDurationFlag } from '../../dates.js';
 import type { Result } from '../../invocation.js';

@@ -7,7 +7,6 @@ import { makeCaller, makeNode, type Validity } from '../../../ops/deploy/pki/aut
 import { hostsToKeep } from '../../../ops/deploy/pki/renewal.js';
 import { certificateIn, checkReplacesCertificates } from '../../../ops/deploy/pki/replacing.js';
 import type { NewFile } from '../../../ops/deploy/pki/secret-files.js';
-import { isAgencyBuyerId } from '../../../proto/agency-buyers.js';
 import {
   CALLER_SHAPE,
   type CallerRole,
@@ -15,6 +14,7 @@ import {
   NAME_SHAPE,
   principalOfNames,
 } from '../../../proto/principal.js';
+import { isAgencyBuyerId } from '../../../rules/orders/agency-buyers.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';

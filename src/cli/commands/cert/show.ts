@@ -11,9 +11,9 @@ import {
 import { encryptedKeyFault } from '../../../env/certificate-faults.js';
 import { fingerprint } from '../../../ops/deploy/pki/authority.js';
 import { readPem } from '../../../ops/deploy/pki/secret-files.js';
-import { DAY_MS } from '../../../proto/dates.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { describePrincipal, principalOfNames } from '../../../proto/principal.js';
+import { DAY_MS } from '../../../rules/dates.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { type Cli, examples } from '../../cli.js';
 import { outputOption } from '../../options.js';

@@ -7,8 +7,8 @@ import { filesIn } from '../../../ops/deploy/folder-files.js';
 import { withdraw, withdrawalsIn } from '../../../ops/deploy/pki/withdraw.js';
 import { brandOf, shopUrlOf } from '../../../ops/launch/brand.js';
 import { readClusterFile } from '../../../ops/local-cluster/cluster-file.js';
-import { DAY_MS } from '../../../proto/dates.js';
 import { EXIT } from '../../../proto/exit-codes.js';
+import { DAY_MS } from '../../../rules/dates.js';
 import { sampleCluster } from '../../testing/samples.js';
 import { TrialSite } from '../../testing/trial-site.js';
 

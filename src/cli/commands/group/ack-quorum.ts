@@ -13,7 +13,7 @@ import {
 import { inParallel } from '../../../env/in-parallel.js';
 import { EXIT, type ExitCode } from '../../../proto/exit-codes.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
-import { isShared } from '../../../proto/line-ranges.js';
+import { isShared } from '../../../rules/cluster/line-ranges.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';

@@ -2,7 +2,9 @@
  * Computes and describes a group's fault tolerance from its voters and ack quorum. Commands print this description before they change
  * the voters or the ack quorum (the number of replicas that must have a write on disk before it is acknowledged).
  */
+
 import type { VoteCounts } from '../../../client/index.js';
+import { electionQuorumOf } from '../../../rules/quorums.js';
 
 export interface Survival {
   /** How many voters may be down while the group can still acknowledge sales. */
@@ -13,13 +15,8 @@ export interface Survival {
   readonly disks: number;
 }
 
-/**
- * With n voters and an ack quorum of d, an election needs max(floor(n/2)+1, n-d+1) votes. The votes must be a majority, and must also
- * include at least one of any d replicas that acknowledged a write.
- */
 export function survivalOf({ voters, ackQuorum }: VoteCounts): Survival {
-  const majority = Math.floor(voters / 2) + 1;
-  const elect = Math.max(majority, voters - ackQuorum + 1);
+  const elect = electionQuorumOf(voters, ackQuorum);
   return { selling: voters - ackQuorum, electing: voters - elect, disks: ackQuorum - 1 };
 }
 

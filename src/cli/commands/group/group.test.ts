@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { GroupChange, GroupChangeProgress, RunSummary } from '../../../client/index.js';
 import { RailkvError } from '../../../client/index.js';
-import { boundaryKey } from '../../../proto/boundary.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { lineKey, plainKey, prefixEnd, trainKey } from '../../../proto/keys.js';
+import { boundaryKey } from '../../../rules/cluster/boundary.js';
 import { FakeTerminal, runWith } from '../../testing/fakes.js';
 import { sampleCluster, sampleGroup, sampleNode } from '../../testing/samples.js';
 import { describeVotes, losses, survivalOf } from './fault-tolerance.js';

@@ -1,4 +1,5 @@
 /** Reads and formats a group's wanted state and its latest requests, which the placement driver stores. */
+
 import {
   type OperationsApi,
   type RailkvClient,
@@ -9,6 +10,7 @@ import { type ClusterView, clusterTimeMs, NODE_TIMEOUT_MS } from '../../../healt
 import { resultOf } from '../../../health/operators.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
 import { REQUEST_KINDS } from '../../../proto/placement-names.js';
+import { majorityOf } from '../../../rules/quorums.js';
 import { plural } from '../../../text/format.js';
 import { isoIn } from '../../../text/time-zones.js';
 import type { Invocation } from '../../invocation.js';
@@ -20,7 +22,7 @@ type Explained = Awaited<ReturnType<OperationsApi['explainGroup']>>;
 /** Corrects the ack quorum of group 0, which uses a majority regardless of the number in its wanted state. */
 export const effectiveVotes = (group: number, { voters, ackQuorum }: VoteCounts): VoteCounts => ({
   voters,
-  ackQuorum: group === PLACEMENT_GROUP ? Math.floor(voters / 2) + 1 : ackQuorum,
+  ackQuorum: group === PLACEMENT_GROUP ? majorityOf(voters) : ackQuorum,
 });
 
 export const describeWanted = ({ voters, ackQuorum }: VoteCounts): string =>

@@ -2,8 +2,8 @@
 
 import type { Line, Route } from '../../../client/index.js';
 import { compareKeys, PLACEMENT_GROUP } from '../../../proto/keys.js';
-import { isShared, lineRange } from '../../../proto/line-ranges.js';
-import { overlaps } from '../../../proto/range-map.js';
+import { isShared, lineRange } from '../../../rules/cluster/line-ranges.js';
+import { overlaps } from '../../../rules/cluster/range-map.js';
 
 export const leaderOf = ({ replicas, leaderReplicaId }: Route): string | undefined =>
   replicas.find(({ replicaId }) => replicaId === leaderReplicaId)?.nodeId;

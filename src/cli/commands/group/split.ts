@@ -1,15 +1,15 @@
 /** `railkv group split`: builds the split key from a line, a train, a date or a plain key, and splits the group there. */
 import type { Command } from 'commander';
 import type { RunSummary } from '../../../client/index.js';
+import { COMPONENT_BYTES_MAX, isPlainSpace } from '../../../proto/keys.js';
 import {
   type Boundary,
   boundaryKey,
   boundaryOf,
   describeBoundary,
   parseBoundary,
-} from '../../../proto/boundary.js';
-import { COMPONENT_BYTES_MAX, isPlainSpace } from '../../../proto/keys.js';
-import { onlyLine } from '../../../proto/line-ranges.js';
+} from '../../../rules/cluster/boundary.js';
+import { onlyLine } from '../../../rules/cluster/line-ranges.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { parseDate } from '../../../text/dates.js';
 import { shellWord } from '../../../text/shell-word.js';

@@ -4,7 +4,7 @@ import { formatAmount } from '../../../client/currency.js';
 import type { OutboxList, OutboxTask, RefundRecord } from '../../../client/index.js';
 import { readTaskErrors } from '../../../client/orders/task-error-records.js';
 import { EXIT } from '../../../proto/exit-codes.js';
-import { legShares, payerLink } from '../../../proto/order-links.js';
+import { legShares, payerLink } from '../../../rules/orders/order-links.js';
 import { formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { isoIn } from '../../../text/time-zones.js';

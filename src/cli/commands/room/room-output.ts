@@ -1,6 +1,6 @@
 /** Formats waiting rooms as text and JSON. A room has no queue figures if only its settings could be read. */
 import type { Room, RoomSettings } from '../../../client/index.js';
-import { remainingMsOf } from '../../../proto/rooms.js';
+import { remainingMsOf } from '../../../rules/orders/rooms.js';
 import { formatElapsed } from '../../../text/format.js';
 import { isoIn } from '../../../text/time-zones.js';
 import type { Invocation } from '../../invocation.js';

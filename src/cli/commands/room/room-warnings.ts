@@ -9,7 +9,7 @@ import {
   readRoomRuns,
   runNames,
 } from '../../../health/room-runs.js';
-import { hasAddedRun } from '../../../proto/rooms.js';
+import { hasAddedRun } from '../../../rules/orders/rooms.js';
 import { plural } from '../../../text/format.js';
 import { confirm } from '../../confirm.js';
 import type { Invocation } from '../../invocation.js';

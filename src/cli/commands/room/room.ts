@@ -1,8 +1,8 @@
 /** `railkv room`: creates, shows, changes and ends waiting rooms. */
 import type { Command } from 'commander';
 import { RailkvError, type Room, type RoomSettings } from '../../../client/index.js';
-import { plannedEndOf, ROOM_RATE_DEFAULT } from '../../../proto/rooms.js';
 import { LEVEL_OF } from '../../../proto/versions.js';
+import { plannedEndOf, ROOM_RATE_DEFAULT } from '../../../rules/orders/rooms.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { parseDate } from '../../../text/dates.js';
 import { plural } from '../../../text/format.js';

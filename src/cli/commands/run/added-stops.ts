@@ -1,7 +1,7 @@
 /** Turns `railkv run amend --add-stop` into stops, and places them by their times. */
 
 import type { CallOptions, RailkvClient, RunPlan, StopTime } from '../../../client/index.js';
-import { stopNameIn } from '../../../proto/shared-names.js';
+import { stopNameIn } from '../../../rules/stations/shared-names.js';
 import { timeIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { parseTime } from '../../dates.js';

@@ -1,7 +1,7 @@
 /** `railkv run block`, `unblock` and `blocks`: keep seats off sale, or keep them as a quota for one station. */
 import type { Command } from 'commander';
 import type { RailkvClient, RunDetail, SeatBlock } from '../../../client/index.js';
-import { parseSeatName } from '../../../proto/passenger-choices.js';
+import { parseSeatName } from '../../../rules/orders/passenger-choices.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { dateIn, isoIn, timeIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';

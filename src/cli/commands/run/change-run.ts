@@ -8,8 +8,8 @@ import {
   RailkvError,
   type RunDetail,
 } from '../../../client/index.js';
-import { progressAt } from '../../../proto/expected-times.js';
 import { firstDepartureOf } from '../../../railway/sales/run-days.js';
+import { progressAt } from '../../../rules/trains/expected-times.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { confirm } from '../../confirm.js';

@@ -1,8 +1,8 @@
 /** `railkv run delay`: reports how late a train is. */
 import type { Command } from 'commander';
 import type { RunDetail, StopDelay } from '../../../client/index.js';
-import { DELAY_S_MAX } from '../../../proto/run-limits.js';
 import { applyDelays, type GivenDelay, ON_TIME } from '../../../railway/sales/run-state.js';
+import { DELAY_S_MAX } from '../../../rules/trains/run-limits.js';
 import { parseDuration } from '../../../text/quantities.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';

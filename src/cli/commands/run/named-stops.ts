@@ -6,7 +6,7 @@ import {
   type RunPlan,
   type Station,
 } from '../../../client/index.js';
-import { Catalogue } from '../../../proto/station-catalogue.js';
+import { Catalogue } from '../../../rules/stations/station-catalogue.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { timeOfDay } from '../../output/order.js';
 

@@ -1,7 +1,7 @@
 /** Turns the timetable flags of `railkv run amend` into the new list of stops, and describes how it differs from the present one. */
 
 import type { RunPlan, StopTime } from '../../../client/index.js';
-import { stopNameIn } from '../../../proto/shared-names.js';
+import { stopNameIn } from '../../../rules/stations/shared-names.js';
 import { timeIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { parseDurationFlag, parseTime } from '../../dates.js';

@@ -16,7 +16,7 @@ import { DEFAULT_DIRECTORY } from '../../../ops/deploy/pki/authority.js';
 import { readPem } from '../../../ops/deploy/pki/secret-files.js';
 import { BARCODE_PUBLIC_FILE } from '../../../ops/local-cluster/barcode-key.js';
 import { EXIT } from '../../../proto/exit-codes.js';
-import { isCalled } from '../../../proto/train-names.js';
+import { isCalled } from '../../../rules/trains/train-names.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { parseDate } from '../../../text/dates.js';
 import { plural } from '../../../text/format.js';

@@ -8,7 +8,7 @@ import {
   type RunReport,
   type SalesReport,
 } from '../../../client/index.js';
-import { DAY_MS } from '../../../proto/dates.js';
+import { DAY_MS } from '../../../rules/dates.js';
 import { plural } from '../../../text/format.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { type Cli, examples } from '../../cli.js';

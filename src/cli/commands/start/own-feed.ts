@@ -4,7 +4,6 @@
  */
 import { resolve } from 'node:path';
 import type { RailkvClient } from '../../../client/index.js';
-import { addDays, DAY_MS } from '../../../proto/dates.js';
 import type { SoldFares } from '../../../railway/fares/fare-table.js';
 import {
   checkFeedFares,
@@ -20,6 +19,7 @@ import {
 } from '../../../railway/timetable/publish/line-limits.js';
 import { readSource, type SourceOptions } from '../../../railway/timetable/publish/source.js';
 import type { TimetablePlan } from '../../../railway/timetable/timetable-plan.js';
+import { addDays, DAY_MS } from '../../../rules/dates.js';
 import { plural } from '../../../text/format.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';

@@ -1,10 +1,10 @@
 /** The options that say how to read a GTFS feed, which `timetable import` and `start --feed` share. */
 
 import { Option } from 'commander';
-import { LINES_PER_GROUP_MAX } from '../../../proto/placement-limits.js';
 import type { SourceOptions } from '../../../railway/timetable/publish/source.js';
 import { DAYS_MAX } from '../../../railway/timetable/read-timetable.js';
 import { MODES, type Mode } from '../../../railway/timetable/transport-mode.js';
+import { LINES_PER_GROUP_MAX } from '../../../rules/cluster/placement-limits.js';
 import { parseCount } from '../../options.js';
 
 export interface FeedValues {

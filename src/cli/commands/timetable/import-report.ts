@@ -1,11 +1,11 @@
 /** Formats the results of an import as text and JSON, with the next step. */
 
 import type { RunKey } from '../../../client/index.js';
-import { RESOLVE_AMBIGUITY } from '../../../proto/ambiguous-trains.js';
 import { describeAmbiguity } from '../../../railway/timetable/match/ambiguity-record.js';
 import { IMPORT_REASON } from '../../../railway/timetable/publish/plan-difference.js';
 import { nameOf } from '../../../railway/timetable/publish/published-runs.js';
 import { refusedRuns, type Tally } from '../../../railway/timetable/publish/tally.js';
+import { RESOLVE_AMBIGUITY } from '../../../rules/trains/ambiguous-trains.js';
 import { formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import type { Json } from '../../output/json.js';

@@ -1,7 +1,6 @@
 /** `railkv timetable import`: registers the rail lines of a GTFS feed and puts its runs (one for each train and date) on sale. */
 import type { Command } from 'commander';
 import { RailkvError } from '../../../client/index.js';
-import { RESOLVE_AMBIGUITY } from '../../../proto/ambiguous-trains.js';
 import { EXIT, type ExitCode } from '../../../proto/exit-codes.js';
 import type { SoldFares } from '../../../railway/fares/fare-table.js';
 import { exceededDays } from '../../../railway/timetable/amend/cancellation-limit.js';
@@ -19,6 +18,7 @@ import { saleSchedule } from '../../../railway/timetable/publish/sale-rules.js';
 import { readSource } from '../../../railway/timetable/publish/source.js';
 import { newTally, refusedRuns, type Tally } from '../../../railway/timetable/publish/tally.js';
 import type { FindPublishedIds, TimetablePlan } from '../../../railway/timetable/timetable-plan.js';
+import { RESOLVE_AMBIGUITY } from '../../../rules/trains/ambiguous-trains.js';
 import { escapeForTerminal } from '../../../text/escape.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';

@@ -1,7 +1,7 @@
 /** `railkv timetable list`: lists all lines, or the trains of one line. */
 import type { Command } from 'commander';
 import type { RailkvClient, ReadLevel, RunSummary } from '../../../client/index.js';
-import { trainLabelOf } from '../../../proto/train-names.js';
+import { trainLabelOf } from '../../../rules/trains/train-names.js';
 import { formatJourney, plural } from '../../../text/format.js';
 import { isoIn } from '../../../text/time-zones.js';
 import { type Cli, examples } from '../../cli.js';

@@ -1,8 +1,8 @@
 /** Formats the result of one periodic import of a feed, for `timetable follow` and `start`. */
 
-import { RESOLVE_AMBIGUITY } from '../../../proto/ambiguous-trains.js';
 import { STABLE_FOR_MS } from '../../../railway/timetable/amend/cancellation-limit.js';
 import type { Round } from '../../../railway/timetable/follow/follower.js';
+import { RESOLVE_AMBIGUITY } from '../../../rules/trains/ambiguous-trains.js';
 import { plural } from '../../../text/format.js';
 import type { Json } from '../../output/json.js';
 import { changesJson, describeExceeded, renderChanges, renderSkipped } from './changes-report.js';

@@ -1,7 +1,7 @@
 /** `railkv timetable show`: shows one train's stops, and the seat counts of each class on each segment. */
 import type { Command } from 'commander';
 import type { ReadLevel, RunDetail, StopTime } from '../../../client/index.js';
-import { trainLabelOf } from '../../../proto/train-names.js';
+import { trainLabelOf } from '../../../rules/trains/train-names.js';
 import { isoIn } from '../../../text/time-zones.js';
 import { type Cli, examples } from '../../cli.js';
 import { checkDate, SERVICE_DATE_HELP } from '../../dates.js';

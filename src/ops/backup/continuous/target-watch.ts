@@ -1,7 +1,7 @@
 /** The backup process's knowledge of its target. It surveys the target periodically, and decides when a base or the retention is due. */
 
 import type { Env } from '../../../env/env.js';
-import { DAY_MS } from '../../../proto/dates.js';
+import { DAY_MS } from '../../../rules/dates.js';
 import { plural } from '../../../text/format.js';
 import { readContents, type Survey, surveyOf } from './backup-contents.js';
 import { type Base, manifestName, readPieces } from './bases.js';

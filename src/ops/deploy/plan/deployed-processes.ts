@@ -1,6 +1,6 @@
 /** Lists the jobs and service processes of a deployment for its nodes, through which `railkv status` learns to expect them. */
 import { isDeepStrictEqual } from 'node:util';
-import type { Deployed } from '../../../proto/jobs.js';
+import type { Deployed } from '../../../rules/cluster/jobs.js';
 import { type Deployment, suffixOf } from './deployment.js';
 
 /** @param earlier The cluster's previous list. A job keeps the time of its first deployment. */

@@ -7,7 +7,7 @@
  */
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { DAY_MS } from '../../../proto/dates.js';
+import { DAY_MS } from '../../../rules/dates.js';
 import { type FolderFile, filesIn, sha256Of, sha256OfFile } from '../folder-files.js';
 import { initialDataOf, type ManifestNode } from '../machine-manifest.js';
 import type { AuthorityFolder } from './authority-folder.js';

@@ -1,5 +1,5 @@
 /** Lists what an operator should know about a valid deployment: weak points, and steps that `railkv deploy` cannot take. */
-import { DAY_MS } from '../../../proto/dates.js';
+import { DAY_MS } from '../../../rules/dates.js';
 import { PLACES } from '../machine-manifest.js';
 import { machineOf } from './deployment.js';
 import { type MachineContents, signsOwnHttps } from './machine-contents.js';

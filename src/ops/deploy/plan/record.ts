@@ -1,8 +1,8 @@
 /** Reads and writes deployment.json, in which `railkv deploy` records the decisions that a later run must not make again. */
 import { join } from 'node:path';
 import { z } from 'zod';
-import { deployedSchema } from '../../../proto/jobs.js';
 import { DEPLOYMENT_FORMAT } from '../../../proto/versions.js';
+import { deployedSchema } from '../../../rules/cluster/jobs.js';
 import { readIfThere, writeDurably } from '../../../server/main/durable-file.js';
 import { UsageError } from '../../../text/usage-error.js';
 

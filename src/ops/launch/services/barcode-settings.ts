@@ -1,6 +1,6 @@
 /** Reads the key with which the order service signs the barcodes of tickets. */
 import { createPrivateKey } from 'node:crypto';
-import { BarcodeSigner } from '../../../proto/barcode.js';
+import { BarcodeSigner } from '../../../rules/orders/barcode.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { readSecret, type SecretSources } from '../secret-source.js';
 

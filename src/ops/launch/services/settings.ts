@@ -2,7 +2,6 @@
 
 import { dirname, resolve } from 'node:path';
 import { isWildcardHost, parseAddress } from '../../../edge/address.js';
-import type { BarcodeSigner } from '../../../proto/barcode.js';
 import type { ConfiguredServices } from '../../../railway/config/services-section.js';
 import { servicesSchema } from '../../../railway/config/services-section.js';
 import type { FareOrigin } from '../../../railway/fares/fare-origin.js';
@@ -14,6 +13,7 @@ import type { ProviderSettings } from '../../../railway/services/main/make-provi
 import type { BankSettings } from '../../../railway/services/main/make-services.js';
 import { SERVICE_NAMES, type ServiceName } from '../../../railway/services/main/run-services.js';
 import type { ChargebackRule } from '../../../railway/services/payments/chargebacks.js';
+import type { BarcodeSigner } from '../../../rules/orders/barcode.js';
 import { addressProblem } from '../../../server/config/field-schemas.js';
 import { readTextFile, TextFileError } from '../../../text/text-file.js';
 import { UsageError } from '../../../text/usage-error.js';

@@ -1,7 +1,7 @@
 /** The invented timetable of a rehearsal, and the requests of its buyers. They vary, because V8 compiles only the branches that have run. */
 import type { BuyRequest, Coach, RailkvClient, RunKey, Trip } from '../../../client/index.js';
 import { inParallel } from '../../../env/in-parallel.js';
-import { DAY_MS } from '../../../proto/dates.js';
+import { DAY_MS } from '../../../rules/dates.js';
 
 const LINES = 16;
 const TRAINS = 3;

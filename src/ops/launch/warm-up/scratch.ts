@@ -5,8 +5,8 @@
 import { generateKeyPairSync, randomBytes, X509Certificate } from 'node:crypto';
 import type { TlsSource } from '../../../edge/identity/tls-source.js';
 import { type Env, silentLogger } from '../../../env/env.js';
-import { DAY_MS } from '../../../proto/dates.js';
 import { formatPrincipal, type Principal } from '../../../proto/principal.js';
+import { DAY_MS } from '../../../rules/dates.js';
 import { cryptoRandom, realClock } from '../../../server/main/real-env.js';
 import { type CertificateRequest, type Issuer, issue } from '../../deploy/pki/x509.js';
 

@@ -1,7 +1,7 @@
 /** The arithmetic on key ranges with which a rebuilt snapshot gets groups that neither overlap nor leave a gap. */
 import { compareKeys, inRange } from '../../../proto/keys.js';
-import { compareEnds, type KeyRange, overlaps } from '../../../proto/range-map.js';
 import type { GroupId } from '../../../raft/ids.js';
+import { compareEnds, type KeyRange, overlaps } from '../../../rules/cluster/range-map.js';
 
 export interface GroupStart {
   readonly group: GroupId;

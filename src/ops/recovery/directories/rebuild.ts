@@ -9,8 +9,8 @@
 import type { Env } from '../../../env/env.js';
 import { fail } from '../../../env/invariant.js';
 import { compareKeys, inRange, PLACEMENT_GROUP } from '../../../proto/keys.js';
-import { type KeyRange, overlaps } from '../../../proto/range-map.js';
 import type { GroupId } from '../../../raft/ids.js';
+import { type KeyRange, overlaps } from '../../../rules/cluster/range-map.js';
 import { firstMeta } from '../../../server/host/new-group.js';
 import { recoveriesOf } from '../../../server/host/peers/lost-nodes.js';
 import { takePlacementRows } from '../../../server/recovery/restore.js';

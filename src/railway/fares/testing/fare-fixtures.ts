@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import type { Line, RunDetail, RunKey, RunSummary, Station, StationLines } from '../../../client/index.js';
-import { foldName } from '../../../proto/station-names.js';
+import { foldName } from '../../../rules/stations/station-names.js';
 
 export type Files = Readonly<Record<string, string | Buffer>>;
 

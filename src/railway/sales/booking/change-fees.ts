@@ -1,7 +1,7 @@
 /** Refunds the fees for the earlier changes of tickets that were refunded in full. Each fee returns from the order that kept it. */
 import type { ChangeFee, LedgerApi, Order } from '../../../client/index.js';
 import { RailkvError } from '../../../proto/errors.js';
-import { CHANGE_FEE, returnsChangeFee } from '../../../proto/order-links.js';
+import { CHANGE_FEE, returnsChangeFee } from '../../../rules/orders/order-links.js';
 import { CHANGES_MAX } from '../rules/booking-limits.js';
 import { faresOf, sum } from '../rules/refund-quote.js';
 import { percentageOf } from '../rules/rounding.js';

@@ -1,8 +1,12 @@
 /** Decides whether the railway has broken a passenger's itinerary, from the present times and the facts that its orders record. */
 
 import type { Order } from '../../../client/index.js';
-import { DAY_MS } from '../../../proto/dates.js';
-import { expectedArrivalMs, expectedDepartureMs, type TimedJourney } from '../../../proto/expected-times.js';
+import { DAY_MS } from '../../../rules/dates.js';
+import {
+  expectedArrivalMs,
+  expectedDepartureMs,
+  type TimedJourney,
+} from '../../../rules/trains/expected-times.js';
 import { freeRefundOf } from '../rules/free-refund.js';
 import type { Leg } from './legs.js';
 import { guessTransferMs, guessWaiver, type TransferTime } from './older-orders.js';

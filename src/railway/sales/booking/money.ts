@@ -3,7 +3,7 @@
  * forwarded some of that money. Most bookings are a single order, and need no further read.
  */
 import type { Order, OrderLink } from '../../../client/index.js';
-import { payerLink } from '../../../proto/order-links.js';
+import { payerLink } from '../../../rules/orders/order-links.js';
 import { type Absence, findOrder, type OrderSource } from './read.js';
 
 export interface Member {

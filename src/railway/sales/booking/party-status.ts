@@ -1,7 +1,7 @@
 /** The status of a booking for its whole party. Passengers can change to different trains, so no single order shows all that concerns them. */
 import type { Order } from '../../../client/index.js';
 import { RailkvError } from '../../../proto/errors.js';
-import { hasArrived } from '../../../proto/expected-times.js';
+import { hasArrived } from '../../../rules/trains/expected-times.js';
 import { changedFrom, changedTo } from './links.js';
 import { BookingReader } from './reader.js';
 

@@ -1,6 +1,6 @@
 /** The status of an order, which the shop, the staff site, the CLI and the HTTP API all show. It refines the state of the tickets. */
 import type { Order } from '../../../client/index.js';
-import { payerLink } from '../../../proto/order-links.js';
+import { payerLink } from '../../../rules/orders/order-links.js';
 import { changedTo, successorsOf } from './links.js';
 
 /** docs/orders.md defines each status. */

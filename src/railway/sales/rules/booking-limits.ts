@@ -1,5 +1,5 @@
-/** The limits of bookings that the order service enforces. proto/order-links.ts has those of the store. */
-import { LEGS_MAX } from '../../../proto/order-links.js';
+/** The limits of bookings that the order service enforces. rules/orders/order-links.ts has those of the store. */
+import { LEGS_MAX } from '../../../rules/orders/order-links.js';
 
 export const LEGS_EACH_WAY_MAX = LEGS_MAX / 2;
 /** The number of requests that one buyer can have on the waitlist. */

@@ -3,7 +3,7 @@
  * so that the two cannot disagree.
  */
 import type { Order } from '../../../client/index.js';
-import { expectedDepartureMs, type TimedJourney } from '../../../proto/expected-times.js';
+import { expectedDepartureMs, type TimedJourney } from '../../../rules/trains/expected-times.js';
 
 export interface FreeRefund {
   readonly waiver: 'suspended' | 'delayed' | 'retimed' | 'connection';

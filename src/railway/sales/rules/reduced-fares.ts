@@ -1,7 +1,7 @@
 /** Reduced fares: the rules give each kind of passenger, such as `child`, a percentage of the full fare. */
 import { z } from 'zod';
 import { RailkvError } from '../../../proto/errors.js';
-import { PASSENGER_KIND, PASSENGER_KIND_SHAPE } from '../../../proto/passenger-choices.js';
+import { PASSENGER_KIND, PASSENGER_KIND_SHAPE } from '../../../rules/orders/passenger-choices.js';
 import { amountStep, percentageOf } from './rounding.js';
 import { percent } from './rule-values.js';
 

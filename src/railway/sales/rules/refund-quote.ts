@@ -3,7 +3,7 @@
 import { formatAmount } from '../../../client/currency.js';
 import type { Order, RefundQuote, RefundTerms } from '../../../client/index.js';
 import { RailkvError } from '../../../proto/errors.js';
-import { expectedDepartureMs, hasDeparted } from '../../../proto/expected-times.js';
+import { expectedDepartureMs, hasDeparted } from '../../../rules/trains/expected-times.js';
 import { formatDuration } from '../../../text/quantities.js';
 import { freeRefundOf, waivedUntilMs } from './free-refund.js';
 import { percentageOf } from './rounding.js';

@@ -5,8 +5,8 @@
 
 import { z } from 'zod';
 import type { RefundTerms } from '../../../client/index.js';
-import { PASSENGERS_MAX } from '../../../proto/passenger-choices.js';
-import { HOLD_MS_MAX } from '../../../proto/run-limits.js';
+import { PASSENGERS_MAX } from '../../../rules/orders/passenger-choices.js';
+import { HOLD_MS_MAX } from '../../../rules/trains/run-limits.js';
 import { FileError } from '../../../text/file-error.js';
 import { formatDuration } from '../../../text/quantities.js';
 import { isTimezone } from '../../../text/time-zones.js';

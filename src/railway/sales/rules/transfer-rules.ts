@@ -6,11 +6,19 @@
 import { z } from 'zod';
 import type { FareTables } from '../../../client/index.js';
 import type { RunKey } from '../../../client/types/ticket-types.js';
-import { expectedArrivalMs, expectedDepartureMs, type TimedJourney } from '../../../proto/expected-times.js';
 import type { pb } from '../../../proto/index.js';
-import { foldName } from '../../../proto/station-names.js';
-import { dayNumber, type StationTransfer, type TransferTrains } from '../../../proto/station-transfers.js';
-import { distanceKm, ONE_STATION_KM, type Station } from '../../../proto/stations.js';
+import { foldName } from '../../../rules/stations/station-names.js';
+import {
+  dayNumber,
+  type StationTransfer,
+  type TransferTrains,
+} from '../../../rules/stations/station-transfers.js';
+import { distanceKm, ONE_STATION_KM, type Station } from '../../../rules/stations/stations.js';
+import {
+  expectedArrivalMs,
+  expectedDepartureMs,
+  type TimedJourney,
+} from '../../../rules/trains/expected-times.js';
 import { formatDuration } from '../../../text/quantities.js';
 import { duration, isOff } from './rule-values.js';
 

@@ -7,8 +7,8 @@ import { type RailkvClient, RailkvError, type RunDetail, type RunKey } from '../
 import { closestMatches, type KnownStation, matchStations } from '../../../client/tickets/search.js';
 import { inParallel } from '../../../env/in-parallel.js';
 import { compareText } from '../../../env/sorted.js';
-import { DAY_MS } from '../../../proto/dates.js';
-import { isCalled } from '../../../proto/train-names.js';
+import { DAY_MS } from '../../../rules/dates.js';
+import { isCalled } from '../../../rules/trains/train-names.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { stopPairs } from './ride-stops.js';
 

@@ -1,7 +1,7 @@
 /** The places that a typed name may mean. */
 import { type Station, type StationLines, stationName } from '../../../client/index.js';
-import { CITY_PREFIX } from '../../../proto/stations.js';
-import { nameIn } from '../../../proto/translations.js';
+import { CITY_PREFIX } from '../../../rules/stations/stations.js';
+import { nameIn } from '../../../rules/stations/translations.js';
 import type { Language } from '../texts/language.js';
 
 export const ENDS = ['from', 'to'] as const;

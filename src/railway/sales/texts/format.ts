@@ -2,7 +2,7 @@
 import { LRUCache } from 'lru-cache';
 import { currencyDigits } from '../../../client/currency.js';
 import { documentEnding, type Offer } from '../../../client/index.js';
-import { trainNameOf } from '../../../proto/train-names.js';
+import { trainNameOf } from '../../../rules/trains/train-names.js';
 import { dateIn, repetitionOf, timeIn } from '../../../text/time-zones.js';
 import { type Language, LOCALES, type Translated } from './language.js';
 import { CLASS_NAMES, KIND_NAMES, TICKET_TEXTS_IN } from './ticket-texts.js';

@@ -7,8 +7,8 @@ import {
   type Station,
   stationName,
 } from '../../../client/index.js';
-import { trainNameOf } from '../../../proto/train-names.js';
-import { NOT_LATIN, nameIn, translationOf } from '../../../proto/translations.js';
+import { NOT_LATIN, nameIn, translationOf } from '../../../rules/stations/translations.js';
+import { trainNameOf } from '../../../rules/trains/train-names.js';
 import { timeIn } from '../../../text/time-zones.js';
 
 export type NamedStop = Pick<OfferStop, 'station' | 'name'>;

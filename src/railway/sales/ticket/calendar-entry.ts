@@ -1,6 +1,6 @@
 /** Writes a journey as an iCalendar file (RFC 5545) with one event for each train. */
 import ical, { ICalCalendarMethod, type ICalEventData, ICalEventStatus } from 'ical-generator';
-import { trainNameOf } from '../../../proto/train-names.js';
+import { trainNameOf } from '../../../rules/trains/train-names.js';
 import { bookingCode } from '../booking-code.js';
 import { orderIdOf } from '../ids.js';
 import type { OrderView } from '../order-view.js';

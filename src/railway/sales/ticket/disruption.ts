@@ -1,6 +1,6 @@
 /** Decides what a passenger must read first about an order: that its train is cancelled, may be cancelled, is late or has other times. */
 
-import { hasArrived } from '../../../proto/expected-times.js';
+import { hasArrived } from '../../../rules/trains/expected-times.js';
 import { owedChangeFees } from '../booking/change-fees.js';
 import type { OrderView } from '../order-view.js';
 import { FORMAT_IN } from '../texts/format.js';

@@ -4,9 +4,9 @@
  */
 import { html } from 'hono/html';
 import type { OfferStop, RailkvClient } from '../../../client/index.js';
-import { expectedMs } from '../../../proto/expected-times.js';
-import { printedReference } from '../../../proto/order-reference.js';
-import { trainNameOf } from '../../../proto/train-names.js';
+import { printedReference } from '../../../rules/orders/order-reference.js';
+import { expectedMs } from '../../../rules/trains/expected-times.js';
+import { trainNameOf } from '../../../rules/trains/train-names.js';
 import { dateIn, timeIn } from '../../../text/time-zones.js';
 import { bookingCode } from '../booking-code.js';
 import { type Brand, DEFAULT_BRAND, linksOf, paletteOf } from '../brand.js';

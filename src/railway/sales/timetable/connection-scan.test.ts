@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { TrainSchedule } from '../../../client/index.js';
-import { addDays } from '../../../proto/dates.js';
-import { dayNumber } from '../../../proto/station-transfers.js';
+import { addDays } from '../../../rules/dates.js';
+import { dayNumber } from '../../../rules/stations/station-transfers.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { DEFAULT_RULES } from '../rules/rules.js';
 import {

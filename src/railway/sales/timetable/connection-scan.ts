@@ -7,7 +7,7 @@
  */
 
 import type { PlannedLeg } from '../../../client/itineraries/leg-check.js';
-import { addDays, daysAround } from '../../../proto/dates.js';
+import { addDays, daysAround } from '../../../rules/dates.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { msToReach, timesAfter } from '../rules/transfer-rules.js';
 import { CLOSED, type DayIndex } from './day-index.js';

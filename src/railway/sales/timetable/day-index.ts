@@ -3,7 +3,7 @@
  * of the date can use, latest departure first, with one array for each field.
  */
 import type { TrainSchedule } from '../../../client/index.js';
-import { DAY_MS } from '../../../proto/dates.js';
+import { DAY_MS } from '../../../rules/dates.js';
 import { isoIn } from '../../../text/time-zones.js';
 import type { Network } from './network.js';
 

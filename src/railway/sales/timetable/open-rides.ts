@@ -3,7 +3,7 @@
  * closed by itself, and a ride can be full although each of its hops has a seat.
  */
 import type { RunKey } from '../../../client/index.js';
-import { pairAt } from '../../../proto/stop-pairs.js';
+import { pairAt } from '../../../rules/trains/stop-pairs.js';
 import type { DayIndex } from './day-index.js';
 
 /** The largest party that can book each ride. The lists are by position in `DayIndex.runs`. */

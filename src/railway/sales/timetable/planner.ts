@@ -10,7 +10,7 @@ import {
   END_STATIONS_MAX,
   ITINERARIES_MAX,
   OBSTACLES_MAX,
-} from '../../../proto/itinerary-limits.js';
+} from '../../../rules/orders/itinerary-limits.js';
 import { isCalendarDate } from '../../../text/dates.js';
 import type { TransferRules } from '../rules/transfer-rules.js';
 import { findItineraries, type Leg, type ScanQuery } from './connection-scan.js';

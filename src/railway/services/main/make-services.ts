@@ -5,7 +5,7 @@ import { liftSalesStop } from '../../../client/admin/sales-stop.js';
 import type { RailkvClient } from '../../../client/index.js';
 import { parseAddress } from '../../../edge/address.js';
 import { fail } from '../../../env/invariant.js';
-import type { BarcodeSigner } from '../../../proto/barcode.js';
+import type { BarcodeSigner } from '../../../rules/orders/barcode.js';
 import { Contacts } from '../contacts.js';
 import { httpSend } from '../http/http-client.js';
 import { Itineraries } from '../itineraries/itineraries.js';

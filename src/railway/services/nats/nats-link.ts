@@ -27,7 +27,7 @@ import {
   type NatsConnection,
   nanos,
 } from '@nats-io/transport-node';
-import { EVENT_KEPT_MS } from '../../../proto/retention.js';
+import { EVENT_KEPT_MS } from '../../../rules/retention.js';
 import { DELIVERIES_MAX, DUPLICATE_WINDOW_MS } from '../notifications/event-queue.js';
 import { QueueRefused, refusalOf, watchPermissions } from './nats-refusals.js';
 

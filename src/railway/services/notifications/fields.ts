@@ -2,10 +2,10 @@
 
 import { formatAmount } from '../../../client/currency.js';
 import { type OfferStop, parseOrderReference, type Ticket } from '../../../client/index.js';
-import { expectedArrivalMs, expectedDepartureMs } from '../../../proto/expected-times.js';
-import { WAIT_CLOSES_BEFORE_MS } from '../../../proto/order-links.js';
-import { printedReference } from '../../../proto/order-reference.js';
-import { trainNameOf } from '../../../proto/train-names.js';
+import { WAIT_CLOSES_BEFORE_MS } from '../../../rules/orders/order-links.js';
+import { printedReference } from '../../../rules/orders/order-reference.js';
+import { expectedArrivalMs, expectedDepartureMs } from '../../../rules/trains/expected-times.js';
+import { trainNameOf } from '../../../rules/trains/train-names.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { owedChangeFees } from '../../sales/booking/change-fees.js';
 import { changedFrom } from '../../sales/booking/links.js';

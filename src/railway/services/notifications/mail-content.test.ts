@@ -10,7 +10,7 @@ import {
   type RunDetail,
   type RunKey,
 } from '../../../client/index.js';
-import { BarcodeSigner } from '../../../proto/barcode.js';
+import { BarcodeSigner } from '../../../rules/orders/barcode.js';
 import { bookingCode } from '../../sales/booking-code.js';
 import { orderIdOf } from '../../sales/ids.js';
 import { readTemplates } from '../main/template-files.js';

@@ -1,7 +1,7 @@
 /** Builds an e-mail: the text of its template, an HTML part with the railway's brand and the tickets, and a calendar entry. */
 
 import { html } from 'hono/html';
-import type { BarcodeSigner } from '../../../proto/barcode.js';
+import type { BarcodeSigner } from '../../../rules/orders/barcode.js';
 import { DEFAULT_BRAND, linksOf, paletteOf } from '../../sales/brand.js';
 import { viewOrder } from '../../sales/order-view.js';
 import { sum } from '../../sales/rules/refund-quote.js';

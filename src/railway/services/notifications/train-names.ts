@@ -1,6 +1,6 @@
 /** Looks up the names that passengers know for the trains that a message mentions by an order's reference. */
 import { parseOrderReference, RailkvError, type TicketsApi } from '../../../client/index.js';
-import { trainNameOf } from '../../../proto/train-names.js';
+import { trainNameOf } from '../../../rules/trains/train-names.js';
 import { timedTrainName } from '../../sales/texts/names.js';
 import { mentionedOrders } from './fields.js';
 import type { AnyMessage } from './message.js';

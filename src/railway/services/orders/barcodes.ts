@@ -1,6 +1,6 @@
 /** Makes the barcodes of an order. Only sold tickets are signed, because a verifier takes a signature as proof of a sale. */
 import type { Order, PlacedOrder } from '../../../client/index.js';
-import type { BarcodeSigner } from '../../../proto/barcode.js';
+import type { BarcodeSigner } from '../../../rules/orders/barcode.js';
 
 export function barcodesOf(
   order: Order,

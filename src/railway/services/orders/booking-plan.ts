@@ -3,7 +3,7 @@
 import type { LinkRequest, Price } from '../../../client/index.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
-import { CHOICES_MAX, WAIT_CLOSES_BEFORE_MS } from '../../../proto/order-links.js';
+import { CHOICES_MAX, WAIT_CLOSES_BEFORE_MS } from '../../../rules/orders/order-links.js';
 import { formatDuration } from '../../../text/quantities.js';
 import { LEGS_EACH_WAY_MAX, PREPAY_MS_MAX } from '../../sales/rules/booking-limits.js';
 import { sum } from '../../sales/rules/refund-quote.js';

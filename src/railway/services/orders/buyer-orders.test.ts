@@ -1,6 +1,6 @@
 import { beforeEach, expect, it } from 'vitest';
 import type { Order, OrderState } from '../../../client/index.js';
-import { addDays, DAY_MS } from '../../../proto/dates.js';
+import { addDays, DAY_MS } from '../../../rules/dates.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { DEFAULT_RULES, type Rules } from '../../sales/rules/rules.js';
 import { BuyerOrders, type Page } from './buyer-orders.js';

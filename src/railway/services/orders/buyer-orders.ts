@@ -11,9 +11,9 @@
  * bounds the lists of a cluster that retires no runs.
  */
 import type { CallOptions, Order, OrderLink, RailkvClient } from '../../../client/index.js';
-import { DAY_MS } from '../../../proto/dates.js';
 import { RailkvError } from '../../../proto/errors.js';
-import { parseOrderReference } from '../../../proto/order-reference.js';
+import { DAY_MS } from '../../../rules/dates.js';
+import { parseOrderReference } from '../../../rules/orders/order-reference.js';
 import { SETTLING } from '../settling.js';
 import {
   decodePage,

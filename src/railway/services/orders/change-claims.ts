@@ -4,9 +4,9 @@
  */
 
 import type { Order, RailkvClient } from '../../../client/index.js';
-import { DAY_MS } from '../../../proto/dates.js';
 import { RailkvError } from '../../../proto/errors.js';
-import { serviceKey } from '../../../proto/service-records.js';
+import { serviceKey } from '../../../rules/cluster/service-records.js';
+import { DAY_MS } from '../../../rules/dates.js';
 import { changedFrom } from '../../sales/booking/links.js';
 import { type BuyerCall, findOrFence } from '../../sales/booking/read.js';
 

@@ -3,7 +3,11 @@
 import type { CallOptions, LinkRequest, Order, TicketsApi } from '../../../client/index.js';
 import type { RunKey } from '../../../client/types/ticket-types.js';
 import { RailkvError } from '../../../proto/errors.js';
-import { expectedArrivalMs, expectedDepartureMs, type TimedJourney } from '../../../proto/expected-times.js';
+import {
+  expectedArrivalMs,
+  expectedDepartureMs,
+  type TimedJourney,
+} from '../../../rules/trains/expected-times.js';
 import type { Leg } from '../../sales/booking/legs.js';
 import type { BookingReader } from '../../sales/booking/reader.js';
 import {

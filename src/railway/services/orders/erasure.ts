@@ -1,5 +1,5 @@
 /**
- * Erases a buyer's keys, as proto/service-records.ts lists them. The orders themselves stay until
+ * Erases a buyer's keys, as rules/cluster/service-records.ts lists them. The orders themselves stay until
  * their runs are retired, because they record seats and money.
  *
  * Without the contact the buyer gets no more notifications, and without the list the buyer's orders cannot be found by name. The
@@ -10,13 +10,13 @@
 import type { CallOptions, Order, RailkvClient } from '../../../client/index.js';
 import type { Clock } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
-import { hasArrived } from '../../../proto/expected-times.js';
 import type { pb } from '../../../proto/index.js';
 import { SERVICE_KEYS } from '../../../proto/keys.js';
-import { parseOrderReference } from '../../../proto/order-reference.js';
 import { NO_CONTACT } from '../../../proto/order-reports.js';
 import { CALLER_SHAPE } from '../../../proto/principal.js';
-import { type ErasureRule, SERVICE_RECORDS } from '../../../proto/service-records.js';
+import { type ErasureRule, SERVICE_RECORDS } from '../../../rules/cluster/service-records.js';
+import { parseOrderReference } from '../../../rules/orders/order-reference.js';
+import { hasArrived } from '../../../rules/trains/expected-times.js';
 import { plural } from '../../../text/format.js';
 import { contactKey } from '../contacts.js';
 import { lossNotices } from '../loss-notices.js';

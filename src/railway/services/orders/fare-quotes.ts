@@ -1,10 +1,10 @@
 /** Quotes the fares of single journeys. */
 import type { CallOptions } from '../../../client/index.js';
 import { encodeRefundTerms } from '../../../client/tickets/refund-terms.js';
-import { presentStops } from '../../../proto/added-stops.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import { PRICED_JOURNEYS_MAX } from '../../../proto/order-limits.js';
+import { presentStops } from '../../../rules/trains/added-stops.js';
 import type { Fares } from '../../fares/fares.js';
 import { fareOfKind } from '../../sales/rules/reduced-fares.js';
 import { refundTermsOf } from '../../sales/rules/rules.js';

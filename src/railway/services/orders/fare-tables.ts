@@ -7,13 +7,13 @@ import type { CallOptions, FareTableQuery } from '../../../client/index.js';
 import type { Clock } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
-import { contentHash } from '../../../proto/plan-hash.js';
+import { contentHash } from '../../../rules/trains/plan-hash.js';
 import {
   FARE_TABLES_MAX,
   pairTable,
   SCHEDULED_FARE_TABLES_MAX,
   TABLE_STOPS_MAX,
-} from '../../../proto/stop-pairs.js';
+} from '../../../rules/trains/stop-pairs.js';
 import type { Fares } from '../../fares/fares.js';
 import { transferRulesToWire } from '../../sales/rules/transfer-rules.js';
 import { type Amounts, amountsOf, classFares, readPlan, refuseMoreThan } from './fare-quotes.js';

@@ -10,7 +10,7 @@
  */
 
 import { z } from 'zod';
-import { serviceKey } from '../../../proto/service-records.js';
+import { serviceKey } from '../../../rules/cluster/service-records.js';
 
 export const PAGE_ORDERS = 50;
 /** The maximum number of orders on page 0. Adding another one moves the older half to an archived page. */

@@ -1,6 +1,6 @@
 import { beforeEach, expect, it } from 'vitest';
 import { RailkvError, type RunDetail, type RunKey } from '../../../client/index.js';
-import { DAY_MS } from '../../../proto/dates.js';
+import { DAY_MS } from '../../../rules/dates.js';
 import { BuyerOrders } from './buyer-orders.js';
 import { pruneBuyerLists } from './list-pruning.js';
 import { type MemoryKv, memoryKv } from './testing/memory-kv.js';

@@ -7,7 +7,7 @@
  */
 import type { CallOptions, KvApi, RunKey, TicketsApi } from '../../../client/index.js';
 import { RailkvError } from '../../../proto/errors.js';
-import { parseOrderReference } from '../../../proto/order-reference.js';
+import { parseOrderReference } from '../../../rules/orders/order-reference.js';
 import {
   ALL_PAGES,
   decodePage,

@@ -8,9 +8,9 @@ import { z } from 'zod';
 import type { CallOptions, KvApi } from '../../../client/index.js';
 import type { Random } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
-import { PASSENGERS_MAX } from '../../../proto/passenger-choices.js';
-import { DOCUMENT_SHAPE, normalizeDocument, PassengerKey } from '../../../proto/passenger-document.js';
-import { serviceKey } from '../../../proto/service-records.js';
+import { serviceKey } from '../../../rules/cluster/service-records.js';
+import { PASSENGERS_MAX } from '../../../rules/orders/passenger-choices.js';
+import { DOCUMENT_SHAPE, normalizeDocument, PassengerKey } from '../../../rules/orders/passenger-document.js';
 import type { Fault } from '../services.js';
 
 export const PASSENGER_KEY = serviceKey('passenger-key');

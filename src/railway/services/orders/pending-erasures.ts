@@ -10,7 +10,7 @@ import { describe } from '../../../env/describe.js';
 import type { Env } from '../../../env/env.js';
 import { PeriodicTask } from '../../../env/periodic-task.js';
 import { CALLER_SHAPE } from '../../../proto/principal.js';
-import { PENDING_ERASURE_KEYS } from '../../../proto/restore-record.js';
+import { PENDING_ERASURE_KEYS } from '../../../rules/cluster/restore-record.js';
 import { findOrder } from '../../sales/booking/read.js';
 import type { PaymentClusters } from '../payments/payments.js';
 import { type ErasureParts, eraseBuyer } from './erasure.js';

@@ -10,11 +10,11 @@ import type {
 } from '../../../client/index.js';
 import { messageOf, orderFrom } from '../../../client/tickets/ticket-results.js';
 import type { Clock, Logger } from '../../../env/env.js';
-import { presentStops } from '../../../proto/added-stops.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { pb } from '../../../proto/index.js';
-import { formatOrderReference, parseOrderReference } from '../../../proto/order-reference.js';
 import { CALLER_SHAPE, type Caller } from '../../../proto/principal.js';
+import { formatOrderReference, parseOrderReference } from '../../../rules/orders/order-reference.js';
+import { presentStops } from '../../../rules/trains/added-stops.js';
 import { findOrder, ifPresent } from '../../sales/booking/read.js';
 import { sum } from '../../sales/rules/refund-quote.js';
 import type { Rooms } from '../rooms/rooms.js';

@@ -9,8 +9,8 @@
 import type { Order } from '../../../client/index.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { pb } from '../../../proto/index.js';
-import { passengerIdRefusal } from '../../../proto/passenger-id.js';
 import type { Caller } from '../../../proto/principal.js';
+import { passengerIdRefusal } from '../../../rules/orders/passenger-id.js';
 import { placedLinks } from '../../sales/booking/links.js';
 import { sum } from '../../sales/rules/refund-quote.js';
 import { refundTermsOf } from '../../sales/rules/rules.js';

@@ -6,9 +6,9 @@
 
 import type { CallOptions, RailkvClient, RunDetail, RunKey } from '../../../client/index.js';
 import type { Clock } from '../../../env/env.js';
-import type { AddsStops } from '../../../proto/added-stops.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
+import type { AddsStops } from '../../../rules/trains/added-stops.js';
 import type { FareStop } from '../../fares/fare-table.js';
 import { type Rules, timeToPayMs } from '../../sales/rules/rules.js';
 

@@ -8,8 +8,8 @@ import type { CallOptions, KvApi, SavedPassenger } from '../../../client/index.j
 import { updateJson } from '../../../client/kv/stored-records.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
-import { PASSENGER_KIND, PASSENGER_KIND_SHAPE } from '../../../proto/passenger-choices.js';
-import { serviceKey } from '../../../proto/service-records.js';
+import { serviceKey } from '../../../rules/cluster/service-records.js';
+import { PASSENGER_KIND, PASSENGER_KIND_SHAPE } from '../../../rules/orders/passenger-choices.js';
 import { isLabel, LABEL_SHAPE, SAVED_PASSENGERS_MAX } from '../../sales/rules/passenger-rules.js';
 import { invalid } from './order-intent.js';
 import type { PassengerIds } from './passenger-ids.js';

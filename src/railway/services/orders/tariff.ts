@@ -3,7 +3,7 @@
  * deadline.
  */
 
-import { contentHash } from '../../../proto/plan-hash.js';
+import { contentHash } from '../../../rules/trains/plan-hash.js';
 import type { FareTable } from '../../fares/fare-table.js';
 import { hashOfTable } from '../../fares/fares.js';
 import type { Rules } from '../../sales/rules/rules.js';

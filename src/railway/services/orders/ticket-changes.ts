@@ -7,11 +7,11 @@
 import { formatAmount } from '../../../client/currency.js';
 import type { CallOptions, ChangeQuote, Order } from '../../../client/index.js';
 import { RailkvError } from '../../../proto/errors.js';
-import { expectedDepartureMs } from '../../../proto/expected-times.js';
 import type { pb } from '../../../proto/index.js';
-import { payerLink } from '../../../proto/order-links.js';
-import { formatOrderReference, parseOrderReference } from '../../../proto/order-reference.js';
 import type { Caller } from '../../../proto/principal.js';
+import { payerLink } from '../../../rules/orders/order-links.js';
+import { formatOrderReference, parseOrderReference } from '../../../rules/orders/order-reference.js';
+import { expectedDepartureMs } from '../../../rules/trains/expected-times.js';
 import { bookingIdOf } from '../../sales/booking/booking-id.js';
 import { changedFrom, changedTo, hasChangeLeft } from '../../sales/booking/links.js';
 import { isOrderGone, isRetired } from '../../sales/booking/read.js';

@@ -1,7 +1,7 @@
 /** Relates the keys of a payment's refunds to the orders that share the payment. */
 
 import type { Order, OrderLink } from '../../../client/index.js';
-import { tagOf } from '../../../proto/order-tag.js';
+import { tagOf } from '../../../rules/orders/order-tag.js';
 import { keptChangeFees } from '../../sales/booking/change-fees.js';
 import type { Booking, Member } from '../../sales/booking/money.js';
 import { keyOfLinked, keyOfLoss, keyOfRecord, keyOfTry, type RecordKey } from './refund-keys.js';

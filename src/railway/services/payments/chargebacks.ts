@@ -1,5 +1,5 @@
 /** Ends the unused tickets of a disputed payment. They get no refund record, because the payer's bank has taken the money back. */
-import { hasDeparted } from '../../../proto/expected-times.js';
+import { hasDeparted } from '../../../rules/trains/expected-times.js';
 import type { Booking } from '../../sales/booking/money.js';
 import type { PaymentStore } from './payment-store.js';
 

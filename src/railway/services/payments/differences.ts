@@ -5,7 +5,7 @@
  */
 import { formatAmount } from '../../../client/currency.js';
 import type { Order, ReceivedPayment, RefundResult } from '../../../client/index.js';
-import { forwarded, payerLink } from '../../../proto/order-links.js';
+import { forwarded, payerLink } from '../../../rules/orders/order-links.js';
 import type { Booking } from '../../sales/booking/money.js';
 import type { PaidOrder, ProviderPayment, ProviderRefund } from './provider.js';
 import { type Cover, coverageOf, outcomeOf, totalOf } from './refund-coverage.js';

@@ -3,7 +3,7 @@
  * one after another, and a recovery concerns single groups.
  */
 import type { Order, OrderLink } from '../../../client/index.js';
-import { tagOf } from '../../../proto/order-tag.js';
+import { tagOf } from '../../../rules/orders/order-tag.js';
 import { type Booking, findSecondary, linkTo } from '../../sales/booking/money.js';
 import type { Pass } from './comparison.js';
 import { amountIn } from './differences.js';

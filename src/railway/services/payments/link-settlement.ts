@@ -7,8 +7,8 @@
  */
 
 import { type Order, type OrderLink, RailkvError } from '../../../client/index.js';
-import { payerLink } from '../../../proto/order-links.js';
-import { formatOrderReference } from '../../../proto/order-reference.js';
+import { payerLink } from '../../../rules/orders/order-links.js';
+import { formatOrderReference } from '../../../rules/orders/order-reference.js';
 import { changedFrom, standsAlone } from '../../sales/booking/links.js';
 import { findSecondary, linkTo } from '../../sales/booking/money.js';
 import { type Absence, findOrder, ifPresent, isOrderGone, isRetired } from '../../sales/booking/read.js';

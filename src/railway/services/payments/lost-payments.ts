@@ -6,8 +6,8 @@
 
 import type { StoredRecords } from '../../../client/kv/stored-records.js';
 import type { Clock } from '../../../env/env.js';
-import { DAY_MS } from '../../../proto/dates.js';
 import { NO_CONTACT } from '../../../proto/order-reports.js';
+import { DAY_MS } from '../../../rules/dates.js';
 import type { LossNotice } from '../loss-notices.js';
 import { AGREES, type Comparison, type Finding, type Pass } from './comparison.js';
 import type { DifferenceBook } from './difference-book.js';

@@ -2,8 +2,8 @@
 import type { RecoveredGroup } from '../../../client/admin/possible-losses.js';
 import type { Restore } from '../../../client/kv/restore-records.js';
 import { inRange, PLACEMENT_GROUP, runKey } from '../../../proto/keys.js';
-import { parseOrderReference } from '../../../proto/order-reference.js';
-import { SEAL_AFTER_MS } from '../../../proto/run-limits.js';
+import { parseOrderReference } from '../../../rules/orders/order-reference.js';
+import { SEAL_AFTER_MS } from '../../../rules/trains/run-limits.js';
 import type { ProviderPayment } from './provider.js';
 
 /**

@@ -1,7 +1,7 @@
 import { beforeEach, expect, it } from 'vitest';
 import type { Order } from '../../../client/index.js';
-import { DAY_MS } from '../../../proto/dates.js';
 import { RailkvError } from '../../../proto/errors.js';
+import { DAY_MS } from '../../../rules/dates.js';
 import { OPERATOR, RestorableShop } from './testing/restorable-shop.js';
 
 const MINUTE_MS = 60_000;

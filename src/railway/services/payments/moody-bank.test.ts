@@ -3,7 +3,7 @@ import type { Order } from '../../../client/index.js';
 import { VirtualClock } from '../../../client/testing/virtual-clock.js';
 import { silentLogger } from '../../../env/env.js';
 import { seededRandom } from '../../../env/seeded-random.js';
-import { DAY_MS } from '../../../proto/dates.js';
+import { DAY_MS } from '../../../rules/dates.js';
 import type { HttpSend } from '../http-exchange.js';
 import { memoryKv } from '../orders/testing/memory-kv.js';
 import { ProviderPayments } from './payments-service.js';

@@ -12,8 +12,8 @@ import {
 } from '../../../client/index.js';
 import { inParallel } from '../../../env/in-parallel.js';
 import { compareText } from '../../../env/sorted.js';
-import { DAY_MS } from '../../../proto/dates.js';
-import { isSecondarySoldSince, payerLink } from '../../../proto/order-links.js';
+import { DAY_MS } from '../../../rules/dates.js';
+import { isSecondarySoldSince, payerLink } from '../../../rules/orders/order-links.js';
 import { linkTo, readBooking } from '../../sales/booking/money.js';
 import { findOrder, isRetired } from '../../sales/booking/read.js';
 import type { Difference } from './comparison.js';

@@ -1,7 +1,7 @@
 /** Tests what happens outside railkv to a payment: refunds by staff at the provider, chargebacks, and transfers by hand. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Order } from '../../../client/index.js';
-import { DAY_MS } from '../../../proto/dates.js';
+import { DAY_MS } from '../../../rules/dates.js';
 import { ALICE, OPERATOR, RestorableShop } from './testing/restorable-shop.js';
 
 const NO_ARCHIVE = { archiveChecked: true };

@@ -1,7 +1,7 @@
 /** Decides whether an order's own state allows a payment to be opened, and for which amount. */
 import { type Order, RailkvError } from '../../../client/index.js';
-import { legShares } from '../../../proto/order-links.js';
-import { trainNameOf } from '../../../proto/train-names.js';
+import { legShares } from '../../../rules/orders/order-links.js';
+import { trainNameOf } from '../../../rules/trains/train-names.js';
 import type { Booking } from '../../sales/booking/money.js';
 import type { PaymentTerms } from './provider.js';
 

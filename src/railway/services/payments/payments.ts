@@ -5,7 +5,7 @@
  */
 
 import { type Order, type OutboxTask, RailkvError } from '../../../client/index.js';
-import { payerLink } from '../../../proto/order-links.js';
+import { payerLink } from '../../../rules/orders/order-links.js';
 import { type Booking, findSecondary, readBooking, withOrder } from '../../sales/booking/money.js';
 import { findOrder, isOrderGone, isRetired } from '../../sales/booking/read.js';
 import { possibleRefundKeys, refundKeys } from './booking.js';

@@ -1,7 +1,7 @@
 /** The behaviour that every payment provider must show. Stripe and Alipay are driven through their real SDKs, against fakes. */
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { until } from '../../../../test/until.js';
-import { DAY_MS } from '../../../proto/dates.js';
+import { DAY_MS } from '../../../rules/dates.js';
 import { type ProviderPayment, providerOf } from './provider.js';
 import { disagreements } from './testing/books-agree.js';
 import { RIGS, type Rig, sandboxRig } from './testing/fakes/provider-rigs.js';

@@ -16,7 +16,7 @@ import type { KvApi } from '../../../client/api.js';
 import { makeRandomId } from '../../../client/delivery/request-id.js';
 import { updateJson } from '../../../client/kv/stored-records.js';
 import type { Env } from '../../../env/env.js';
-import { serviceKey } from '../../../proto/service-records.js';
+import { serviceKey } from '../../../rules/cluster/service-records.js';
 import type { PaymentClusters } from './payments.js';
 
 /** The number of slices, which is also the largest number of processes that can get a share. */

@@ -11,8 +11,8 @@
  * leg for a repeat of the first, and move no money.
  */
 import type { Order } from '../../../client/index.js';
-import { payerLink } from '../../../proto/order-links.js';
-import { tagOf } from '../../../proto/order-tag.js';
+import { payerLink } from '../../../rules/orders/order-links.js';
+import { tagOf } from '../../../rules/orders/order-tag.js';
 import type { ProviderPayment, ProviderRefund } from './provider.js';
 
 const RECORD_KEY = /^(?:@([0-9a-f]+)\.([0-9a-f]+))?#\d+/;

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Order } from '../../../client/index.js';
-import { DAY_MS } from '../../../proto/dates.js';
 import { RailkvError } from '../../../proto/errors.js';
+import { DAY_MS } from '../../../rules/dates.js';
 import { CLOSING_MS, PAY_MS } from './testing/orders-in-memory.js';
 import { ALICE, OPERATOR, RestorableShop } from './testing/restorable-shop.js';
 import { termsOf } from './testing/terms.js';

@@ -14,7 +14,7 @@ import { type Restore, restoreRecords } from '../../../client/kv/restore-records
 import type { RecordStore, StoredRecords } from '../../../client/kv/stored-records.js';
 import type { Clock } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
-import { restoreKey, salesStopped } from '../../../proto/restore-record.js';
+import { restoreKey, salesStopped } from '../../../rules/cluster/restore-record.js';
 import { archivableFromMs, LostPeriod, type RecoveredRange, type Restored } from './lost-period.js';
 import type { PaymentClusters } from './payments.js';
 import { hasUnknownOrder, type PaymentProvider, type ProviderPayment } from './provider.js';

@@ -6,7 +6,7 @@
  * does not stall the queue. The rate rises steadily while buyers wait and is halved on overload, as in TCP congestion control.
  */
 import { z } from 'zod';
-import { RATE_GROWTH } from '../../../proto/room-pass.js';
+import { RATE_GROWTH } from '../../../rules/orders/room-pass.js';
 
 /** The rates are in buyers per second. */
 export const RATE_START = 25;

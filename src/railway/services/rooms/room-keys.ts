@@ -7,7 +7,7 @@
  */
 
 import type { KvApi, RoomSettings, RoomSettingsList } from '../../../client/index.js';
-import { serviceKey } from '../../../proto/service-records.js';
+import { serviceKey } from '../../../rules/cluster/service-records.js';
 
 const PREFIX = serviceKey('rooms/');
 const DELETIONS_AT_ONCE = 64;

@@ -16,8 +16,8 @@ import {
   roomFromWire,
   signPass,
   verifyPass,
-} from '../../../proto/room-pass.js';
-import { roomSettingsToWire } from '../../../proto/rooms.js';
+} from '../../../rules/orders/room-pass.js';
+import { roomSettingsToWire } from '../../../rules/orders/rooms.js';
 import { SharedCall } from '../shared-call.js';
 import { afterRollbacks, type Rollbacks, skippedNumbers, withRollbacks } from './lost-passes.js';
 import { PassNumbers } from './pass-numbers.js';

@@ -1,8 +1,8 @@
 /** Records the runs that an import could not amend, for `railkv status`. */
 
 import type { RailkvClient } from '../../../client/index.js';
-import { UNAMENDED_KEYS } from '../../../proto/ambiguous-trains.js';
-import { addDays } from '../../../proto/dates.js';
+import { addDays } from '../../../rules/dates.js';
+import { UNAMENDED_KEYS } from '../../../rules/trains/ambiguous-trains.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { replaceRecords } from '../match/ambiguity-record.js';
 import type { Tally } from '../publish/tally.js';

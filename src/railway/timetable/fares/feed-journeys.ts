@@ -6,7 +6,7 @@
  * line. A station is found by the name under which an import has registered it. The search works without knowing the options of
  * the import, and also while the feed is newer than the last import.
  */
-import { foldName, isAlike } from '../../../proto/station-names.js';
+import { foldName, isAlike } from '../../../rules/stations/station-names.js';
 import { dateIn } from '../../../text/time-zones.js';
 import type { FeedSource } from '../feed-source.js';
 import { Findings } from '../finding.js';

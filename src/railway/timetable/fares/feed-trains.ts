@@ -1,5 +1,5 @@
 /** Reads the trains of a feed, on all dates, with the routes and stop ids on which GTFS fares depend. */
-import { numbersOf } from '../../../proto/train-names.js';
+import { numbersOf } from '../../../rules/trains/train-names.js';
 import { wholeNumber } from '../../../text/whole-number.js';
 import { readTable } from '../csv-table.js';
 import type { FeedSource } from '../feed-source.js';

@@ -5,7 +5,7 @@
 
 import { z } from 'zod';
 import type { Coach } from '../../../client/index.js';
-import { CLASSES_MAX, RUN_SEATS_MAX } from '../../../proto/run-limits.js';
+import { CLASSES_MAX, RUN_SEATS_MAX } from '../../../rules/trains/run-limits.js';
 import { trainPattern } from './train-pattern.js';
 
 export interface LayoutQuery {

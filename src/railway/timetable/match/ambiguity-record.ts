@@ -1,8 +1,8 @@
 /** Describes the ambiguous trains of an import, and records them in the cluster for `railkv status`. */
 
 import type { RailkvClient, RunKey } from '../../../client/index.js';
-import type { RecordKeys } from '../../../proto/ambiguous-trains.js';
-import { AMBIGUOUS_KEYS, readAmbiguous } from '../../../proto/ambiguous-trains.js';
+import type { RecordKeys } from '../../../rules/trains/ambiguous-trains.js';
+import { AMBIGUOUS_KEYS, readAmbiguous } from '../../../rules/trains/ambiguous-trains.js';
 import { groupBy } from '../group-by.js';
 import type { Ambiguity } from './match-date.js';
 import type { MatchedFeed } from './match-feed.js';

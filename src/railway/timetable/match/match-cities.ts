@@ -1,5 +1,5 @@
 /** Keeps the published cities and positions that an import cannot judge, and describes those that it removes. */
-import { type Station, searchFieldsOf } from '../../../proto/stations.js';
+import { type Station, searchFieldsOf } from '../../../rules/stations/stations.js';
 import type { Termini } from '../cities.js';
 import { isChinese } from '../feed-language.js';
 

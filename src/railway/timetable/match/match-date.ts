@@ -11,10 +11,10 @@ import {
   type RunSummary,
   type Station,
 } from '../../../client/index.js';
-import { DAY_MS } from '../../../proto/dates.js';
-import { NAME_LENGTH_MAX } from '../../../proto/run-limits.js';
-import { foldName } from '../../../proto/station-names.js';
-import { numbersOf } from '../../../proto/train-names.js';
+import { DAY_MS } from '../../../rules/dates.js';
+import { foldName } from '../../../rules/stations/station-names.js';
+import { NAME_LENGTH_MAX } from '../../../rules/trains/run-limits.js';
+import { numbersOf } from '../../../rules/trains/train-names.js';
 import { groupBy } from '../group-by.js';
 import { timeOf } from '../run-names.js';
 import { dayStartMs } from '../service-day.js';

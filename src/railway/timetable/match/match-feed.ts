@@ -8,9 +8,9 @@
 
 import type { Line, RunSummary, Station } from '../../../client/index.js';
 import { compareText } from '../../../env/sorted.js';
-import { addDays } from '../../../proto/dates.js';
-import { dayNumber, type StationTransfer } from '../../../proto/station-transfers.js';
-import { languageFieldsOf, searchFieldsOf } from '../../../proto/stations.js';
+import { addDays } from '../../../rules/dates.js';
+import { dayNumber, type StationTransfer } from '../../../rules/stations/station-transfers.js';
+import { languageFieldsOf, searchFieldsOf } from '../../../rules/stations/stations.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { publishedId } from '../stations.js';
 import type {

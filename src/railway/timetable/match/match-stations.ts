@@ -4,8 +4,8 @@
  */
 
 import type { Line, RunDetail, Station } from '../../../client/index.js';
-import { ALTERNATIVE_NAMES_MAX, foldName, isAlike } from '../../../proto/station-names.js';
-import { isOneStation, languageFieldsOf, searchFieldsOf } from '../../../proto/stations.js';
+import { ALTERNATIVE_NAMES_MAX, foldName, isAlike } from '../../../rules/stations/station-names.js';
+import { isOneStation, languageFieldsOf, searchFieldsOf } from '../../../rules/stations/stations.js';
 import { groupBy } from '../group-by.js';
 import type { FeedStation } from '../stations.js';
 import type { TimetablePlan } from '../timetable-plan.js';

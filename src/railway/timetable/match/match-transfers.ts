@@ -3,14 +3,14 @@
  * particular trains is stored with its dates, because a trip can have another published name on each date.
  */
 import type { RunKey, RunSummary } from '../../../client/index.js';
-import { addDays } from '../../../proto/dates.js';
+import { addDays } from '../../../rules/dates.js';
 import {
   dayNumber,
   type StationTransfer,
   TRANSFER_BYTES_MAX,
   type TransferTrains,
   transferBytes,
-} from '../../../proto/station-transfers.js';
+} from '../../../rules/stations/station-transfers.js';
 import { plural } from '../../../text/format.js';
 import { groupBy } from '../group-by.js';
 import type { PlannedTrip, TimetablePlan } from '../timetable-plan.js';

@@ -1,5 +1,5 @@
 /** Measures how much two trains resemble each other. Ids play no part in it, because GTFS does not promise that they are stable. */
-import { numbersOf } from '../../../proto/train-names.js';
+import { numbersOf } from '../../../rules/trains/train-names.js';
 
 /** A train whose times have moved by at most this much on average is recognised even if its number and ids have changed. */
 export const NEAR_S = 15 * 60;

@@ -4,8 +4,8 @@
  */
 import type { RunSummary } from '../../../client/index.js';
 import { compareText } from '../../../env/sorted.js';
-import { foldName } from '../../../proto/station-names.js';
-import { numbersOf } from '../../../proto/train-names.js';
+import { foldName } from '../../../rules/stations/station-names.js';
+import { numbersOf } from '../../../rules/trains/train-names.js';
 import { groupBy } from '../group-by.js';
 import { dayStartMs, weekday } from '../service-day.js';
 import type { PlannedRun, TimetablePlan } from '../timetable-plan.js';

@@ -3,7 +3,7 @@
  * because lines are never removed and Raft groups are never merged. The limits on a single run are checked while the feed is read.
  */
 import type { Line, RailkvClient } from '../../../client/index.js';
-import { GROUPS_MAX, STATIONS_PER_LINE_MAX } from '../../../proto/placement-limits.js';
+import { GROUPS_MAX, STATIONS_PER_LINE_MAX } from '../../../rules/cluster/placement-limits.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { Published } from '../match/published.js';
 import { publishedId } from '../stations.js';

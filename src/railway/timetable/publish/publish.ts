@@ -16,10 +16,10 @@ import {
 } from '../../../client/index.js';
 import { inParallel } from '../../../env/in-parallel.js';
 import { compareText } from '../../../env/sorted.js';
-import { addDays } from '../../../proto/dates.js';
-import { compareLines } from '../../../proto/line-ranges.js';
-import type { StationTransfer } from '../../../proto/station-transfers.js';
-import { matchesTrain } from '../../../proto/train-names.js';
+import { compareLines } from '../../../rules/cluster/line-ranges.js';
+import { addDays } from '../../../rules/dates.js';
+import type { StationTransfer } from '../../../rules/stations/station-transfers.js';
+import { matchesTrain } from '../../../rules/trains/train-names.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { groupBy } from '../group-by.js';
 import { recordAmbiguous } from '../match/ambiguity-record.js';

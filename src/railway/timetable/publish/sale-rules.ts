@@ -2,7 +2,7 @@
 import { createReadStream } from 'node:fs';
 import type { RunPlan, SaleTimes, Station } from '../../../client/index.js';
 import { describe } from '../../../env/describe.js';
-import { addDays } from '../../../proto/dates.js';
+import { addDays } from '../../../rules/dates.js';
 import { encodingNamed } from '../../../text/encoding.js';
 import { readTable, TableError } from '../../../text/table.js';
 import { dateIn } from '../../../text/time-zones.js';

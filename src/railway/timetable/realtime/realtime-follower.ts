@@ -7,7 +7,7 @@ import type { RunKey, RunSummary } from '../../../client/index.js';
 import type { Clock } from '../../../env/env.js';
 import { inParallel } from '../../../env/in-parallel.js';
 import { RailkvError } from '../../../proto/errors.js';
-import { progressAt } from '../../../proto/expected-times.js';
+import { progressAt } from '../../../rules/trains/expected-times.js';
 import { formatElapsed } from '../../../text/format.js';
 import { countLosses, type DayLosses, exceedsLimit } from '../amend/cancellation-limit.js';
 import { TimetableError } from '../finding.js';

@@ -1,8 +1,8 @@
 /** One poll of a realtime feed: reads and matches the static feed if that is due, and applies one snapshot to the cluster. */
 import type { RailkvClient } from '../../../client/index.js';
 import type { Clock } from '../../../env/env.js';
-import { addDays } from '../../../proto/dates.js';
 import { RailkvError } from '../../../proto/errors.js';
+import { addDays } from '../../../rules/dates.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { feedStamp } from '../follow/feed-stamp.js';
 import type { FollowOptions } from '../follow/follower.js';

@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { RunKey } from '../../../client/index.js';
-import { DELAY_S_MAX } from '../../../proto/run-limits.js';
+import { DELAY_S_MAX } from '../../../rules/trains/run-limits.js';
 import { groupBy } from '../group-by.js';
 import { NEAR_S } from '../match/similarity.js';
 import { gtfsTime } from '../service-day.js';

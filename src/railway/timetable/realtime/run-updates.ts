@@ -1,8 +1,8 @@
 /** Writes what the realtime feed says about a run to the cluster: its delays and its skipped stops. */
 import type { RailkvClient, RunDetail, RunPlan, StopDelay, StopTime } from '../../../client/index.js';
 import { RailkvError } from '../../../proto/errors.js';
-import { progressAt, takesTrainDelay } from '../../../proto/expected-times.js';
-import { DELAY_S_MAX } from '../../../proto/run-limits.js';
+import { progressAt, takesTrainDelay } from '../../../rules/trains/expected-times.js';
+import { DELAY_S_MAX } from '../../../rules/trains/run-limits.js';
 import { isServed } from '../publish/plan-difference.js';
 import type { DueDisruptions } from './disruption-ages.js';
 import type { RunState } from './run-states.js';

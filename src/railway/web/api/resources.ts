@@ -13,8 +13,8 @@ import type {
   Station,
 } from '../../../client/index.js';
 import { stationName } from '../../../client/tickets/station-name.js';
-import { expectedMs } from '../../../proto/expected-times.js';
-import { seatName } from '../../../proto/passenger-choices.js';
+import { seatName } from '../../../rules/orders/passenger-choices.js';
+import { expectedMs } from '../../../rules/trains/expected-times.js';
 import { isoIn } from '../../../text/time-zones.js';
 import { orderIdOf } from '../../sales/ids.js';
 import { otherPlaces } from '../../sales/search/places.js';

@@ -8,7 +8,7 @@ import {
   SCREENS,
   textOf,
 } from '../../../../test/web/fake-console.js';
-import { lineRange } from '../../../proto/line-ranges.js';
+import { lineRange } from '../../../rules/cluster/line-ranges.js';
 import { shellWord } from '../../../text/shell-word.js';
 
 async function started(prepare: (fake: FakeConsole) => void = () => {}, basePath = ''): Promise<FakeConsole> {

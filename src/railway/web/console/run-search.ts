@@ -8,8 +8,8 @@ import {
   type TicketsApi,
 } from '../../../client/index.js';
 import { inParallel } from '../../../env/in-parallel.js';
-import { foldedSpellings, foldName } from '../../../proto/station-names.js';
-import { beginsTrainName } from '../../../proto/train-names.js';
+import { foldedSpellings, foldName } from '../../../rules/stations/station-names.js';
+import { beginsTrainName } from '../../../rules/trains/train-names.js';
 import { runsOfDay } from '../../sales/run-days.js';
 
 export const RUNS_MAX = 2_000;

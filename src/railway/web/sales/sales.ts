@@ -22,9 +22,9 @@ import {
   type Trip,
 } from '../../../client/index.js';
 import { isLoopback } from '../../../edge/address.js';
-import { DOCUMENT_SHAPE } from '../../../proto/passenger-document.js';
-import { isPassOf } from '../../../proto/room-pass.js';
 import type { Work } from '../../../proto/services.js';
+import { DOCUMENT_SHAPE } from '../../../rules/orders/passenger-document.js';
+import { isPassOf } from '../../../rules/orders/room-pass.js';
 import { readJourney } from '../../sales/booking/journey.js';
 import { orderIdOf, referenceOfOrderId, tripOfOfferId } from '../../sales/ids.js';
 import { awaitsProvider, type ReadOrder, viewOrder } from '../../sales/order-view.js';

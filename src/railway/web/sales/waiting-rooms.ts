@@ -1,6 +1,6 @@
 /** The waiting rooms as the gateway offers them: with cached states, and with the check that a room admits a seller. */
 import { passStanding, RailkvError, type Room } from '../../../client/index.js';
-import { POLL_MS_MAX, parsePass, soonestTurnMs } from '../../../proto/room-pass.js';
+import { POLL_MS_MAX, parsePass, soonestTurnMs } from '../../../rules/orders/room-pass.js';
 import { PublicError } from '../../sales/public-error.js';
 import type { Buyer, Gateway } from '../gateway.js';
 import type { Catalogue } from './catalogue.js';

@@ -8,7 +8,7 @@ import {
   priceOf,
 } from '../../../client/itineraries/leg-check.js';
 import { fail } from '../../../env/invariant.js';
-import { CHANGES_MAX } from '../../../proto/itinerary-limits.js';
+import { CHANGES_MAX } from '../../../rules/orders/itinerary-limits.js';
 import type { ItineraryList, ItineraryQuery, PricedOffer } from '../../sales/search/search.js';
 import type { DayIndex } from '../../sales/timetable/day-index.js';
 import type { DaySeats } from '../../sales/timetable/open-rides.js';

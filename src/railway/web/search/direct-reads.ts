@@ -12,7 +12,7 @@ import {
   type Trip,
   type TripFares,
 } from '../../../client/index.js';
-import { pairAt } from '../../../proto/stop-pairs.js';
+import { pairAt } from '../../../rules/trains/stop-pairs.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { offerIdOf } from '../../sales/ids.js';
 import { type LineDates, lineDates } from '../../sales/search/no-trains.js';

@@ -11,8 +11,8 @@ import {
   type TripFares,
 } from '../../../client/index.js';
 import { describe } from '../../../env/describe.js';
-import { contentHash } from '../../../proto/plan-hash.js';
-import { FARE_TABLES_MAX, SCHEDULED_FARE_TABLES_MAX } from '../../../proto/stop-pairs.js';
+import { contentHash } from '../../../rules/trains/plan-hash.js';
+import { FARE_TABLES_MAX, SCHEDULED_FARE_TABLES_MAX } from '../../../rules/trains/stop-pairs.js';
 import type { TransferRules } from '../../sales/rules/transfer-rules.js';
 import type { Gateway } from '../gateway.js';
 import { editionOf, FareIssuers } from './fare-issuers.js';

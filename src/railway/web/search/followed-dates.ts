@@ -3,7 +3,7 @@
  * Otherwise the nearest dates, those that open next and those that are searched replace the others, but never a date that is in use.
  */
 import type { Clock } from '../../../env/env.js';
-import { addDays, DAY_MS } from '../../../proto/dates.js';
+import { addDays, DAY_MS } from '../../../rules/dates.js';
 import { dateIn } from '../../../text/time-zones.js';
 import type { TimetableIndex } from './timetable-index.js';
 

@@ -1,7 +1,7 @@
 /** The gateway's copy of one group's runs, in one range version and recovery epoch, with its cursors and its age. */
 import type { AvailabilityCursor, GroupAvailability, Route, RunAvailability } from '../../../client/index.js';
 import type { Clock } from '../../../env/env.js';
-import { DAY_MS } from '../../../proto/dates.js';
+import { DAY_MS } from '../../../rules/dates.js';
 import type { TimetableCache } from '../../sales/timetable/timetable-cache.js';
 import type { FollowedDate, FollowedDates } from './followed-dates.js';
 import { LineRuns } from './line-runs.js';

@@ -4,8 +4,8 @@
  */
 import type { RunAvailability, TrainSchedule, TripFares } from '../../../client/index.js';
 import { hasFare } from '../../../client/itineraries/leg-check.js';
-import { PASSENGERS_MAX } from '../../../proto/passenger-choices.js';
-import { pairAt, TABLE_STOPS_MAX } from '../../../proto/stop-pairs.js';
+import { PASSENGERS_MAX } from '../../../rules/orders/passenger-choices.js';
+import { pairAt, TABLE_STOPS_MAX } from '../../../rules/trains/stop-pairs.js';
 import type { DayIndex } from '../../sales/timetable/day-index.js';
 import type { DaySeats } from '../../sales/timetable/open-rides.js';
 import type { LiveRun } from './line-runs.js';

@@ -2,9 +2,9 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, it } from 'vitest';
 import { groupAvailabilityFrom } from '../../../client/itineraries/availability.js';
-import { addDays } from '../../../proto/dates.js';
 import { pb } from '../../../proto/index.js';
-import { pairAt } from '../../../proto/stop-pairs.js';
+import { addDays } from '../../../rules/dates.js';
+import { pairAt } from '../../../rules/trains/stop-pairs.js';
 import { LineRuns } from './line-runs.js';
 
 function heapBytes(): number {

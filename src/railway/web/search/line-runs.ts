@@ -7,8 +7,8 @@ import type {
   StopUse,
   TrainSchedule,
 } from '../../../client/index.js';
-import { addDays, daysAround } from '../../../proto/dates.js';
-import { TABLE_STOPS_MAX } from '../../../proto/stop-pairs.js';
+import { addDays, daysAround } from '../../../rules/dates.js';
+import { TABLE_STOPS_MAX } from '../../../rules/trains/stop-pairs.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { stopPairs } from '../../sales/search/ride-stops.js';
 import type { PricedRun } from './fare-mirror.js';

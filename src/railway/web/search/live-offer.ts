@@ -1,6 +1,6 @@
 /** Builds from the view the offer that a node's QueryLine and `pricedOffer` would give. */
 import { type Room, roomOfRun } from '../../../client/index.js';
-import { pairAt } from '../../../proto/stop-pairs.js';
+import { pairAt } from '../../../rules/trains/stop-pairs.js';
 import { offerIdOf } from '../../sales/ids.js';
 import { type PricedOffer, pricedClass, saleStateOf } from '../../sales/search/search.js';
 import type { Ride } from './line-runs.js';

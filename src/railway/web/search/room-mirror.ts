@@ -1,6 +1,6 @@
 /** The gateway's copy of the states of the waiting rooms. Each read also reports to the order service whether this gateway is overloaded. */
 import type { Room } from '../../../client/index.js';
-import { POLL_MS_MAX } from '../../../proto/room-pass.js';
+import { POLL_MS_MAX } from '../../../rules/orders/room-pass.js';
 import type { Gateway } from '../gateway.js';
 import { orUndefined } from './background-read.js';
 

@@ -9,7 +9,7 @@ import {
   type GroupAvailability,
   RailkvError,
 } from '../../../client/index.js';
-import { AVAILABILITY_MAX } from '../../../proto/stop-pairs.js';
+import { AVAILABILITY_MAX } from '../../../rules/trains/stop-pairs.js';
 import type { TimetableCache } from '../../sales/timetable/timetable-cache.js';
 import type { Gateway } from '../gateway.js';
 import { orUndefined } from './background-read.js';

@@ -5,7 +5,7 @@
 import { LRUCache } from 'lru-cache';
 import type { RunKey } from '../../../client/index.js';
 import { PeriodicTask } from '../../../env/periodic-task.js';
-import { AVAILABILITY_MAX } from '../../../proto/stop-pairs.js';
+import { AVAILABILITY_MAX } from '../../../rules/trains/stop-pairs.js';
 import { isCalendarDate } from '../../../text/dates.js';
 import { type CachedTimetable, TimetableCache } from '../../sales/timetable/timetable-cache.js';
 import type { Gateway } from '../gateway.js';

@@ -2,7 +2,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { SeededRandom } from '../../../../test/sim/seeded-random.js';
 import { headerIdentity, type SimGateway, simGateway } from '../../../../test/web/sim-gateway.js';
-import { addDays } from '../../../proto/dates.js';
+import { addDays } from '../../../rules/dates.js';
 import { cancelledTrains } from '../../sales/search/cancelled-trains.js';
 import { shopApp } from './app.js';
 import { Visitor } from './testing/visitor.js';

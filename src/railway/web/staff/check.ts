@@ -8,8 +8,8 @@ import {
   type SignedTicket,
   type Ticket,
 } from '../../../client/index.js';
-import { expectedAt, hasArrived } from '../../../proto/expected-times.js';
-import { trainLabelOf } from '../../../proto/train-names.js';
+import { expectedAt, hasArrived } from '../../../rules/trains/expected-times.js';
+import { trainLabelOf } from '../../../rules/trains/train-names.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { bookingCode } from '../../sales/booking-code.js';
 import { isChanged } from '../../sales/order-view.js';

@@ -1,8 +1,8 @@
 /** The stops of a train, where a dispatcher reports a delay, and the cancellation of the train after a preview of its effects. */
 import { html } from 'hono/html';
 import { type AmendmentEffects, type RailkvClient, RailkvError } from '../../../client/index.js';
-import { expectedAt } from '../../../proto/expected-times.js';
-import { DELAY_S_MAX } from '../../../proto/run-limits.js';
+import { expectedAt } from '../../../rules/trains/expected-times.js';
+import { DELAY_S_MAX } from '../../../rules/trains/run-limits.js';
 import { dateIn, timeIn } from '../../../text/time-zones.js';
 import { departureDayOf } from '../../sales/run-days.js';
 import { applyDelays } from '../../sales/run-state.js';

@@ -8,10 +8,10 @@ import {
   type RailkvClient,
   RailkvError,
 } from '../../../client/index.js';
-import { expectedMs } from '../../../proto/expected-times.js';
-import { forwarded } from '../../../proto/order-links.js';
-import { printedReference } from '../../../proto/order-reference.js';
-import { trainLabelOf } from '../../../proto/train-names.js';
+import { forwarded } from '../../../rules/orders/order-links.js';
+import { printedReference } from '../../../rules/orders/order-reference.js';
+import { expectedMs } from '../../../rules/trains/expected-times.js';
+import { trainLabelOf } from '../../../rules/trains/train-names.js';
 import { isCalendarDate } from '../../../text/dates.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { journeyWithBarcodes, readLinked } from '../../sales/booking/journey.js';

@@ -8,7 +8,7 @@ import {
   type RefundQuote,
   type Ticket,
 } from '../../../client/index.js';
-import { trainLabelOf } from '../../../proto/train-names.js';
+import { trainLabelOf } from '../../../rules/trains/train-names.js';
 import { bookingCode } from '../../sales/booking-code.js';
 import { viewOrder } from '../../sales/order-view.js';
 import { refundOnce } from '../../sales/refund.js';

@@ -1,8 +1,8 @@
 /** What the pages of one train share: reading the run that the address names, its heading with the tabs, its status and its load. */
 import { html } from 'hono/html';
 import { RailkvError, type RunDetail } from '../../../client/index.js';
-import { progressAt } from '../../../proto/expected-times.js';
-import { type NamedTrain, trainLabelOf, trainNameOf } from '../../../proto/train-names.js';
+import { progressAt } from '../../../rules/trains/expected-times.js';
+import { type NamedTrain, trainLabelOf, trainNameOf } from '../../../rules/trains/train-names.js';
 import { isCalendarDate } from '../../../text/dates.js';
 import {
   departureDayOf,

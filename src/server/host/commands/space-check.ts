@@ -6,7 +6,7 @@
  * means "nothing was done, try again later".
  */
 import { RailkvError } from '../../../proto/errors.js';
-import { type Capabilities, storesSales } from '../../../proto/node-faults.js';
+import { type Capabilities, storesSales } from '../../../rules/cluster/node-faults.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 

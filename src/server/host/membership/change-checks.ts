@@ -1,6 +1,8 @@
 /** Checks whether a step of a group change is valid and safe, and whether it has to wait. All functions are pure. */
+
 import type { ReplicaId } from '../../../raft/ids.js';
-import { changeQuorum, whyTooFewStore } from '../../../shard/faulty-members.js';
+import { commitQuorumOf, majorityOf } from '../../../rules/quorums.js';
+import { whyTooFewStore } from '../../../shard/faulty-members.js';
 import type { Member } from '../../../store/state/group-meta.js';
 import { isPlacement } from '../new-group.js';
 import { CAUGHT_UP_ENTRIES } from '../replica/caught-up.js';
@@ -58,7 +60,7 @@ export function whyNotStored(view: LeaderView, { changes, added, ackQuorum }: De
   const after = [...votersAfter(now, changes)];
   const isJoint = ackQuorum !== 0 || after.join() !== now.join();
   return (
-    whyTooFewStore(storing(now), changeQuorum(now.length, configuration.ackQuorum)) ||
+    whyTooFewStore(storing(now), commitQuorumOf(now.length, configuration.ackQuorum)) ||
     (isJoint ? whyTooFewStore(storing(after), ackQuorum || configuration.ackQuorum) : '')
   );
 }
@@ -93,7 +95,7 @@ export function decide(view: LeaderView, decision: Decision): Step {
   // A leader can outlive more voters than one change replaces. A repair therefore needs only the ack quorum, because otherwise the
   // group could never take the first step back. A replacement does not count the voters that are leaving too, because the group
   // leaves its joint configuration without them once they are declared lost (leave-joint.ts).
-  const majority = Math.floor(voters.size / 2) + 1;
+  const majority = majorityOf(voters.size);
   const repairs = ackQuorum >= configuration.ackQuorum && isRepair(view, decision, nodeOf);
   const replaces = ackQuorum === configuration.ackQuorum && voters.size === configuration.voters.length;
   const staying = [...voters].map(nodeOf).filter((node) => view.heard.has(node) || !view.leaving.has(node));

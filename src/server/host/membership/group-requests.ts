@@ -13,9 +13,9 @@
  */
 import { isReason, RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
-import { leaderZoneOf } from '../../../proto/leader-zones.js';
 import type { RequestKind } from '../../../proto/placement-names.js';
 import { LEVEL_OF } from '../../../proto/versions.js';
+import { leaderZoneOf } from '../../../rules/cluster/leader-zones.js';
 import { wantedOf } from '../../../shard/descriptor.js';
 import { promotionFault } from '../../../shard/faulty-members.js';
 import {

@@ -1,7 +1,8 @@
 /** Builds a leader's view of its group, on which it plans changes (plan-change.ts) and chooses a successor (leadership.ts). */
-import { type Faulty, NODE_FAULTS } from '../../../proto/node-faults.js';
+
 import { type LogIndex, type ReplicaId, replicaId } from '../../../raft/ids.js';
 import type { Configuration } from '../../../raft/message.js';
+import { type Faulty, NODE_FAULTS } from '../../../rules/cluster/node-faults.js';
 import { lacksLinks, type Rank, rankOf } from '../../../shard/replica-ranking.js';
 import type { Member } from '../../../store/state/group-meta.js';
 import type { NodeView } from '../node-view.js';

@@ -7,8 +7,9 @@
  *
  * No transfer starts unless the working voters can elect a leader. Transfers are best effort. A failed transfer leaves the current leader in place.
  */
-import { leaderZonesToWire } from '../../../proto/leader-zones.js';
+
 import type { GroupId, ReplicaId, Term } from '../../../raft/ids.js';
+import { leaderZonesToWire } from '../../../rules/cluster/leader-zones.js';
 import {
   canElect,
   canSurelyElect,

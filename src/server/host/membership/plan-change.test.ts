@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { NODE_FAULTS, type NodeFaultReason } from '../../../proto/node-faults.js';
+import { NODE_FAULTS, type NodeFaultReason } from '../../../rules/cluster/node-faults.js';
 import { RANK, type Rank } from '../../../shard/replica-ranking.js';
 import type { Member } from '../../../store/state/group-meta.js';
 import { changeOrdered, type GroupChange } from './group-change.js';

@@ -8,7 +8,9 @@
  *
  * plan-steps.ts has the steps of each kind of change, and change-checks.ts decides whether a step may be proposed.
  */
+
 import { fail } from '../../../env/invariant.js';
+import { majorityOf } from '../../../rules/quorums.js';
 import { GROUPS_MAX } from '../../../shard/placement-check.js';
 import { isPlacement } from '../new-group.js';
 import { checkNodes, decide, unlessStale, whyNotStored } from './change-checks.js';
@@ -101,7 +103,7 @@ export function byMajority(view: LeaderView, change: GroupChange): GroupChange |
   if (change.kind === 'splitGroup')
     return refuse('SPLIT_IMPOSSIBLE', 'the placement driver is never split: name a group that carries lines');
   const { voters } = votesAfter(view, change);
-  const majority = Math.floor(voters / 2) + 1;
+  const majority = majorityOf(voters);
   if (change.ackQuorum !== 0 && change.ackQuorum !== majority)
     return refuse(
       'ACK_QUORUM_INVALID',

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { boundaryKey } from '../../../proto/boundary.js';
 import { lineKey, plainKey, prefixEnd, trainKey } from '../../../proto/keys.js';
+import { boundaryKey } from '../../../rules/cluster/boundary.js';
 import { GROUPS_MAX } from '../../../shard/placement-check.js';
 import { planSplit, SPLIT_CONCURRENCY, type SplitView } from './plan-split.js';
 

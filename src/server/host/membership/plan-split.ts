@@ -5,10 +5,11 @@
  * Only one split takes effect for each version (epoch) of a group's key range. A split does not begin until the placement driver
  * knows of the previous one, because its routing table would otherwise have no owner for the keys between the two split points.
  */
-import { boundaryOf, describeKey } from '../../../proto/boundary.js';
+
 import { compareKeys, inRange } from '../../../proto/keys.js';
 import { dividesTag, tagOf } from '../../../proto/kv-txn.js';
-import type { KeyRange } from '../../../proto/range-map.js';
+import { boundaryOf, describeKey } from '../../../rules/cluster/boundary.js';
+import type { KeyRange } from '../../../rules/cluster/range-map.js';
 import { isDate } from '../../../store/tickets/commands/field-rules.js';
 import type { Refused, Step } from './change-step.js';
 

@@ -2,13 +2,13 @@
  * Determines this node's condition at every tick, and logs each fault when it begins and ends. This is the only place that judges
  * the node's own disk, clock and speed.
  */
-import { hasFault, type StatedCondition } from '../../../proto/node-condition.js';
+import { hasFault, type StatedCondition } from '../../../rules/cluster/node-condition.js';
 import {
   type Capabilities,
   capabilitiesOf,
   HEALTHY,
   type NodeFaultReason,
-} from '../../../proto/node-faults.js';
+} from '../../../rules/cluster/node-faults.js';
 import type { NodeStore } from '../../../store/node-store.js';
 import type { NodeView } from '../node-view.js';
 import type { NodeCondition } from '../peers/node-condition.js';

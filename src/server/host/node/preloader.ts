@@ -7,8 +7,8 @@
  */
 import { describe } from '../../../env/describe.js';
 import type { Timer } from '../../../env/env.js';
-import { DAY_MS } from '../../../proto/dates.js';
-import type { RoomSettings } from '../../../proto/rooms.js';
+import { DAY_MS } from '../../../rules/dates.js';
+import type { RoomSettings } from '../../../rules/orders/rooms.js';
 import type { BucketId } from '../../../store/state/bucket.js';
 import type { RowCache } from '../../../store/state/row-cache.js';
 import { runBucket } from '../../../store/tickets/buckets.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { DAY_MS } from '../../../proto/dates.js';
+import { DAY_MS } from '../../../rules/dates.js';
 import { Consumer, Consumers } from './consumers.js';
 
 const at = (address: string) => new Consumer(address, address, new Set(), () => {});

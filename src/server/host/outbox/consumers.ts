@@ -6,8 +6,9 @@
  * The consumer for an order is chosen by rendezvous hashing of the consumer's name and the order's name. Every node therefore
  * makes the same choice, and an order stays with its consumer when the group's leader changes.
  */
-import { DAY_MS } from '../../../proto/dates.js';
+
 import type { pb } from '../../../proto/index.js';
+import { DAY_MS } from '../../../rules/dates.js';
 
 export type Kind = 'money' | 'messages';
 

@@ -15,9 +15,9 @@
  * later retry pass.
  */
 import type { Clock } from '../../../env/env.js';
-import { usesLinks } from '../../../proto/order-links.js';
 import { LEVEL_OF } from '../../../proto/versions.js';
 import type { LogIndex } from '../../../raft/ids.js';
+import { usesLinks } from '../../../rules/orders/order-links.js';
 import type { BucketId, RowKey } from '../../../store/state/bucket.js';
 import { levelToNotify } from '../../../store/tickets/orders/order-history.js';
 import {

@@ -1,7 +1,16 @@
 /** A node's condition in the form in which leaders rank replicas. Every heartbeat carries it. */
 import type { pb } from '../../../proto/index.js';
-import { conditionFromWire, conditionToWire, type StatedCondition } from '../../../proto/node-condition.js';
-import { type Capabilities, capabilitiesOf, HEALTHY, NODE_FAULTS } from '../../../proto/node-faults.js';
+import {
+  conditionFromWire,
+  conditionToWire,
+  type StatedCondition,
+} from '../../../rules/cluster/node-condition.js';
+import {
+  type Capabilities,
+  capabilitiesOf,
+  HEALTHY,
+  NODE_FAULTS,
+} from '../../../rules/cluster/node-faults.js';
 
 export interface NodeCondition {
   readonly lowOnDisk: boolean;

@@ -7,8 +7,8 @@
  */
 
 import type { Clock } from '../../../env/env.js';
-import { isOutvoted } from '../../../proto/node-condition.js';
 import type { GroupId } from '../../../raft/ids.js';
+import { isOutvoted } from '../../../rules/cluster/node-condition.js';
 import type { NodeConfig } from '../node-config.js';
 import { AdaptiveTimeout, factorFor } from './adaptive-timeout.js';
 import { ClockStep } from './clock-step.js';

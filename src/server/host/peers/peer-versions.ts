@@ -10,8 +10,8 @@
 import { endProcess } from '../../../env/end-process.js';
 import type { Env } from '../../../env/env.js';
 import type { pb } from '../../../proto/index.js';
-import { UNLESS_HELD } from '../../../proto/level-hold.js';
 import { FORWARDING_PROTOCOL, levelFromWire } from '../../../proto/versions.js';
+import { UNLESS_HELD } from '../../../rules/cluster/level-hold.js';
 import type { ReportedVersion } from '../../../shard/cluster-level.js';
 import type { PlacementView } from '../../../shard/placement-view.js';
 import type { HelloRefusal, PeerTransport } from '../../peer-transport.js';

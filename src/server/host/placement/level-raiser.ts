@@ -1,6 +1,6 @@
 /**
  * Decides when the leader of group 0 raises the cluster level: every node supports a higher level, and a linearizable read has just
- * shown that no operator holds the level (see proto/level-hold.ts). A failed read counts as a hold, because a rise cannot be undone.
+ * shown that no operator holds the level (see rules/cluster/level-hold.ts). A failed read counts as a hold, because a rise cannot be undone.
  */
 
 import { describe } from '../../../env/describe.js';

@@ -1,8 +1,8 @@
 /** Builds the report on this node's own health that is sent to the nodes that host group 0. */
 
 import type { pb } from '../../../proto/index.js';
-import { conditionToWire } from '../../../proto/node-condition.js';
 import type { GroupId } from '../../../raft/ids.js';
+import { conditionToWire } from '../../../rules/cluster/node-condition.js';
 import { recoveriesToWire } from '../../../shard/recoveries.js';
 import type { NodeStore } from '../../../store/node-store.js';
 import type { NodeView } from '../node-view.js';

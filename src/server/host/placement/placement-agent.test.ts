@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { until } from '../../../../test/until.js';
 import { FIRST_EPOCH } from '../../../proto/epoch.js';
 import type { pb } from '../../../proto/index.js';
-import { lineRange } from '../../../proto/line-ranges.js';
+import { lineRange } from '../../../rules/cluster/line-ranges.js';
 import { groupToWire, type PlacedGroup } from '../../../shard/descriptor.js';
 import { PlacementView } from '../../../shard/placement-view.js';
 import { hard, metaOf, newDisk, newGroup, openNode, testEnv } from '../../../store/testing/world.js';

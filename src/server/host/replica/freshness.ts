@@ -6,9 +6,11 @@
  * applied i, it is therefore fresh as of t. For t it uses the earliest time at which the message can have been sent. With the
  * arrival time, a delayed message would make old state look new.
  */
+
 import type { LogIndex, Term } from '../../../raft/ids.js';
 import type { Message } from '../../../raft/message.js';
 import { kthLargest } from '../../../raft/quorum-sizes.js';
+import { majorityOf } from '../../../rules/quorums.js';
 import type { Position } from '../../../store/state/group-state.js';
 import type { HostedReplica } from './hosted-replica.js';
 import type { ReplicaNode } from './replica-host.js';
@@ -84,7 +86,7 @@ export function ledUntilMs({ members }: HostedReplica, liveness: Liveness): numb
   let voters = 0;
   for (const { node, learner } of members.values())
     if (!learner) heardMs[voters++] = liveness.sentAfterMs(node);
-  return voters === 0 ? Number.NEGATIVE_INFINITY : kthLargest(heardMs, voters, Math.floor(voters / 2) + 1);
+  return voters === 0 ? Number.NEGATIVE_INFINITY : kthLargest(heardMs, voters, majorityOf(voters));
 }
 
 /** Returns the last monotonic time at which the replica is known to have been up to date, even if its group is quiesced. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { describeKey } from '../../../proto/boundary.js';
-import { lineRange } from '../../../proto/line-ranges.js';
+import { describeKey } from '../../../rules/cluster/boundary.js';
+import { lineRange } from '../../../rules/cluster/line-ranges.js';
 import { LoadSample } from './load-sample.js';
 
 function seen(shares: Readonly<Record<string, number>>): LoadSample {

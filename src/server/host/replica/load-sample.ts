@@ -3,9 +3,9 @@
  * sample it finds the split key that would divide the load in half, or that separates a busy line from its neighbours. The sample
  * has a fixed size, and recording is cheap enough to be done for every command.
  */
-import { boundaryKey } from '../../../proto/boundary.js';
-import { isolatingKeys } from '../../../proto/line-ranges.js';
-import type { KeyRange } from '../../../proto/range-map.js';
+import { boundaryKey } from '../../../rules/cluster/boundary.js';
+import { isolatingKeys } from '../../../rules/cluster/line-ranges.js';
+import type { KeyRange } from '../../../rules/cluster/range-map.js';
 import { runBucket, trainRouteKey } from '../../../store/tickets/buckets.js';
 import { cutPlainKeys } from './plain-key-cut.js';
 

@@ -1,7 +1,8 @@
 /** Chooses where to split a busy group of plain keys (those of the key-value API), from a sample of the keys in its requests. */
-import { boundaryKey, boundaryOf } from '../../../proto/boundary.js';
+
 import { compareKeys, isServiceKey, plainKey } from '../../../proto/keys.js';
 import { tagOf } from '../../../proto/kv-txn.js';
+import { boundaryKey, boundaryOf } from '../../../rules/cluster/boundary.js';
 
 /** A split key counts as even if the busier side gets at most this fraction of the load. */
 const NEARLY_HALF = 0.6;

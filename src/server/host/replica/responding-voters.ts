@@ -1,6 +1,7 @@
 /** Counts the voters that could store a new entry now, so that a leader proposes nothing that would only wait in its log. */
+
 import type { ReplicaId } from '../../../raft/ids.js';
-import { changeQuorum } from '../../../shard/faulty-members.js';
+import { commitQuorumOf } from '../../../rules/quorums.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from './hosted-replica.js';
 
@@ -26,7 +27,7 @@ export function respondingVoters(
 export function canCommit(liveness: NodeView['liveness'], leader: Leader): boolean {
   const { voters, ackQuorum, votersOutgoing, ackQuorumOutgoing } = leader.raft.configuration;
   const commits = (half: readonly ReplicaId[], acks: number): boolean =>
-    respondingVoters(liveness, leader, half) >= changeQuorum(half.length, acks);
+    respondingVoters(liveness, leader, half) >= commitQuorumOf(half.length, acks);
   return (
     commits(voters, ackQuorum) && (votersOutgoing.length === 0 || commits(votersOutgoing, ackQuorumOutgoing))
   );

@@ -10,8 +10,8 @@
 
 import { describe } from '../../../env/describe.js';
 import { endProcess } from '../../../env/end-process.js';
-import { LOG_KEPT_MS_MAX } from '../../../proto/retention.js';
 import type { GroupId, LogIndex } from '../../../raft/ids.js';
+import { LOG_KEPT_MS_MAX } from '../../../rules/retention.js';
 import { StoreError } from '../../../store/store-error.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';

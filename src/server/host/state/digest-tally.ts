@@ -5,7 +5,9 @@
  * Replicas apply the same entries, so different digests at one index mean that some replica's rows are corrupt. If a majority of
  * the voters has one digest, that digest counts as correct. Without a majority, the corrupt replica cannot be identified.
  */
+
 import type { LogIndex, ReplicaId } from '../../../raft/ids.js';
+import { majorityOf } from '../../../rules/quorums.js';
 import { type Digest, formatDigest } from '../../../store/state/digest.js';
 
 /**
@@ -44,7 +46,7 @@ export class DigestTally {
 
   /** Judges by the latest index that allows a verdict. @param voters the current voters. Digests of removed replicas do not count. */
   verdict(voters: readonly ReplicaId[]): DigestVerdict {
-    const majority = Math.floor(voters.length / 2) + 1;
+    const majority = majorityOf(voters.length);
     for (const index of [...this.#digests.keys()].sort((a, b) => b - a)) {
       const position = this.#digests.get(index) ?? new Map<ReplicaId, string>();
       const own = position.get(this.own);

@@ -10,9 +10,9 @@
 import { describe } from '../../../env/describe.js';
 import { fail } from '../../../env/invariant.js';
 import { RailkvError } from '../../../proto/errors.js';
-import type { KeyRange } from '../../../proto/range-map.js';
 import type { GroupId, LogIndex, ReplicaId, Term } from '../../../raft/ids.js';
 import type { Message } from '../../../raft/message.js';
+import type { KeyRange } from '../../../rules/cluster/range-map.js';
 import type { NodeStore, Refusal } from '../../../store/node-store.js';
 import type { Staged } from '../../../store/snapshot/staging.js';
 import type { PeerTransport } from '../../peer-transport.js';

@@ -1,9 +1,9 @@
 /** Tests amendments that insert stops into a run with orders. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { presentStops } from '../../../proto/added-stops.js';
 import type { pb } from '../../../proto/index.js';
 import { FACTS_ENTRY_FORMAT } from '../../../proto/versions.js';
+import { presentStops } from '../../../rules/trains/added-stops.js';
 import {
   amend,
   follow,

@@ -10,7 +10,7 @@
  */
 
 import { fail } from '../../../env/invariant.js';
-import { expectedArrivalMs, hasArrived } from '../../../proto/expected-times.js';
+import { expectedArrivalMs, hasArrived } from '../../../rules/trains/expected-times.js';
 import type { RowKey } from '../../state/bucket.js';
 import { delayStep } from '../delays.js';
 import { ENTRY_ADJUSTS_MAX, SUSPENSION_MESSAGES_MAX } from '../limits.js';

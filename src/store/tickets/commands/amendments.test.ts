@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import type { pb } from '../../../proto/index.js';
 import { runKey } from '../../../proto/keys.js';
-import { hashOfPlan } from '../../../proto/plan-hash.js';
 import { TERMS_ENTRY_FORMAT } from '../../../proto/versions.js';
+import { hashOfPlan } from '../../../rules/trains/plan-hash.js';
 import { runBucket } from '../buckets.js';
 import { AMENDMENTS_MAX, ENTRY_ADJUSTS_MAX } from '../limits.js';
 import { listRuns } from '../reads/line-reads.js';

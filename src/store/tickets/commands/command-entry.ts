@@ -4,9 +4,9 @@
  */
 import { commandRun } from '../../../proto/commands.js';
 import { pb } from '../../../proto/index.js';
-import { usesLinks } from '../../../proto/order-links.js';
-import { hasChoices } from '../../../proto/passenger-choices.js';
 import { COLUMNS_ENTRY_FORMAT, LINKS_ENTRY_FORMAT, TIME_ENTRY_FORMAT } from '../../../proto/versions.js';
+import { usesLinks } from '../../../rules/orders/order-links.js';
+import { hasChoices } from '../../../rules/orders/passenger-choices.js';
 import { runBucket } from '../buckets.js';
 import { CALLER_LENGTH_MAX } from '../limits.js';
 import { commandHash } from '../requests/command-hash.js';

@@ -14,8 +14,8 @@ import {
 import { RailkvError } from '../../../proto/errors.js';
 import { pb } from '../../../proto/index.js';
 import { plainKey, runKey } from '../../../proto/keys.js';
-import { memoiseLastRun } from '../../../proto/last-run.js';
 import { whyUndecodable } from '../../../proto/why-undecodable.js';
+import { memoiseLastRun } from '../../../rules/trains/last-run.js';
 import type { BucketId } from '../../state/bucket.js';
 import { NOT_AFTER_AHEAD_MS_MAX } from '../limits.js';
 import type { CommandHash } from '../requests/command-hash.js';

@@ -5,7 +5,7 @@
 
 import { fail } from '../../../env/invariant.js';
 import type { pb } from '../../../proto/index.js';
-import { usesLinks } from '../../../proto/order-links.js';
+import { usesLinks } from '../../../rules/orders/order-links.js';
 import { requestRow } from '../buckets.js';
 import { HELD, type Order, orderState } from '../orders/order.js';
 import { stepFor, transitionFor } from '../orders/order-states.js';

@@ -1,6 +1,6 @@
 /** Validation of single fields: names (of lines, trains, stations, classes and passengers), dates, counts, ids, keys and values. */
 import type { pb } from '../../../proto/index.js';
-import { memoiseLastRun } from '../../../proto/last-run.js';
+import { memoiseLastRun } from '../../../rules/trains/last-run.js';
 import { NAME_LENGTH_MAX } from '../limits.js';
 
 export { keyProblem, valueProblem } from '../../../proto/kv-txn.js';

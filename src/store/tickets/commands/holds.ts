@@ -1,6 +1,6 @@
 /** Expires holds. Expiry uses the time in the log entry and never a local clock, so all replicas agree, and no hold expires early. */
 
-import { payerLink } from '../../../proto/order-links.js';
+import { payerLink } from '../../../rules/orders/order-links.js';
 import { OPEN } from '../orders/money.js';
 import { HELD, heldUntilMs, isWaiting } from '../orders/order.js';
 import { stepFor } from '../orders/order-states.js';

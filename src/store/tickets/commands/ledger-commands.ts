@@ -7,7 +7,7 @@
 
 import { fail } from '../../../env/invariant.js';
 import type { pb } from '../../../proto/index.js';
-import { legShares, payerLink } from '../../../proto/order-links.js';
+import { legShares, payerLink } from '../../../rules/orders/order-links.js';
 import { FAILURE_LENGTH_MAX, ORDER_DEBTS_MAX } from '../limits.js';
 import {
   BACK,

@@ -1,7 +1,7 @@
 /** Validates the commands that change a published run: amendments, sale times, delays and suspensions. */
 
 import { pb } from '../../../proto/index.js';
-import { DELAY_S_MAX } from '../../../proto/run-limits.js';
+import { DELAY_S_MAX } from '../../../rules/trains/run-limits.js';
 import {
   AMENDMENT_REASON_LENGTH_MAX,
   BLOCKS_MAX,

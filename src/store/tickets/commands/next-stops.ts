@@ -1,5 +1,5 @@
 /** Matches the stops that an Amend command lists with the stops that the run has. */
-import { isDropped } from '../../../proto/plan-hash.js';
+import { isDropped } from '../../../rules/trains/plan-hash.js';
 import { STOPS_MAX } from '../limits.js';
 import { dropped, type Stop } from '../run-plan.js';
 import type { Run } from '../runs/run.js';

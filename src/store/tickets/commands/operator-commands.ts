@@ -1,7 +1,7 @@
 /** The commands of the railway operator: Publish, Amend and SetSale. */
 
 import { pb } from '../../../proto/index.js';
-import { hashOfPlan } from '../../../proto/plan-hash.js';
+import { hashOfPlan } from '../../../rules/trains/plan-hash.js';
 import { type Result, refuse, refuseWith } from '../refusals.js';
 import type { RunPlan } from '../run-plan.js';
 import type { PlanSummary } from '../runs/line-index.js';

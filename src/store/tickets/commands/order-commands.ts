@@ -3,7 +3,7 @@
 import { fail } from '../../../env/invariant.js';
 import { commandOrderId } from '../../../proto/commands.js';
 import type { pb } from '../../../proto/index.js';
-import { payerLink, usesLinks } from '../../../proto/order-links.js';
+import { payerLink, usesLinks } from '../../../rules/orders/order-links.js';
 import { requestRow } from '../buckets.js';
 import { PAID, sumOf } from '../orders/money.js';
 import { HELD, type Order, orderState, SOLD } from '../orders/order.js';

@@ -1,7 +1,7 @@
 /** Validates the commands with which a buyer purchases, refunds, and asks for the outcome of a request. */
 import type { pb } from '../../../proto/index.js';
-import { usesLinks } from '../../../proto/order-links.js';
-import { hasChoice } from '../../../proto/passenger-choices.js';
+import { usesLinks } from '../../../rules/orders/order-links.js';
+import { hasChoice } from '../../../rules/orders/passenger-choices.js';
 import { HOLD_MS_MAX, PASSENGERS_MAX, STOPS_MAX } from '../limits.js';
 import {
   countProblem,

@@ -5,7 +5,7 @@
 
 import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
-import { payerLink } from '../../../proto/order-links.js';
+import { payerLink } from '../../../rules/orders/order-links.js';
 import { OLD_REFUNDED_ORDER_KEPT_MS, REFUNDED_ORDER_KEPT_MS } from '../limits.js';
 import { decideLinks } from '../orders/link.js';
 import { CLOSING, debtOf, type MoneyState, OPEN, PAID, sumOf } from '../orders/money.js';

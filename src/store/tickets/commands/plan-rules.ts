@@ -1,9 +1,9 @@
 /** Validates the plan of a run: its sizes, that its times never go backwards, and that no seat is listed twice. */
 
 import { pb } from '../../../proto/index.js';
-import { SHORT_RUN } from '../../../proto/run-limits.js';
-import { STOP_LABELS } from '../../../proto/stop-labels.js';
 import { LEVEL_OF } from '../../../proto/versions.js';
+import { SHORT_RUN } from '../../../rules/trains/run-limits.js';
+import { STOP_LABELS } from '../../../rules/trains/stop-labels.js';
 import {
   CLASSES_MAX,
   COACHES_MAX,

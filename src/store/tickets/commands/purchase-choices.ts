@@ -1,6 +1,10 @@
 /** Validates the chosen seats and passenger kinds (such as `child`) of a purchase, and finds the seats for a purchase. */
 import type { pb } from '../../../proto/index.js';
-import { PASSENGER_KIND, PASSENGER_KIND_SHAPE, parseSeatName } from '../../../proto/passenger-choices.js';
+import {
+  PASSENGER_KIND,
+  PASSENGER_KIND_SHAPE,
+  parseSeatName,
+} from '../../../rules/orders/passenger-choices.js';
 import { type Result, refuse, refuseWith } from '../refusals.js';
 import { type Candidates, type Company, closestSeats, NO_COMPANY } from '../seats/closest-seats.js';
 import type { Inventory } from '../seats/inventory.js';

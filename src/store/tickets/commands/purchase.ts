@@ -5,9 +5,9 @@
 
 import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
-import { payerLink, usesLinks } from '../../../proto/order-links.js';
-import { formatOrderReference } from '../../../proto/order-reference.js';
-import { hasChoices } from '../../../proto/passenger-choices.js';
+import { payerLink, usesLinks } from '../../../rules/orders/order-links.js';
+import { formatOrderReference } from '../../../rules/orders/order-reference.js';
+import { hasChoices } from '../../../rules/orders/passenger-choices.js';
 import { ROW_LINKS } from '../../state/key-bytes.js';
 import { linkOf, replacedOrder } from '../orders/link.js';
 import { OPEN, priceOf } from '../orders/money.js';

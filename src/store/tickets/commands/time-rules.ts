@@ -2,8 +2,9 @@
  * Validates the time zones and instants of a command, so that every reader can display them. Only the leader checks these rules,
  * before proposing, because replicas may have different time zone data, and because existing entries must apply as they always did.
  */
-import { DAY_MS, LAST_INSTANT_MS } from '../../../proto/dates.js';
+
 import type { pb } from '../../../proto/index.js';
+import { DAY_MS, LAST_INSTANT_MS } from '../../../rules/dates.js';
 import { STOP_TIME_S_MAX } from '../limits.js';
 import { isKnownZone } from '../runs/stop-clock.js';
 import type { Problem } from './field-rules.js';

@@ -1,7 +1,7 @@
 /** The storage interface for commands on a plain key, whether the key is in a hash bucket or in the key tree. */
 
-import { TOMBSTONE_KEPT_MS } from '../../../proto/changes.js';
 import { SERVICE_KEYS } from '../../../proto/keys.js';
+import { TOMBSTONE_KEPT_MS } from '../../../rules/cluster/changes.js';
 import { toLatin1 } from '../../latin1.js';
 import type { RowKey } from '../../state/bucket.js';
 import { encodeRecord, type RequestLog, type RequestRecord } from '../requests/request-record.js';

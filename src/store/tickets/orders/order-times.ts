@@ -1,6 +1,6 @@
 /** The times that apply to an order after its run was amended, delayed or suspended. */
 
-import { hasArrived, type TimedJourney } from '../../../proto/expected-times.js';
+import { hasArrived, type TimedJourney } from '../../../rules/trains/expected-times.js';
 import { type Delays, journeyDelay } from '../delays.js';
 import type { BoughtJourney, RunPlan } from '../run-plan.js';
 import { hadEnded } from '../train-progress.js';

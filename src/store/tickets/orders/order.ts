@@ -2,9 +2,9 @@
 
 import { fail } from '../../../env/invariant.js';
 import type { pb } from '../../../proto/index.js';
-import { payerLink } from '../../../proto/order-links.js';
-import { formatOrderReference } from '../../../proto/order-reference.js';
-import { labelJourney } from '../../../proto/stop-labels.js';
+import { payerLink } from '../../../rules/orders/order-links.js';
+import { formatOrderReference } from '../../../rules/orders/order-reference.js';
+import { labelJourney } from '../../../rules/trains/stop-labels.js';
 import type { Delays } from '../delays.js';
 import { CLOSING_MS } from '../limits.js';
 import type { BoughtJourney, RunPlan } from '../run-plan.js';

@@ -5,7 +5,7 @@
  */
 import { compareText } from '../../../env/sorted.js';
 import type { pb } from '../../../proto/index.js';
-import { pairTable, TABLE_STOPS_MAX } from '../../../proto/stop-pairs.js';
+import { pairTable, TABLE_STOPS_MAX } from '../../../rules/trains/stop-pairs.js';
 import { patternOf } from '../runs/line-index.js';
 import type { Run } from '../runs/run.js';
 import type { TicketState } from '../ticket-state.js';

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
-import { addDays } from '../../../proto/dates.js';
 import { TTL_ENTRY_FORMAT } from '../../../proto/versions.js';
+import { addDays } from '../../../rules/dates.js';
 import { lineBucket, runBucket } from '../buckets.js';
 import { LineIndex } from '../runs/line-index.js';
 import { publish, RUN, setSaleTimes, T0 } from '../testing/commands.js';

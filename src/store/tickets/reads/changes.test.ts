@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { TOMBSTONE_KEPT_MS } from '../../../proto/changes.js';
-import { DAY_MS } from '../../../proto/dates.js';
 import type { pb } from '../../../proto/index.js';
 import { plainKey, runKey } from '../../../proto/keys.js';
 import { CORRECTIONS_ENTRY_FORMAT, ENTRY_FORMAT_MAX } from '../../../proto/versions.js';
+import { TOMBSTONE_KEPT_MS } from '../../../rules/cluster/changes.js';
+import { DAY_MS } from '../../../rules/dates.js';
 import {
   follow,
   LARGE_TRAIN,

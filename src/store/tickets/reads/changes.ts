@@ -7,7 +7,7 @@
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import { SERVICE_KEYS, SPACE_PLAIN } from '../../../proto/keys.js';
-import { compareLines } from '../../../proto/line-ranges.js';
+import { compareLines } from '../../../rules/cluster/line-ranges.js';
 import type { BucketId } from '../../state/bucket.js';
 import { plainKeyOfRow, plainRouteKey } from '../buckets.js';
 import { isTombstone, type TreeEntry } from '../keys/key-node.js';

@@ -1,8 +1,8 @@
 /** Reads of a line: searching for trains between two stations on a date, and listing all runs page by page. */
 
-import { addDays, daysAround } from '../../../proto/dates.js';
 import { pb } from '../../../proto/index.js';
-import { labelJourney } from '../../../proto/stop-labels.js';
+import { addDays, daysAround } from '../../../rules/dates.js';
+import { labelJourney } from '../../../rules/trains/stop-labels.js';
 import type { BucketId } from '../../state/bucket.js';
 import { runBuckets } from '../buckets.js';
 import { refuseProblem } from '../commands/command.js';

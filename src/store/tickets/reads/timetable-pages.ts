@@ -3,7 +3,7 @@
  * a caller that polls receives only the pages that changed, whichever replica responds.
  */
 import { pb } from '../../../proto/index.js';
-import { contentHash } from '../../../proto/plan-hash.js';
+import { contentHash } from '../../../rules/trains/plan-hash.js';
 import type { LineIndex, Pattern, Train } from '../runs/line-index.js';
 
 /** A page ends with the train that brings it to this many stops and dates, which take about 100 kB. */

@@ -7,7 +7,7 @@
 import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
 import { decodeKey } from '../../../proto/keys.js';
-import { isCalled } from '../../../proto/train-names.js';
+import { isCalled } from '../../../rules/trains/train-names.js';
 import type { BucketId, PutRow, RowKey, Rows } from '../../state/bucket.js';
 import { dueRow, runBucket } from '../buckets.js';
 import { hasTasks, NO_TASKS, type Tally } from '../orders/outbox.js';

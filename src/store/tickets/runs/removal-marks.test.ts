@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { DAY_MS } from '../../../proto/dates.js';
 import type { pb } from '../../../proto/index.js';
-import { keyAfterLine, lineRange } from '../../../proto/line-ranges.js';
 import { SHARED_GROUPS_ENTRY_FORMAT } from '../../../proto/versions.js';
+import { keyAfterLine, lineRange } from '../../../rules/cluster/line-ranges.js';
+import { DAY_MS } from '../../../rules/dates.js';
 import { follow, publish, purchase, RUN, retire, seal, setSale, T0 } from '../testing/commands.js';
 import { cut } from '../testing/cut.js';
 import { Consumer } from '../testing/key-group.js';

@@ -1,9 +1,9 @@
 /** Tests how a run leaves the store: what blocks Seal, what Retire deletes, and what remains known about a retired run. */
 import { describe, expect, it } from 'vitest';
-import { addDays, DAY_MS } from '../../../proto/dates.js';
 import { pb } from '../../../proto/index.js';
 import { runKey, trainKey } from '../../../proto/keys.js';
 import { LIFE_CYCLE_ENTRY_FORMAT } from '../../../proto/versions.js';
+import { addDays, DAY_MS } from '../../../rules/dates.js';
 import { indexBucketOf } from '../../state/physical-key.js';
 import { lineBucket, runBucket } from '../buckets.js';
 import { ENTRY_ROW_DELETES_MAX } from '../limits.js';

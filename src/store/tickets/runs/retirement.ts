@@ -9,8 +9,8 @@
  *
  * These commands do not record their answers for retries, because a frozen run must get no new rows. They are idempotent instead.
  */
-import { DAY_MS } from '../../../proto/dates.js';
-import { REFUND_MAY_FAIL_MS, SEAL_AFTER_MS } from '../../../proto/run-limits.js';
+import { DAY_MS } from '../../../rules/dates.js';
+import { REFUND_MAY_FAIL_MS, SEAL_AFTER_MS } from '../../../rules/trains/run-limits.js';
 import { NOT_AFTER_AHEAD_MS_MAX, PRIMARY_KEPT_MS } from '../limits.js';
 import { countOf } from '../orders/outbox.js';
 import { type Result, refuseRetired, refuseUnrecorded, refuseWith } from '../refusals.js';

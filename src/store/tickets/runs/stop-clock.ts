@@ -4,7 +4,7 @@
  * data.
  */
 
-import { DAY_MS, LAST_INSTANT_MS } from '../../../proto/dates.js';
+import { DAY_MS, LAST_INSTANT_MS } from '../../../rules/dates.js';
 import type { Stop } from '../run-plan.js';
 
 /** UTC offsets change only on a quarter of an hour, so they are cached in slots of that length. */

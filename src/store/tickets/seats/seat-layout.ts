@@ -6,7 +6,7 @@
  * amended train still has keeps its position, a new one gets the next position, and a missing one is marked as removed.
  */
 import type { pb } from '../../../proto/index.js';
-import { parseSeatName, seatName } from '../../../proto/passenger-choices.js';
+import { parseSeatName, seatName } from '../../../rules/orders/passenger-choices.js';
 
 export type SeatKind = 'window' | 'aisle';
 export const WINDOW = 1;

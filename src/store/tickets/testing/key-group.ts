@@ -1,6 +1,6 @@
 /** A group of plain keys on one replica, and a consumer of its change feed, for the tests of transactions and the feed. */
 import type { pb } from '../../../proto/index.js';
-import type { KeyRange } from '../../../proto/range-map.js';
+import type { KeyRange } from '../../../rules/cluster/range-map.js';
 import { toLatin1 } from '../../latin1.js';
 import {
   type FeedKind,

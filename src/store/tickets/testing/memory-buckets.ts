@@ -4,8 +4,8 @@
  */
 
 import { fail } from '../../../env/invariant.js';
-import type { KeyRange } from '../../../proto/range-map.js';
 import type { GroupId } from '../../../raft/ids.js';
+import type { KeyRange } from '../../../rules/cluster/range-map.js';
 import type { BucketId, PagedStore, RowKey, Rows } from '../../state/bucket.js';
 import { type BucketDigest, EMPTY_BUCKET, plusRow } from '../../state/bucket-digest.js';
 import { rowHash } from '../../state/digest.js';

@@ -1,6 +1,6 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { DAY_MS } from '../../../../proto/dates.js';
+import { DAY_MS } from '../../../../rules/dates.js';
 import { type ProviderPayment, UNKNOWN_ORDER } from '../provider.js';
 import { ALIPAY_APP_ID } from '../testing/fakes/fake-alipay.js';
 import { alipayRig } from '../testing/fakes/provider-rigs.js';

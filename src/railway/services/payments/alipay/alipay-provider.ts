@@ -7,8 +7,8 @@ import type { AlipayRequestError, AlipaySdk } from 'alipay-sdk';
 import { formatAmount } from '../../../../client/index.js';
 import { describe } from '../../../../env/describe.js';
 import type { Clock } from '../../../../env/env.js';
-import { DAY_MS } from '../../../../proto/dates.js';
 import { RailkvError } from '../../../../proto/errors.js';
+import { DAY_MS } from '../../../../rules/dates.js';
 import { noSuchPayment } from '../payments.js';
 import {
   hasUnknownOrder,

@@ -1,5 +1,5 @@
 /** The test cards of the sandbox bank and the behaviour that each triggers. An unknown card behaves like `good`. */
-import { DAY_MS } from '../../../../proto/dates.js';
+import { DAY_MS } from '../../../../rules/dates.js';
 
 export interface Card {
   /** A description for the payment page and the help text. It completes the phrase "a card that ...". */

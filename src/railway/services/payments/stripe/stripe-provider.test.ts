@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { DAY_MS } from '../../../../proto/dates.js';
+import { DAY_MS } from '../../../../rules/dates.js';
 import type { ProviderPayment } from '../provider.js';
 import { stripeRig } from '../testing/fakes/provider-rigs.js';
 import { Scene } from '../testing/fakes/provider-scene.js';

@@ -6,7 +6,7 @@ import { silentLogger } from '../../../../env/env.js';
 import { seededRandom } from '../../../../env/seeded-random.js';
 import type { pb } from '../../../../proto/index.js';
 import type { Caller } from '../../../../proto/principal.js';
-import { type RestoreRecord, restoreKey } from '../../../../proto/restore-record.js';
+import { type RestoreRecord, restoreKey } from '../../../../rules/cluster/restore-record.js';
 import { memoryKv } from '../../orders/testing/memory-kv.js';
 import type { ChargebackRule } from '../chargebacks.js';
 import { ProviderPayments } from '../payments-service.js';

@@ -1,7 +1,7 @@
 /** The schemas of the requests for itineraries, the waitlist and ticket changes. */
 import { z } from 'zod';
-import { CHOICES_MAX, LEGS_MAX } from '../../../../proto/order-links.js';
-import { PASSENGERS_MAX } from '../../../../proto/passenger-choices.js';
+import { CHOICES_MAX, LEGS_MAX } from '../../../../rules/orders/order-links.js';
+import { PASSENGERS_MAX } from '../../../../rules/orders/passenger-choices.js';
 import { LEGS_EACH_WAY_MAX } from '../../../sales/rules/booking-limits.js';
 import { about, count, name, named } from './fields.js';
 import { partyOf, passenger, passengerIds, train } from './order-fields.js';

@@ -1,7 +1,7 @@
 /** The schemas of the search for journeys with changes. */
 import { z } from 'zod';
-import { CHANGES_MAX, ITINERARIES_MAX } from '../../../../proto/itinerary-limits.js';
-import { PASSENGERS_MAX } from '../../../../proto/passenger-choices.js';
+import { CHANGES_MAX, ITINERARIES_MAX } from '../../../../rules/orders/itinerary-limits.js';
+import { PASSENGERS_MAX } from '../../../../rules/orders/passenger-choices.js';
 import { about, count, flag, list, named, time } from './fields.js';
 import { offer, offerList, offersQuery } from './offers.js';
 import { currency } from './shared-fields.js';

@@ -1,6 +1,6 @@
 /** The schemas of stations, searches, offers and seat maps. */
 import { z } from 'zod';
-import { PASSENGERS_MAX } from '../../../../proto/passenger-choices.js';
+import { PASSENGERS_MAX } from '../../../../rules/orders/passenger-choices.js';
 import { NO_TRAINS_REASONS } from '../../../sales/search/no-trains.js';
 import { ENDS } from '../../../sales/search/places.js';
 import { SALE_STATES } from '../../../sales/search/search.js';

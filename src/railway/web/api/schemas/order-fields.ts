@@ -1,6 +1,6 @@
 /** The fields that the requests for orders, itineraries, changes and the waitlist share. */
 import { z } from 'zod';
-import { PASSENGER_KIND, PASSENGERS_MAX } from '../../../../proto/passenger-choices.js';
+import { PASSENGER_KIND, PASSENGERS_MAX } from '../../../../rules/orders/passenger-choices.js';
 import { about, name } from './fields.js';
 import { EXAMPLE_OFFER_ID, EXAMPLE_PASSENGER_ID } from './shared-fields.js';
 

@@ -1,6 +1,6 @@
 /** The schemas of a buyer's saved passengers, and of the terms of sale. */
 import { z } from 'zod';
-import { PASSENGER_KIND } from '../../../../proto/passenger-choices.js';
+import { PASSENGER_KIND } from '../../../../rules/orders/passenger-choices.js';
 import { isLabel, LABEL_SHAPE, SAVED_PASSENGERS_MAX } from '../../../sales/rules/passenger-rules.js';
 import { about, count, list, name, named, text } from './fields.js';
 import { EXAMPLE_PASSENGER_ID } from './shared-fields.js';

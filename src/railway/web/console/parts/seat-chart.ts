@@ -1,6 +1,6 @@
 /** Draws which seats of a run are taken on which segments. A seat is a row, and the route runs from left to right. */
 import { html } from 'hono/html';
-import { seatName } from '../../../../proto/passenger-choices.js';
+import { seatName } from '../../../../rules/orders/passenger-choices.js';
 import type { RunSeats } from '../lookups.js';
 import type { Html } from '../page.js';
 import { scrolling } from './elements.js';

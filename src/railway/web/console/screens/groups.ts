@@ -2,8 +2,8 @@
 import { html } from 'hono/html';
 import { type GroupView, lagOf } from '../../../../health/cluster-view.js';
 import { type Verdict, verdictOf } from '../../../../health/operators.js';
-import { isShared, lineRange } from '../../../../proto/line-ranges.js';
-import { overlaps } from '../../../../proto/range-map.js';
+import { isShared, lineRange } from '../../../../rules/cluster/line-ranges.js';
+import { overlaps } from '../../../../rules/cluster/range-map.js';
 import { plural } from '../../../../text/format.js';
 import type { Explanation } from '../lookups.js';
 import type { Content, Html, Page, Screen } from '../page.js';

@@ -2,7 +2,7 @@
 import { html } from 'hono/html';
 import type { Room } from '../../../../client/index.js';
 import type { StateWord } from '../../../../health/node-state.js';
-import { remainingMsOf } from '../../../../proto/rooms.js';
+import { remainingMsOf } from '../../../../rules/orders/rooms.js';
 import { formatElapsed, formatRate } from '../../../../text/format.js';
 import { shellWord } from '../../../../text/shell-word.js';
 import type { RoomView } from '../lookups.js';

@@ -2,8 +2,8 @@
 
 import { html } from 'hono/html';
 import type { ClassInventory, RunDetail, RunSummary } from '../../../../client/index.js';
-import { stopNameIn } from '../../../../proto/shared-names.js';
-import { trainLabelOf } from '../../../../proto/train-names.js';
+import { stopNameIn } from '../../../../rules/stations/shared-names.js';
+import { trainLabelOf } from '../../../../rules/trains/train-names.js';
 import { isCalendarDate } from '../../../../text/dates.js';
 import { dateIn, timeIn } from '../../../../text/time-zones.js';
 import { departureDayOf, firstDepartureOf, leavesOnOtherDay } from '../../../sales/run-days.js';

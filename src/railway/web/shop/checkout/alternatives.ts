@@ -1,7 +1,7 @@
 /** What the shop offers when the chosen class cannot be ordered: its waitlist, the train's other classes, and the next trains. */
 
 import { html } from 'hono/html';
-import { trainNameOf } from '../../../../proto/train-names.js';
+import { trainNameOf } from '../../../../rules/trains/train-names.js';
 import { timedTrainName } from '../../../sales/texts/names.js';
 import type { OfferDetail, PricedOffer, Ride } from '../../sales/sales.js';
 import { obstacleOf } from '../pages/trains.js';

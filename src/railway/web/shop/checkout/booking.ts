@@ -5,7 +5,7 @@
  * replaced, because the store would repeat that refusal for the old key.
  */
 import { RailkvError, type Reason } from '../../../../client/index.js';
-import { PASSENGERS_MAX } from '../../../../proto/passenger-choices.js';
+import { PASSENGERS_MAX } from '../../../../rules/orders/passenger-choices.js';
 import { isLanguage } from '../../../sales/texts/language.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder } from '../../sales/sales.js';

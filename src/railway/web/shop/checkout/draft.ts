@@ -4,8 +4,8 @@
  */
 import { html } from 'hono/html';
 import { normalizeDocument, RailkvError, type Ticket } from '../../../../client/index.js';
-import { CHOICES_MAX, LEGS_MAX } from '../../../../proto/order-links.js';
-import { PASSENGER_KIND, PASSENGERS_MAX } from '../../../../proto/passenger-choices.js';
+import { CHOICES_MAX, LEGS_MAX } from '../../../../rules/orders/order-links.js';
+import { PASSENGER_KIND, PASSENGERS_MAX } from '../../../../rules/orders/passenger-choices.js';
 import {
   checkPayingPassenger,
   checkPayingPassengerStays,

@@ -3,8 +3,8 @@
 import { html } from 'hono/html';
 import { currencyDigits } from '../../../../client/currency.js';
 import type { CoachSeats, OrderContact, RailkvError, SavedPassenger } from '../../../../client/index.js';
-import { PASSENGERS_MAX } from '../../../../proto/passenger-choices.js';
-import { trainNameOf } from '../../../../proto/train-names.js';
+import { PASSENGERS_MAX } from '../../../../rules/orders/passenger-choices.js';
+import { trainNameOf } from '../../../../rules/trains/train-names.js';
 import { LABEL_LENGTH_MAX } from '../../../sales/rules/passenger-rules.js';
 import { timedTrainName } from '../../../sales/texts/names.js';
 import type { Buyer } from '../../gateway.js';

@@ -2,7 +2,7 @@
 
 import { html } from 'hono/html';
 import type { Order, OrderContact, RailkvError } from '../../../../client/index.js';
-import { printedReference } from '../../../../proto/order-reference.js';
+import { printedReference } from '../../../../rules/orders/order-reference.js';
 import { offerIdOf, orderIdOf } from '../../../sales/ids.js';
 import { sum } from '../../../sales/rules/refund-quote.js';
 import type { Buyer } from '../../gateway.js';

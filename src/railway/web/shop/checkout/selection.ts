@@ -2,8 +2,8 @@
 
 import { html } from 'hono/html';
 import { RailkvError } from '../../../../client/index.js';
-import { CHOICES_MAX, WAIT_CLOSES_BEFORE_MS } from '../../../../proto/order-links.js';
-import { trainNameOf } from '../../../../proto/train-names.js';
+import { CHOICES_MAX, WAIT_CLOSES_BEFORE_MS } from '../../../../rules/orders/order-links.js';
+import { trainNameOf } from '../../../../rules/trains/train-names.js';
 import { isCalendarDate } from '../../../../text/dates.js';
 import { sum } from '../../../sales/rules/refund-quote.js';
 import { timedTrainName } from '../../../sales/texts/names.js';

@@ -6,7 +6,7 @@
 import { deleteCookie, getCookie, setCookie } from 'hono/cookie';
 import { parse as parseCookies } from 'hono/utils/cookie';
 import { passStanding, RailkvError, type Room } from '../../../../client/index.js';
-import { isPassOf } from '../../../../proto/room-pass.js';
+import { isPassOf } from '../../../../rules/orders/room-pass.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder, OfferDetail } from '../../sales/sales.js';
 import { ridesOf } from '../booking-form.js';

@@ -2,7 +2,7 @@
 
 import { html } from 'hono/html';
 import type { Order } from '../../../../client/index.js';
-import { trainNameOf } from '../../../../proto/train-names.js';
+import { trainNameOf } from '../../../../rules/trains/train-names.js';
 import { timeIn } from '../../../../text/time-zones.js';
 import { readLinked } from '../../../sales/booking/journey.js';
 import { successorsOf } from '../../../sales/booking/links.js';

@@ -2,7 +2,7 @@
 
 import { html } from 'hono/html';
 import { RailkvError, type RefundQuote, type Ticket } from '../../../../client/index.js';
-import { trainNameOf } from '../../../../proto/train-names.js';
+import { trainNameOf } from '../../../../rules/trains/train-names.js';
 import { byWaiver, refundedTogether } from '../../../sales/booking/journey.js';
 import { checkPayingPassengerStays } from '../../../sales/rules/passenger-rules.js';
 import { sum } from '../../../sales/rules/refund-quote.js';

@@ -2,10 +2,10 @@
 
 import { html } from 'hono/html';
 import type { Order, RailkvError, Ticket } from '../../../../client/index.js';
-import { addDays } from '../../../../proto/dates.js';
-import { hasArrived } from '../../../../proto/expected-times.js';
-import { printedReference } from '../../../../proto/order-reference.js';
-import { trainNameOf } from '../../../../proto/train-names.js';
+import { addDays } from '../../../../rules/dates.js';
+import { printedReference } from '../../../../rules/orders/order-reference.js';
+import { hasArrived } from '../../../../rules/trains/expected-times.js';
+import { trainNameOf } from '../../../../rules/trains/train-names.js';
 import { dateIn } from '../../../../text/time-zones.js';
 import { movedAmount } from '../../../sales/booking/links.js';
 import { bookingCode } from '../../../sales/booking-code.js';

@@ -2,7 +2,7 @@
 
 import { html } from 'hono/html';
 import type { RailkvError } from '../../../../client/index.js';
-import { printedReference } from '../../../../proto/order-reference.js';
+import { printedReference } from '../../../../rules/orders/order-reference.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder } from '../../sales/sales.js';
 import { pageStatusOf } from '../pages/errors.js';

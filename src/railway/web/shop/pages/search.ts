@@ -1,7 +1,7 @@
 /** The first page, with the search form and journeys to start from, and the station suggestions that its script asks for. */
 import { html } from 'hono/html';
 import { RailkvError, type SampleJourney, stationName } from '../../../../client/index.js';
-import { addDays } from '../../../../proto/dates.js';
+import { addDays } from '../../../../rules/dates.js';
 import { dateIn } from '../../../../text/time-zones.js';
 import type { OfferQuery, PricedOffer } from '../../sales/sales.js';
 import { LoadCache } from '../../search/load-cache.js';

@@ -2,10 +2,10 @@
 
 import { html } from 'hono/html';
 import { stationName } from '../../../../client/index.js';
-import { addDays } from '../../../../proto/dates.js';
-import { foldName } from '../../../../proto/station-names.js';
-import { trainNameOf } from '../../../../proto/train-names.js';
-import { nameIn } from '../../../../proto/translations.js';
+import { addDays } from '../../../../rules/dates.js';
+import { foldName } from '../../../../rules/stations/station-names.js';
+import { nameIn } from '../../../../rules/stations/translations.js';
+import { trainNameOf } from '../../../../rules/trains/train-names.js';
 import { dateIn, timeIn } from '../../../../text/time-zones.js';
 import type { CancelledTrain } from '../../../sales/search/cancelled-trains.js';
 import { cityName, ENDS, type Place } from '../../../sales/search/places.js';

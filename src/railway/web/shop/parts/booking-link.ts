@@ -2,7 +2,7 @@
  * The links from a list of trains to the checkout. A return trip passes two lists: the first has the date `return` in its address, and
  * the second has the chosen outward trains in `out`.
  */
-import { WAIT_CLOSES_BEFORE_MS } from '../../../../proto/order-links.js';
+import { WAIT_CLOSES_BEFORE_MS } from '../../../../rules/orders/order-links.js';
 import type { PricedClass, PricedOffer, Ride } from '../../sales/sales.js';
 import { type BookingForm, formatRides, formQuery, parseRides } from '../booking-form.js';
 import type { View } from '../view.js';

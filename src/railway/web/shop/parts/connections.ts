@@ -1,7 +1,7 @@
 /** The row of a journey with changes in the list of journeys. */
 
 import { html } from 'hono/html';
-import { trainNameOf } from '../../../../proto/train-names.js';
+import { trainNameOf } from '../../../../rules/trains/train-names.js';
 import { lowestPrice, type OfferedJourney } from '../../../sales/search/selection.js';
 import { timedTrainName } from '../../../sales/texts/names.js';
 import type { PricedOffer } from '../../sales/sales.js';

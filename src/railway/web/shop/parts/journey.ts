@@ -1,8 +1,8 @@
 /** Draws a journey as a timeline from its departure to its arrival, with its delay. Offers, orders and tickets all use it. */
 import { html } from 'hono/html';
 import type { Offer, OfferStop } from '../../../../client/index.js';
-import { expectedMs } from '../../../../proto/expected-times.js';
-import { trainNameOf } from '../../../../proto/train-names.js';
+import { expectedMs } from '../../../../rules/trains/expected-times.js';
+import { trainNameOf } from '../../../../rules/trains/train-names.js';
 import { dateIn, timeIn } from '../../../../text/time-zones.js';
 import type { Html, View } from '../view.js';
 import { badge } from './layout.js';

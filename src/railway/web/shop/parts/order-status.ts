@@ -2,7 +2,7 @@
 
 import { html } from 'hono/html';
 import { type Order, parseOrderReference, RailkvError } from '../../../../client/index.js';
-import { hasArrived } from '../../../../proto/expected-times.js';
+import { hasArrived } from '../../../../rules/trains/expected-times.js';
 import { type OrderStatus, statusOf } from '../../../sales/booking/status.js';
 import { offerIdOf, orderIdOf } from '../../../sales/ids.js';
 import { timedTrainName } from '../../../sales/texts/names.js';

@@ -1,6 +1,6 @@
 /** What the list of trains shows while the buyer chooses the two halves of a return trip. booking-link.ts leads from one to the next. */
 import { html } from 'hono/html';
-import { trainNameOf } from '../../../../proto/train-names.js';
+import { trainNameOf } from '../../../../rules/trains/train-names.js';
 import type { OfferQuery } from '../../sales/sales.js';
 import { parseRides } from '../booking-form.js';
 import type { Html, View } from '../view.js';

@@ -2,8 +2,8 @@
 
 import { html } from 'hono/html';
 import { type Station, stationName } from '../../../../client/index.js';
-import { foldName } from '../../../../proto/station-names.js';
-import { nameIn } from '../../../../proto/translations.js';
+import { foldName } from '../../../../rules/stations/station-names.js';
+import { nameIn } from '../../../../rules/stations/translations.js';
 import { dateIn } from '../../../../text/time-zones.js';
 import { cityQuery, type End, type Place } from '../../../sales/search/places.js';
 import type { OfferQuery } from '../../sales/sales.js';

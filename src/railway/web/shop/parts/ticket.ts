@@ -1,6 +1,6 @@
 /** The printable card of one ticket. Its QR code holds the signed barcode that `railkv check` verifies. */
 import { html } from 'hono/html';
-import { printedReference } from '../../../../proto/order-reference.js';
+import { printedReference } from '../../../../rules/orders/order-reference.js';
 import { bookingCode } from '../../../sales/booking-code.js';
 import type { OrderView, TicketView } from '../../../sales/order-view.js';
 import { qrCode } from '../../../sales/ticket/qr-code.js';

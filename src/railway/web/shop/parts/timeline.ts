@@ -2,10 +2,14 @@
 
 import { html } from 'hono/html';
 import type { OfferStop } from '../../../../client/index.js';
-import { daysBetween } from '../../../../proto/dates.js';
-import { expectedArrivalMs, expectedDepartureMs, expectedMs } from '../../../../proto/expected-times.js';
-import { LONG_WAIT_MS } from '../../../../proto/itinerary-limits.js';
-import { trainNameOf } from '../../../../proto/train-names.js';
+import { daysBetween } from '../../../../rules/dates.js';
+import { LONG_WAIT_MS } from '../../../../rules/orders/itinerary-limits.js';
+import {
+  expectedArrivalMs,
+  expectedDepartureMs,
+  expectedMs,
+} from '../../../../rules/trains/expected-times.js';
+import { trainNameOf } from '../../../../rules/trains/train-names.js';
 import { dateIn, timeIn } from '../../../../text/time-zones.js';
 import type { Html, View } from '../view.js';
 import { departureDate, type Journey, platformOf, remarks, seasonOf, timezoneOf } from './journey.js';

@@ -1,6 +1,6 @@
 /** The filters of the list of trains: their query parameters and their form. */
 import { html } from 'hono/html';
-import { PASSENGERS_MAX } from '../../../../proto/passenger-choices.js';
+import { PASSENGERS_MAX } from '../../../../rules/orders/passenger-choices.js';
 import { type Selection, SORT_ORDERS, TIME_OF_DAY } from '../../../sales/search/selection.js';
 import type { OfferQuery } from '../../sales/sales.js';
 import type { Html, View } from '../view.js';

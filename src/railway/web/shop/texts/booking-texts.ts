@@ -1,5 +1,5 @@
 /** The texts of itineraries, ticket changes and the waitlist. */
-import { CHOICES_MAX } from '../../../../proto/order-links.js';
+import { CHOICES_MAX } from '../../../../rules/orders/order-links.js';
 import { both } from '../../../sales/texts/language.js';
 
 export const BOOKING_TEXTS = {

@@ -3,7 +3,7 @@
  * because a message is in English and may name internal addresses.
  */
 import type { RailkvError, Reason } from '../../../../client/index.js';
-import { WAIT_CLOSES_BEFORE_MS } from '../../../../proto/order-links.js';
+import { WAIT_CLOSES_BEFORE_MS } from '../../../../rules/orders/order-links.js';
 import { WAITING_REQUESTS_MAX } from '../../../sales/rules/booking-limits.js';
 import { FORMAT_IN, type Format } from '../../../sales/texts/format.js';
 import { both, type Language, type Translated } from '../../../sales/texts/language.js';

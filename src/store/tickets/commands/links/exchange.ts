@@ -4,7 +4,7 @@
  */
 
 import { pb } from '../../../../proto/index.js';
-import { formatOrderReference, parseOrderReference } from '../../../../proto/order-reference.js';
+import { formatOrderReference, parseOrderReference } from '../../../../rules/orders/order-reference.js';
 import { requestRow } from '../../buckets.js';
 import { spansAround } from '../../orders/borrowed-seats.js';
 import { replacedOrder } from '../../orders/link.js';

@@ -1,7 +1,13 @@
 /** Validates the links and the waiting time of a purchase, and the commands Transfer and Linked. */
 import type { pb } from '../../../../proto/index.js';
-import { CHOICES_MAX, LEGS_MAX, LINK_KINDS, LINK_ROLES, legShares } from '../../../../proto/order-links.js';
-import { formatOrderReference, parseOrderReference } from '../../../../proto/order-reference.js';
+import {
+  CHOICES_MAX,
+  LEGS_MAX,
+  LINK_KINDS,
+  LINK_ROLES,
+  legShares,
+} from '../../../../rules/orders/order-links.js';
+import { formatOrderReference, parseOrderReference } from '../../../../rules/orders/order-reference.js';
 import { AMOUNT_MAX, OPENS_MS_MAX, PASSENGERS_MAX } from '../../limits.js';
 import { type Link, linkOf } from '../../orders/link.js';
 import { sumOf } from '../../orders/money.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { DAY_MS } from '../../../../proto/dates.js';
 import type { pb } from '../../../../proto/index.js';
 import { FACTS_ENTRY_FORMAT, LINKS_ENTRY_FORMAT } from '../../../../proto/versions.js';
+import { DAY_MS } from '../../../../rules/dates.js';
 import { ROW_LINKS } from '../../../state/key-bytes.js';
 import { countOf } from '../../orders/outbox.js';
 import {

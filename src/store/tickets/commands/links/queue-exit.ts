@@ -2,7 +2,7 @@
  * Takes a waiter off its run's waitlist, because its train was withdrawn or now leaves too soon. The dearest choice stays held, because it
  * has the payment for the others. Its group cannot see them, so the review of the booking ends a request that has no choice left.
  */
-import { WAIT_CLOSES_BEFORE_MS } from '../../../../proto/order-links.js';
+import { WAIT_CLOSES_BEFORE_MS } from '../../../../rules/orders/order-links.js';
 import { isQueued, paysForChoices } from '../../orders/order.js';
 import { departureOf } from '../../orders/order-times.js';
 import type { OrderRecord } from '../../requests/request-record.js';

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { seededRandom, type TestRandom } from '../../../../env/seeded-random.js';
 import type { pb } from '../../../../proto/index.js';
 import { runKey } from '../../../../proto/keys.js';
-import { forwarded, legShares } from '../../../../proto/order-links.js';
+import { forwarded, legShares } from '../../../../rules/orders/order-links.js';
 import { PAID, sumOf } from '../../orders/money.js';
 import { isWaiting } from '../../orders/order.js';
 import type { OrderRecord } from '../../requests/request-record.js';

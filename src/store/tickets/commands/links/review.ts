@@ -5,7 +5,7 @@
  */
 
 import type { pb } from '../../../../proto/index.js';
-import { CHANGE_FEE, returnsChangeFee } from '../../../../proto/order-links.js';
+import { CHANGE_FEE, returnsChangeFee } from '../../../../rules/orders/order-links.js';
 import { replacedOrder } from '../../orders/link.js';
 import { sumOf } from '../../orders/money.js';
 import { type Order, SOLD } from '../../orders/order.js';

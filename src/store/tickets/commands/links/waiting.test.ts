@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { pb } from '../../../../proto/index.js';
-import { WAIT_CLOSES_BEFORE_MS } from '../../../../proto/order-links.js';
 import { FACTS_ENTRY_FORMAT } from '../../../../proto/versions.js';
+import { WAIT_CLOSES_BEFORE_MS } from '../../../../rules/orders/order-links.js';
 import {
   COACHES,
   delayed,

@@ -5,7 +5,7 @@
 
 import { fail } from '../../../../env/invariant.js';
 import type { pb } from '../../../../proto/index.js';
-import { payerLink, WAIT_CLOSES_BEFORE_MS, WAITERS_MAX } from '../../../../proto/order-links.js';
+import { payerLink, WAIT_CLOSES_BEFORE_MS, WAITERS_MAX } from '../../../../rules/orders/order-links.js';
 import { PAID, sumOf } from '../../orders/money.js';
 import { HELD, isQueued } from '../../orders/order.js';
 import { stepFor } from '../../orders/order-states.js';

@@ -4,7 +4,7 @@
  * fail later, so `unreturnable` instead makes the fake reject refunds for three days, for lack of balance.
  */
 import { type KeyObject, sign, verify } from 'node:crypto';
-import { DAY_MS } from '../../../../../proto/dates.js';
+import { DAY_MS } from '../../../../../rules/dates.js';
 import type { HttpRequest, HttpResponse } from '../../../http-exchange.js';
 import { orderInPassback } from '../../alipay/alipay-fields.js';
 import { type FakeAccount, type FakeOptions, FakeProvider, json } from './fake-provider.js';

@@ -4,7 +4,7 @@
  * (pending, then fails) and `overdrawn` (refunds stay pending for a day).
  */
 import { createHmac } from 'node:crypto';
-import { DAY_MS } from '../../../../../proto/dates.js';
+import { DAY_MS } from '../../../../../rules/dates.js';
 import type { HttpRequest, HttpResponse } from '../../../http-exchange.js';
 import { orderIn } from '../../stripe/stripe-objects.js';
 import { type FakeAccount, type FakeOptions, FakeProvider, json, Table } from './fake-provider.js';

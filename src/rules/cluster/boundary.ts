@@ -11,7 +11,7 @@ import {
   isPlainSpace,
   plainKey,
   SPACE_LINES,
-} from './keys.js';
+} from '../../proto/keys.js';
 import { isShared, lineOfKey } from './line-ranges.js';
 import type { KeyRange } from './range-map.js';
 

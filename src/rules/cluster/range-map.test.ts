@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { compareKeys, inRange, lineKey, prefixEnd, runKey, trainKey } from './keys.js';
+import { compareKeys, inRange, lineKey, prefixEnd, runKey, trainKey } from '../../proto/keys.js';
 import { isEmptyRange, type KeyRange, overlaps, RangeMap } from './range-map.js';
 
 const bytes = (...values: number[]): Uint8Array => Uint8Array.from(values);

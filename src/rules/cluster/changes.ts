@@ -1,5 +1,5 @@
 /** The limits of the change feed, and the ranges of encoded keys that its consumers follow. */
-import { plainKey, prefixEnd } from './keys.js';
+import { plainKey, prefixEnd } from '../../proto/keys.js';
 import type { KeyRange } from './range-map.js';
 
 /** The longest time for which a call waits for a change. */

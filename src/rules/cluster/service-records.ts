@@ -1,5 +1,5 @@
 /** The prefixes of the services' plain keys. The erasure of a buyer follows this table, so a new prefix needs a row. */
-import { SERVICE_KEYS } from './keys.js';
+import { SERVICE_KEYS } from '../../proto/keys.js';
 
 /**
  * How the erasure finds a buyer's keys below a prefix.

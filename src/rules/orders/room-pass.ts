@@ -6,7 +6,7 @@
  * Only the order services have the key for `signPass` and `verifyPass`. The other functions do not check the signature.
  */
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
-import type { pb } from './index.js';
+import type { pb } from '../../proto/index.js';
 import { type RoomSettings, roomSettingsFromWire } from './rooms.js';
 
 const PASS_SHAPE = /^([\w-]{1,32})\.([1-9]\d{0,15})\.([1-9]\d{0,14})\.([\w-]{16})\.[\w-]{22}$/;

@@ -1,5 +1,5 @@
 /** The settings of a waiting room and the runs that it covers. Nodes, order services and the SDK share these definitions. */
-import type { pb } from './index.js';
+import type { pb } from '../../proto/index.js';
 
 export const ROOM_ID_SHAPE = /^[A-Za-z0-9][A-Za-z0-9_-]{0,31}$/;
 /** The default ceiling of the admission rate, per second. An operator should set it below the measured rate of paid orders. */

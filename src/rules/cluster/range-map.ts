@@ -1,7 +1,7 @@
 /** A sorted map from non-overlapping, half-open key ranges to values. It does not copy the keys. */
-import { fail } from '../env/invariant.js';
-import { partitionPoint } from '../env/sorted.js';
-import { compareKeys } from './keys.js';
+import { fail } from '../../env/invariant.js';
+import { partitionPoint } from '../../env/sorted.js';
+import { compareKeys } from '../../proto/keys.js';
 
 /** A half-open range of encoded keys. */
 export interface KeyRange {

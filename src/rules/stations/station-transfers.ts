@@ -1,5 +1,5 @@
 /** The changes of train that a timetable states for a station, and their wire form. */
-import { pb } from './index.js';
+import { pb } from '../../proto/index.js';
 
 /** A change after an arrival at a station. The first one of a station's list that fits two trains applies. */
 export interface StationTransfer {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { lineKey, plainKey, prefixEnd, runKey, SPACE_PLAIN, trainKey } from '../../proto/keys.js';
 import { boundaryKey, boundaryOf, describeKey, describeRange, parseBoundary } from './boundary.js';
-import { lineKey, plainKey, prefixEnd, runKey, SPACE_PLAIN, trainKey } from './keys.js';
 
 describe('a boundary', () => {
   it.each([

@@ -1,5 +1,5 @@
 /** What a node states about its own ability to work. Its peers, the placement driver and `railkv status` all read this one statement. */
-import type { pb } from './index.js';
+import type { pb } from '../../proto/index.js';
 import type { NodeFaultReason } from './node-faults.js';
 
 /** A fault that a node has found in itself. */

@@ -3,7 +3,7 @@
  * and a later snapshot carries it into the next restore. The payment service reads it and adds its progress (services/payments/takeover.ts).
  */
 
-import { RailkvError } from './errors.js';
+import { RailkvError } from '../../proto/errors.js';
 import { serviceKey } from './service-records.js';
 
 export interface RestoreRecord {

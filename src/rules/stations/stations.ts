@@ -1,6 +1,6 @@
 /** A station of the catalogue, its wire form, and the distance between stations. */
 
-import type { pb } from './index.js';
+import type { pb } from '../../proto/index.js';
 import { foldName } from './station-names.js';
 import { type StationTransfer, transfersFromWire, transfersToWire } from './station-transfers.js';
 import type { Translation } from './translations.js';

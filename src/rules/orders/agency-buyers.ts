@@ -3,7 +3,7 @@
  * of every other buyer id, so that a process of an older release can serve them for a newer one.
  */
 import { createHash } from 'node:crypto';
-import { CALLER_SHAPE } from './principal.js';
+import { CALLER_SHAPE } from '../../proto/principal.js';
 
 const RESERVED = /^railkv:[^:]*:./;
 const DIGEST_DIGITS = 48;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { CALLER_SHAPE } from '../../proto/principal.js';
 import { agencyBuyerId, isAgencyBuyerId } from './agency-buyers.js';
-import { CALLER_SHAPE } from './principal.js';
 
 it('keeps the ids that orders are stored under', () => {
   expect(agencyBuyerId('north', '1001')).toBe('railkv:north:1001');

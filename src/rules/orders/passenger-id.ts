@@ -5,8 +5,8 @@
  * Only new purchases are checked, before they are proposed. The state machine never uses this check, because the Unicode
  * categories differ between Node.js versions, and because stored ids must stay valid.
  */
-import { RailkvError } from './errors.js';
-import type { pb } from './index.js';
+import { RailkvError } from '../../proto/errors.js';
+import type { pb } from '../../proto/index.js';
 
 /** Nearly every id is visible ASCII, which needs no further check. */
 const VISIBLE_ASCII = /^[!-~]*$/;

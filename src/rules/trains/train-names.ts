@@ -2,7 +2,7 @@
  * Matches the train that a person has typed, for every command and page. Use it only for reads and never for replicated state,
  * because its results depend on the runtime's Unicode version.
  */
-import { foldLetters } from './station-names.js';
+import { foldLetters } from '../stations/station-names.js';
 
 /** A run, an offer or an order. `run.train` is the train's id, and `trainName` its display name if that differs. */
 export interface NamedTrain {

@@ -2,7 +2,7 @@
  * Formats and parses order references: `line/train/date/order-id`, with each part percent-encoded where necessary. A reference
  * contains everything needed to route a command to the order, so finding an order never needs a scan.
  */
-import { memoiseLastRun } from './last-run.js';
+import { memoiseLastRun } from '../trains/last-run.js';
 
 /** The parts of an order reference. */
 export interface OrderAddress {

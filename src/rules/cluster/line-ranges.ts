@@ -1,7 +1,7 @@
 /** Relates railway lines to the key ranges of groups. A group has one line, a part of one, or several lines (a shared group). */
 
-import { RailkvError } from './errors.js';
-import { compareKeys, lineKey, prefixEnd, SPACE_LINES } from './keys.js';
+import { RailkvError } from '../../proto/errors.js';
+import { compareKeys, lineKey, prefixEnd, SPACE_LINES } from '../../proto/keys.js';
 import { compareEnds, type KeyRange, overlaps } from './range-map.js';
 
 /** Returns the keys of one line, or of all lines from `first` to `last`. */

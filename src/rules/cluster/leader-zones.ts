@@ -1,6 +1,6 @@
 /** The zones in which an administrator prefers the leaders of the cluster, or of single lines, to be. */
-import { compareText } from '../env/sorted.js';
-import type { pb } from './index.js';
+import { compareText } from '../../env/sorted.js';
+import type { pb } from '../../proto/index.js';
 import { onlyLine } from './line-ranges.js';
 import type { KeyRange } from './range-map.js';
 

@@ -1,5 +1,5 @@
 /** The formats of the choices that a passenger can make in a purchase: a particular seat, and a kind of passenger such as `child`. */
-import type { pb } from './index.js';
+import type { pb } from '../../proto/index.js';
 
 /** The most passengers of one order. The state machine enforces it, so changing it requires a new entry format. */
 export const PASSENGERS_MAX = 5;

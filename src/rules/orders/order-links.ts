@@ -1,5 +1,5 @@
 /** The limits and amounts of linked orders and the waitlist. The functions accept an order of the store or of the SDK. */
-import type { pb } from './index.js';
+import type { pb } from '../../proto/index.js';
 
 export const LINK_KINDS = ['leg', 'choice', 'change'] as const;
 export const LINK_ROLES = ['primary', 'secondary'] as const;

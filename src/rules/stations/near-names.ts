@@ -1,5 +1,5 @@
 /** Suggests similar station names for one that does not exist. Suggestions are only shown to users and are never replicated. */
-import { compareText } from '../env/sorted.js';
+import { compareText } from '../../env/sorted.js';
 
 /** One name of a station, folded (normalized to ignore case and accents). A station may have several. */
 export interface StationName {

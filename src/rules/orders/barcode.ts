@@ -3,8 +3,8 @@
  * a ticket has the same barcode every time that a key signs it.
  */
 import { createHash, createPublicKey, type KeyObject, sign, verify } from 'node:crypto';
-import { RailkvError } from './errors.js';
-import { pb } from './index.js';
+import { RailkvError } from '../../proto/errors.js';
+import { pb } from '../../proto/index.js';
 
 const PREFIX = 'RK1.';
 const SHAPE = /^RK1\.([\w-]{88,2048})$/;

@@ -2,6 +2,7 @@
  * Decides from the nodes' stated conditions whether a group sells, now or after some nodes have stopped. `railkv status` and the
  * check of a drain share this calculation, and the simulator compares it with attempts to buy. raft/README.md has the quorum rules.
  */
+import { electionQuorumOf } from '../quorums.js';
 import { isOutvoted, type StatedCondition } from './node-condition.js';
 import { capabilitiesOf, NODE_FAULTS, sellsAsLeader, storesSales } from './node-faults.js';
 
@@ -23,10 +24,6 @@ export interface GroupFacts {
   /** The voters that must catch up before they can acknowledge a sale. */
   readonly lagging: readonly string[];
 }
-
-/** The votes that an election needs. With an ack quorum below a majority, that is more than a majority. */
-export const electionQuorumOf = (voters: number, ackQuorum: number): number =>
-  Math.max(Math.floor(voters / 2) + 1, voters - ackQuorum + 1);
 
 /** Whether the group's present leader can acknowledge a sale. */
 export function sellsNow(cluster: ClusterFacts, group: GroupFacts): boolean {

@@ -6,8 +6,8 @@
  * ever removed, so the catalogue may list too many lines for a station but never too few.
  */
 
-import { compareText, partitionPoint } from '../env/sorted.js';
-import type { pb } from './index.js';
+import { compareText, partitionPoint } from '../../env/sorted.js';
+import type { pb } from '../../proto/index.js';
 import { nearNames } from './near-names.js';
 import { sharedNamesOf } from './shared-names.js';
 import {

@@ -1,6 +1,6 @@
 /** The hash by which a publisher finds out whether a run has a given plan, without reading the run. It is part of the row format. */
 import { createHash } from 'node:crypto';
-import { pb } from './index.js';
+import { pb } from '../../proto/index.js';
 
 const HASH_DIGITS = 16;
 const NONE = pb.StopUse.STOP_USE_NONE;
