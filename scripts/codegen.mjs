@@ -1,22 +1,28 @@
-// Generates src/proto/generated/index.{js,d.ts}, the only protobuf codec, from proto/railkv/v1/*.proto with protobufjs.
-// With --check, it writes nothing and fails if the committed files are out of date.
+// Generates src/proto/generated/index.{js,d.ts}, the only protobuf codec, from proto/railkv/v1/*.proto with protobufjs. The build
+// runs it. Each file ends with a hash of the inputs, so nothing is done unless their content has changed.
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const root = fileURLToPath(new URL('..', import.meta.url));
-const check = process.argv.includes('--check');
-const protoDir = join(root, 'proto');
-const protos = readdirSync(join(protoDir, 'railkv/v1'))
+// Paths are relative to the root, because pbjs would take brackets in the name of a parent folder for a pattern.
+process.chdir(fileURLToPath(new URL('..', import.meta.url)));
+const TARGET = 'src/proto/generated';
+const protos = readdirSync('proto/railkv/v1')
   .filter((name) => name.endsWith('.proto'))
   .sort()
-  .map((name) => join(protoDir, 'railkv/v1', name))
-  .concat(['status', 'error_details'].map((name) => join(protoDir, `google/rpc/${name}.proto`)));
-const out = mkdtempSync(join(tmpdir(), 'railkv-codegen-'));
-const bin = (name) => join(root, 'node_modules/protobufjs-cli/bin', name);
-const js = join(out, 'index.js');
+  .map((name) => `proto/railkv/v1/${name}`)
+  .concat(['status', 'error_details'].map((name) => `proto/google/rpc/${name}.proto`));
 const flags = [
   '--force-number',
   '--no-verify',
@@ -53,36 +59,47 @@ function deeplyDecoded(declarations) {
   );
 }
 
+/**
+ * Removes the code that declares no type, because pbts reads only the comments but spends half of its time on parsing the rest.
+ * The declarations are the same without it.
+ */
+function withoutBodies(code) {
+  return code
+    .replaceAll(/^( *)\w+\.(?:create|encode|decode) = function.*?^\1\};$/gms, ';')
+    .replaceAll(/^( *)(const [A-Z]\w* = function[^\n]*\{)$.*?^\1\};$/gms, '$2};')
+    .replaceAll(/^ *\w+\.prototype\.\w+ = .*;$/gm, ';');
+}
+
+function hashOfInputs() {
+  const hash = createHash('sha256');
+  const generators = ['protobufjs', 'protobufjs-cli'].map((name) => `node_modules/${name}/package.json`);
+  for (const path of [...protos, ...generators, 'scripts/codegen.mjs'])
+    hash.update(`${path}\n`).update(readFileSync(path));
+  return hash.digest('hex');
+}
+
+// The hash is the last line, so that a file whose writing was interrupted lacks it.
+const trailer = `// Inputs: ${hashOfInputs()}\n`;
+const isCurrent = (path) => existsSync(path) && readFileSync(path, 'utf8').endsWith(trailer);
+if (isCurrent(`${TARGET}/index.js`) && isCurrent(`${TARGET}/index.d.ts`)) process.exit(0);
+
+const run = (tool, ...args) =>
+  execFileSync(process.execPath, [`node_modules/protobufjs-cli/bin/${tool}`, ...args]);
+const write = (name, text) =>
+  writeFileSync(
+    join(TARGET, name),
+    `// Made by scripts/codegen.mjs from proto/. Not to be edited.\n${text}\n${trailer}`,
+  );
+const out = mkdtempSync(join(tmpdir(), 'railkv-codegen-'));
 try {
-  execFileSync(process.execPath, [
-    bin('pbjs'),
-    '-t',
-    'static-module',
-    '-w',
-    'esm',
-    ...flags,
-    '-p',
-    protoDir,
-    '-o',
-    js,
-    ...protos,
-  ]);
+  const [js, types] = [join(out, 'index.js'), join(out, 'index.d.ts')];
+  run('pbjs', '-t', 'static-module', '-w', 'esm', ...flags, '-p', 'proto', '-o', js, ...protos);
   const code = readFileSync(js, 'utf8').replace('"protobufjs/minimal.js"', '"../protobuf.js"');
-  writeFileSync(js, trimmed(code));
-  const types = join(out, 'index.d.ts');
-  execFileSync(process.execPath, [bin('pbts'), '-o', types, js]);
-  writeFileSync(types, deeplyDecoded(readFileSync(types, 'utf8')));
-  for (const name of ['index.js', 'index.d.ts']) {
-    const made = `// Made by scripts/codegen.mjs from proto/. Not to be edited.\n${readFileSync(join(out, name), 'utf8')}`;
-    const target = join(root, 'src/proto/generated', name);
-    if (!check) writeFileSync(target, made);
-    else if (readFileSync(target, 'utf8') !== made) {
-      console.error(
-        `src/proto/generated/${name} is out of date with proto/: run "npm run codegen" and commit the result`,
-      );
-      process.exitCode = 1;
-    }
-  }
+  writeFileSync(js, withoutBodies(code));
+  run('pbts', '-o', types, js);
+  mkdirSync(TARGET, { recursive: true });
+  write('index.js', trimmed(code));
+  write('index.d.ts', deeplyDecoded(readFileSync(types, 'utf8')));
 } finally {
   rmSync(out, { recursive: true });
 }
