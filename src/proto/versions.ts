@@ -98,10 +98,20 @@ export const ENTRY_FORMAT_MAX = 21;
  *   Stations store their language, and the translations of their name, their city and the signs of their trains.
  * - 16: the reports of groups can redraw the routing table after a recovery. A recovery may allow that below level 31.
  */
-export const LOWERING_PLACEMENT_FORMAT = 15;
-export const TRANSLATIONS_PLACEMENT_FORMAT = 15;
 export const REDRAWING_PLACEMENT_FORMAT = 16;
 export const PLACEMENT_FORMAT = 16;
+
+/** Returns which rules hold in a format, given the first format of each rule. */
+export function rulesAt<Rule extends string>(format: number, firstFormatOf: Record<Rule, number>) {
+  const rules = Object.entries<number>(firstFormatOf).map(([rule, first]) => [rule, format >= first]);
+  return Object.fromEntries(rules) as Record<Rule, boolean>;
+}
+
+/** Computes a frozen value for each format in advance, so that a look-up allocates nothing. A format above `newest` gets the last. */
+export function byFormat<T>(newest: number, compute: (format: number) => T): (format: number) => Readonly<T> {
+  const table = Array.from({ length: newest + 1 }, (_, format) => Object.freeze(compute(format)));
+  return (format) => table[Math.min(format, newest)]!;
+}
 
 // --- stored data ---
 

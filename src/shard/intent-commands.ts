@@ -12,7 +12,7 @@
 import { fail } from '../env/invariant.js';
 import type { pb } from '../proto/index.js';
 import { PLACEMENT_GROUP } from '../proto/keys.js';
-import { LEVEL_OF, LOWERING_PLACEMENT_FORMAT } from '../proto/versions.js';
+import { LEVEL_OF } from '../proto/versions.js';
 import type { GroupId } from '../raft/ids.js';
 import { placementReplicasFor } from '../rules/cluster/placement-size.js';
 import { majorityOf } from '../rules/quorums.js';
@@ -41,6 +41,7 @@ import {
 } from './operator-commands.js';
 import type { PlacementAnswer, ReplicationPlan } from './placement-answer.js';
 import { isText, type PlacementRefusal, REPLICAS_MAX, refuse } from './placement-check.js';
+import { rulesOf } from './placement-entry.js';
 import { stayingNodes } from './placement-replicas.js';
 import type { PlacementState } from './placement-state.js';
 import { contradicts, FOR_ALL_PREFIX, laterForAll, withNumbersOf } from './request-order.js';
@@ -323,7 +324,7 @@ export function setReplication(
       const { wanted: before, version: intentVersion } = held;
       const running = runningRequest(held);
       // Even a group that has these numbers needs the permission, because the order of an earlier raise may still reach its leader.
-      const allowsLowering = format >= LOWERING_PLACEMENT_FORMAT && group !== PLACEMENT_GROUP;
+      const allowsLowering = rulesOf(format).allowsLowering && group !== PLACEMENT_GROUP;
       const wanted = { ...(planned ?? before), ...(allowsLowering && { mayLower: true }) };
       const request = {
         ...requestFromWire({}),

@@ -1,14 +1,50 @@
-/** Encodes and decodes the log entries of group 0. Only the leader of group 0 encodes them. */
+/** Encodes and decodes the log entries of group 0, and defines what their formats mean. Only the leader of group 0 encodes them. */
 
 import { pb } from '../proto/index.js';
-import {
-  FIRST_LEVEL,
-  LEVEL_OF,
-  LOWERING_PLACEMENT_FORMAT,
-  REDRAWING_PLACEMENT_FORMAT,
-  TRANSLATIONS_PLACEMENT_FORMAT,
-} from '../proto/versions.js';
+import * as versions from '../proto/versions.js';
 import { searchFieldsOf } from '../rules/stations/stations.js';
+import { olderStation } from './legacy/older-stations.js';
+
+type Command = pb.PlacementCommand.$Properties;
+type IsNeeded = (command: Command, recoveryEpoch: number, level: number) => unknown;
+
+const { FIRST_LEVEL, LEVEL_OF } = versions;
+const formatAt = (level: number): number => versions.formatsOf(level).placement;
+
+/** The first format in which each rule holds. */
+const FIRST_FORMAT_OF = {
+  /** A command for all groups always allows the driver to lower their ack quorums. */
+  allowsLowering: formatAt(LEVEL_OF.lastAckQuorumWins),
+  /** A recovery of group 0 ends that permission, because the lost entries may have contained a raise. */
+  recoveryForbidsLowering: formatAt(LEVEL_OF.lastAckQuorumWins),
+};
+
+export const rulesOf = versions.byFormat(versions.PLACEMENT_FORMAT, (format) =>
+  versions.rulesAt(format, FIRST_FORMAT_OF),
+);
+
+/** Each row has a format, and a test for the commands that need it. The order of the rows does not matter. */
+const NEEDED_FORMATS: readonly (readonly [format: number, isNeeded: IsNeeded])[] = [
+  [formatAt(LEVEL_OF.operators), (command, recoveryEpoch) => recoveryEpoch > 0 || !fitsFirstFormat(command)],
+  [formatAt(LEVEL_OF.moves), movesNodes],
+  [formatAt(LEVEL_OF.furtherNames), anyStation(({ also }) => also?.length)],
+  [formatAt(LEVEL_OF.sales), ({ bootstrap, setSettings }) => (bootstrap ?? setSettings?.settings)?.sales],
+  [formatAt(LEVEL_OF.fareRecord), ({ recordFares }) => recordFares],
+  [formatAt(LEVEL_OF.rooms), ({ changeRoom }) => changeRoom],
+  [formatAt(LEVEL_OF.cities), anyStation(searchFieldsOf)],
+  [formatAt(LEVEL_OF.leaderZones), ({ setLeaderZone }) => setLeaderZone],
+  [formatAt(LEVEL_OF.intents), ({ changeGroup, setReplication }) => changeGroup ?? setReplication],
+  [formatAt(LEVEL_OF.intents), ({ reportGroups }) => reportGroups?.reports?.some(reportsIntent)],
+  [formatAt(LEVEL_OF.sharedGroups), ({ registerLines }) => (registerLines?.linesPerGroup ?? 0) > 1],
+  [formatAt(LEVEL_OF.backup), ({ setSettings }) => setSettings?.settings?.backup],
+  [formatAt(LEVEL_OF.salesStop), ({ liftSalesStop }) => liftSalesStop],
+  [formatAt(LEVEL_OF.facts), anyStation(({ transfers, cityListed }) => transfers ?? cityListed)],
+  [formatAt(LEVEL_OF.roomTimes), ({ changeRoom: room }) => room?.extend ?? room?.postpone ?? room?.movesEnd],
+  [formatAt(LEVEL_OF.roomRuns), ({ changeRoom }) => changeRoom?.cover],
+  [formatAt(LEVEL_OF.translations), anyStation((each) => each.language || each.translations?.length)],
+  [formatAt(LEVEL_OF.lastAckQuorumWins), affectsLowering],
+  [versions.REDRAWING_PLACEMENT_FORMAT, ({ reportGroups }) => reportGroups?.redraw],
+];
 
 /**
  * Returns the lowest entry format that can express the command. Older nodes can therefore apply entries during a rolling upgrade,
@@ -18,51 +54,34 @@ import { searchFieldsOf } from '../rules/stations/stations.js';
  * @param level the cluster level, because some commands have another effect from a certain level on
  */
 export function placementFormatOf(
-  command: pb.PlacementCommand.$Properties | undefined,
+  command: Command | undefined,
   recoveryEpoch = 0,
   level = FIRST_LEVEL,
 ): number {
-  if (command === undefined) return 1;
-  if (command.reportGroups?.redraw) return REDRAWING_PLACEMENT_FORMAT;
-  if (level >= LEVEL_OF.lastAckQuorumWins && (command.setReplication != null || recoveryEpoch > 0))
-    return LOWERING_PLACEMENT_FORMAT;
-  if (command.changeRoom?.cover) return 15;
-  if (
-    command.registerLines?.lines?.some(({ stations }) =>
-      stations?.some((each) => each.language || each.translations?.length),
-    )
-  )
-    return TRANSLATIONS_PLACEMENT_FORMAT;
-  if (
-    command.registerLines?.lines?.some(({ stations }) =>
-      stations?.some((each) => each.transfers || each.cityListed),
-    )
-  )
-    return 13;
-  if (command.setSettings?.settings?.backup != null) return 12;
-  if ((command.registerLines?.linesPerGroup ?? 0) > 1) return 11;
-  if (command.changeGroup != null || command.setReplication != null) return 10;
-  if (command.reportGroups?.reports?.some(({ direct, migrate }) => direct != null || migrate === true))
-    return 10;
-  if (command.liftSalesStop != null) return 12;
-  if (command.setLeaderZone != null) return 9;
-  if (command.changeRoom?.extend || command.changeRoom?.postpone || command.changeRoom?.movesEnd) return 14;
-  if (command.changeRoom != null) return 7;
-  if (command.recordFares != null) return 6;
-  if ((command.bootstrap?.sales ?? command.setSettings?.settings?.sales ?? 0) !== 0) return 5;
-  const { bootstrap, registerLines, reportGroups } = command;
-  if (registerLines?.lines?.some(({ stations }) => stations?.some(searchFieldsOf))) return 8;
-  if (registerLines != null && hasFurtherNames(registerLines)) return 4;
-  const known =
-    (bootstrap != null && (bootstrap.level ?? 0) === 0) ||
-    registerLines != null ||
-    (reportGroups != null && !(reportGroups.reports ?? []).some((each) => (each.keptAckQuorum ?? 0) > 0));
-  if (known && recoveryEpoch === 0) return 1;
-  return movesNodes(command) ? 3 : 2;
+  let format = formatAt(FIRST_LEVEL);
+  for (const [needed, isNeeded] of NEEDED_FORMATS)
+    if (command !== undefined && isNeeded(command, recoveryEpoch, level)) format = Math.max(format, needed);
+  return format;
 }
 
-function hasFurtherNames({ lines }: pb.RegisterLinesRequest.$Properties): boolean {
-  return (lines ?? []).some(({ stations }) => (stations ?? []).some(({ also }) => (also ?? []).length > 0));
+const fitsFirstFormat = ({ bootstrap, registerLines, reportGroups }: Command): boolean =>
+  (bootstrap != null && !bootstrap.level) ||
+  registerLines != null ||
+  (reportGroups != null && !reportGroups.reports?.some(({ keptAckQuorum }) => keptAckQuorum));
+
+const reportsIntent = ({ direct, migrate }: pb.GroupReport.$Properties) => direct ?? migrate;
+
+function movesNodes({ joinNode, setNodeState, markNodes }: Command): unknown {
+  const hasAddress = markNodes?.marks?.some((mark) => mark.peerAddress || mark.clientAddress);
+  return joinNode?.inPlace || setNodeState?.withoutSpare || hasAddress;
+}
+
+function affectsLowering({ setReplication }: Command, recoveryEpoch: number, level: number): boolean {
+  return level >= LEVEL_OF.lastAckQuorumWins && (setReplication != null || recoveryEpoch > 0);
+}
+
+function anyStation(test: (station: pb.Station.$Properties) => unknown): IsNeeded {
+  return ({ registerLines }) => registerLines?.lines?.some(({ stations }) => stations?.some(test));
 }
 
 /** Removes the fields of stations that nodes of this cluster level cannot store. An import after the upgrade adds them. */
@@ -72,31 +91,12 @@ export function registrationAt(
 ): pb.RegisterLinesRequest.$Properties {
   const lines = (request.lines ?? []).map((line) => ({
     ...line,
-    stations: (line.stations ?? []).map((station) => stationAt(level, station)),
+    stations: (line.stations ?? []).map(({ sharedNames, ...stored }) =>
+      level >= LEVEL_OF.translations ? stored : olderStation(level, stored),
+    ),
   }));
   return { ...request, lines };
 }
-
-function stationAt(level: number, station: pb.Station.$Properties): pb.Station.$Properties {
-  const { sharedNames, ...stored } = station;
-  if (level >= LEVEL_OF.translations) return stored;
-  const { language, translations, ...untranslated } = stored;
-  if (level >= LEVEL_OF.facts) return untranslated;
-  const { code, name, also, transfers, cityListed, ...searchFields } = untranslated;
-  return {
-    ...(level >= LEVEL_OF.cities && searchFields),
-    code: code ?? '',
-    name: name ?? '',
-    also: level >= LEVEL_OF.furtherNames ? (also ?? []) : [],
-  };
-}
-
-const movesNodes = ({ joinNode, setNodeState, markNodes }: pb.PlacementCommand.$Properties): boolean =>
-  joinNode?.inPlace === true ||
-  setNodeState?.withoutSpare === true ||
-  (markNodes?.marks ?? []).some(
-    (mark) => (mark.peerAddress ?? '') !== '' || (mark.clientAddress ?? '') !== '',
-  );
 
 export interface PlacementEnvelope {
   readonly timeMs: number;
@@ -108,10 +108,7 @@ export interface PlacementEnvelope {
   readonly level?: number;
 }
 
-export function encodePlacementEntry(
-  command: pb.PlacementCommand.$Properties | undefined,
-  envelope: PlacementEnvelope,
-): Uint8Array {
+export function encodePlacementEntry(command: Command | undefined, envelope: PlacementEnvelope): Uint8Array {
   const recoveryEpoch = command === undefined ? 0 : (envelope.recoveryEpoch ?? 0);
   return pb.PlacementEntry.encode({
     format: placementFormatOf(command, recoveryEpoch, envelope.level),

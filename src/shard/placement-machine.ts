@@ -11,7 +11,7 @@ import { RailkvError } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
 import { PLACEMENT_GROUP, prefixEnd, SPACE_PLAIN } from '../proto/keys.js';
 import { salesFromWire } from '../proto/placement-names.js';
-import { LEVEL_OF, LOWERING_PLACEMENT_FORMAT, levelFromWire, PLACEMENT_FORMAT } from '../proto/versions.js';
+import { LEVEL_OF, levelFromWire, PLACEMENT_FORMAT } from '../proto/versions.js';
 import { epochStart } from '../raft/ids.js';
 import type { CatalogueStation } from '../rules/stations/station-catalogue.js';
 import { stationFromWire } from '../rules/stations/stations.js';
@@ -65,7 +65,7 @@ import {
   STATIONS_PER_LINE_MAX,
   STATIONS_PER_QUERY_MAX,
 } from './placement-check.js';
-import { decodePlacementEntry, encodePlacementEntry } from './placement-entry.js';
+import { decodePlacementEntry, encodePlacementEntry, rulesOf } from './placement-entry.js';
 import type { PlacementSettings } from './placement-settings.js';
 import { PlacementState } from './placement-state.js';
 import type { PlacementView } from './placement-view.js';
@@ -120,16 +120,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
 
   #applyCommand(command: pb.PlacementCommand, entry: pb.PlacementEntry): PlacementAnswer {
     const state = this.#state;
-    state.recoveredIn(entry.recoveryEpoch);
-    // Only the first entry after a recovery finds such a low revision.
-    if (
-      followsRecovery(entry) &&
-      state.bootstrapped &&
-      state.head.revision < epochStart(entry.recoveryEpoch)
-    ) {
-      state.touch();
-      for (const { group } of [...state.view.groups()]) forbidLowering(state, group, entry.timeMs);
-    }
+    noteRecoveryEpoch(state, entry);
     if (command.bootstrap != null) return this.#bootstrap(command.bootstrap, entry.timeMs);
     if (command.registerLines != null) return this.#registerLines(command.registerLines, entry);
     if (command.reportGroups != null) return this.#reportGroups(command.reportGroups, entry);
@@ -434,7 +425,16 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
 
 /** Whether group 0 was ever recovered from a lost quorum, and the entry's format takes the lost commands into account. */
 const followsRecovery = ({ format, recoveryEpoch }: pb.PlacementEntry): boolean =>
-  format >= LOWERING_PLACEMENT_FORMAT && recoveryEpoch > 0;
+  rulesOf(format).recoveryForbidsLowering && recoveryEpoch > 0;
+
+function noteRecoveryEpoch(state: PlacementState, entry: pb.PlacementEntry): void {
+  state.recoveredIn(entry.recoveryEpoch);
+  if (!followsRecovery(entry) || !state.bootstrapped) return;
+  // Only the first entry after a recovery finds a lower revision.
+  if (state.head.revision >= epochStart(entry.recoveryEpoch)) return;
+  state.touch();
+  for (const { group } of [...state.view.groups()]) forbidLowering(state, group, entry.timeMs);
+}
 
 /** Gives a new group its intent, unless older nodes must still be able to write the same row. */
 function withFirstIntent(
