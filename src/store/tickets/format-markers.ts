@@ -10,6 +10,7 @@ import { FORMAT_ROWS } from '../state/key-bytes.js';
 export class FormatMarkers {
   readonly #rows = new Set<RowKey>();
   #added: RowKey[] = [];
+  #lastList: readonly RowKey[] | undefined;
 
   get rows(): Iterable<RowKey> {
     return this.#rows;
@@ -23,6 +24,12 @@ export class FormatMarkers {
     if (this.#rows.has(row)) return;
     this.#rows.add(row);
     this.#added.push(row);
+  }
+
+  /** Skips the list if it is the previous one, because nearly every entry has the format of the entry before it. */
+  addAll(rows: readonly RowKey[]): void {
+    if (rows !== this.#lastList) for (const row of rows) this.add(row);
+    this.#lastList = rows;
   }
 
   /** Loads a stored row of the group. @returns false if the row is not a marker */

@@ -9,35 +9,11 @@ import { commandPlainKey, commandRun } from '../../proto/commands.js';
 import { pb } from '../../proto/index.js';
 import { compareKeys, inRange, SPACE_PLAIN } from '../../proto/keys.js';
 import { dividesTag } from '../../proto/kv-txn.js';
-import {
-  CORRECTIONS_ENTRY_FORMAT,
-  DISRUPTIONS_ENTRY_FORMAT,
-  ENTRY_FORMAT,
-  ENTRY_FORMAT_MAX,
-  FACTS_ENTRY_FORMAT,
-  KEY_RANGES_ENTRY_FORMAT,
-  LEDGER_ENTRY_FORMAT,
-  LIFE_CYCLE_ENTRY_FORMAT,
-  OUTCOME_ENTRY_FORMAT,
-  PARTIES_ENTRY_FORMAT,
-  REVISIONS_ENTRY_FORMAT,
-  SHARED_GROUPS_ENTRY_FORMAT,
-  SHARED_ROWS_ENTRY_FORMAT,
-  TERMS_ENTRY_FORMAT,
-  TIME_ENTRY_FORMAT,
-  TTL_ENTRY_FORMAT,
-} from '../../proto/versions.js';
+import { ENTRY_FORMAT, ENTRY_FORMAT_MAX, KEY_RANGES_ENTRY_FORMAT } from '../../proto/versions.js';
 import type { GroupId, LogIndex } from '../../raft/ids.js';
 import { boundaryOf } from '../../rules/cluster/boundary.js';
 import type { BucketId, Rows } from '../state/bucket.js';
-import {
-  ROW_CORRECTIONS,
-  ROW_DISRUPTIONS,
-  ROW_FACTS,
-  ROW_LIFE_CYCLE,
-  ROW_PARTIES,
-  ROW_SHARED,
-} from '../state/key-bytes.js';
+import { ROW_SHARED } from '../state/key-bytes.js';
 import type { ApplyContext, GroupRange, StateMachine } from '../state/state-machine.js';
 import { lineBucket, plainRouteKey, requestRow, runBucket } from './buckets.js';
 import { applyCommand } from './commands/apply-command.js';
@@ -46,7 +22,8 @@ import type { DecodedCommand } from './commands/command.js';
 import { type DecodedEntry, decodeCommandEntry } from './commands/command-entry.js';
 import { doDueWork } from './commands/due-work.js';
 import { refusePlan } from './commands/purchase.js';
-import { EntryEvents } from './entry-events.js';
+import { type EntryRules, rulesOf } from './entry-rules.js';
+import { EntryEvents } from './legacy/entry-events.js';
 import { COMMANDS_PER_LEAF_SWEEP, ENTRY_DUE_RUNS_MAX } from './limits.js';
 import { replacedOrder } from './orders/link.js';
 import { heldUntilMs } from './orders/order.js';
@@ -62,8 +39,6 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
   appliedIndex: LogIndex = 0;
   digestNamed = false;
   splitOrdered: pb.SplitOrder.$Properties | undefined;
-  /** The highest entry format for which this object has added the markers. */
-  #markedFormat = 0;
   #decoded: { readonly data: Uint8Array; readonly entry: DecodedEntry } | undefined;
 
   constructor(private readonly parts: TicketStateParts) {
@@ -129,36 +104,18 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
       fail(`entry ${context.index} is of format ${entry.format}: upgrade this node`);
     this.digestNamed = entry.nameDigest;
     const { state } = this;
-    const ahead = isAhead(state.timeMs, entry);
-    const hasKeyRanges = entry.format >= KEY_RANGES_ENTRY_FORMAT;
-    const events = hasKeyRanges ? undefined : new EntryEvents();
-    if (hasKeyRanges && state.ownsHashBuckets) state.keys.beginMigration(state.timeMs === 0);
-    if (this.#migrates(entry)) state.keys.migrateStep();
-    const keepsOutcomes = entry.format >= OUTCOME_ENTRY_FORMAT;
+    const rules = rulesOf(entry.format);
+    const events = rules.omitsEventRows ? undefined : new EntryEvents();
     state.outbox.index = context.index;
-    // An entry that only migrates or splits does not say whether buyers are notified.
-    if (entry.format >= LEDGER_ENTRY_FORMAT && !entry.migrateKeys && entry.split === undefined)
-      state.setRecordsHistory(entry.notes);
-    if (entry.format >= TERMS_ENTRY_FORMAT) state.useTerms();
-    if (entry.format > this.#markedFormat) this.#mark(entry.format);
-    if (entry.format >= REVISIONS_ENTRY_FORMAT && (state.keys.isMigrated || !state.ownsHashBuckets))
-      state.revisions.begin();
-    if (entry.format >= SHARED_GROUPS_ENTRY_FORMAT && state.isShared && !state.wasShared) {
-      state.runs.updateLineIndexes(); // Every replica must add the earlier removals to the group's own mark.
-      state.markers.add(ROW_SHARED);
-    }
-    if (entry.format >= TTL_ENTRY_FORMAT) state.keys.beginStoringTtls();
-    if (entry.format >= TIME_ENTRY_FORMAT) state.countForgotten();
+    this.#enableFeatures(rules, entry);
+    const ahead = rules.setsTimeBack && isAhead(state.timeMs, entry);
     if (ahead) state.setBack(entry.timeMs);
     const at: Applying = {
       state,
       nowMs: state.advance(entry.timeMs),
       ...position,
       events,
-      keepsOutcomes,
-      sharesRows: entry.format >= SHARED_ROWS_ENTRY_FORMAT,
-      refusesDepartedHolds: entry.format >= TERMS_ENTRY_FORMAT,
-      indexesOpenings: entry.format >= TTL_ENTRY_FORMAT,
+      rules,
       needsAnswers: context.needsAnswers ?? true,
       countOrder: context.countOrder,
     };
@@ -172,18 +129,27 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     return answers;
   }
 
-  #mark(format: number): void {
-    const { markers } = this.state;
-    if (format >= LIFE_CYCLE_ENTRY_FORMAT) markers.add(ROW_LIFE_CYCLE);
-    if (format >= CORRECTIONS_ENTRY_FORMAT) markers.add(ROW_CORRECTIONS);
-    if (format >= FACTS_ENTRY_FORMAT) markers.add(ROW_FACTS);
-    if (format >= DISRUPTIONS_ENTRY_FORMAT) markers.add(ROW_DISRUPTIONS);
-    if (format >= PARTIES_ENTRY_FORMAT) markers.add(ROW_PARTIES);
-    this.#markedFormat = format;
+  /** Makes the group's state use the features of the entry's format. They stay enabled, even if entries of older formats follow. */
+  #enableFeatures(rules: EntryRules, entry: DecodedEntry): void {
+    const { state } = this;
+    if (rules.usesKeyTree && state.ownsHashBuckets) state.keys.beginMigration(state.timeMs === 0);
+    if (this.#migrates(entry)) state.keys.migrateStep();
+    // An entry that only migrates or splits does not say whether buyers are notified.
+    if (rules.hasLedger && !entry.migrateKeys && entry.split === undefined)
+      state.setRecordsHistory(entry.notes);
+    if (rules.hasRefundTerms) state.useTerms();
+    state.markers.addAll(rules.markers);
+    if (rules.countsRevisions && (state.keys.isMigrated || !state.ownsHashBuckets)) state.revisions.begin();
+    if (rules.marksRemovalsByLine && state.isShared && !state.wasShared) {
+      state.runs.updateLineIndexes(); // Every replica must add the earlier removals to the group's own mark.
+      state.markers.add(ROW_SHARED);
+    }
+    if (rules.storesTtls) state.keys.beginStoringTtls();
+    if (rules.setsTimeBack) state.countForgotten();
   }
 
   #migrates({ format, migrateKeys }: DecodedEntry): boolean {
-    return migrateKeys && format >= KEY_RANGES_ENTRY_FORMAT && this.state.ownsHashBuckets;
+    return migrateKeys && rulesOf(format).usesKeyTree && this.state.ownsHashBuckets;
   }
 
   /** False while plain keys may remain in hash buckets, which cannot be split by key. A group that has applied no entry has no keys. */
@@ -296,8 +262,8 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
  * The nodes' clocks could all be behind, as after a start without network time. A leader therefore sets `latestMs` only if the clock
  * of a sender agrees with its own (`confirmsTime` in `proposals.ts`).
  */
-function isAhead(groupMs: number, { format, timeMs, latestMs, commands }: DecodedEntry): boolean {
-  if (format < TIME_ENTRY_FORMAT || latestMs < timeMs || groupMs <= latestMs) return false;
+function isAhead(groupMs: number, { timeMs, latestMs, commands }: DecodedEntry): boolean {
+  if (latestMs < timeMs || groupMs <= latestMs) return false;
   return commands.some(({ command }) => {
     const notAfterMs = command?.notAfterMs ?? 0;
     return timeMs <= notAfterMs && notAfterMs < groupMs;

@@ -67,19 +67,7 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
     return { requestId, position, ...refuseForgotten(at.state.forgottenMs) };
 
   const { caller } = decoded;
-  const {
-    state,
-    nowMs,
-    group,
-    index,
-    events,
-    keepsOutcomes,
-    sharesRows,
-    refusesDepartedHolds,
-    indexesOpenings,
-    needsAnswers,
-    countOrder,
-  } = at;
+  const { state, nowMs, group, index, events, rules, needsAnswers, countOrder } = at;
   // Copied field by field, because an object spread here took a quarter of the time of applying a purchase.
   const applying: ApplyingCommand = {
     state,
@@ -87,10 +75,7 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
     group,
     index,
     events,
-    keepsOutcomes,
-    sharesRows,
-    refusesDepartedHolds,
-    indexesOpenings,
+    rules,
     needsAnswers,
     countOrder,
     caller,

@@ -1,8 +1,9 @@
 /** The context in which a command is applied: its sender, the effective time and the log position. */
 
 import type { ApplyContext } from '../../state/state-machine.js';
-import type { EntryEvents } from '../entry-events.js';
+import type { EntryRules } from '../entry-rules.js';
 import type { KeyStore } from '../keys/key-store.js';
+import type { EntryEvents } from '../legacy/entry-events.js';
 import type { CommandHash } from '../requests/command-hash.js';
 import type { Run } from '../runs/run.js';
 import type { TicketState } from '../ticket-state.js';
@@ -15,14 +16,7 @@ export interface Applying {
   readonly index: number;
   /** Collects the entry's changes for its event row. Undefined from entry format 10 on, which writes no event rows. */
   readonly events: EntryEvents | undefined;
-  /** Whether GetOutcome extends the retention of the request record that it returns. False for log entries of older formats. */
-  readonly keepsOutcomes: boolean;
-  /** Whether several new orders of a run are stored in one row. In entries of older formats each order gets its own row. */
-  readonly sharesRows: boolean;
-  /** True if a hold can no longer be confirmed or begin a payment once its train has left. False for entries of older formats. */
-  readonly refusesDepartedHolds: boolean;
-  /** Whether the index of a line stores the opening times of a run. False for entries of older formats. */
-  readonly indexesOpenings: boolean;
+  readonly rules: EntryRules;
   /** Whether a caller on this node waits for the answers. */
   readonly needsAnswers: boolean;
   readonly countOrder: ApplyContext['countOrder'];

@@ -4,10 +4,10 @@
  */
 import { commandRun } from '../../../proto/commands.js';
 import { pb } from '../../../proto/index.js';
-import { COLUMNS_ENTRY_FORMAT, LINKS_ENTRY_FORMAT, TIME_ENTRY_FORMAT } from '../../../proto/versions.js';
 import { usesLinks } from '../../../rules/orders/order-links.js';
 import { hasChoices } from '../../../rules/orders/passenger-choices.js';
 import { runBucket } from '../buckets.js';
+import { rulesOf } from '../entry-rules.js';
 import { CALLER_LENGTH_MAX } from '../limits.js';
 import { commandHash } from '../requests/command-hash.js';
 import { commandProblem, type DecodedCommand } from './command.js';
@@ -45,7 +45,8 @@ export class CommandEntry {
     purchase: pb.Command.$Properties | undefined,
     predatesLinks = false,
   ): void {
-    const { format, rangeVersion } = this;
+    const { rangeVersion } = this;
+    const rules = rulesOf(this.format);
     const purchases = this.#purchases;
     // The columnar encoding has no fields for chosen seats, passenger kinds, links, waiting times and corrections.
     if (
@@ -53,7 +54,7 @@ export class CommandEntry {
       !hasChoices(purchase.purchase) &&
       !usesLinks(purchase.purchase) &&
       !purchase.purchase.corrects &&
-      format >= COLUMNS_ENTRY_FORMAT &&
+      rules.hasPurchaseColumns &&
       this.#isValid(caller)
     ) {
       purchases.add(caller, seller, maybeDone, purchase, bytes);
@@ -62,8 +63,8 @@ export class CommandEntry {
     const command: pb.EnvelopedCommand.$Properties = { caller, epoch: { rangeVersion }, command: bytes };
     // The field is omitted when it is empty, so that such commands are encoded exactly as older versions encode them.
     if (seller !== '') command.seller = seller;
-    if (maybeDone && format >= TIME_ENTRY_FORMAT) command.maybeDone = true;
-    if (predatesLinks && format >= LINKS_ENTRY_FORMAT) command.predatesLinks = true;
+    if (maybeDone && rules.setsTimeBack) command.maybeDone = true;
+    if (predatesLinks && rules.hasLinks) command.predatesLinks = true;
     if (purchases.count > 0) command.place = purchases.count;
     this.#commands.push(command);
   }

@@ -1,11 +1,12 @@
 /** Works out the plan that an Amend command gives a run, or why the command is refused. It changes nothing. */
 
 import type { pb } from '../../../proto/index.js';
+import { undated } from '../legacy/undated-progress.js';
 import { AMENDMENTS_MAX, CLASSES_MAX, SEAT_POSITIONS_MAX } from '../limits.js';
 import { type Result, refuseCancelled, refuseChanging, refuseWith } from '../refusals.js';
 import { RunPlan, type Stop, stopsOf } from '../run-plan.js';
 import type { Run } from '../runs/run.js';
-import { backdated, dated, undated } from '../train-progress.js';
+import { backdated, dated } from '../train-progress.js';
 import { nextStops } from './next-stops.js';
 import { coachesProblem } from './plan-rules.js';
 

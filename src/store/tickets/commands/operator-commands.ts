@@ -51,11 +51,11 @@ export function changePlan(at: Applying, run: Run, plan: RunPlan): void {
 }
 
 /** Writes the run's present plan and suspension to the index of its line, which also outdates the cached responses to queries. */
-export function indexRun({ state, indexesOpenings }: Applying, run: Run): void {
+export function indexRun({ state, rules }: Applying, run: Run): void {
   const index = state.line(run.line);
   index.setRun(run.train, run.date, run.presentPlan, {
     ...(state.usesLifeCycle && summaryOf(run)),
-    ...(indexesOpenings && openingsOf(run)),
+    ...(rules.indexesOpenings && openingsOf(run)),
   });
   state.runs.touch(run);
   state.touch(index);
@@ -99,7 +99,7 @@ function setSaleTimes(at: ApplyingCommand, run: Run, sale: pb.SaleTimes.$Propert
   at.state.onSaleTimes?.(run);
   // A leader that has just restarted may use an older format. Its entry removes the indexed times, which would now be wrong.
   const listed = at.state.line(run.line).trains.get(run.train)?.dates.get(run.date);
-  if (at.indexesOpenings || listed?.lastOpeningMs) indexRun(at, run);
+  if (at.rules.indexesOpenings || listed?.lastOpeningMs) indexRun(at, run);
   at.state.runs.touch(run);
   return {};
 }

@@ -68,7 +68,7 @@ export function refuseOldSender(
  * still accepted.
  */
 export function refuseHold(at: Applying, run: Run, order: Order): Result | undefined {
-  if (!at.refusesDepartedHolds || order.states[0] !== HELD) return undefined;
+  if (!at.rules.refusesDepartedHolds || order.states[0] !== HELD) return undefined;
   if (at.nowMs >= departureOf(order, run.presentPlan)) return refuse('DEPARTED');
   return run.suspension && refuseSuspended(run.suspension.reason);
 }

@@ -77,7 +77,7 @@ export function getOutcome(
   // Keep the record until every attempt of the request that may already have been sent has expired.
   const untilMs = Math.max(askedNotAfterMs, at.notAfterMs, at.nowMs + NOT_AFTER_AHEAD_MS_MAX);
   if (found !== undefined) {
-    if (at.keepsOutcomes && !cannotCome) keepUntil(table, found, untilMs, at.state.countsForgotten);
+    if (at.rules.keepsOutcomes && !cannotCome) keepUntil(table, found, untilMs, at.state.countsForgotten);
     return { asked: recordedAnswer(found, run) };
   }
   // The request has expired and can never run, so no record is needed. If it did run, its record may have been deleted.

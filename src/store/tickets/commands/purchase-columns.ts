@@ -4,9 +4,9 @@
  * state machine.
  */
 import type { pb } from '../../../proto/index.js';
-import { LEDGER_ENTRY_FORMAT, TERMS_ENTRY_FORMAT } from '../../../proto/versions.js';
 import type { BucketId } from '../../state/bucket.js';
 import { runBucket } from '../buckets.js';
+import { rulesOf } from '../entry-rules.js';
 import { PASSENGERS_MAX, STOPS_MAX } from '../limits.js';
 import { isSameTerms } from '../orders/stored-terms.js';
 import { commandHash } from '../requests/command-hash.js';
@@ -130,7 +130,7 @@ const unlessAll = <T>(value: T, column: T[]): T[] => (column.every((each) => eac
 
 /** The refund terms of a purchase, or null in an entry format that does not have them. */
 const termsIn = (format: number, { refundTerms }: pb.Purchase.$Properties): Uint8Array | null =>
-  format >= TERMS_ENTRY_FORMAT && refundTerms?.length ? refundTerms : null;
+  refundTerms?.length && rulesOf(format).hasRefundTerms ? refundTerms : null;
 
 /** The fields of a purchase that many purchases share: all except the passengers, the fares and the hold time. */
 const journeyOf = (of: pb.Purchase.$Properties, refundTerms: Uint8Array | null): pb.Purchase.$Properties => ({
@@ -187,7 +187,7 @@ export function readPurchases(decoded: pb.Purchases.$Properties, format: number)
       passengers,
       holdMs: columns.holdMs[at] ?? 0,
     };
-    if (of.currency && format >= LEDGER_ENTRY_FORMAT) {
+    if (of.currency && rulesOf(format).hasLedger) {
       purchase.fares = passengers.map((_, each) => fare[first + each] ?? 0);
       purchase.currency = of.currency;
       purchase.refundTerms = termsIn(format, of);

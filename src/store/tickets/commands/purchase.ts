@@ -97,7 +97,7 @@ export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Pro
     outcome: { kind: 'order', order },
   };
   if (money !== undefined && usesLinks(wanted)) placeLinked(at, run, record, wanted);
-  else run.place(record, at.sharesRows);
+  else run.place(record, at.rules.sharesRows);
   at.state.runs.orderPlaced(run);
   if (holdMs > 0) at.state.noteDue(run);
   const kind = holdMs > 0 ? pb.EventKind.EVENT_KIND_HELD : pb.EventKind.EVENT_KIND_SOLD;
@@ -121,7 +121,7 @@ function placeLinked(
   if (links?.length) order.links = links.map(linkOf);
   if (waitUntilMs) order.waitUntilMs = waitUntilMs;
   if (money !== undefined && payerLink(order)) money.state = OPEN;
-  run.place(record, at.sharesRows);
+  run.place(record, at.rules.sharesRows);
   if (seats.length > 0) {
     if (!exchangeCovered(at, run, record)) requestTransfer(at, run, record);
     return;

@@ -15,6 +15,7 @@ import type { BucketId, PagedStore, Rows } from '../../state/bucket.js';
 import type { CutDigests } from '../../state/bucket-digest.js';
 import type { CacheEntry, CacheOwner } from '../../state/row-cache.js';
 import { PLAIN_BUCKETS, plainBucket, plainBucketNumber, plainBucketOf, plainRow } from '../buckets.js';
+import { HashBucket } from '../legacy/hash-bucket.js';
 import {
   ENTRY_KEY_EXPIRES_MAX,
   MIGRATION_BUCKETS_MAX,
@@ -22,7 +23,6 @@ import {
   MIGRATION_ROWS_MAX,
 } from '../limits.js';
 import type { Revisions } from '../revisions.js';
-import { HashBucket } from './hash-bucket.js';
 import { isTombstone, type TreeEntry } from './key-node.js';
 import {
   bytesOf,

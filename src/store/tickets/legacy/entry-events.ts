@@ -3,10 +3,10 @@
  * none. Entries of older formats still write them for compatibility: the group's clock row records which event rows exist, and
  * must be identical on replicas that run an older version.
  */
-import { pb } from '../../proto/index.js';
-import type { BucketId, BucketStore } from '../state/bucket.js';
-import { eventRow } from './buckets.js';
-import { ENTRY_EVENT_DELETES_MAX, ENTRY_EVENT_DRAINS_MAX, EVENT_ENTRIES_KEPT } from './limits.js';
+import { pb } from '../../../proto/index.js';
+import type { BucketId, BucketStore } from '../../state/bucket.js';
+import { eventRow } from '../buckets.js';
+import { ENTRY_EVENT_DELETES_MAX, ENTRY_EVENT_DRAINS_MAX, EVENT_ENTRIES_KEPT } from '../limits.js';
 
 export interface EventRun {
   readonly line: string;

@@ -1,6 +1,6 @@
 /**
  * One of the 1,024 hash buckets that store plain keys and their request records while log entries are below format 10. A hash bucket is
- * loaded whole. Once the cluster is upgraded to format 10, its rows move to the key tree and it stays empty: see `plain-keys.ts`.
+ * loaded whole. Once the cluster is upgraded to format 10, its rows move to the key tree and it stays empty: see `keys/plain-keys.ts`.
  */
 import { pb } from '../../../proto/index.js';
 import type { BucketId, PutRow, RowKey, Rows } from '../../state/bucket.js';

@@ -1,6 +1,6 @@
 /**
  * Scans plain keys (the keys of the key-value API) in key order, for a group that has not yet migrated all of them from hash
- * buckets to its key tree (see `plain-keys.ts`). The scan merges the buckets from a database snapshot without loading them, so
+ * buckets to its key tree (see `keys/plain-keys.ts`). The scan merges the buckets from a database snapshot without loading them, so
  * memory holds only a few keys of each bucket and the page of results. It verifies checksums, but cannot detect a lost row.
  */
 import type { BucketId, RowKey } from '../../state/bucket.js';

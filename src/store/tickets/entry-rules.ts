@@ -1,0 +1,51 @@
+/** The table that turns the format of a ticket group's log entry into rules. `proto/versions.ts` has the history of the formats. */
+
+import * as versions from '../../proto/versions.js';
+import {
+  ROW_CORRECTIONS,
+  ROW_DISRUPTIONS,
+  ROW_FACTS,
+  ROW_LIFE_CYCLE,
+  ROW_PARTIES,
+} from '../state/key-bytes.js';
+
+/** The first format in which each rule holds. */
+const FIRST_FORMAT_OF = {
+  /** GetOutcome extends the retention of the request record that it returns. */
+  keepsOutcomes: versions.OUTCOME_ENTRY_FORMAT,
+  /** The entry can set the group's time back, so the group tracks which requests it has forgotten. */
+  setsTimeBack: versions.TIME_ENTRY_FORMAT,
+  /** Several new orders of a run are stored in one row. */
+  sharesRows: versions.SHARED_ROWS_ENTRY_FORMAT,
+  hasPurchaseColumns: versions.COLUMNS_ENTRY_FORMAT,
+  /** Purchases have prices, and the entry states whether orders record their changes. */
+  hasLedger: versions.LEDGER_ENTRY_FORMAT,
+  usesKeyTree: versions.KEY_RANGES_ENTRY_FORMAT,
+  omitsEventRows: versions.KEY_RANGES_ENTRY_FORMAT,
+  hasRefundTerms: versions.TERMS_ENTRY_FORMAT,
+  /** A hold cannot be confirmed or begin a payment once its train has left. */
+  refusesDepartedHolds: versions.TERMS_ENTRY_FORMAT,
+  countsRevisions: versions.REVISIONS_ENTRY_FORMAT,
+  hasLinks: versions.LINKS_ENTRY_FORMAT,
+  /** A group that several lines share stores the removal mark of orders by line. */
+  marksRemovalsByLine: versions.SHARED_GROUPS_ENTRY_FORMAT,
+  storesTtls: versions.TTL_ENTRY_FORMAT,
+  /** The index of a line stores the opening times of its runs. */
+  indexesOpenings: versions.TTL_ENTRY_FORMAT,
+};
+
+/** The first format that writes each marker row. A marker's rules also hold for all later entries (see `format-markers.ts`). */
+const MARKERS = [
+  [ROW_LIFE_CYCLE, versions.LIFE_CYCLE_ENTRY_FORMAT],
+  [ROW_CORRECTIONS, versions.CORRECTIONS_ENTRY_FORMAT],
+  [ROW_FACTS, versions.FACTS_ENTRY_FORMAT],
+  [ROW_DISRUPTIONS, versions.DISRUPTIONS_ENTRY_FORMAT],
+  [ROW_PARTIES, versions.PARTIES_ENTRY_FORMAT],
+] as const;
+
+export const rulesOf = versions.byFormat(versions.ENTRY_FORMAT_MAX, (format) => {
+  const markers = Object.freeze(MARKERS.filter(([, first]) => format >= first).map(([row]) => row));
+  return Object.assign(versions.rulesAt(format, FIRST_FORMAT_OF), { markers }); // A spread would give each format its own V8 shape.
+});
+
+export type EntryRules = ReturnType<typeof rulesOf>;
