@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import { drawPlan, FAULT_CLASSES, type FaultKind } from './plan.js';
+import { drawPlan, FAULT_CLASSES, type FaultKind, type Plan } from './plan.js';
 import { ALONE, complaint } from './seed-tests.js';
 import { simulate } from './simulation.js';
 
@@ -56,6 +56,24 @@ describe('a simulated cluster', () => {
     const outcome = await simulate(SEED_WITH_A_SPARE_VOTER, options);
     expect(complaint(outcome, options)).toBeUndefined();
     expect(Object.keys(outcome.figures.byKind)).toEqual(expect.arrayContaining(kinds));
+  });
+
+  it.each<[string, (plan: Plan) => boolean]>([
+    ['an ack quorum of five', ({ shape }) => shape.ackQuorum === 5],
+    [
+      'a short log',
+      ({ shape, limits }) => shape.replicas === 3 && shape.ackQuorum === 2 && limits.logKeepEntries === 1,
+    ],
+  ])('sells with %s under crashes, partitions and wrong clocks', async (_, fits) => {
+    const kinds: FaultKind[] = ['crash', 'isolate', 'oneWay', 'loss', 'clockStep'];
+    const options = { ...ALONE, kinds, durationMs: 8_000 };
+    const drawsAll = ({ faults }: Plan): boolean =>
+      kinds.every((kind) => faults.some((fault) => fault.kind === kind));
+    const plans = Array.from({ length: 2_000 }, (_, seed) => drawPlan(seed + 1, options));
+    const outcome = await simulate(plans.find((plan) => fits(plan) && drawsAll(plan))!.seed, options);
+    expect(complaint(outcome, options)).toBeUndefined();
+    expect(outcome.figures.crashes).toBeGreaterThan(0);
+    expect(outcome.figures.sales).toBeGreaterThan(0);
   });
 
   it('runs each typed call once, and reads current data, under splits and crashes', async () => {
