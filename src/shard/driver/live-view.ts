@@ -14,13 +14,8 @@ import { lostNodes } from '../recoveries.js';
 import { splitLoad } from './hot-split.js';
 import type { LatestReports } from './reports.js';
 import { WorkLists } from './round.js';
-import {
-  SchedulerView,
-  type ViewGroup,
-  type ViewMember,
-  type ViewNode,
-  type ViewOperator,
-} from './scheduler-view.js';
+import { SchedulerView, type ViewOperator } from './scheduler-view.js';
+import { onlyLoadDiffers, sameReportedFacts } from './view-comparison.js';
 import { viewGroup, viewNode, viewOperator } from './view-parts.js';
 
 /** The part of group 0's state machine that the scheduler reads. */
@@ -110,11 +105,7 @@ export class LiveView {
       const damaged = new Set(this.latestReports.node(placed.node)?.report.damagedGroups);
       for (const group of differences(this.#damaged.get(placed.node) ?? NONE, damaged)) groups.add(group);
       this.#damaged.set(placed.node, damaged);
-      const same =
-        held?.lowOnDisk === updated.lowOnDisk &&
-        held.lost === updated.lost &&
-        factsOf(held) === factsOf(updated);
-      if (same && !changed.has(placed.node)) continue;
+      if (held !== undefined && sameReportedFacts(held, updated) && !changed.has(placed.node)) continue;
       some = true;
       this.cluster.putNode(updated);
       for (const group of this.cluster.node(placed.node)?.carried ?? NONE) {
@@ -174,51 +165,8 @@ export class LiveView {
   }
 }
 
-/** The reported facts that decisions depend on. The times of a node's condition change with every report. */
-const factsOf = ({ condition, oversized }: ViewNode): string =>
-  JSON.stringify([
-    condition?.faults.map(({ reason }) => reason),
-    oversized,
-    condition?.unreachable,
-    condition?.clockDiffers,
-    condition?.clockAgrees,
-  ]);
-
 const NONE: ReadonlySet<GroupId> = new Set();
 
 function differences(a: ReadonlySet<GroupId>, b: ReadonlySet<GroupId>): GroupId[] {
   return [...[...a].filter((id) => !b.has(id)), ...[...b].filter((id) => !a.has(id))];
 }
-
-/** Whether two versions of a group differ at most in their load statistics, on which no per-node total and no checker depends. */
-function onlyLoadDiffers(a: ViewGroup, b: ViewGroup): boolean {
-  return (
-    a.leader === b.leader &&
-    a.preferred === b.preferred &&
-    a.leaderZone === b.leaderZone &&
-    a.wanted === b.wanted &&
-    a.ackQuorum === b.ackQuorum &&
-    a.wantedAckQuorum === b.wantedAckQuorum &&
-    a.unappliedAckQuorum === b.unappliedAckQuorum &&
-    a.wantedLearners.join() === b.wantedLearners.join() &&
-    a.pin?.untilMs === b.pin?.untilMs &&
-    a.current === b.current &&
-    a.confVersion === b.confVersion &&
-    a.joint === b.joint &&
-    a.operator?.id === b.operator?.id &&
-    a.operator?.steps.length === b.operator?.steps.length &&
-    a.placementLearners.join() === b.placementLearners.join() &&
-    a.members.length === b.members.length &&
-    a.members.every((member, at) => sameMember(member, b.members[at]))
-  );
-}
-
-const sameMember = (a: ViewMember, b: ViewMember | undefined): boolean =>
-  b !== undefined &&
-  a.node === b.node &&
-  a.replica === b.replica &&
-  a.learner === b.learner &&
-  a.damaged === b.damaged &&
-  a.caughtUp === b.caughtUp &&
-  a.lagging === b.lagging &&
-  a.unreachable === b.unreachable;
