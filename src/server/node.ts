@@ -68,7 +68,7 @@ const HAND_OVER_POLL_MS = 50;
 const CHECKPOINTS_MS = 5_000;
 const CHECKPOINT_CONCURRENCY = 16;
 
-export class RailNode implements NodeRef {
+export class RailNode implements NodeRef<keyof NodeCore> {
   readonly #options: RailNodeOptions;
   #core: NodeCore | undefined;
   readonly #forwarding: Forwarding;

@@ -21,15 +21,24 @@ import type { HostedReplica } from '../host/replica/hosted-replica.js';
 import type { AdminService } from '../node-api.js';
 import { pendingSplits } from '../recovery/pending-splits.js';
 import { endLoss, lossesOf } from '../recovery/possible-loss.js';
-import { recoverReplicas } from '../recovery/recover-replicas.js';
+import { type RecoveringCore, recoverReplicas } from '../recovery/recover-replicas.js';
 import { isBehindPlacement } from '../recovery/repair-group.js';
 import type { Traffic } from '../traffic/traffic.js';
-import { changeGroup } from './group-change.js';
-import { mark, readLog } from './log-reads.js';
+import { type ChangingCore, changeGroup } from './group-change.js';
+import { type LogCore, mark, readLog } from './log-reads.js';
 import { confirm } from './reads.js';
-import { scrub } from './scrub.js';
+import { type ScrubCore, scrub } from './scrub.js';
 
-function owedStatus(core: NodeCore): pb.OwedFigures.$Properties {
+type AdminCore = ChangingCore &
+  LogCore &
+  RecoveringCore &
+  ScrubCore &
+  Pick<
+    NodeCore,
+    'uptimeMs' | 'disk' | 'condition' | 'neighbours' | 'cache' | 'cachePressure' | 'exports' | 'orderCounts'
+  >;
+
+function owedStatus(core: AdminCore): pb.OwedFigures.$Properties {
   const stats = outboxStats(core);
   return {
     money: stats.owedMoney,
@@ -49,7 +58,7 @@ export class NodeAdminService implements AdminService {
   #recovering = false;
 
   constructor(
-    private readonly node: NodeRef,
+    private readonly node: NodeRef<keyof AdminCore>,
     private readonly processStats: () => ProcessStats,
     private readonly traffic: Traffic,
   ) {}
@@ -232,13 +241,13 @@ export class NodeAdminService implements AdminService {
 }
 
 /** A recovery of group 0 can forget a node, which must then be admitted again at these addresses. */
-function ownEntry({ config }: NodeCore): pb.NodeDescriptor.$Properties {
+function ownEntry({ config }: AdminCore): pb.NodeDescriptor.$Properties {
   const labels = { ...config.nodes.find(({ nodeId }) => nodeId === config.nodeId)?.labels };
   return { nodeId: config.nodeId, ...listensAt(config), labels };
 }
 
 async function statusOfGroups(
-  core: NodeCore,
+  core: AdminCore,
   replicas: readonly HostedReplica[],
   request: pb.NodeStatusRequest.$Properties,
 ): Promise<pb.GroupStatus.$Properties[]> {
@@ -255,7 +264,7 @@ function roleOf(replica: HostedReplica): string {
   return replica.role === 'preCandidate' ? 'pre-candidate' : replica.role;
 }
 
-function groupStatus(core: NodeCore, replica: HostedReplica): pb.GroupStatus.$Properties {
+function groupStatus(core: AdminCore, replica: HostedReplica): pb.GroupStatus.$Properties {
   const { meta, raft } = replica;
   const checkpoint = replica.state.meta.applied.index;
   return {
@@ -293,7 +302,7 @@ function groupStatus(core: NodeCore, replica: HostedReplica): pb.GroupStatus.$Pr
   };
 }
 
-function damagedStatus(core: NodeCore): pb.GroupStatus.$Properties[] {
+function damagedStatus(core: AdminCore): pb.GroupStatus.$Properties[] {
   return [...core.damaged]
     .sort(([a], [b]) => a - b)
     .map(([group, damage]) => ({ group, role: 'damaged', damage }));

@@ -6,9 +6,8 @@ import { AVAILABILITY_MAX } from '../../rules/trains/stop-pairs.js';
 import { availabilityOf, runsAfter } from '../../store/tickets/reads/availability.js';
 import type { RunRevision } from '../../store/tickets/reads/changed-runs.js';
 import type { TicketReplica } from '../host/commands/proposals.js';
-import type { NodeCore } from '../host/node/node-core.js';
 import type { AvailabilityCache } from './availability-cache.js';
-import { ageOf, type PreparedRead, readTickets } from './reads.js';
+import { ageOf, type PreparedRead, type ReadingCore, readTickets } from './reads.js';
 
 /** A response ends with the run that brings it to this size. */
 const BYTES_MAX = 512 * 1_024;
@@ -29,7 +28,7 @@ interface Budget {
 
 /** Returns an encoded ReadAvailabilityResponse. @throws RailkvError INVALID_REQUEST */
 export async function readAvailability(
-  core: NodeCore,
+  core: ReadingCore,
   cache: AvailabilityCache,
   request: pb.ReadAvailabilityRequest.$Properties,
   deadlineMs: number,
@@ -89,7 +88,7 @@ const isReadable = ({ closed, machine: { state, splitOrdered } }: TicketReplica)
   (state.revisions.isCounting || state.groupLines.names.length === 0);
 
 function pager(
-  core: NodeCore,
+  core: ReadingCore,
   cache: AvailabilityCache,
   cursor: pb.AvailabilityCursor.$Properties,
   dates: ReadonlySet<string>,
@@ -131,7 +130,7 @@ function pager(
 }
 
 function pageOf(
-  core: NodeCore,
+  core: ReadingCore,
   replica: TicketReplica,
   runs: Page['runs'],
   next: RunRevision | undefined,

@@ -51,7 +51,7 @@ export class ChangeWaits {
   /** The number of waiting reads. */
   size = 0;
 
-  constructor(private readonly node: NodeRef) {}
+  constructor(private readonly node: NodeRef<'env' | 'liveness' | 'stopping'>) {}
 
   /**
    * Resolves when `isReady` holds or the time is over, and also when the read has to be repeated for another reason.

@@ -31,8 +31,10 @@ import type { NodeCore, NodeRef } from '../host/node/node-core.js';
 import type { ChangesService } from '../node-api.js';
 import { monotonicDeadline } from './call-deadline.js';
 import { type Awaited, ChangeWaits } from './change-waits.js';
-import { type AsRead, type PreparedRead, readTickets } from './reads.js';
+import { type AsRead, type PreparedRead, type ReadingCore, readTickets } from './reads.js';
 import type { RegisteredLines } from './registered-lines.js';
+
+type FeedCore = ReadingCore & Pick<NodeCore, 'stopping'>;
 
 type Request = pb.ChangesRequest.$Properties;
 type Response = pb.ChangesResponse.$Properties;
@@ -55,7 +57,7 @@ export class NodeChangesService implements ChangesService {
   readonly waits: ChangeWaits;
 
   constructor(
-    private readonly node: NodeRef,
+    private readonly node: NodeRef<keyof FeedCore>,
     private readonly lines: RegisteredLines,
     private readonly scheduler?: WorkScheduler,
   ) {
@@ -160,7 +162,7 @@ const invalid = (field: string, message: string): RailkvError =>
 
 /** Validates the request. @returns undefined if it has no cursor */
 function checkedCursor(
-  { config }: NodeCore,
+  { config }: FeedCore,
   { range, waitMs, cursor }: Request,
 ): pb.ChangesCursor | undefined {
   if (!range?.start?.length || (range.end?.length && Buffer.compare(range.start, range.end) >= 0))
@@ -189,7 +191,7 @@ const endOf = (range: pb.KeyRange.$Properties | null | undefined): string =>
   range?.end?.length ? toLatin1(range.end) : NO_END;
 
 function feedRead(
-  { config }: NodeCore,
+  { config }: FeedCore,
   kind: FeedKind,
   { machine }: TicketReplica,
   { range, limit, ticket }: Request,
@@ -208,7 +210,7 @@ function feedRead(
 }
 
 function attempt(
-  core: NodeCore,
+  core: FeedCore,
   replica: TicketReplica,
   read: FeedRead,
   request: Request,
@@ -247,7 +249,7 @@ function attempt(
 
 /** @throws RailkvError CURSOR_EXPIRED, VERSION_TOO_OLD */
 function whyBehind(
-  { view }: NodeCore,
+  { view }: FeedCore,
   { machine, meta, group }: TicketReplica,
   cursor: pb.ChangesCursor | undefined,
 ): RailkvError | undefined {

@@ -26,6 +26,11 @@ import { type HostedReplica, routeOf } from '../host/replica/hosted-replica.js';
 import { beginningAt } from '../host/replica/siblings.js';
 import { monotonicDeadline } from './call-deadline.js';
 
+export type ChangingCore = Pick<
+  NodeCore,
+  'env' | 'host' | 'checks' | 'stopping' | 'requests' | 'changes' | 'reports' | 'versions' | 'view'
+>;
+
 const ASKING_ID_MAX = 64;
 const POLL_MS = 50;
 /** The longest that one call waits for its request to be recorded. It outlasts the time after which the direct path is taken. */
@@ -38,7 +43,7 @@ const UNRECORDED_WAIT_MS = 1_000;
 
 /** Only the operator role may call this (see `edge/identity/permissions.ts`). */
 export async function changeGroup(
-  core: NodeCore,
+  core: ChangingCore,
   caller: Caller,
   request: pb.ChangeGroupRequest.$Properties,
   wallDeadlineMs: number,
@@ -89,7 +94,7 @@ const notYet = (group: number, why: string): RailkvError =>
     retryAfterMs: 200,
   });
 
-function leaderHere(core: NodeCore, group: number): HostedReplica {
+function leaderHere(core: ChangingCore, group: number): HostedReplica {
   const replica = core.host.get(group);
   if (replica === undefined) throw core.checks.absent(group);
   if (!replica.isLeader) throw core.checks.notLeader(replica);
@@ -104,7 +109,7 @@ function leaderHere(core: NodeCore, group: number): HostedReplica {
 
 /** @param mayWait whether the call may still wait for the end of a change that is recorded nowhere */
 function ask(
-  core: NodeCore,
+  core: ChangingCore,
   replica: HostedReplica,
   change: GroupChange,
   call: RequestCall,
@@ -129,7 +134,7 @@ function ask(
 }
 
 function responseOf(
-  core: NodeCore,
+  core: ChangingCore,
   replica: HostedReplica,
   change: GroupChange,
   { done, doing, now, after, request }: RequestProgress,
@@ -185,7 +190,7 @@ function askerOf({ askingId }: pb.ChangeGroupRequest.$Properties): string {
  * Returns the route of the group that a split at `key` created. It uses a local replica of that group if there is one, because
  * this node's copy of the routing table may not show the split yet.
  */
-function childRoute(core: NodeCore, key: Uint8Array): pb.Route.$Properties | null {
+function childRoute(core: ChangingCore, key: Uint8Array): pb.Route.$Properties | null {
   const child = beginningAt(core.host.replicas(), key);
   if (child !== undefined) return routeOf(child);
   const placed = core.view.groupForKey(key);

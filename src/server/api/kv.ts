@@ -9,10 +9,10 @@ import { kvScan, missingKvScan } from '../../store/tickets/reads/plain-scan.js';
 import { kvGet, missingKvGet } from '../../store/tickets/reads/reads.js';
 import type { NodeRef } from '../host/node/node-core.js';
 import type { KvService } from '../node-api.js';
-import { readResponse } from './reads.js';
+import { type ReadingCore, readResponse } from './reads.js';
 
 export class NodeKvService implements KvService {
-  constructor(private readonly node: NodeRef) {}
+  constructor(private readonly node: NodeRef<keyof ReadingCore>) {}
 
   async get(
     caller: Caller,

@@ -13,6 +13,11 @@ import { waitForApplied } from '../host/peers/wait-for-applied.js';
 import type { HostedReplica } from '../host/replica/hosted-replica.js';
 import { encodeEntry } from '../host/replica/raft-codec.js';
 
+export type LogCore = Pick<
+  NodeCore,
+  'env' | 'host' | 'view' | 'versions' | 'logReaders' | 'placement' | 'oldCopies'
+>;
+
 /** A response ends with the first group that takes it beyond this size. */
 const RESPONSE_BYTES = 2 ** 20;
 /** The approximate encoded size of an entry without its data. */
@@ -20,7 +25,7 @@ const ENTRY_BYTES = 16;
 /** How long one call waits for entries to be applied. */
 const APPLY_WAIT_MS = 1_000;
 
-function requireLevel({ view, versions }: NodeCore): void {
+function requireLevel({ view, versions }: LogCore): void {
   if (view.revision === 0)
     throw new RailkvError('NO_LEADER', 'the node has not received the state of group 0 yet: retry shortly');
   const lacking = versions.lacking(LEVEL_OF.backup, view, 'reading the logs for a backup');
@@ -28,7 +33,7 @@ function requireLevel({ view, versions }: NodeCore): void {
 }
 
 /** Must stay synchronous, because the pause has to begin and end at the instant of the marks. */
-export function mark(core: NodeCore, request: pb.MarkRequest.$Properties): pb.MarkResponse.$Properties {
+export function mark(core: LogCore, request: pb.MarkRequest.$Properties): pb.MarkResponse.$Properties {
   requireLevel(core);
   if (request.pins) core.logReaders.pin(request.pins);
   if (request.report) core.logReaders.record(request.report);
@@ -42,7 +47,7 @@ export function mark(core: NodeCore, request: pb.MarkRequest.$Properties): pb.Ma
   };
 }
 
-function markOf(core: NodeCore, replica: HostedReplica): pb.ReplicaMark.$Properties {
+function markOf(core: LogCore, replica: HostedReplica): pb.ReplicaMark.$Properties {
   const { raft } = replica;
   return {
     group: replica.group,
@@ -58,7 +63,7 @@ function markOf(core: NodeCore, replica: HostedReplica): pb.ReplicaMark.$Propert
 }
 
 /** Reads the local replica of group 0, because the node's view may come from another node and another index. */
-function tableOf({ placement }: NodeCore): { group: number; rangeVersion: number; plainKeys: boolean }[] {
+function tableOf({ placement }: LogCore): { group: number; rangeVersion: number; plainKeys: boolean }[] {
   return (placement?.machine.view.groups() ?? [])
     .filter(({ group }) => !isPlacement(group))
     .map(({ group, epoch, range }) => ({
@@ -69,13 +74,13 @@ function tableOf({ placement }: NodeCore): { group: number; rangeVersion: number
 }
 
 /** Group 0's number grows with every change of the table, because groups are only added and their range versions only grow. */
-const rangeVersionOf = (core: NodeCore, { group, meta }: HostedReplica): number =>
+const rangeVersionOf = (core: LogCore, { group, meta }: HostedReplica): number =>
   isPlacement(group)
     ? tableOf(core).reduce((sum, row) => sum + row.rangeVersion, 0)
     : meta.epoch.rangeVersion;
 
 export async function readLog(
-  core: NodeCore,
+  core: LogCore,
   request: pb.ReadLogRequest.$Properties,
 ): Promise<pb.ReadLogResponse.$Properties> {
   requireLevel(core);
@@ -110,7 +115,7 @@ export async function readLog(
 
 /** @returns undefined if the replica is closed, or has not applied the index `asked` */
 async function readGroup(
-  core: NodeCore,
+  core: LogCore,
   replica: HostedReplica,
   asked: number,
   until: number,

@@ -21,7 +21,7 @@ import type { PlacementMachine } from '../../shard/placement-machine.js';
 import { settingsToWire } from '../../shard/placement-settings.js';
 import type { NodeRef } from '../host/node/node-core.js';
 import type { OperationsService } from '../node-api.js';
-import { changePlacement, placementLeader } from './placement-leader.js';
+import { changePlacement, type PlacementCore, placementLeader } from './placement-leader.js';
 
 const LEAVING_MAX = 64;
 const LISTED = 100;
@@ -31,7 +31,7 @@ export class NodeOperationsService implements OperationsService {
   /** The node whose drain is being recorded. Drains are checked one at a time, because each check must see the earlier ones. */
   #draining: string | undefined;
 
-  constructor(private readonly node: NodeRef) {}
+  constructor(private readonly node: NodeRef<keyof PlacementCore | 'receivedReports' | 'versions'>) {}
 
   get #machine(): PlacementMachine {
     return placementLeader(this.node.core).machine;

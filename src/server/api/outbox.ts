@@ -36,7 +36,7 @@ interface Part {
 }
 
 export class NodeOutboxService implements OutboxService {
-  constructor(private readonly node: NodeRef) {}
+  constructor(private readonly node: NodeRef<'env' | 'registry' | 'outbox'>) {}
 
   follow(send: (batch: pb.OwedBatch.$Properties) => void): OutboxStream {
     return this.node.core.outbox.follow(send);

@@ -9,8 +9,13 @@ import type { NodeCore } from '../host/node/node-core.js';
 import { type PlacementReplica, proposePlacement } from '../host/placement/placement-proposals.js';
 import { monotonicDeadline } from './call-deadline.js';
 
+export type PlacementCore = Pick<
+  NodeCore,
+  'env' | 'config' | 'liveness' | 'view' | 'placement' | 'checks' | 'stopping' | 'driving'
+>;
+
 /** @throws RailkvError NOT_PLACEMENT if this node has no replica of group 0. The error names a node that has one. */
-export function placementHere({ placement, view, config }: NodeCore): PlacementReplica {
+export function placementHere({ placement, view, config }: PlacementCore): PlacementReplica {
   if (placement !== undefined) return placement;
   const group = view.group(PLACEMENT_GROUP);
   const leader = group?.replicas.find(({ replica }) => replica === group.leader.replica);
@@ -24,7 +29,7 @@ export function placementHere({ placement, view, config }: NodeCore): PlacementR
 }
 
 /** @throws RailkvError NOT_PLACEMENT, NOT_LEADER, NO_LEADER, SHUTTING_DOWN */
-export function placementLeader(core: NodeCore): PlacementReplica {
+export function placementLeader(core: PlacementCore): PlacementReplica {
   const replica = placementHere(core);
   if (!replica.isLeader) throw core.checks.notLeader(replica);
   if (core.stopping) throw new RailkvError('SHUTTING_DOWN', 'this node is shutting down: try another');
@@ -44,7 +49,7 @@ type Of<K extends Kind> = Extract<PlacementAnswer, { readonly kind: K }>;
  * @throws RailkvError The reason why the command was rejected, or any error of `placementLeader`.
  */
 export async function changePlacement<K extends Kind>(
-  core: NodeCore,
+  core: PlacementCore,
   kind: K,
   caller: Caller,
   command: pb.PlacementCommand.$Properties,

@@ -17,12 +17,12 @@ import type { NodeRef } from '../host/node/node-core.js';
 import type { PlacementService } from '../node-api.js';
 import { changePlacement, placementHere, placementLeader } from './placement-leader.js';
 import { readAt } from './reads.js';
-import { registeredAmong } from './registered-lines.js';
+import { type LinesCore, registeredAmong } from './registered-lines.js';
 import type { ResponseCache } from './response-cache.js';
 
 export class NodePlacementService implements PlacementService {
   constructor(
-    private readonly node: NodeRef,
+    private readonly node: NodeRef<keyof LinesCore | 'outbox' | 'preloader' | 'host'>,
     private readonly answers: ResponseCache,
   ) {}
 

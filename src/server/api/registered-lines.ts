@@ -15,8 +15,10 @@ import { overlaps } from '../../rules/cluster/range-map.js';
 import { nodesHosting } from '../host/hosting-nodes.js';
 import type { NodeCore, NodeRef } from '../host/node/node-core.js';
 import type { ForwardingService } from '../node-api.js';
-import { placementHere } from './placement-leader.js';
-import { type RoutedRead, readAt, readTickets } from './reads.js';
+import { type PlacementCore, placementHere } from './placement-leader.js';
+import { type ReadingCore, type RoutedRead, readAt, readTickets } from './reads.js';
+
+export type LinesCore = ReadingCore & PlacementCore & Pick<NodeCore, 'agent'>;
 
 /** The most lines in one lookup, which keeps it within the size of a forwarded call. */
 const LOOKUP_LINES_MAX = 1_024;
@@ -38,7 +40,7 @@ export class RegisteredLines {
   #failures = 0;
 
   constructor(
-    private readonly node: NodeRef,
+    private readonly node: NodeRef<keyof LinesCore>,
     private readonly forwarder: ForwardingService,
   ) {}
 
@@ -133,7 +135,7 @@ export class RegisteredLines {
  * @throws RailkvError NOT_PLACEMENT, or any error of `readAt`
  */
 export async function registeredAmong(
-  core: NodeCore,
+  core: LinesCore,
   lines: string[],
   deadlineMs: number,
 ): Promise<string[]> {

@@ -9,8 +9,7 @@ import type { pb } from '../../proto/index.js';
 import type { LogIndex } from '../../raft/ids.js';
 import type { PreparedAnswer, Question } from '../../store/tickets/reads/question.js';
 import type { TicketMachine } from '../../store/tickets/ticket-machine.js';
-import type { NodeCore } from '../host/node/node-core.js';
-import { type PreparedRead, type RoutedRead, readTickets } from './reads.js';
+import { type PreparedRead, type ReadingCore, type RoutedRead, readTickets } from './reads.js';
 
 interface Kept {
   readonly answer: EncodedAnswer;
@@ -43,7 +42,7 @@ export class ResponseCache {
    * @throws RailkvError Any error of `readTickets`.
    */
   async respond(
-    core: NodeCore,
+    core: ReadingCore,
     request: RoutedRead,
     deadlineMs: number,
     question: Question,

@@ -11,6 +11,8 @@ import { formatDigest } from '../../store/state/digest.js';
 import type { NodeCore } from '../host/node/node-core.js';
 import type { HostedReplica } from '../host/replica/hosted-replica.js';
 
+export type ScrubCore = Pick<NodeCore, 'env' | 'host' | 'damaged' | 'checks' | 'background'>;
+
 /** The interval between progress reports while one group is scrubbed. */
 const PROGRESS_INTERVAL_MS = 500;
 
@@ -19,7 +21,7 @@ const PROGRESS_INTERVAL_MS = 500;
  * @throws RailkvError GROUP_NOT_FOUND
  */
 export async function* scrub(
-  core: NodeCore,
+  core: ScrubCore,
   asked: readonly GroupId[],
 ): AsyncGenerator<pb.ScrubProgress.$Properties, void> {
   const here = [...core.host.replicas()].map(({ group }) => group);
@@ -34,7 +36,7 @@ export async function* scrub(
 }
 
 async function* scrubReplica(
-  core: NodeCore,
+  core: ScrubCore,
   replica: HostedReplica,
 ): AsyncGenerator<pb.ScrubProgress.$Properties, void> {
   const { group } = replica;

@@ -16,7 +16,7 @@ import type { Reply, TicketsService } from '../node-api.js';
 import { readAvailability } from './availability.js';
 import { AvailabilityCache } from './availability-cache.js';
 import { monotonicDeadline } from './call-deadline.js';
-import { readResponse } from './reads.js';
+import { type ReadingCore, readResponse } from './reads.js';
 import type { RegisteredLines } from './registered-lines.js';
 import type { ResponseCache } from './response-cache.js';
 import { unservedGroup } from './routed-group.js';
@@ -25,7 +25,7 @@ export class NodeTicketsService implements TicketsService {
   readonly #availability = new AvailabilityCache({ wallMs: () => this.node.core.env.clock.wallMs() });
 
   constructor(
-    private readonly node: NodeRef,
+    private readonly node: NodeRef<keyof ReadingCore>,
     private readonly answers: ResponseCache,
     private readonly lines: RegisteredLines,
   ) {}

@@ -34,7 +34,7 @@ export class ForwardedCalls {
 
   /** @param methods The node's methods, by gRPC path. */
   constructor(
-    private readonly node: NodeRef,
+    private readonly node: NodeRef<'env' | 'config' | 'liveness' | 'versions'>,
     private readonly methods: ReadonlyMap<string, RelayedMethod>,
     private readonly audit: Audit,
   ) {}

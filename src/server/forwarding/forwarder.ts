@@ -54,7 +54,7 @@ export class Forwarder implements ForwardingService {
   #lastId = 0;
   #timer: Timer | undefined;
 
-  constructor(private readonly node: NodeRef) {}
+  constructor(private readonly node: NodeRef<'env' | 'config' | 'liveness' | 'versions' | 'store'>) {}
 
   async forward(
     caller: Caller,

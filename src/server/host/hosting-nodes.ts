@@ -4,7 +4,10 @@ import { isPlacement } from './new-group.js';
 import type { NodeView } from './node-view.js';
 
 /** Returns node ids in the order in which to try them: reachable nodes first. */
-export function nodesHosting({ view, config, liveness }: NodeView, group: GroupId): string[] {
+export function nodesHosting(
+  { view, config, liveness }: Pick<NodeView, 'view' | 'config' | 'liveness'>,
+  group: GroupId,
+): string[] {
   const placed = view.group(group)?.replicas.map(({ node }) => node);
   const first = isPlacement(group) ? config.nodes.filter(({ placement }) => placement) : [];
   const rank = (node: string): number => (liveness.isReachable(node) ? 0 : 1);

@@ -13,7 +13,7 @@ const WAIT_MS_MAX = 30_000;
  * @throws RailkvError GROUP_NOT_FOUND, NOT_LEADER, NO_LEADER, or UNKNOWN at the deadline
  */
 export async function atLeader(
-  core: NodeCore,
+  core: Pick<NodeCore, 'env' | 'host' | 'checks'>,
   group: number,
   deadlineMs: number,
   step: (replica: HostedReplica) => boolean,

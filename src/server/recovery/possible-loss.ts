@@ -9,10 +9,15 @@ import { lossOf, type PossibleLoss } from '../host/replica/host-row.js';
 import { type HostedReplica, noteOf } from '../host/replica/hosted-replica.js';
 import { atLeader } from './at-leader.js';
 
+export type LossCore = Pick<
+  NodeCore,
+  'env' | 'host' | 'checks' | 'view' | 'outbox' | 'registry' | 'placement'
+>;
+
 const NOTHING = new Uint8Array(0);
 
 /** Whether buyers pay, by any of the signs that a node has. Its own state of group 0 may be missing or days old. */
-export function takesPayments({ view, outbox, registry }: NodeCore, group: number): boolean {
+export function takesPayments({ view, outbox, registry }: LossCore, group: number): boolean {
   const state = registry.tickets(group)?.replica.machine.state;
   return (
     (view.revision > 0 ? view.sales === 'paid' : state?.notes === true) ||
@@ -23,7 +28,7 @@ export function takesPayments({ view, outbox, registry }: NodeCore, group: numbe
 
 /** Returns the loss that a takeover by this replica records, unless the cluster takes no payments. */
 export async function lossAtTakeover(
-  core: NodeCore,
+  core: LossCore,
   { group }: HostedReplica,
   recoveryEpoch: number,
 ): Promise<PossibleLoss | undefined> {
@@ -48,7 +53,7 @@ export function lastChangeMs(view: PlacementView): number {
   return times.reduce((latest, each) => Math.max(latest, each), 0);
 }
 
-export function lossesOf({ host }: NodeCore): pb.GroupLoss.$Properties[] {
+export function lossesOf({ host }: LossCore): pb.GroupLoss.$Properties[] {
   return [...host.replicas()].flatMap(({ group, meta, isCurrentLeader: leader }) => {
     const loss = lossOf(meta);
     return loss === undefined ? [] : [{ group, range: { ...meta.range }, loss, leader }];
@@ -57,7 +62,7 @@ export function lossesOf({ host }: NodeCore): pb.GroupLoss.$Properties[] {
 
 /** @throws RailkvError as `atLeader` */
 export async function endLoss(
-  core: NodeCore,
+  core: LossCore,
   request: pb.EndLossRequest.$Properties,
   deadlineMs: number,
 ): Promise<void> {

@@ -16,9 +16,12 @@ import type { NodeCore } from '../host/node/node-core.js';
 import { waitForApplied } from '../host/peers/wait-for-applied.js';
 import type { HostedReplica } from '../host/replica/hosted-replica.js';
 import { pendingSplits } from './pending-splits.js';
-import { lossAtTakeover } from './possible-loss.js';
+import { type LossCore, lossAtTakeover } from './possible-loss.js';
 import { type Repair, resetGroup, stopGroup } from './repair-group.js';
 import { encodeCuts, encodeTakeover } from './reset-entries.js';
+
+export type RecoveringCore = LossCore &
+  Pick<NodeCore, 'config' | 'liveness' | 'store' | 'membership' | 'installs' | 'agent'>;
 
 interface Order extends Repair {
   readonly group: GroupId;
@@ -49,7 +52,7 @@ const APPLY_MS = 30_000;
  * @throws RailkvError PLAN_STALE, INVALID_REQUEST, WRONG_CLUSTER, VERSION_TOO_OLD. A repair also throws as `atLeader`.
  */
 export async function recoverReplicas(
-  core: NodeCore,
+  core: RecoveringCore,
   request: pb.RecoverRequest.$Properties,
   deadlineMs: number,
 ): Promise<pb.RecoverResponse.$Properties> {
@@ -82,7 +85,7 @@ export async function recoverReplicas(
 }
 
 /** Waits until the replicas that have taken over have applied their old entries, whose splits create further replicas. */
-async function applyTakeovers(core: NodeCore, orders: readonly Order[]): Promise<void> {
+async function applyTakeovers(core: RecoveringCore, orders: readonly Order[]): Promise<void> {
   for (const { group, successor, end } of orders) {
     const replica = core.host.get(group);
     if (replica?.id === successor) await waitForApplied(replica, end.index + 1, APPLY_MS, core.env.clock);
@@ -90,7 +93,7 @@ async function applyTakeovers(core: NodeCore, orders: readonly Order[]): Promise
 }
 
 /** @throws RailkvError VERSION_TOO_OLD if this node knows of a split that the replica has not applied */
-async function checkOldPlan(core: NodeCore, { group }: Order): Promise<void> {
+async function checkOldPlan(core: RecoveringCore, { group }: Order): Promise<void> {
   const replica = core.host.get(group);
   if (replica === undefined) return;
   const { epoch, range } = replica.meta;
@@ -112,7 +115,7 @@ const stale = (what: string): RailkvError =>
     `the recovery plan is out of date, so this node changed nothing: ${what}. Make a new plan (railkv recover plan)`,
   );
 
-function ordersOf(core: NodeCore, request: pb.RecoverRequest.$Properties): readonly Order[] {
+function ordersOf(core: RecoveringCore, request: pb.RecoverRequest.$Properties): readonly Order[] {
   const { clusterId, nodeId } = core.config;
   if (request.clusterId !== clusterId)
     throw new RailkvError(
@@ -163,7 +166,7 @@ function ordersOf(core: NodeCore, request: pb.RecoverRequest.$Properties): reado
   }));
 }
 
-function isDone({ store }: NodeCore, { group, successor, id, takeOver: takes }: Order): boolean {
+function isDone({ store }: RecoveringCore, { group, successor, id, takeOver: takes }: Order): boolean {
   const record = store.recoveries.get(group);
   if (record?.id !== id || store.leastReplica(group) < successor) return false;
   return takes ? record.takeover?.to === successor : record.takeover === undefined;
@@ -171,7 +174,7 @@ function isDone({ store }: NodeCore, { group, successor, id, takeOver: takes }: 
 
 /** @throws RailkvError PLAN_STALE */
 function check(
-  core: NodeCore,
+  core: RecoveringCore,
   { group, replica, end, successor, epoch }: Order,
   found?: HostedReplica,
 ): void {
@@ -203,7 +206,7 @@ function check(
  * @returns The stopped replica, which has no write in progress.
  * @throws RailkvError PLAN_STALE if the log has changed. The replica is restarted in that case.
  */
-async function stopReplica(core: NodeCore, order: Order): Promise<HostedReplica | undefined> {
+async function stopReplica(core: RecoveringCore, order: Order): Promise<HostedReplica | undefined> {
   const replica = core.host.get(order.group);
   check(core, order, replica);
   if (replica === undefined) return undefined;
@@ -216,7 +219,7 @@ async function stopReplica(core: NodeCore, order: Order): Promise<HostedReplica 
   return replica;
 }
 
-async function takeOver(core: NodeCore, order: Order): Promise<void> {
+async function takeOver(core: RecoveringCore, order: Order): Promise<void> {
   const { group, successor, epoch, id, lostNodes, unwantedChildren } = order;
   const running = core.host.get(group);
   const loss = running && order.mayLose ? await lossAtTakeover(core, running, epoch) : undefined;
@@ -246,7 +249,7 @@ async function takeOver(core: NodeCore, order: Order): Promise<void> {
 }
 
 /** Group 0 can record a split from the parent's report only while the parent has the version of that split. An old plan has no other way. */
-function keepsRangeVersion({ view }: NodeCore, { group, meta }: HostedReplica, order: Order): boolean {
+function keepsRangeVersion({ view }: RecoveringCore, { group, meta }: HostedReplica, order: Order): boolean {
   const isUnrecorded = (view.group(group)?.epoch.rangeVersion ?? 0) < meta.epoch.rangeVersion;
   const neverSplits = isPlacement(group) || (view.revision > 0 && view.level < LEVEL_OF.splits);
   return (
@@ -254,7 +257,7 @@ function keepsRangeVersion({ view }: NodeCore, { group, meta }: HostedReplica, o
   );
 }
 
-async function giveUp(core: NodeCore, order: Order): Promise<void> {
+async function giveUp(core: RecoveringCore, order: Order): Promise<void> {
   const { group, successor, epoch, id, lostNodes } = order;
   const { store } = core;
   // If no replica is running, do not await between the check and the tombstone, because one could be created in that gap.

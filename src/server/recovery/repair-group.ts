@@ -6,11 +6,10 @@ import { RailkvError } from '../../proto/errors.js';
 import { inRange } from '../../proto/keys.js';
 import { epochStart, recoveryEpochOf } from '../../raft/ids.js';
 import type { PlacementView } from '../../shard/placement-view.js';
-import type { NodeCore } from '../host/node/node-core.js';
 import { lossOf, type PossibleLoss } from '../host/replica/host-row.js';
 import { type HostedReplica, noteOf } from '../host/replica/hosted-replica.js';
 import { atLeader } from './at-leader.js';
-import { takesPayments } from './possible-loss.js';
+import { type LossCore, takesPayments } from './possible-loss.js';
 import { type Cut, encodeCuts, resetContext } from './reset-entries.js';
 
 export interface Repair {
@@ -51,7 +50,7 @@ export function isBehindPlacement(
  * @returns whether that changed anything
  * @throws RailkvError PLAN_STALE, or as `atLeader`
  */
-export async function stopGroup(core: NodeCore, repair: Repair, deadlineMs: number): Promise<boolean> {
+export async function stopGroup(core: LossCore, repair: Repair, deadlineMs: number): Promise<boolean> {
   let changed = false;
   await atLeader(core, repair.group, deadlineMs, (replica) => {
     const loss = lossOf(replica.meta);
@@ -71,7 +70,7 @@ export async function stopGroup(core: NodeCore, repair: Repair, deadlineMs: numb
  * @returns whether that changed anything
  * @throws RailkvError PLAN_STALE, or as `atLeader`
  */
-export async function resetGroup(core: NodeCore, repair: Repair, deadlineMs: number): Promise<boolean> {
+export async function resetGroup(core: LossCore, repair: Repair, deadlineMs: number): Promise<boolean> {
   const { group, epoch, mayLose } = repair;
   let changed = false;
   /** The index of the last cut that was proposed. */
@@ -118,7 +117,7 @@ function isReset({ group, meta }: HostedReplica, { epoch, rangeVersion, cuts }: 
 }
 
 /** The keys of two groups have been in conflict at most since the younger of them was created. */
-function lossIn({ view }: NodeCore, { group, meta }: HostedReplica, { epoch }: Repair): PossibleLoss {
+function lossIn({ view }: LossCore, { group, meta }: HostedReplica, { epoch }: Repair): PossibleLoss {
   const others = view.displacedBy([{ group, range: meta.range }]);
   const times = (others.length > 0 ? others : [view.group(group)]).map((each) => each?.createdAtMs ?? 0);
   return { recoveryEpoch: epoch, sinceMs: Math.min(...times), resumed: false };

@@ -24,7 +24,7 @@ export const OWN_ADDRESS = 'this-node:0';
 
 /** The parts of a node through which requests run. */
 export interface CallPaths {
-  readonly node: NodeRef;
+  readonly node: NodeRef<'env' | 'config' | 'liveness' | 'view' | 'isolation'>;
   readonly here: ForwardedCalls;
   readonly forwarder: Forwarder;
 }

@@ -13,11 +13,13 @@ import type { PlacementView } from '../../../shard/placement-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { CommandChecks } from './command-checks.js';
 
-type CheckedNode = ConstructorParameters<typeof CommandChecks>[0];
+/** @param node has only the members that the test reads */
+const checksOf = (node: object, outbox?: object): CommandChecks =>
+  new CommandChecks(...([node, {}, {}, outbox] as ConstructorParameters<typeof CommandChecks>));
 
 const knowing = (revision: number, level: number): CommandChecks => {
   const view = { revision, level } as PlacementView;
-  return new CommandChecks({ config: { nodeId: 'n1' }, view } as unknown as CheckedNode);
+  return checksOf({ config: { nodeId: 'n1' }, view });
 };
 
 describe('a leader', () => {
@@ -34,11 +36,7 @@ describe('a leader', () => {
 
   it('sells to buyers only if no payment is required, and waits until it knows that', () => {
     const selling = (revision: number, sales: string, addresses: string[] = []): CommandChecks =>
-      new CommandChecks({
-        config: { nodeId: 'n1' },
-        view: { revision, sales },
-        outbox: { consumers: { addresses } },
-      } as unknown as CheckedNode);
+      checksOf({ config: { nodeId: 'n1' }, view: { revision, sales } }, { consumers: { addresses } });
     const buyer = { role: 'buyer', seller: '' } as const;
     const buying = { purchase: {} };
     expect(selling(7, 'told').paymentBlocker(true, buyer, buying)).toBeUndefined();
@@ -107,7 +105,7 @@ describe('a leader', () => {
       raft: { configuration: { voters: ids } },
       members: new Map(ids.map((id) => [id, { node: `n${id}` }])),
     };
-    const checks = new CommandChecks(node as unknown as CheckedNode);
+    const checks = checksOf(node);
     expect(checks.latestMs(replica as unknown as HostedReplica, 10)).toBe(latestMs);
   });
 });

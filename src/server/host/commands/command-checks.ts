@@ -27,17 +27,15 @@ import { appendRefusal, newDataRefusal, type SpaceView } from './space-check.js'
 
 export class CommandChecks {
   constructor(
-    private readonly node: NodeView & {
-      readonly disk: SpaceView['disk'];
-      readonly ownCondition: { readonly can: Capabilities };
-      readonly installs: { isInstalling(group: GroupId): boolean };
-      /** The services that subscribe to the outbox. Errors use their addresses to redirect buyers. */
-      readonly outbox: {
-        readonly consumers: {
-          readonly addresses: readonly string[];
-          readonly all: Iterable<{ readonly address: string; readonly name: string; readonly level: number }>;
-          notifiersBelow(level: number): readonly string[];
-        };
+    private readonly node: NodeView & SpaceView,
+    private readonly ownCondition: { readonly can: Capabilities },
+    private readonly installs: { isInstalling(group: GroupId): boolean },
+    /** The services that subscribe to the outbox. Errors use their addresses to redirect buyers. */
+    private readonly outbox: {
+      readonly consumers: {
+        readonly addresses: readonly string[];
+        readonly all: Iterable<{ readonly address: string; readonly name: string; readonly level: number }>;
+        notifiersBelow(level: number): readonly string[];
       };
     },
   ) {}
@@ -50,7 +48,7 @@ export class CommandChecks {
       return new RailkvError('REPLICA_DAMAGED', `${replica.divergence}: nothing was done`);
     const { group, raft } = replica;
     const { configuration } = raft;
-    if (!this.node.ownCondition.can.votes)
+    if (!this.ownCondition.can.votes)
       return new RailkvError(
         'ACK_QUORUM_AWAY',
         `the disk of ${config.nodeId}, which leads group ${group}, does not complete its writes: nothing was done`,
@@ -147,7 +145,7 @@ export class CommandChecks {
    * service would mark those notifications as failed.
    */
   amendBlocker(): RailkvError | undefined {
-    const [old] = this.node.outbox.consumers.notifiersBelow(LEVEL_OF.lifeCycle);
+    const [old] = this.outbox.consumers.notifiersBelow(LEVEL_OF.lifeCycle);
     if (old === undefined) return undefined;
     return new RailkvError(
       'VERSION_TOO_OLD',
@@ -165,7 +163,7 @@ export class CommandChecks {
   }
 
   #oldServiceBlocker(needed: number, feature: string): RailkvError | undefined {
-    const old = [...this.node.outbox.consumers.all].find(({ level }) => level < needed);
+    const old = [...this.outbox.consumers.all].find(({ level }) => level < needed);
     if (old === undefined) return undefined;
     return new RailkvError(
       'VERSION_TOO_OLD',
@@ -205,7 +203,7 @@ export class CommandChecks {
       (role === 'operator' && seller === '' && noPrice !== true && (purchase?.fares ?? []).length === 0);
     if (!isBuyer) return undefined;
     if (revision === 0) return this.#placementUnknown('determine whether tickets require payment');
-    const { addresses } = this.node.outbox.consumers;
+    const { addresses } = this.outbox.consumers;
     const where =
       addresses.length === 0
         ? "no order service is connected: try again later, or contact the cluster's operator"
@@ -300,7 +298,7 @@ export class CommandChecks {
 
   /** Builds the error for a group that has no running replica on this node. It gives the reason or the route to other replicas. */
   absent(group: GroupId): RailkvError {
-    const { config, damaged, installs, view } = this.node;
+    const { config, damaged, view } = this.node;
     const damage = damaged.get(group);
     const placed = view.group(group);
     // A group that has left this node is reported as not found, because only that makes a client look up its route again.
@@ -310,7 +308,7 @@ export class CommandChecks {
         'REPLICA_DAMAGED',
         `the replica of group ${group} on this node is damaged: ${damage}`,
       );
-    if (installs.isInstalling(group))
+    if (this.installs.isInstalling(group))
       return new RailkvError(
         'READ_TOO_OLD',
         `group ${group} is being copied to this node: ask another replica`,

@@ -11,11 +11,6 @@ import type { CommandChecks } from './command-checks.js';
 import { NO_WAITER } from './entry-waiter.js';
 import type { TicketReplica } from './proposals.js';
 
-export interface MigratingNode extends Pick<NodeView, 'env' | 'view'> {
-  readonly registry: { led(): Iterable<TicketReplica> };
-  readonly checks: Pick<CommandChecks, 'blocker'>;
-}
-
 /** The most groups that one sweep makes count revisions. Each is woken and writes an entry, so thousands must not begin together. */
 const SWEEP_GROUPS_MAX = 64;
 
@@ -24,24 +19,28 @@ export class KeyMigration {
   #replica: TicketReplica | undefined;
   #isStepPending = false;
 
-  constructor(private readonly node: MigratingNode) {}
+  constructor(
+    private readonly node: Pick<NodeView, 'env' | 'view'>,
+    private readonly registry: { led(): Iterable<TicketReplica> },
+    private readonly checks: Pick<CommandChecks, 'blocker'>,
+  ) {}
 
   /** Called about once a second. */
   sweep(): void {
-    const { view, registry, env } = this.node;
+    const { view, env } = this.node;
     if (view.level >= LEVEL_OF.revisions) this.#beginRevisions();
     if (this.#replica !== undefined || view.level < LEVEL_OF.keyRanges) return;
-    this.#replica = [...registry.led()].find(({ machine }) => !machine.canSplitKeys);
+    this.#replica = [...this.registry.led()].find(({ machine }) => !machine.canSplitKeys);
     if (this.#replica !== undefined) env.log.info({ group: this.#replica.group }, 'migrating plain keys');
   }
 
   #beginRevisions(): void {
-    const { registry, checks, env } = this.node;
+    const { env } = this.node;
     let left = SWEEP_GROUPS_MAX;
-    for (const replica of registry.led()) {
+    for (const replica of this.registry.led()) {
       const { machine, inFlight } = replica;
       if (!machine.lacksRevisions || !machine.canSplitKeys || inFlight.unapplied > 0) continue;
-      if (!replica.isCurrentLeader || checks.blocker(replica) !== undefined) continue;
+      if (!replica.isCurrentLeader || this.checks.blocker(replica) !== undefined) continue;
       replica.propose(
         machine.migrationEntry(Math.floor(env.clock.wallMs()), REVISIONS_ENTRY_FORMAT),
         NO_WAITER,
@@ -54,14 +53,14 @@ export class KeyMigration {
   tick(): void {
     const replica = this.#replica;
     if (replica === undefined || this.#isStepPending) return;
-    const { env, checks } = this.node;
+    const { env } = this.node;
     const { machine, group } = replica;
     if (machine.canSplitKeys || !replica.isCurrentLeader) {
       if (machine.canSplitKeys) env.log.info({ group }, 'plain keys migrated');
       this.#replica = undefined;
       return;
     }
-    if (checks.blocker(replica) !== undefined) return;
+    if (this.checks.blocker(replica) !== undefined) return;
     const ended = (): void => {
       this.#isStepPending = false;
     };

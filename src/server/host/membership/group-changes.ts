@@ -28,7 +28,6 @@ import { addsOrRemovesVoter, byMajority, planChange, type Votes, votesAfter } fr
 import type { SplitView } from './plan-split.js';
 
 export interface ChangingNode extends NodeView {
-  readonly versions: PeerVersions;
   readonly registry: { tickets(group: GroupId): { readonly replica: TicketReplica } | undefined };
   /** The steps ordered by the placement driver. */
   readonly orders: { overrule(group: GroupId): void };
@@ -98,7 +97,10 @@ export class GroupChanges {
   /** The number of voters after an unrecorded change, which the placement driver is to adopt as the group's target. */
   readonly #wanted = new Map<GroupId, number>();
 
-  constructor(private readonly node: ChangingNode) {}
+  constructor(
+    private readonly node: ChangingNode,
+    private readonly versions: PeerVersions,
+  ) {}
 
   get size(): number {
     return this.#open.size;
@@ -341,7 +343,7 @@ export class GroupChanges {
   }
 
   #splitView({ group, meta }: HostedReplica, key: Uint8Array): SplitView {
-    const { view, versions, host } = this.node;
+    const { view, host } = this.node;
     const placed = view.group(group);
     const reserved = placed && reservedChild(placed, key);
     const wanted = (unadoptedRequestOf(meta, view) ?? runningRequest(placed?.intent))?.wanted;
@@ -361,8 +363,8 @@ export class GroupChanges {
       splitting: others.length,
       lowersAckQuorum: wanted?.mayLower === false && wanted.ackQuorum < meta.configuration.ackQuorum,
       tooOld: isPlainSpace(key)
-        ? versions.lacking(LEVEL_OF.keyRanges, view, 'a split of plain keys')
-        : versions.lacking(LEVEL_OF.splits, view, 'a split'),
+        ? this.versions.lacking(LEVEL_OF.keyRanges, view, 'a split of plain keys')
+        : this.versions.lacking(LEVEL_OF.splits, view, 'a split'),
       migrating: isPlainSpace(key) && this.#isMigrating(group),
     };
   }

@@ -46,12 +46,6 @@ import {
   type RequestedChange,
 } from './plan-request.js';
 
-export interface RequestingNode extends NodeView {
-  readonly changes: GroupChanges;
-  /** Sends a request to the leader of group 0. It may be lost. */
-  readonly reports: { request(request: pb.GroupRequest.$Properties): void };
-}
-
 export interface RequestCall {
   /** Stays the same while a client polls for one change. */
   readonly id: string;
@@ -83,14 +77,19 @@ export interface Unrecorded {
 const OVERTAKEN = 'the change was completed, and another change has been requested since';
 
 export class GroupRequests {
-  constructor(private readonly node: RequestingNode) {}
+  constructor(
+    private readonly node: NodeView,
+    private readonly changes: GroupChanges,
+    /** Sends a request to the leader of group 0. It may be lost. */
+    private readonly reports: { request(request: pb.GroupRequest.$Properties): void },
+  ) {}
 
   /**
    * Whether requests for the group are recorded. Below `LEVEL_OF.intents` they are not, and `GroupChanges` carries them out from
    * memory. A change that began in that way also ends in that way.
    */
   records({ group }: HostedReplica): boolean {
-    return this.node.view.level >= LEVEL_OF.intents && !this.node.changes.hasUnrecorded(group);
+    return this.node.view.level >= LEVEL_OF.intents && !this.changes.hasUnrecorded(group);
   }
 
   /**
@@ -139,7 +138,7 @@ export class GroupRequests {
     call: RequestCall,
     last: GroupRequest | undefined,
   ): RequestProgress | Unrecorded {
-    const { view, liveness, changes, config } = this.node;
+    const { view, liveness, config } = this.node;
     const { group, meta } = replica;
     const placed = view.group(group);
     const groupView = leaderView(this.node, replica, asked);
@@ -169,7 +168,7 @@ export class GroupRequests {
     if (!isNeeded && !isContested) return { ...preview, done: !isJoint(groupView) };
     // Without a leader of group 0, a request that only group 0 has recorded makes no progress, so it cannot be waited for.
     const isLogged = last !== undefined && last.operatorId === 0;
-    const splitting = changes.splitting(group);
+    const splitting = this.changes.splitting(group);
     if (splitting !== undefined) throw changePending(group, splitting);
     if (last !== undefined && status === 'running' && (isLogged || !direct)) {
       // A request that copies no data ends within moments, so the call waits for its turn.
@@ -194,7 +193,7 @@ export class GroupRequests {
     if (placed?.intent === undefined || isLogged || status === 'done')
       return { sent: false, waitsFor: 'group 0 has not recorded the latest state of the group' };
     if (hasPendingChange(replica)) return { sent: false, waitsFor: 'an earlier change is not committed yet' };
-    this.node.reports.request(requestToWire(request));
+    this.reports.request(requestToWire(request));
     return { sent: true, waitsFor: 'group 0 has not recorded the request' };
   }
 
@@ -243,8 +242,7 @@ export class GroupRequests {
   #carryOut(replica: HostedReplica, request: GroupRequest): void {
     const change = changeRequested(request);
     try {
-      if (change !== undefined)
-        this.node.changes.ask(replica, change, { by: 'direct', requestId: request.id });
+      if (change !== undefined) this.changes.ask(replica, change, { by: 'direct', requestId: request.id });
     } catch (error) {
       // The request stays recorded, so it is tried again until group 0 takes over or another request supersedes it.
       if (!(error instanceof RailkvError)) throw error;

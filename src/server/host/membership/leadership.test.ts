@@ -76,7 +76,7 @@ function stray() {
       },
     },
   };
-  const leadership = new Leadership(node as unknown as LeadingNode);
+  const leadership = new Leadership(node as unknown as LeadingNode, node.driving);
   /** Looks once a second. @returns when a transfer was asked for */
   const spreadUntil = (endMs: number): number[] => {
     transfers.length = 0;

@@ -25,14 +25,7 @@ import { preferredLeaderOf } from '../replica/host-row.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { lacksLinksOn, rankOn } from './leader-view.js';
 
-export interface LeadingNode
-  extends Pick<NodeView, 'config' | 'env' | 'host' | 'liveness' | 'view' | 'condition'> {
-  /**
-   * Whether the placement driver is in the middle of an operation, such as a replica move. A new leader of group 0 would have to
-   * resume it.
-   */
-  readonly driving: { readonly driver: { readonly isOperating: boolean } };
-}
+export type LeadingNode = Pick<NodeView, 'config' | 'env' | 'host' | 'liveness' | 'view' | 'condition'>;
 
 /** The most transfers started by one call, because each leaves its group briefly without a leader. */
 const TRANSFER_CONCURRENCY = 16;
@@ -75,7 +68,14 @@ export class Leadership {
   /** The preferred zones under which the last transfers were made, as JSON. */
   #zones = '';
 
-  constructor(private readonly node: LeadingNode) {}
+  constructor(
+    private readonly node: LeadingNode,
+    /**
+     * Whether the placement driver is in the middle of an operation, such as a replica move. A new leader of group 0 would have to
+     * resume it.
+     */
+    private readonly driving: { readonly driver: { readonly isOperating: boolean } },
+  ) {}
 
   /**
    * Starts transferring some of this node's leaderships to other nodes.
@@ -104,14 +104,14 @@ export class Leadership {
    * @returns true if some groups have yet to reach their preferred leaders
    */
   spread(): boolean {
-    const { env, config, liveness, driving } = this.node;
+    const { env, config, liveness } = this.node;
     this.#resetBackoffsIfZonesChanged();
     const nowMs = env.clock.monotonicMs();
     const misplaced = new Map<GroupId, number>();
     let asked = 0;
     for (const replica of this.node.host.replicas()) {
       if (!replica.isCurrentLeader) continue;
-      if (isPlacement(replica.group) && driving.driver.isOperating) continue;
+      if (isPlacement(replica.group) && this.driving.driver.isOperating) continue;
       const node = preferredLeaderOf(replica.meta, this.node.view);
       if (node === config.nodeId || rankOn(this.node, replica.group, node) !== RANK.healthy) continue;
       const { group, term } = replica;

@@ -25,11 +25,10 @@ it('a replica that a split is creating right now gets no tombstone', async () =>
   const node = {
     env,
     host: { get: () => undefined },
-    agent: { isCreating: () => false },
     damaged: new Map(),
   } as unknown as MembershipNode;
   const installs = { isInstalling: () => false } as unknown as SnapshotInstalls;
-  const membership = new Membership(node, store, installs, { send: () => true });
+  const membership = new Membership(node, store, installs, { send: () => true }, { isCreating: () => false });
 
   let told = false;
   disk.hooks = {

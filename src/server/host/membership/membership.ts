@@ -40,8 +40,6 @@ import type { HostedReplica } from '../replica/hosted-replica.js';
 import type { FirstSnapshotResult, InstallingNode, SnapshotInstalls } from '../state/snapshot-installs.js';
 
 export interface MembershipNode extends InstallingNode {
-  /** Creates the initial replicas of new groups. */
-  readonly agent: { isCreating(group: GroupId): boolean };
   readonly damaged: Map<GroupId, string>;
 }
 
@@ -68,6 +66,8 @@ export class Membership {
     private readonly store: NodeStore,
     private readonly installs: SnapshotInstalls,
     private readonly peers: Pick<PeerTransport, 'send'>,
+    /** Creates the initial replicas of new groups. */
+    private readonly agent: { isCreating(group: GroupId): boolean },
   ) {}
 
   /** Records that a local replica has halted as corrupt. Its data is kept until the group has removed it. */
@@ -85,8 +85,8 @@ export class Membership {
   onMessageForAbsentReplica(group: GroupId, { to, type }: Message, fromNode: string): void {
     const leads = type === 'app' || type === 'heartbeat' || type === 'snap';
     if (!leads && type !== 'preVote' && type !== 'vote') return;
-    const { store, installs, node } = this;
-    const { env, host, agent } = node;
+    const { store, installs, agent, node } = this;
+    const { env, host } = node;
     if (to < store.leastReplica(group) || this.#removing.has(group)) return;
     if (installs.isInstalling(group) || agent.isCreating(group)) return;
     // The replica exists but is temporarily closed by a recovery from lost quorum.
@@ -237,7 +237,7 @@ export class Membership {
    */
   #writeTombstone(group: GroupId, last: ReplicaId): void {
     if (this.store.leastReplica(group) > last) return;
-    if (this.installs.isInstalling(group) || this.node.agent.isCreating(group)) return;
+    if (this.installs.isInstalling(group) || this.agent.isCreating(group)) return;
     this.#discard(group, last);
   }
 

@@ -19,20 +19,6 @@ import type { HostedReplica } from '../replica/hosted-replica.js';
 import { prepareSplit } from '../replica/split-order.js';
 import type { Checkpoints } from '../state/checkpoints.js';
 
-export interface SplittingNode extends NodeView {
-  readonly registry: {
-    tickets(group: GroupId): { readonly replica: TicketReplica } | undefined;
-    open(group: GroupId): HostedReplica;
-  };
-  /**
-   * Proposes an entry that expires a group's overdue holds (temporary seat reservations), as soon as this node's clock agrees
-   * with its peers.
-   */
-  readonly deadlines: { order(group: GroupId): void };
-  /** Reports the parent and the child to the placement driver. */
-  readonly reports: { changed(group: GroupId): void };
-}
-
 /** The child campaigns repeatedly at this interval, because the other nodes may not have applied the split yet. */
 const CAMPAIGN_AGAIN_MS = 30;
 const CAMPAIGNS_MAX = 40;
@@ -42,14 +28,25 @@ export class Splits {
   made = 0;
 
   constructor(
-    private readonly node: SplittingNode,
+    private readonly node: NodeView,
     private readonly store: NodeStore,
     private readonly checkpoints: Checkpoints,
+    private readonly registry: {
+      tickets(group: GroupId): { readonly replica: TicketReplica } | undefined;
+      open(group: GroupId): HostedReplica;
+    },
+    /**
+     * Proposes an entry that expires a group's overdue holds (temporary seat reservations), as soon as this node's clock agrees
+     * with its peers.
+     */
+    private readonly deadlines: { order(group: GroupId): void },
+    /** Reports the parent and the child to the placement driver. */
+    private readonly reports: { changed(group: GroupId): void },
   ) {}
 
   ordered(replica: HostedReplica, order: pb.SplitOrder.$Properties, applied: GroupMeta['applied']): void {
-    const { env, registry } = this.node;
-    const parent = registry.tickets(replica.group)?.replica;
+    const { env } = this.node;
+    const parent = this.registry.tickets(replica.group)?.replica;
     if (parent !== replica) return; // the replica was closed earlier in this turn of the event loop
     this.checkpoints
       .instead(replica, async () => {
@@ -68,7 +65,7 @@ export class Splits {
     order: pb.SplitOrder.$Properties,
     applied: GroupMeta['applied'],
   ): Promise<void> {
-    const { env, reports } = this.node;
+    const { env } = this.node;
     const release = await parent.buckets.hold();
     try {
       if (parent.closed) return; // nothing was written, so the entry is applied again after reopening
@@ -87,14 +84,14 @@ export class Splits {
     } finally {
       release();
     }
-    reports.changed(parent.group);
+    this.reports.changed(parent.group);
   }
 
   #startChild(parent: TicketReplica, child: GroupId, led: boolean): void {
-    const replica = this.node.registry.open(child);
+    const replica = this.registry.open(child);
     if (!led) return;
     this.#campaign(replica, CAMPAIGNS_MAX);
-    if (parent.isLeader) this.node.deadlines.order(parent.group);
+    if (parent.isLeader) this.deadlines.order(parent.group);
   }
 
   #campaign(replica: HostedReplica, left: number): void {

@@ -9,7 +9,10 @@ export class Isolation {
   /** When a check first found no group, on the monotonic clock. */
   #sinceMs: number | undefined;
 
-  constructor(private readonly node: NodeView & { readonly checks: CommandChecks }) {}
+  constructor(
+    private readonly node: Pick<NodeView, 'config' | 'env' | 'host' | 'liveness' | 'view'>,
+    private readonly checks: CommandChecks,
+  ) {}
 
   /** Call it periodically. The finding must last for an election timeout, because after a stall the peers' frames are still unread. */
   isCutOff(): boolean {
@@ -24,7 +27,7 @@ export class Isolation {
   }
 
   #reachesGroup(): boolean {
-    const { liveness, view, host, checks } = this.node;
+    const { liveness, view, host } = this.node;
     const reachesMost = (members: readonly { readonly node: string }[]): boolean =>
       2 * members.filter(({ node }) => liveness.isInContact(node)).length > members.length;
     if (reachesMost(view.nodes().filter(({ state }) => state !== 'removed'))) return true;
@@ -34,7 +37,9 @@ export class Isolation {
       // A quiesced leader that only receives does not learn that it was deposed.
       const inContact = replicas.filter(({ node, learner }) => !learner && liveness.isInContact(node)).length;
       if (replica?.isLeader)
-        return inContact >= replica.meta.configuration.ackQuorum && checks.blocker(replica) === undefined;
+        return (
+          inContact >= replica.meta.configuration.ackQuorum && this.checks.blocker(replica) === undefined
+        );
       return replica?.leaderNode !== undefined && liveness.isInContact(replica.leaderNode);
     });
   }

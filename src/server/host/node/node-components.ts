@@ -1,4 +1,4 @@
-/** The parts of a running node, as the registry, the ticker and the statistics use them. `NodeCore` creates them. */
+/** The parts of a running node, which `NodeCore` creates. The ticker drives nearly all, and the registry and the statistics pick theirs. */
 
 import type { Env } from '../../../env/env.js';
 import type { GroupId } from '../../../raft/ids.js';

@@ -1,6 +1,7 @@
 /**
- * Creates the parts of a running node in dependency order. Each part receives this object and looks up the other parts through
- * it. The core exists while the store is open. node.ts starts and stops it, and the API reads from it.
+ * Creates the parts of a running node in dependency order. A part receives the parts that it uses by name. It receives `this`, under
+ * a narrow interface of its own, only to read the state that changes (`view`, `placement`, `stopping` and `condition`), or because it
+ * and another part call each other. The core exists while the store is open. node.ts starts and stops it, and the API reads from it.
  */
 
 import type { Env } from '../../../env/env.js';
@@ -62,10 +63,10 @@ export interface NodeCoreParts {
   readonly onScrub?: ((group: GroupId) => void) | undefined;
 }
 
-/** The API's reference to a node. The core is not available until the node has started. */
-export interface NodeRef {
+/** The API's reference to the named members of a node's core. The core is not available until the node has started. */
+export interface NodeRef<Member extends keyof NodeCore> {
   /** @throws RailkvError while the node is starting */
-  readonly core: NodeCore;
+  readonly core: Pick<NodeCore, Member>;
 }
 
 export class NodeCore implements NodeComponents {
@@ -82,22 +83,22 @@ export class NodeCore implements NodeComponents {
   /** The local replica of group 0, if this node has one. */
   placement: PlacementReplica | undefined;
 
-  readonly registry: ReplicaRegistry = new ReplicaRegistry(this);
-  readonly damaged: Map<GroupId, string> = this.registry.damaged;
+  readonly registry: ReplicaRegistry;
+  readonly damaged: Map<GroupId, string>;
   readonly host: GroupHost;
 
   readonly versions: PeerVersions;
   readonly liveness: PeerLiveness;
   readonly oldCopies: OldCopies;
   readonly neighbours: Neighbours;
-  readonly isolation: Isolation = new Isolation(this);
+  readonly isolation: Isolation;
 
   readonly checks: CommandChecks;
   readonly deadlines: HoldDeadlines;
   readonly keyMigration: KeyMigration;
   readonly outbox: OutboxDispatcher;
 
-  readonly logReaders: LogReaders = new LogReaders(this);
+  readonly logReaders: LogReaders;
   readonly checkpoints: Checkpoints;
   readonly exports: SnapshotExports;
   readonly installs: SnapshotInstalls;
@@ -119,7 +120,7 @@ export class NodeCore implements NodeComponents {
   readonly driving: PlacementDriving;
 
   /** It runs only once it is started, because warm-up can be switched off. */
-  readonly preloader: Preloader = new Preloader(this);
+  readonly preloader: Preloader;
 
   readonly #startedMs: number;
   readonly #ticker: NodeTicker;
@@ -133,36 +134,48 @@ export class NodeCore implements NodeComponents {
     this.cachePressure = new CachePressure(this.cache);
     this.#startedMs = env.clock.monotonicMs();
 
+    // The registry and the host notify the later parts of what happens to a replica.
+    this.registry = new ReplicaRegistry(this);
+    this.damaged = this.registry.damaged;
     this.versions = new PeerVersions(config, env, transport);
     this.liveness = new PeerLiveness(config, env.clock, votingNodes(this));
+    const { registry, versions, liveness } = this;
     this.oldCopies = new OldCopies(this, transport);
-    this.neighbours = new Neighbours(this, transport, memory);
-    this.host = new GroupHost(this, store.log, this.versions);
+    this.neighbours = new Neighbours(this, transport, memory, store, versions, this.oldCopies);
+    this.host = new GroupHost(this, store.log, versions);
+    this.disk = new DiskSpace({ config, env, host: this.host }, store);
+    this.ownCondition = new OwnCondition(this, store, this.disk, this.neighbours);
+    this.logReaders = new LogReaders(this);
+    const { host, disk, ownCondition, logReaders } = this;
 
-    this.checks = new CommandChecks(this);
-    this.deadlines = new HoldDeadlines(this);
-    this.keyMigration = new KeyMigration(this);
-    this.outbox = new OutboxDispatcher(this);
-
-    this.checkpoints = new Checkpoints(this, onScrub);
-    this.exports = new SnapshotExports(this, this.checkpoints, this.background);
+    this.checkpoints = new Checkpoints(
+      { config, env, host, liveness, disk, ownCondition, logReaders },
+      onScrub,
+    );
+    this.exports = new SnapshotExports({ env, host }, this.checkpoints, this.background);
     this.installs = new SnapshotInstalls(this, store, transport);
-    this.digests = new Digests(this, this.versions);
-    this.disk = new DiskSpace(this, store);
-    this.ownCondition = new OwnCondition(this);
+    this.digests = new Digests({ env, host, liveness }, versions);
+    this.preloader = new Preloader(this, registry, this.cache, this.background);
 
-    this.membership = new Membership(this, store, this.installs, this.versions);
-    this.splits = new Splits(this, store, this.checkpoints);
-    this.changes = new GroupChanges(this);
-    this.requests = new GroupRequests(this);
-    this.leadership = new Leadership(this);
-    this.leadershipLog = new LeadershipLog(env);
+    this.outbox = new OutboxDispatcher({ env, host, registry });
+    this.checks = new CommandChecks(this, ownCondition, this.installs, this.outbox);
+    this.deadlines = new HoldDeadlines({ config, env, host, liveness, disk });
+    this.keyMigration = new KeyMigration(this, registry, this.checks);
+    this.isolation = new Isolation(this, this.checks);
 
-    this.agent = new PlacementAgent(this, store, transport);
-    this.receivedReports = new ReceivedReports(this);
+    // The changes, the orders and the reports call each other.
+    this.changes = new GroupChanges(this, versions);
     this.orders = new StepOrders(this);
-    this.reports = new NodeReports(this, this.versions);
-    this.driving = new PlacementDriving(this, readHold);
+    this.receivedReports = new ReceivedReports(this);
+    this.reports = new NodeReports(this, versions, this.changes, this.orders, this.receivedReports);
+    this.agent = new PlacementAgent(this, store, transport);
+    this.driving = new PlacementDriving(this, readHold, store, versions, this.receivedReports, this.orders);
+
+    this.membership = new Membership(this, store, this.installs, versions, this.agent);
+    this.splits = new Splits(this, store, this.checkpoints, registry, this.deadlines, this.reports);
+    this.requests = new GroupRequests(this, this.changes, this.reports);
+    this.leadership = new Leadership(this, this.driving);
+    this.leadershipLog = new LeadershipLog(env);
 
     this.#ticker = new NodeTicker(this);
   }

@@ -42,7 +42,10 @@ export interface NodeStats {
   readonly backupLagSeconds?: number;
 }
 
-type StatsNode = NodeComponents & { readonly registry: ReplicaRegistry };
+type OutboxNode = Pick<NodeComponents, 'env'> & { readonly registry: ReplicaRegistry };
+type StatsNode = OutboxNode &
+  Pick<NodeComponents, 'store' | 'cache' | 'cachePressure' | 'host' | 'damaged' | 'condition'> &
+  Pick<NodeComponents, 'outbox' | 'logReaders' | 'checkpoints' | 'digests'>;
 
 export function nodeStats(core: StatsNode): NodeStats {
   let groupsLed = 0;
@@ -96,7 +99,7 @@ export function nodeStats(core: StatsNode): NodeStats {
 }
 
 /** Sums the outbox statistics of the groups that this node leads. */
-export function outboxStats({ registry, env }: StatsNode): OutboxStats {
+export function outboxStats({ registry, env }: OutboxNode): OutboxStats {
   const total = sumOf([...registry.led()].map(({ machine }) => owedTally(machine)));
   const waitedMs = (kind: OwedKind): number => {
     const sinceMs = sinceMsOf(total, kind);

@@ -15,12 +15,6 @@ import type { NodeCondition } from '../peers/node-condition.js';
 import type { DiskSpace } from './disk-space.js';
 import { STALL_MS, SyncProbe } from './sync-probe.js';
 
-export interface JudgedNode extends Pick<NodeView, 'config' | 'env' | 'liveness' | 'stopping'> {
-  readonly store: Pick<NodeStore, 'log' | 'probe'>;
-  readonly disk: Pick<DiskSpace, 'low' | 'full' | 'exhausted'>;
-  readonly neighbours: { readonly peers: readonly string[] };
-}
-
 /** A disk is slow if a sync takes this long, and `SLOW_FACTOR` times as long as at some peer. A peer's time may be a tick too low. */
 const SLOW_SYNC_MS = 300;
 const SLOW_FACTOR = 3;
@@ -55,17 +49,22 @@ export class OwnCondition {
     clockAgrees: [],
   };
 
-  constructor(private readonly node: JudgedNode) {
-    this.#probe = new SyncProbe(node.env, node.config.limits.tickMs, node.store.probe);
+  constructor(
+    private readonly node: Pick<NodeView, 'config' | 'env' | 'liveness' | 'stopping'>,
+    private readonly store: Pick<NodeStore, 'log' | 'probe'>,
+    private readonly disk: Pick<DiskSpace, 'low' | 'full' | 'exhausted'>,
+    private readonly neighbours: { readonly peers: readonly string[] },
+  ) {
+    this.#probe = new SyncProbe(node.env, node.config.limits.tickMs, store.probe);
   }
 
   get current(): NodeCondition {
-    const { disk, stopping } = this.node;
+    const { stopping } = this.node;
     const stated = {
       ...this.#stated,
-      shouldLead: this.#can.leads === 'well' && !disk.low && !stopping,
+      shouldLead: this.#can.leads === 'well' && !this.disk.low && !stopping,
     };
-    return { lowOnDisk: disk.low, stopping, can: this.#can, stated };
+    return { lowOnDisk: this.disk.low, stopping, can: this.#can, stated };
   }
 
   /** For the path of a command, on which `current` would allocate. */
@@ -74,19 +73,19 @@ export class OwnCondition {
   }
 
   tick(nowMs: number): void {
-    const { liveness, disk, store, neighbours } = this.node;
-    this.#probe.tick(nowMs, store.log.stalledMs);
+    const { liveness } = this.node;
+    this.#probe.tick(nowMs, this.store.log.stalledMs);
     const { syncMs, isLogStalled, hangs } = this.#probe;
     if (syncMs < SLOW_SYNC_MS || !this.#hasFasterPeer(syncMs)) this.#keptUpMs = nowMs;
     // When all disks slow down together, the nodes notice it at different moments, so the difference must last.
     else if (isLogStalled || nowMs - this.#keptUpMs >= SLOWER_MS) this.#slowUntilMs = nowMs + RECOVERED_MS;
     this.#note('disk-hung', hangs, nowMs);
     this.#note('disk-slow', !hangs && nowMs < this.#slowUntilMs, nowMs);
-    this.#note('disk-exhausted', disk.exhausted, nowMs);
-    this.#note('disk-full', disk.full, nowMs);
+    this.#note('disk-exhausted', this.disk.exhausted, nowMs);
+    this.#note('disk-full', this.disk.full, nowMs);
     this.#note('clock', liveness.clockSuspect(), nowMs);
     this.#note('node-slow', liveness.isSlowAlone(), nowMs);
-    const { peers } = neighbours;
+    const { peers } = this.neighbours;
     const unreachable = peers.filter((peer) => !liveness.isInContact(peer));
     const faults = [...this.#since].map(([reason, sinceMs]) => ({
       reason,
@@ -124,8 +123,8 @@ export class OwnCondition {
   }
 
   #reachablePeers(): NodeCondition[] {
-    const { liveness, neighbours } = this.node;
-    return neighbours.peers
+    const { liveness } = this.node;
+    return this.neighbours.peers
       .filter((peer) => liveness.isReachable(peer))
       .map((peer) => liveness.conditionOf(peer));
   }

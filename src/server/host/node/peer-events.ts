@@ -16,6 +16,10 @@ import { decodeMessage } from '../replica/raft-codec.js';
 import { replaceLeadersOn, wakeGroupsOf, wakeUnder } from '../replica/waking.js';
 import type { NodeCore } from './node-core.js';
 
+type PeerCore = Pick<NodeCore, 'config' | 'env' | 'store' | 'view' | 'host' | 'disk'> &
+  Pick<NodeCore, 'liveness' | 'versions' | 'neighbours' | 'oldCopies' | 'exports' | 'installs'> &
+  Pick<NodeCore, 'digests' | 'membership' | 'agent' | 'orders' | 'receivedReports'>;
+
 /** The two ends of the calls that nodes forward for clients (server/forwarding). */
 export interface Forwarding {
   readonly calls: {
@@ -25,7 +29,7 @@ export interface Forwarding {
   readonly results: { take(fromNode: string, result: pb.ForwardedResult.$Properties): void };
 }
 
-export function peerHandlers(core: NodeCore, forwarding: Forwarding): PeerHandlers {
+export function peerHandlers(core: PeerCore, forwarding: Forwarding): PeerHandlers {
   const { config, neighbours } = core;
   /** The message with which each peer last rejected this node's Hello. */
   const refusals = new Map<string, string>();
@@ -60,7 +64,7 @@ export function peerHandlers(core: NodeCore, forwarding: Forwarding): PeerHandle
  *   few seconds.
  */
 function wasRefused(
-  { env, neighbours, oldCopies }: NodeCore,
+  { env, neighbours, oldCopies }: PeerCore,
   byNode: string,
   { reason, message }: HelloRefusal,
   isNew: boolean,
@@ -77,7 +81,7 @@ function wasRefused(
 
 /** @param incarnation identifies the process that sent the frame. It increases each time the sender's node starts. */
 function takeFrame(
-  core: NodeCore,
+  core: PeerCore,
   { calls, results }: Forwarding,
   fromNode: string,
   incarnation: number,
@@ -125,11 +129,11 @@ function takeFrame(
 }
 
 /** Frames are ignored if their node was removed, or was declared lost in a recovery. */
-const acceptsFramesFrom = ({ view }: NodeCore, node: string): boolean =>
+const acceptsFramesFrom = ({ view }: PeerCore, node: string): boolean =>
   view.node(node)?.state !== 'removed' && lostIn(view.recoveries, node) === undefined;
 
 /** Handles the exit of a peer's process. An exit is detected when its connections close and its machine refuses new ones. */
-function peerEnded({ env, host, liveness }: NodeCore, node: string): void {
+function peerEnded({ env, host, liveness }: PeerCore, node: string): void {
   if (!liveness.ended(node)) return;
   env.log.warn({ peer: node }, 'peer process exited');
   replaceLeadersOn(host.replicas(), node, liveness);
@@ -138,7 +142,7 @@ function peerEnded({ env, host, liveness }: NodeCore, node: string): void {
 
 /** Delivers one Raft message. An invalid message is dropped, which is safe because Raft tolerates message loss. */
 function takeMessage(
-  core: NodeCore,
+  core: PeerCore,
   fromNode: string,
   sentMs: number,
   wire: pb.GroupMessage.$Properties,

@@ -32,12 +32,6 @@ const CACHE_FRACTION = 0.5;
 /** A train that left its origin this long ago is assumed to have no opening left at any stop. */
 const DEPARTED_MS = 3 * DAY_MS;
 
-interface PreloadingNode extends Pick<NodeView, 'env' | 'host' | 'view'> {
-  readonly registry: Pick<ReplicaRegistry, 'tickets'>;
-  readonly background: Pick<BackgroundPace, 'isBusy'>;
-  readonly cache: Pick<RowCache, 'bytesMax' | 'targetBytes' | 'resize'>;
-}
-
 /** The coming openings of one state machine's runs. All times are milliseconds since the epoch. */
 class GroupOpenings {
   /** The runs whose sale times have not been read yet. */
@@ -125,7 +119,12 @@ export class Preloader {
   #bytesRenewMs = Number.NEGATIVE_INFINITY;
   #isLoadingIndexes = false;
 
-  constructor(private readonly node: PreloadingNode) {}
+  constructor(
+    private readonly node: Pick<NodeView, 'env' | 'host' | 'view'>,
+    private readonly registry: Pick<ReplicaRegistry, 'tickets'>,
+    private readonly cache: Pick<RowCache, 'bytesMax' | 'targetBytes' | 'resize'>,
+    private readonly background: Pick<BackgroundPace, 'isBusy'>,
+  ) {}
 
   start(): void {
     this.#step();
@@ -136,19 +135,19 @@ export class Preloader {
   }
 
   #step(): void {
-    const { env, host, view, registry, cache, background } = this.node;
+    const { env, host, view } = this.node;
     const nowMs = env.clock.wallMs();
     this.#readsLeft = STEP_RUNS_MAX;
     this.#loadsLeft = STEP_RUNS_MAX;
     if (env.clock.monotonicMs() >= this.#bytesRenewMs) {
       this.#bytesRenewMs = env.clock.monotonicMs() + LOAD_AHEAD_MS;
-      this.#bytesLeft = cache.bytesMax * CACHE_FRACTION;
+      this.#bytesLeft = this.cache.bytesMax * CACHE_FRACTION;
     }
     const rooms = view.rooms.filter(({ opensMs }) => opensMs > nowMs);
     const imminent = rooms.filter(({ opensMs }) => opensMs <= nowMs + LOAD_AHEAD_MS);
     let nextMs = Math.min(...rooms.map(({ opensMs }) => opensMs));
     for (const { group } of host.replicas()) {
-      const replica = registry.tickets(group)?.replica;
+      const replica = this.registry.tickets(group)?.replica;
       if (replica === undefined || replica.closed) continue;
       try {
         nextMs = Math.min(nextMs, this.#prepare(replica, nowMs, imminent));
@@ -157,12 +156,12 @@ export class Preloader {
           env.log.warn({ group, error: describe(error) }, 'preloading a run failed');
       }
     }
-    const loadedBytes = cache.bytesMax * CACHE_FRACTION - this.#bytesLeft;
-    cache.resize(Math.max(cache.targetBytes, loadedBytes / CACHE_FRACTION));
+    const loadedBytes = this.cache.bytesMax * CACHE_FRACTION - this.#bytesLeft;
+    this.cache.resize(Math.max(this.cache.targetBytes, loadedBytes / CACHE_FRACTION));
     this.nextOpeningMs = nextMs === Infinity ? undefined : nextMs;
     const isWorking = this.#readsLeft === 0 || this.#loadsLeft === 0 || this.#isLoadingIndexes;
     // Loads do not give way, because the sale that is about to open would have to make them itself.
-    const workingMs = PAUSE_MS.working * (background.isBusy && this.#loadsLeft > 0 ? BUSY_SLOWDOWN : 1);
+    const workingMs = PAUSE_MS.working * (this.background.isBusy && this.#loadsLeft > 0 ? BUSY_SLOWDOWN : 1);
     this.#timer = env.clock.after(isWorking ? workingMs : PAUSE_MS.idle, () => this.#step());
   }
 

@@ -24,6 +24,10 @@ import type { HostedReplica } from '../replica/hosted-replica.js';
 import { Replica } from '../replica/replica.js';
 import type { NodeComponents } from './node-components.js';
 
+type RegistryNode = Pick<NodeComponents, 'config' | 'env' | 'store' | 'cache' | 'view' | 'placement'> &
+  Pick<NodeComponents, 'host' | 'liveness' | 'checks' | 'checkpoints' | 'installs'> &
+  Pick<NodeComponents, 'membership' | 'changes' | 'leadershipLog' | 'agent' | 'reports'>;
+
 export class ReplicaRegistry {
   /** The groups whose local replica has halted permanently, with the reason. */
   readonly damaged = new Map<GroupId, string>();
@@ -31,7 +35,7 @@ export class ReplicaRegistry {
   readonly recovering = new Set<GroupId>();
   readonly #proposals = new Map<GroupId, Proposals>();
 
-  constructor(private readonly node: NodeComponents) {}
+  constructor(private readonly node: RegistryNode) {}
 
   /** Opens a group's replica from the store, at start-up or after it was created or installed from a snapshot. */
   open(group: GroupId): HostedReplica {

@@ -16,7 +16,7 @@ const KIND_OF_WIRE: ReadonlyMap<number | null | undefined, Kind> = new Map([
   [2, 'messages'],
 ]);
 
-export interface OutboxNode extends NodeView {
+export interface OutboxNode extends Pick<NodeView, 'env' | 'host'> {
   readonly registry: { tickets(group: GroupId): Pick<Proposals, 'replica'> | undefined };
 }
 

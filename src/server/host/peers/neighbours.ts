@@ -26,9 +26,6 @@ import type { PeerVersions } from './peer-versions.js';
 
 export interface NeighbouringNode extends NodeView {
   readonly liveness: PeerLiveness;
-  readonly versions: PeerVersions;
-  readonly oldCopies: Pick<OldCopies, 'greet'>;
-  readonly store: Pick<NodeStore, 'recoveries' | 'noteLevel'>;
   /** Pulls the state of group 0 from the nodes that host it. */
   readonly agent: { readonly asks: boolean; nudge(first?: string): void };
 }
@@ -65,6 +62,9 @@ export class Neighbours {
     private readonly node: NeighbouringNode,
     private readonly transport: PeerTransport,
     private readonly memory: ClusterMemory,
+    private readonly store: Pick<NodeStore, 'recoveries' | 'noteLevel'>,
+    private readonly versions: PeerVersions,
+    private readonly oldCopies: Pick<OldCopies, 'greet'>,
   ) {
     this.#addresses = new PeerAddresses(node.config.writtenPeers);
   }
@@ -101,8 +101,8 @@ export class Neighbours {
     const { config } = self;
     const nodes = view.nodes();
     if (nodes.length === 0) return;
-    self.versions.follow(view);
-    self.store.noteLevel(view.level);
+    this.versions.follow(view);
+    this.store.noteLevel(view.level);
     const own = view.node(config.nodeId);
     if (own?.state === 'removed') {
       this.wasRemoved(refusalOf(own).message);
@@ -124,7 +124,7 @@ export class Neighbours {
    * 0.
    */
   get recoveries(): readonly Recovery[] {
-    return mergeRecoveries(this.node.view.recoveries, recoveriesOf(this.node.store.recoveries));
+    return mergeRecoveries(this.node.view.recoveries, recoveriesOf(this.store.recoveries));
   }
 
   #set(nodes: readonly PeerAddress[]): void {
@@ -160,7 +160,7 @@ export class Neighbours {
   }
 
   checkHello(hello: pb.Hello.$Properties): HelloRefusal | undefined {
-    const { config, liveness, versions, view } = this.node;
+    const { config, liveness, view } = this.node;
     const nodeId = hello.nodeId ?? '';
     if (hello.clusterId !== config.clusterId)
       return {
@@ -179,15 +179,15 @@ export class Neighbours {
       this.#checkMember(nodeId, hello.peerAddress ?? '');
     if (refusal !== undefined) return refusal;
     return (
-      versions.check(hello, view) ??
+      this.versions.check(hello, view) ??
       this.#addresses.checkDuplicate(hello, liveness.isReachable(nodeId)) ??
-      this.node.oldCopies.greet(hello) ??
+      this.oldCopies.greet(hello) ??
       this.#welcome(hello)
     );
   }
 
   #welcome(hello: pb.Hello.$Properties): undefined {
-    this.node.versions.welcome(hello);
+    this.versions.welcome(hello);
     // Deferred, because updating the peers may close the stream whose Hello is being checked right now.
     if (this.#addresses.note(hello)) this.node.env.clock.soon(() => this.#set(this.#placed));
   }

@@ -30,10 +30,6 @@ import type { StepAnswer } from './step-orders.js';
 
 export interface ReportingNode extends ReportedNode {
   readonly registry: { tickets(group: GroupId): Proposals | undefined };
-  readonly changes: GroupChanges;
-  readonly orders: { answer(group: GroupId): StepAnswer | undefined };
-  /** Receives the reports locally, in case this node hosts group 0 itself. */
-  readonly receivedReports: ReceivedReports;
 }
 
 const SAMPLE_MS = 1_000;
@@ -79,6 +75,10 @@ export class NodeReports {
   constructor(
     private readonly node: ReportingNode,
     private readonly peers: Pick<PeerTransport, 'send'>,
+    private readonly changes: GroupChanges,
+    private readonly orders: { answer(group: GroupId): StepAnswer | undefined },
+    /** Receives the reports locally, in case this node hosts group 0 itself. */
+    private readonly receivedReports: ReceivedReports,
   ) {}
 
   /** Schedules a report on the group for the next tick, because the placement driver may be waiting for this change. */
@@ -111,7 +111,7 @@ export class NodeReports {
   }
 
   #send(listeners: readonly string[], frame: ReportFrame): void {
-    this.node.receivedReports.take(this.node.config.nodeId, frame);
+    this.receivedReports.take(this.node.config.nodeId, frame);
     for (const node of listeners) this.peers.send(node, frame);
   }
 
@@ -160,7 +160,7 @@ export class NodeReports {
    * until this node sees the change in the state of group 0.
    */
   #newsOf(replica: HostedReplica): pb.GroupReport.$Properties | undefined {
-    const { view, changes } = this.node;
+    const { view } = this.node;
     if (view.revision === 0) return undefined;
     const { group, meta, id, term } = replica;
     const held = view.group(group);
@@ -171,13 +171,14 @@ export class NodeReports {
       ackQuorum: meta.configuration.ackQuorum,
       leader: id,
       term,
-      preferred: changes.requestedLeader(replica),
-      wanted: changes.wanted(replica, held?.wantedReplicas ?? 0),
-      migrate: view.level >= LEVEL_OF.intents && held?.intent === undefined && !changes.hasUnrecorded(group),
+      preferred: this.changes.requestedLeader(replica),
+      wanted: this.changes.wanted(replica, held?.wantedReplicas ?? 0),
+      migrate:
+        view.level >= LEVEL_OF.intents && held?.intent === undefined && !this.changes.hasUnrecorded(group),
       direct: unadoptedRequestOf(meta, view),
       range: meta.range,
       born: lastSplitOf(meta),
-      splitKey: changes.requestedSplitKey(replica),
+      splitKey: this.changes.requestedSplitKey(replica),
     };
     return held === undefined || hasChanges(held, led) ? reportToWire(led, held) : undefined;
   }
@@ -187,7 +188,7 @@ export class NodeReports {
     const proposals = this.node.registry.tickets(group);
     const commands = rateOf(known?.commands, proposals?.commandsTaken ?? 0, elapsedMs);
     const keyReads = rateOf(known?.keyReads, proposals?.load.keyReads ?? 0, elapsedMs);
-    const answer = this.node.orders.answer(group);
+    const answer = this.orders.answer(group);
     const splitKey = proposals?.load.splitKey();
     const figures: pb.GroupFigures.$Properties = {
       group,
@@ -202,7 +203,7 @@ export class NodeReports {
       ),
       commandsPerSecond: commands.shown,
       ...(keyReads.shown === 0 ? {} : { keyReadsPerSecond: keyReads.shown }),
-      ...(splitKey !== undefined && this.node.changes.canSplitAt(group, splitKey) ? { splitKey } : {}),
+      ...(splitKey !== undefined && this.changes.canSplitAt(group, splitKey) ? { splitKey } : {}),
       ...(answer === undefined ? {} : { step: { ...answer } }),
     };
     return { figures, key: keyOf(figures), commands, keyReads };

@@ -17,13 +17,6 @@ import type { PeerVersions } from '../peers/peer-versions.js';
 import { LevelRaiser, type ReadHold } from './level-raiser.js';
 import { type PlacementNode, type PlacementReplica, proposePlacement } from './placement-proposals.js';
 
-export interface DrivingNode extends PlacementNode {
-  readonly receivedReports: LatestReports;
-  readonly versions: PeerVersions;
-  readonly store: Pick<NodeStore, 'recoveries'>;
-  readonly orders: { take(orders: readonly pb.StepOrder.$Properties[]): void };
-}
-
 /**
  * The interval between scheduling decisions, which examine the whole cluster. Placement operators (multi-step plans such as a
  * replica move) that have already started advance at every tick instead. Otherwise the move of a small group would spend most of
@@ -40,12 +33,16 @@ export class PlacementDriving {
   #writing = false;
 
   constructor(
-    private readonly node: DrivingNode,
+    private readonly node: PlacementNode,
     readHold: ReadHold,
+    private readonly store: Pick<NodeStore, 'recoveries'>,
+    private readonly versions: PeerVersions,
+    private readonly receivedReports: LatestReports,
+    private readonly orders: { take(orders: readonly pb.StepOrder.$Properties[]): void },
   ) {
     this.#raiser = new LevelRaiser(node.env, readHold);
     this.driver = new PlacementDriver({
-      latestReports: node.receivedReports,
+      latestReports: receivedReports,
       facts: () => {
         const machine = node.placement?.machine;
         if (machine === undefined) fail('the placement driver needs a local replica of group 0');
@@ -77,8 +74,8 @@ export class PlacementDriving {
 
   /** Sends orders to the node that leads their groups. */
   #order(node: string, orders: readonly pb.StepOrder.$Properties[]): void {
-    if (node === this.node.config.nodeId) this.node.orders.take(orders);
-    else this.node.versions.send(node, { orders: [...orders] });
+    if (node === this.node.config.nodeId) this.orders.take(orders);
+    else this.versions.send(node, { orders: [...orders] });
   }
 
   /**
@@ -86,17 +83,16 @@ export class PlacementDriving {
    * round does only that. Nothing else is scheduled until the level supports placement operators.
    */
   #turn({ machine, meta }: PlacementReplica, nowMs: number): DriverTurn {
-    const { versions, liveness } = this.node;
-    const raise = this.#raiser.permit(versions.raise(machine.view, liveness));
+    const { liveness } = this.node;
+    const raise = this.#raiser.permit(this.versions.raise(machine.view, liveness));
     if (raise !== undefined) return { commands: [raise], orders: new Map() };
     if (machine.view.level < LEVEL_OF.operators) return { commands: [], orders: new Map() };
     const { commands, orders } = this.driver.turn(nowMs, this.node.liveness.clusterWallMs());
-    const { store, receivedReports } = this.node;
     const { command } = reconcile(
       meta.recoveryEpoch,
       machine,
-      recoveriesOf(store.recoveries),
-      receivedReports,
+      recoveriesOf(this.store.recoveries),
+      this.receivedReports,
     );
     return { commands: command === undefined ? commands : [command, ...commands], orders };
   }
@@ -106,10 +102,11 @@ export class PlacementDriving {
    * or an empty string if there are none.
    */
   get waitsFor(): string {
-    const { placement, store, receivedReports } = this.node;
+    const { placement } = this.node;
     if (placement === undefined) return '';
-    const recoveries = recoveriesOf(store.recoveries);
-    return reconcile(placement.meta.recoveryEpoch, placement.machine, recoveries, receivedReports).waitsFor;
+    const recoveries = recoveriesOf(this.store.recoveries);
+    return reconcile(placement.meta.recoveryEpoch, placement.machine, recoveries, this.receivedReports)
+      .waitsFor;
   }
 
   async #write(

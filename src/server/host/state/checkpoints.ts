@@ -68,7 +68,8 @@ export class Checkpoints {
 
   /** @param onScrub Called when the scrubber begins to read a group. */
   constructor(
-    private readonly node: Pick<NodeView, 'env' | 'config' | 'host' | 'condition'> & {
+    private readonly node: Pick<NodeView, 'env' | 'config' | 'host'> & {
+      readonly ownCondition: { readonly current: NodeView['condition'] };
       readonly logReaders: LogReaders;
       readonly liveness: Pick<NodeView['liveness'], 'isReachable' | 'conditionOf'>;
       readonly disk: { readonly full: boolean; readonly logBytesWhenFull: number };
@@ -133,11 +134,11 @@ export class Checkpoints {
    */
   #truncatePinned(): void {
     if (this.#pinned.size === 0) return;
-    const { env, config, condition, logReaders } = this.node;
+    const { env, config, ownCondition, logReaders } = this.node;
+    const { lowOnDisk } = ownCondition.current;
     const bytes = this.pinnedBytes;
-    const ignoresPins = bytes > config.limits.backupLogBytes || condition.lowOnDisk;
-    if (ignoresPins)
-      env.log.warn({ bytes, lowOnDisk: condition.lowOnDisk }, 'log truncated before the backup has read it');
+    const ignoresPins = bytes > config.limits.backupLogBytes || lowOnDisk;
+    if (ignoresPins) env.log.warn({ bytes, lowOnDisk }, 'log truncated before the backup has read it');
     for (const [replica, wanted] of this.#pinned) {
       const allowed = ignoresPins ? wanted : Math.min(wanted, logReaders.pinOf(replica.group));
       const to = Math.min(allowed, this.#neededAfter(replica));
