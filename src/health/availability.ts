@@ -1,4 +1,6 @@
 /** Decides whether passengers can buy, and which single failure would stop that. This is the first line of `railkv status` and the console. */
+
+import { hasExpiredCertificate } from '../proto/connection-faults.js';
 import { isPlainSpace, PLACEMENT_GROUP } from '../proto/keys.js';
 import {
   type ClusterFacts,
@@ -8,7 +10,6 @@ import {
 } from '../rules/cluster/selling-quorum.js';
 import { plural } from '../text/format.js';
 import { type ClusterView, conditionOf, type GroupView, laggingOf } from './cluster-view.js';
-import { hasExpiredCertificate } from './credentials.js';
 import { lacksSpace } from './disk-space.js';
 import { Network } from './network.js';
 import { stoppedGroups } from './possible-losses.js';

@@ -1,4 +1,4 @@
-/** Reports the nodes whose limit of open files has lowered `limits.clientConnections`, and recognises a node that has no connection left. */
+/** Reports the nodes whose limit of open files has lowered `limits.clientConnections`. */
 import type { NodeView } from './cluster-view.js';
 import type { Problem } from './problem.js';
 
@@ -14,7 +14,3 @@ export function loweredConnections({ node: { nodeId }, status }: NodeView): Prob
     },
   ];
 }
-
-/** Whether a process accepted the connection and then closed it, as a full listener does. A stopped node refuses it instead. */
-export const wasRejectedByListener = (error: { readonly message: string } | undefined): boolean =>
-  error?.message.includes('the connection was lost') === true;

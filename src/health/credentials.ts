@@ -3,7 +3,6 @@ import type {
   CertificateInUse,
   CredentialFinding,
   CredentialReport,
-  RailkvError,
   ServiceStatus,
 } from '../client/index.js';
 import { DAY_MS } from '../rules/dates.js';
@@ -15,10 +14,6 @@ import { advice } from './step.js';
 
 export const RENEW_SERVICE =
   'run railkv deploy again, or railkv cert client NAME --role service --force, and replace the files, which the process loads without a restart: docs/security.md#rotating-certificates-and-cas';
-
-/** Whether a call failed because the certificate of the process, or a CA in its chain, has expired. */
-export const hasExpiredCertificate = (silence: RailkvError | undefined): boolean =>
-  silence?.message.includes('its certificate has expired') === true;
 
 export function nodeCredentialProblems({ node: { nodeId }, status }: NodeView): Problem[] {
   if (status === undefined) return [];

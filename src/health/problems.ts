@@ -1,11 +1,12 @@
 /** Finds the problems in a view of the cluster, worst first, each with a next step. */
 
+import { hasExpiredCertificate, hasWrongCertificate } from '../proto/connection-faults.js';
 import { formatBytes } from '../text/format.js';
 import { backupProblems } from './backup.js';
 import { isCallerRefused } from './caller-refused.js';
 import { type ClusterView, clusterLevel, type NodeView } from './cluster-view.js';
 import { loweredConnections } from './connections.js';
-import { hasExpiredCertificate, nodeCredentialProblems } from './credentials.js';
+import { nodeCredentialProblems } from './credentials.js';
 import { shortOfSpace } from './disk-space.js';
 import { groupProblems } from './group-problems.js';
 import { leaderZoneProblems } from './leader-zones.js';
@@ -20,7 +21,7 @@ import type { PlacementStatus } from './placement.js';
 import { lossProblems } from './possible-losses.js';
 import type { Problem } from './problem.js';
 import { recoveryConflicts } from './recovery-conflicts.js';
-import { hasWrongCertificate, Remedies } from './remedies.js';
+import { Remedies } from './remedies.js';
 import { replicationNotes, stalledProblems } from './replication.js';
 import { isTimetableNote, type SalesView, salesProblems, unpricedSales } from './sales.js';
 import { advice } from './step.js';

@@ -4,6 +4,11 @@
  */
 
 import type { GroupStatus, StatedCondition } from '../client/index.js';
+import {
+  hasExpiredCertificate,
+  hasWrongCertificate,
+  wasRejectedByListener,
+} from '../proto/connection-faults.js';
 import { PLACEMENT_GROUP } from '../proto/keys.js';
 import { hasFault } from '../rules/cluster/node-condition.js';
 import { type Capabilities, capabilitiesOf, storesSales } from '../rules/cluster/node-faults.js';
@@ -12,18 +17,12 @@ import { commitQuorumOf, electionQuorumOf } from '../rules/quorums.js';
 import { leaderNodeOf } from './availability.js';
 import { isCallerRefused } from './caller-refused.js';
 import { type ClusterView, conditionOf, type GroupView, laggingOf, type NodeView } from './cluster-view.js';
-import { wasRejectedByListener } from './connections.js';
-import { hasExpiredCertificate } from './credentials.js';
 import { startNode } from './jobs.js';
 import { declaredLost, refusedNodes } from './lost-nodes.js';
 import { Network } from './network.js';
 import { stateOf } from './node-state.js';
 import type { PlacementStatus } from './placement.js';
 import type { Step } from './step.js';
-
-/** Such a node runs and takes part in Raft, but it cannot report the fault itself, because no client can connect to it. */
-export const hasWrongCertificate = (silence: NodeView['silence']): boolean =>
-  silence?.message.includes('its certificate is not valid for this address') === true;
 
 /** A single peer cannot outvote a node, so either of their clocks may be the wrong one. */
 export function stepForClock(nodeId: string, { clockDiffers }: StatedCondition): Step {

@@ -1,8 +1,9 @@
 /** Asks every connected service process for its status, and reports the processes that do not respond or that have faults. */
 import { type RailkvClient, RailkvError, type ServiceFault, type ServiceStatus } from '../client/index.js';
+import { hasExpiredCertificate } from '../proto/connection-faults.js';
 import { escapeControlsInLines } from '../text/escape.js';
 import { type ClusterView, NODE_TIMEOUT_MS } from './cluster-view.js';
-import { hasExpiredCertificate, RENEW_SERVICE } from './credentials.js';
+import { RENEW_SERVICE } from './credentials.js';
 import { Network } from './network.js';
 import type { FaultKind, Problem } from './problem.js';
 import { tariffNotes } from './tariff-notes.js';

@@ -3,9 +3,9 @@
  * type ensures that every reason has an entry.
  */
 
-import { wasRejectedByListener } from '../../health/connections.js';
 import { tryServices } from '../../health/outbox.js';
 import { describeStep, FREE_CONNECTIONS, NO_NODE_RESPONDS } from '../../health/step.js';
+import { wasRejectedByListener } from '../../proto/connection-faults.js';
 import type { RailkvError, Reason } from '../../proto/errors.js';
 
 export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
@@ -157,7 +157,7 @@ export function nextStepOf({ reason, metadata, message }: RailkvError): string {
   if (cause === 'recovery') return 'see the recovery procedure in docs/operations.md#lost-quorum';
   if (suspended !== undefined)
     return 'choose another train; if this one does run, staff can resume it: railkv run resume --train TRAIN --date DATE';
-  if (reason === 'UNREACHABLE' && wasRejectedByListener({ message })) return FREE_CONNECTIONS;
+  if (reason === 'UNREACHABLE' && wasRejectedByListener({ message, metadata })) return FREE_CONNECTIONS;
   if (reason !== 'SERVICES_AWAY' || clusterId === undefined) return NEXT_STEPS[reason];
   return `check the log of the services for connection errors; or start them with a test bank: ${tryServices(clusterId)}`;
 }

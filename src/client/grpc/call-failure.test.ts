@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { Reason } from '../../proto/errors.js';
+import {
+  hasExpiredCertificate,
+  hasWrongCertificate,
+  wasRejectedByListener,
+} from '../../proto/connection-faults.js';
+import { RailkvError, type Reason } from '../../proto/errors.js';
 import { callFailure } from './call-failure.js';
 
 const said = (reason: Reason, details: string, code = 14, isSecure = false): string =>
@@ -87,4 +92,34 @@ describe('a call that failed before a node responded', () => {
 
 it('asks for the client address if a method is missing, as it is at a peer address', () => {
   expect(said('NOT_IMPLEMENTED', '', 12)).toContain('client address');
+});
+
+describe.each([
+  ['UNREACHABLE', 'Connection dropped', ['lost']],
+  ['INTERNAL', 'Write error: write after end', ['lost']],
+  ['UNREACHABLE', 'Error: certificate has expired', ['expired']],
+  ['UNREACHABLE', "Hostname/IP does not match certificate's altnames", ['wrong']],
+  ['UNREACHABLE', 'socket closed: certificate has expired', ['lost', 'expired']],
+  ['UNREACHABLE', 'connect ECONNREFUSED 127.0.0.1:1', []],
+] as const)('the faults of a connection that failed with %s, %s', (reason, details, expected) => {
+  const call = { address: 'h1:7200', isSecure: true };
+  const { message, metadata } = callFailure(call, { code: 14, reason, details }, undefined);
+  const faultsOf = (error: RailkvError): string[] => [
+    ...(wasRejectedByListener(error) ? ['lost'] : []),
+    ...(hasExpiredCertificate(error) ? ['expired'] : []),
+    ...(hasWrongCertificate(error) ? ['wrong'] : []),
+  ];
+
+  it('are known from the metadata, whatever the message says', () => {
+    expect(faultsOf(new RailkvError('UNREACHABLE', 'other words', { metadata }))).toEqual(expected);
+  });
+
+  it('are known from the message of an older process, which sends no metadata', () => {
+    expect(faultsOf(new RailkvError('UNREACHABLE', message))).toEqual(expected);
+  });
+});
+
+it('does not read the message of an error that states its faults', () => {
+  const metadata = { connection_faults: 'connection_lost' };
+  expect(hasExpiredCertificate({ message: 'its certificate has expired', metadata })).toBe(false);
 });

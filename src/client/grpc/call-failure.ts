@@ -2,10 +2,12 @@
  * Builds the error for a call that failed before any node responded. The messages of grpc-js, Node and OpenSSL are replaced with
  * clearer ones, and the original error is kept as the cause.
  */
+import { faultMetadata } from '../../proto/connection-faults.js';
 import { RailkvError, type Reason } from '../../proto/errors.js';
-import { connectionHint } from './channel-credentials.js';
+import { certificateFault, connectionHint } from './channel-credentials.js';
 
 const CANCELLED = 1;
+const LOST = 'the connection was lost';
 
 /**
  * Matches the texts with which grpc-js reports a broken HTTP/2 stream or connection as INTERNAL or CANCELLED. Overload causes them: for
@@ -20,10 +22,10 @@ const CONNECTION: readonly (readonly [RegExp, string])[] = [
   [/ETIMEDOUT|in time|timed? ?out|ping/i, 'the connection timed out'],
   [/EHOSTUNREACH|ENETUNREACH|EHOSTDOWN/, 'no route to the host'],
   [/EACCES|EPERM/, 'this machine does not allow the connection'],
-  [/ECONNRESET|EPIPE|dropped|socket|GOAWAY|RST_STREAM|disconnect|closed|gone/i, 'the connection was lost'],
+  [/ECONNRESET|EPIPE|dropped|socket|GOAWAY|RST_STREAM|disconnect|closed|gone/i, LOST],
   [/certificate|altname|SSL|TLS|wrong version number|alert|handshake/i, 'the TLS handshake failed'],
   // grpc-js reports this if the server accepts the connection and closes it without an error.
-  [/Failed to connect/, 'the connection was lost'],
+  [/Failed to connect/, LOST],
 ];
 
 /**
@@ -38,29 +40,27 @@ export function callFailure(
 ): RailkvError {
   const { reason, code, details } = status;
   if (reason === 'INTERNAL' && RESET.test(details))
-    return new RailkvError('UNREACHABLE', `${call.address} cannot be reached: the connection was lost`, {
+    return new RailkvError('UNREACHABLE', `${call.address} cannot be reached: ${LOST}`, {
+      metadata: faultMetadata('connection_lost'),
       cause,
     });
-  return new RailkvError(
-    reason,
-    code === CANCELLED ? cancelledMessage(call) : failureMessage(call, reason, details),
-    { cause },
-  );
+  if (code === CANCELLED)
+    return new RailkvError(reason, `the call to ${call.address} was cancelled`, { cause });
+  if (reason !== 'UNREACHABLE')
+    return new RailkvError(reason, failureMessage(call, reason, details), { cause });
+  const [, what] = CONNECTION.find(([pattern]) => pattern.test(details)) ?? [];
+  const why = `${what === undefined ? '' : `: ${what}`}${connectionHint(details, call.isSecure)}`;
+  const certificate = call.isSecure ? certificateFault(details) : undefined;
+  const metadata = faultMetadata(what === LOST ? 'connection_lost' : undefined, certificate);
+  return new RailkvError(reason, `${call.address} cannot be reached${why}`, { metadata, cause });
 }
 
-const cancelledMessage = ({ address }: { readonly address: string }): string =>
-  `the call to ${address} was cancelled`;
-
 function failureMessage(
-  { address, isSecure, timeoutMs }: Parameters<typeof callFailure>[0],
+  { address, timeoutMs }: Parameters<typeof callFailure>[0],
   reason: Reason,
   details: string,
 ): string {
   switch (reason) {
-    case 'UNREACHABLE': {
-      const [, what] = CONNECTION.find(([pattern]) => pattern.test(details)) ?? [];
-      return `${address} cannot be reached${what === undefined ? '' : `: ${what}`}${connectionHint(details, isSecure)}`;
-    }
     case 'DEADLINE_EXCEEDED': {
       const within = timeoutMs === undefined ? 'in time' : `within ${Math.round(timeoutMs)} ms`;
       return /LB pick|name resolution|subchannel/i.test(details) && !/remote_addr/.test(details)

@@ -8,6 +8,7 @@ import { checkServerIdentity, createSecureContext, type SecureContext } from 'no
 import { type ChannelCredentials, type ChannelOptions, credentials } from '@grpc/grpc-js';
 import { certificatesOf } from '../../env/certificate-chain.js';
 import { encryptedKeyFault, keyFault } from '../../env/certificate-faults.js';
+import type { ConnectionFault } from '../../proto/connection-faults.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { TlsOptions } from '../options.js';
 
@@ -79,15 +80,22 @@ export function mismatchOf({ certificate, key }: TlsOptions): string | undefined
   }
 }
 
+/** @param details The error text from OpenSSL or grpc-js. */
+export function certificateFault(details: string): ConnectionFault | undefined {
+  if (/altnames|does not match certificate/i.test(details)) return 'certificate_mismatch';
+  return /certificate has expired/i.test(details) ? 'certificate_expired' : undefined;
+}
+
 /**
  * Returns advice to append to the message of a failed TLS connection, or an empty string.
  * @param details The error text from OpenSSL or grpc-js.
  */
 export function connectionHint(details: string, isSecure: boolean): string {
   if (!isSecure) return '';
-  if (/altnames|does not match certificate/i.test(details))
+  const fault = certificateFault(details);
+  if (fault === 'certificate_mismatch')
     return '; its certificate is not valid for this address: create one with railkv cert node NODE --host ADDRESS, or for a service process with railkv cert client NAME --role service --host ADDRESS';
-  if (/certificate has expired/i.test(details))
+  if (fault === 'certificate_expired')
     return '; its certificate has expired: renew it with railkv cert node NODE --force, or for a service process with railkv cert client NAME --role service --force';
   if (/certificate is not yet valid/i.test(details))
     return '; its certificate is not valid yet: compare the clocks of this machine and of the machine that issued it';
