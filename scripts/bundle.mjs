@@ -137,6 +137,8 @@ async function bundleCli({ build }) {
     platform: 'node',
     format: 'esm',
     packages: 'external',
+    // extra-typings only re-exports commander's classes, so the bundle saves the time of loading it.
+    alias: { '@commander-js/extra-typings': 'commander' },
     plugins: [{ name: 'keep-url', setup: ({ onLoad }) => onLoad({ filter: /\.js$/ }, keepUrl) }],
   });
 }

@@ -1,8 +1,8 @@
 /** The interface through which a command registers itself and runs, and the formatting of examples in its help. */
-import type { Command } from 'commander';
 import type { ExitCode } from '../proto/exit-codes.js';
 import type { CliHost } from './host.js';
 import { type Invocation, invoke, type Result } from './invocation.js';
+import type { CliCommand } from './options.js';
 import { repeatsOptions } from './output/pasteable.js';
 import { wrap } from './output/table.js';
 
@@ -15,7 +15,7 @@ export interface Cli {
    *   only after a failure, so the other commands are loaded only then.
    */
   run(
-    command: Command,
+    command: CliCommand,
     kind: 'reads' | 'changes' | 'serves',
     work: (invocation: Invocation) => Promise<Result>,
   ): Promise<void>;

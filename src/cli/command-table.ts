@@ -2,7 +2,7 @@
  * Lists every command by name, in the groups and the order of the help. Each command is imported on demand, so that `railkv buy` does
  * not have to load the server's code.
  */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import type { Cli } from './cli.js';
 
 type AddCommand = (program: Command, cli: Cli) => void;

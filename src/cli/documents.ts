@@ -1,11 +1,11 @@
 /** `--document`: names a passenger by the number of an identity document, as the shop does, instead of by a passenger id. */
-import { Option } from 'commander';
+import { Option } from '@commander-js/extra-typings';
 import { normalizeDocument, type Passenger } from '../client/index.js';
 import { DOCUMENT_SHAPE } from '../rules/orders/passenger-document.js';
 import { UsageError } from '../text/usage-error.js';
 import type { Invocation } from './invocation.js';
 
-export const documentOption = (value: string, description: string): Option =>
+export const documentOption = <Value extends string>(value: Value, description: string) =>
   new Option(`--document ${value}`, `instead of --passenger: ${description}`).conflicts('passenger');
 
 /**
@@ -15,7 +15,7 @@ export const documentOption = (value: string, description: string): Option =>
 export async function passengerIdsOf(
   documents: readonly string[],
   invocation: Invocation,
-): Promise<readonly string[]> {
+): Promise<string[]> {
   const seen = new Set<string>();
   for (const text of documents) {
     const document = normalizeDocument(text);
@@ -25,7 +25,7 @@ export async function passengerIdsOf(
       throw new UsageError(`document '${text}' is named twice`, 'name each passenger once');
     seen.add(document);
   }
-  return await (await invocation.client()).orders.passengerIds(documents, invocation.call);
+  return [...(await (await invocation.client()).orders.passengerIds(documents, invocation.call))];
 }
 
 /** Replaces the `id` of each passenger, which holds a document number, with the passenger id. */

@@ -1,6 +1,6 @@
-import { Command } from 'commander';
+import { Command } from '@commander-js/extra-typings';
 import { expect, it } from 'vitest';
-import { feedOptions } from './commands/timetable/feed-options.js';
+import { shiftOption } from './commands/timetable/feed-options.js';
 import type { CliHost } from './host.js';
 import { invoke } from './invocation.js';
 import { clusterOptions } from './options.js';
@@ -9,8 +9,7 @@ import { FakeTerminal } from './testing/fakes.js';
 it('neither uses nor suggests the date of `start --as` as the caller', async () => {
   const root = new Command('railkv');
   clusterOptions(root.command('status'));
-  const start = root.command('start');
-  for (const option of feedOptions()) start.addOption(option);
+  const start = shiftOption(root.command('start'));
   start.parseOptions(['--as', 'tomorrow']);
   const terminal = new FakeTerminal();
   const host: CliHost = {

@@ -2,7 +2,7 @@
  * Runs one command: parses the common options, connects to the cluster on first use, prints the result or the error, sets the
  * exit code and closes the connection.
  */
-import type { Command } from 'commander';
+import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import type { RailkvClient } from '../client/index.js';
 import { findSecurity } from '../ops/launch/security.js';
 import { findSeeds } from '../ops/launch/seeds.js';
@@ -15,7 +15,7 @@ import { addressMapOf } from './address-map.js';
 import { DEFAULT_TIMEZONE } from './dates.js';
 import { withAdviceIfEmpty } from './empty-store.js';
 import type { CliHost } from './host.js';
-import { type CommonValues, timeoutMs } from './options.js';
+import { type CliCommand, type CommonFlags, timeoutMs } from './options.js';
 import { type Colours, coloursFor } from './output/colour.js';
 import { errorReportOf, renderError, renderErrorJson, renderNext } from './output/errors.js';
 import { type Json, renderJson } from './output/json.js';
@@ -67,12 +67,12 @@ export interface Invocation {
  */
 export async function invoke(
   host: CliHost,
-  command: Command,
+  command: CliCommand,
   changes: boolean,
   work: (invocation: Invocation) => Promise<Result>,
   ending: (code: ExitCode) => void,
 ): Promise<void> {
-  const options = command.opts<CommonValues>();
+  const options = command.opts();
   const { terminal } = host;
   const json = options.output === 'json';
   let connected: Promise<RailkvClient> | undefined;
@@ -142,11 +142,11 @@ export async function invoke(
   }
 }
 
-function callerOf(command: Command, { terminal, defaultCaller }: CliHost): string {
+function callerOf(command: CommandUnknownOpts, { terminal, defaultCaller }: CliHost): string {
   const option = callerOption(command);
-  const named = option && command.opts<Record<string, string | undefined>>()[option.attributeName()];
+  const named = option && command.getOptionValue(option.attributeName());
   const fromEnv = terminal.env['RAILKV_CALLER'];
-  const caller = named ?? (fromEnv === undefined || fromEnv === '' ? defaultCaller() : fromEnv);
+  const caller = typeof named === 'string' ? named : fromEnv || defaultCaller();
   if (caller === '')
     throw new UsageError('the caller name is empty', 'pass --as CALLER, or set RAILKV_CALLER');
   return caller;
@@ -154,7 +154,7 @@ function callerOf(command: Command, { terminal, defaultCaller }: CliHost): strin
 
 async function connect(
   host: CliHost,
-  options: CommonValues,
+  options: CommonFlags,
   caller: string,
   timeout: number | undefined,
 ): Promise<RailkvClient> {

@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs';
-import type { Command } from 'commander';
+import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { describe, expect, it } from 'vitest';
 import { EXIT } from '../proto/exit-codes.js';
 import { buildProgram } from './program.js';
 import { FakeTerminal, runWith } from './testing/fakes.js';
 
 function leaves(
-  command: Command,
+  command: CommandUnknownOpts,
   path: readonly string[] = [],
-): { path: readonly string[]; command: Command }[] {
+): { path: readonly string[]; command: CommandUnknownOpts }[] {
   if (command.commands.length === 0) return [{ path, command }];
   return command.commands.flatMap((child) => leaves(child, [...path, child.name()]));
 }

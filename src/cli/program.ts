@@ -1,6 +1,6 @@
 /** Builds the commander program with its commands and help, and maps parse errors to exit codes. */
 
-import { Command, CommanderError } from 'commander';
+import { Command, CommanderError, type CommandUnknownOpts } from '@commander-js/extra-typings';
 import { EXIT, type ExitCode } from '../proto/exit-codes.js';
 import { type Cli, makeCli } from './cli.js';
 import { addCommands, COMMAND_GROUPS } from './command-table.js';
@@ -68,9 +68,9 @@ export async function runCli(
  * similar command, which it does not do for an argument of `help`.
  */
 function helpOfKnown(program: Command, args: readonly string[]): readonly string[] {
-  let command = program;
+  let command: CommandUnknownOpts = program;
   for (const [at, arg] of args.entries()) {
-    const known = (name: string | undefined): Command | undefined =>
+    const known = (name: string | undefined) =>
       command.commands.find((each) => each.name() === name || each.aliases().includes(name ?? ''));
     const asked = args[at + 1];
     if (arg === 'help' && known(arg) === undefined && asked !== undefined && !asked.startsWith('-'))

@@ -3,7 +3,7 @@
  * unknown.
  */
 
-import type { Command } from 'commander';
+import { type Command, Option } from '@commander-js/extra-typings';
 import {
   type Offer,
   type Order,
@@ -23,6 +23,7 @@ import { isArchivedDate, trainArchived } from './archived-date.js';
 import { checkDate, parseTime, TRAVEL_DATE_HELP } from './dates.js';
 import type { Invocation, Result } from './invocation.js';
 import { onLocalDate, zoneOfOffers } from './local-date.js';
+import { type OptionsOf, optionGroup } from './options.js';
 import { dateAndTime, nextOfOrder, orderJson, renderOrder } from './output/order.js';
 import { translated } from './station-names.js';
 
@@ -37,27 +38,29 @@ export interface TrainChoice {
   readonly departs: string | undefined;
 }
 
-export interface JourneyValues extends Pick<TrainChoice, 'train' | 'date' | 'from' | 'to'> {
-  readonly line?: string;
-  readonly departs?: string;
-}
+export type JourneyFlags = OptionsOf<typeof journeyOptions>;
 
-/** Adds the options that select a train between two stations. */
-export function journeyOptions(command: Command): Command {
+function declareJourney<IsRequired extends boolean>(command: Command, isRequired: IsRequired) {
   return command
     .requiredOption(
       '--train <number>',
       'train number, id or display name; of two numbers, such as C2909/C2912, either one',
     )
-    .requiredOption('--date <date>', TRAVEL_DATE_HELP)
-    .requiredOption('--from <station>', 'station name or code')
-    .requiredOption('--to <station>', 'station name or code')
+    .addOption(new Option('--date <date>', TRAVEL_DATE_HELP).makeOptionMandatory(isRequired))
+    .addOption(new Option('--from <station>', 'station name or code').makeOptionMandatory(isRequired))
+    .addOption(new Option('--to <station>', 'station name or code').makeOptionMandatory(isRequired))
     .option('--departs <time>', 'departure time, such as 08:15, if several trains have this number')
     .option('--line <line>', 'the line, if several lines have a train with this number');
 }
 
+/** Adds the options that select a train between two stations. */
+export const journeyOptions = optionGroup((command: Command) => declareJourney(command, true));
+
+/** Adds the same options for a change of an order, which requires only `--train`. */
+export const changedJourneyOptions = optionGroup((command: Command) => declareJourney(command, false));
+
 /** @throws UsageError if the date or the time is not valid */
-export function trainChoiceOf({ train, date, from, to, line, departs }: JourneyValues): TrainChoice {
+export function trainChoiceOf({ train, date, from, to, line, departs }: JourneyFlags): TrainChoice {
   checkDate(date);
   return { train, date, from, to, line, departs: departs === undefined ? undefined : parseTime(departs) };
 }

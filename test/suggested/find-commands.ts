@@ -1,5 +1,5 @@
 /** Finds the railkv commands in the manual, the deployment's files, the protos and the strings of the source. */
-import type { Command } from 'commander';
+import type { CommandUnknownOpts as Command } from '@commander-js/extra-typings';
 import ts from 'typescript';
 
 export interface Suggestion {

@@ -1,6 +1,6 @@
 /** `railkv buy` and `railkv hold`: buy seats on a train, or hold them until a deadline. */
 
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import type {
   BuyerOption,
   BuyRequest,
@@ -19,35 +19,27 @@ import type { Invocation } from '../invocation.js';
 import {
   buyerOf,
   buyerOption,
+  type CliCommand,
   clusterOptions,
   collect,
+  type OptionsOf,
+  optionGroup,
   requestIdOf,
   requestIdOption,
   timezoneOption,
 } from '../options.js';
-import { type BookingValues, bookingOptions, findBooking } from '../orders/booking.js';
-import { adviseOnPrice, type NoPriceValues, noPriceOf, noPriceOption } from '../orders/no-price.js';
+import { bookingOptions, findBooking } from '../orders/booking.js';
+import { adviseOnPrice, noPriceOf, noPriceOption } from '../orders/no-price.js';
 import { passOption, throughRooms } from '../orders/waiting-room.js';
 import { NEXT_STEPS } from '../output/next-steps.js';
 import { parsePassengers, withChoices } from '../passengers.js';
-import { findOffer, type JourneyValues, journeyOptions, orderResult, trainChoiceOf } from '../purchase.js';
+import { findOffer, journeyOptions, orderResult, trainChoiceOf } from '../purchase.js';
 import { settled } from '../settled.js';
 import { cardOption, checkCard, payNewOrder } from './payments/pay.js';
 
 const DEFAULT_HOLD = '10m';
 
-interface BuyValues extends JourneyValues, NoPriceValues, BookingValues {
-  readonly class: string;
-  readonly passenger?: readonly string[];
-  readonly document?: readonly string[];
-  readonly seat?: readonly string[];
-  readonly kind?: readonly string[];
-  readonly hold?: string | true;
-  readonly requestId?: string;
-  readonly buyer?: string;
-  readonly card?: string;
-  readonly pass?: readonly string[];
-}
+type BuyFlags = OptionsOf<typeof purchaseOptions> & OptionsOf<typeof cardOption>;
 
 const NOTES = `On a line that has fares, a seat is sold only at its price. If the price is unavailable, for example because no order service is
 running, the command is refused unless you pass --no-price.
@@ -79,9 +71,9 @@ export function addBuy(parent: Command, cli: Cli): void {
         NOTES,
       ),
     )
-    .action((values: BuyValues) => {
+    .action((values) => {
       const hold = values.hold === true ? DEFAULT_HOLD : values.hold;
-      return purchase(cli, command, values, hold);
+      return purchase(cli, command, values, hold, typeof values.hold === 'string');
     });
 }
 
@@ -102,11 +94,13 @@ export function addHold(parent: Command, cli: Cli): void {
         NOTES,
       ),
     )
-    .action((values: BuyValues & { readonly for: string }) => purchase(cli, command, values, values.for));
+    .action((values) =>
+      purchase(cli, command, values, values.for, command.getOptionValueSource('for') === 'cli'),
+    );
 }
 
-function purchaseOptions(command: Command): Command {
-  journeyOptions(command)
+const purchaseOptions = optionGroup((command: Command) => {
+  const chosen = journeyOptions(command)
     .requiredOption('--class <class>', 'seat class, such as second, first or business')
     .option(
       '--passenger <id[:window|aisle]>',
@@ -126,10 +120,16 @@ function purchaseOptions(command: Command): Command {
     )
     .option('--kind <[id=]kind>', "a passenger's reduced fare, such as B=child; repeat for each", collect)
     .addOption(passOption());
-  return clusterOptions(timezoneOption(requestIdOption(buyerOption(noPriceOption(bookingOptions(command))))));
-}
+  return clusterOptions(timezoneOption(requestIdOption(buyerOption(noPriceOption(bookingOptions(chosen))))));
+});
 
-function purchase(cli: Cli, command: Command, values: BuyValues, hold: string | undefined): Promise<void> {
+function purchase(
+  cli: Cli,
+  command: CliCommand,
+  values: BuyFlags,
+  hold: string | undefined,
+  isSpanGiven: boolean,
+): Promise<void> {
   return cli.run(command, 'changes', async (invocation) => {
     const named = withChoices(parsePassengers(values.document ?? values.passenger ?? []), values);
     checkCard(values.card);
@@ -158,7 +158,6 @@ function purchase(cli: Cli, command: Command, values: BuyValues, hold: string | 
       ...buyerOf(values),
       ...noPriceOf(values),
     };
-    const isSpanGiven = command.getOptionValueSource('for') === 'cli' || typeof values.hold === 'string';
     const askedMs = isSpanGiven ? holdMs : undefined;
     const placed = noPrice ? undefined : await placeAtPrice(client, request, askedMs, values, invocation);
     if (placed !== undefined) {
@@ -189,7 +188,7 @@ async function placeAtPrice(
   client: RailkvClient,
   { requestId, ...request }: BuyRequest & CommandOptions & BuyerOption & { readonly offer: Offer },
   holdMs: number | undefined,
-  values: BuyValues,
+  values: BuyFlags,
   invocation: Invocation,
 ): Promise<PlacedOrder | undefined> {
   const asked = {

@@ -1,5 +1,5 @@
 /** `railkv buyer erase`: deletes a buyer's contact details, saved passengers and order list, and reports which data remains and for how long. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import type { BuyerErasure, UnsettledOrder } from '../../client/index.js';
 import { DAY_MS } from '../../rules/dates.js';
 import { EVENT_KEPT_MS, LOG_KEPT_MS_MAX } from '../../rules/retention.js';
@@ -8,14 +8,8 @@ import { plural } from '../../text/format.js';
 import { type Cli, examples } from '../cli.js';
 import { confirm } from '../confirm.js';
 import type { Invocation, Result } from '../invocation.js';
-import { clusterOptions } from '../options.js';
+import { clusterOptions, type OptionsOf } from '../options.js';
 import { renderFacts } from '../output/table.js';
-
-interface EraseValues {
-  readonly dryRun?: true;
-  readonly force?: true;
-  readonly yes?: true;
-}
 
 const CAUSES: Readonly<Record<UnsettledOrder['cause'], string>> = {
   refund: 'a refund is pending or has failed',
@@ -25,8 +19,8 @@ const CAUSES: Readonly<Record<UnsettledOrder['cause'], string>> = {
   unreadable: 'it cannot be read now',
 };
 
-export function addBuyer(parent: Command, cli: Cli): void {
-  const command = parent
+export function addBuyer(parent: Command, cli: Cli) {
+  const own = parent
     .command('buyer')
     .description("Erase a buyer's personal data.")
     .command('erase')
@@ -40,23 +34,23 @@ export function addBuyer(parent: Command, cli: Cli): void {
       'erase although an order is unsettled; refunds are still paid, but nothing is notified',
     )
     .option('-y, --yes', 'do not ask for confirmation');
-  clusterOptions(command)
-    .addHelpText(
-      'after',
-      examples(
-        ['railkv buyer erase alice --dry-run', 'railkv buyer erase alice --yes'],
-        'It needs the role operator or service, and a running order service. Tickets stay valid. If it is interrupted, run it again.',
-      ),
-    )
-    .action((buyer: string, values: EraseValues) =>
-      cli.run(command, values.dryRun ? 'reads' : 'changes', (invocation) => erase(invocation, buyer, values)),
-    );
+  const command = clusterOptions(own).addHelpText(
+    'after',
+    examples(
+      ['railkv buyer erase alice --dry-run', 'railkv buyer erase alice --yes'],
+      'It needs the role operator or service, and a running order service. Tickets stay valid. If it is interrupted, run it again.',
+    ),
+  );
+  command.action((buyer, values) =>
+    cli.run(command, values.dryRun ? 'reads' : 'changes', (invocation) => erase(invocation, buyer, values)),
+  );
+  return command;
 }
 
 async function erase(
   invocation: Invocation,
   buyer: string,
-  { dryRun, force, yes }: EraseValues,
+  { dryRun, force, yes }: OptionsOf<typeof addBuyer>,
 ): Promise<Result> {
   const { orders } = await invocation.client();
   const preview = await orders.eraseBuyer(buyer, { ...invocation.call, dryRun: true });

@@ -1,5 +1,5 @@
 /** `railkv change`: moves paid tickets to another train or class, after showing the cost. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import {
   type ChangeQuote,
   formatAmount,
@@ -18,46 +18,28 @@ import {
   buyerOption,
   clusterOptions,
   collect,
+  type OptionsOf,
   requestIdOf,
   requestIdOption,
   timezoneOption,
 } from '../options.js';
 import { passOption, throughRooms } from '../orders/waiting-room.js';
 import { parseSeats } from '../passengers.js';
-import {
-  findOffer,
-  type JourneyValues,
-  journeyOptions,
-  orderResult,
-  trainChoiceOf,
-  viewOf,
-} from '../purchase.js';
+import { changedJourneyOptions, findOffer, orderResult, trainChoiceOf, viewOf } from '../purchase.js';
 import { canonicalReference, checkReference } from '../references.js';
 import { settled } from '../settled.js';
-import { cardOption, checkCard, type PayValues, payNewOrder } from './payments/pay.js';
-
-interface ChangeValues extends Partial<JourneyValues>, PayValues {
-  readonly train: string;
-  readonly class?: string;
-  readonly passenger?: readonly string[];
-  readonly document?: readonly string[];
-  readonly seat?: readonly string[];
-  readonly pass?: readonly string[];
-  readonly requestId?: string;
-  readonly dryRun?: true;
-  readonly yes?: true;
-}
+import { cardOption, checkCard, payNewOrder } from './payments/pay.js';
 
 const NOTES = `The date, the stations and the class are those of the old order, unless you give others. The old tickets stay valid until the
 new ones are certain. A ticket can be changed once, unless a delay or cancellation makes another change necessary.`;
 
-export function addChange(parent: Command, cli: Cli): void {
-  const command = parent
-    .command('change')
-    .description('Move paid tickets to another train or class, after showing the cost.')
-    .argument('<reference>', 'the order reference: LINE/TRAIN/DATE/ID', canonicalReference);
-  for (const option of journeyOptions(command).options) option.makeOptionMandatory(option.name() === 'train');
-  command
+export function addChange(parent: Command, cli: Cli) {
+  const own = changedJourneyOptions(
+    parent
+      .command('change')
+      .description('Move paid tickets to another train or class, after showing the cost.')
+      .argument('<reference>', 'the order reference: LINE/TRAIN/DATE/ID', canonicalReference),
+  )
     .option('--class <class>', 'seat class, such as second, first or business')
     .option('--passenger <id...>', 'only the tickets of these passengers')
     .addOption(documentOption('<number...>', "the numbers of the passengers' identity documents"))
@@ -65,25 +47,29 @@ export function addChange(parent: Command, cli: Cli): void {
     .addOption(passOption())
     .option('--dry-run', 'only show the cost')
     .option('--yes', 'accept the cost without asking');
-  clusterOptions(timezoneOption(requestIdOption(buyerOption(cardOption(command)))))
-    .addHelpText(
-      'after',
-      examples(
-        [
-          'railkv change jinghu/G1/2026-12-01/4711 --train G3 --dry-run',
-          'railkv change jinghu/G1/2026-12-01/4711 --train G3 --date +5d --passenger P1',
-        ],
-        NOTES,
-      ),
-    )
-    .action((reference: string, values: ChangeValues) =>
-      cli.run(command, values.dryRun ? 'reads' : 'changes', (invocation) =>
-        change(reference, values, invocation),
-      ),
-    );
+  const command = clusterOptions(timezoneOption(requestIdOption(buyerOption(cardOption(own))))).addHelpText(
+    'after',
+    examples(
+      [
+        'railkv change jinghu/G1/2026-12-01/4711 --train G3 --dry-run',
+        'railkv change jinghu/G1/2026-12-01/4711 --train G3 --date +5d --passenger P1',
+      ],
+      NOTES,
+    ),
+  );
+  command.action((reference, values) =>
+    cli.run(command, values.dryRun ? 'reads' : 'changes', (invocation) =>
+      change(reference, values, invocation),
+    ),
+  );
+  return command;
 }
 
-async function change(reference: string, values: ChangeValues, invocation: Invocation): Promise<Result> {
+async function change(
+  reference: string,
+  values: OptionsOf<typeof addChange>,
+  invocation: Invocation,
+): Promise<Result> {
   checkReference(reference);
   checkCard(values.card);
   const seats = values.seat && parseSeats(values.seat);

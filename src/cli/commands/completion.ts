@@ -3,8 +3,10 @@
  * WORDS...` on each Tab, so its suggestions always match the installed version.
  */
 
+import assert from 'node:assert';
 import completions from '@bomb.sh/tab/commander';
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
+import { Command as UntypedCommand } from 'commander';
 import { examples } from '../cli.js';
 
 const NOTES = `To enable completion permanently, add the line to ~/.bashrc or ~/.zshrc. bash needs the package bash-completion. The script runs railkv
@@ -12,6 +14,7 @@ on each Tab, so railkv must be on the PATH, and you do not need to regenerate th
 
 /** Must be called after all other commands are added, because it completes only the commands that exist by then. */
 export function addCompletion(program: Command): void {
+  assert(program instanceof UntypedCommand); // The library asks for commander's own type of the same class.
   completions(program, { completionCommandName: 'completion' });
   for (const command of program.commands) {
     if (command.name() === 'completion')

@@ -1,5 +1,5 @@
 /** `railkv contact`: shows or sets the addresses to which a buyer's notifications are sent. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import type { OrderContact } from '../../client/index.js';
 import { dateIn, isoIn, timeIn } from '../../text/time-zones.js';
 import { UsageError } from '../../text/usage-error.js';
@@ -7,14 +7,6 @@ import { type Cli, examples } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
 import { buyerOf, buyerOption, clusterOptions, timezoneOption } from '../options.js';
 import { renderFacts } from '../output/table.js';
-
-interface ContactValues {
-  readonly email?: string;
-  readonly webhook?: string;
-  readonly language?: string;
-  readonly remove?: true;
-  readonly buyer?: string;
-}
 
 export function addContact(parent: Command, cli: Cli): void {
   const command = parent
@@ -35,7 +27,7 @@ export function addContact(parent: Command, cli: Cli): void {
         'railkv contact --webhook https://example.com/tickets',
       ]),
     )
-    .action((values: ContactValues) => {
+    .action((values) => {
       const { email, webhook, language, remove } = values;
       const changes = [email, webhook, language].some((value) => value !== undefined);
       return cli.run(command, changes || remove ? 'changes' : 'reads', async (invocation) => {

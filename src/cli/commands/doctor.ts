@@ -3,7 +3,7 @@
  * a consistent snapshot of a running cluster, so it checks twice and reports only the problems found both times.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { type Diagnosis, runChecks } from '../../health/doctor/diagnosis.js';
 import { examine } from '../../health/doctor/examination.js';
 import { EXIT } from '../../proto/exit-codes.js';
@@ -37,7 +37,7 @@ export function addDoctor(parent: Command, cli: Cli): void {
       'after',
       examples(['railkv doctor', 'railkv doctor -o json', 'railkv doctor --bundle support.json'], NOTES),
     )
-    .action((values: { readonly recheck: string; readonly bundle?: string; readonly config?: string }) =>
+    .action((values) =>
       cli.run(command, 'reads', async (invocation) => {
         if (values.bundle !== undefined) return writeBundle(values.bundle, values.config, invocation);
         const client = await invocation.client();

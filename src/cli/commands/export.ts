@@ -14,7 +14,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { type ChangedOrder, RailkvError } from '../../client/index.js';
 import { withoutPassengers } from '../../ops/backup/archiver.js';
 import { replaceFile } from '../../ops/deploy/folder-files.js';
@@ -24,18 +24,12 @@ import { shellWord } from '../../text/shell-word.js';
 import { UsageError } from '../../text/usage-error.js';
 import { type Cli, examples } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
-import { clusterOptions } from '../options.js';
+import { clusterOptions, type OptionsOf } from '../options.js';
 import { renderJsonLine } from '../output/json.js';
 import { outageWarnings } from '../output/progress.js';
 import type { Terminal } from '../terminal.js';
 
-interface ExportValues {
-  readonly cursor?: string;
-  readonly out?: string;
-  readonly follow?: true;
-  readonly line?: readonly string[];
-  readonly withPassengers?: true;
-}
+type ExportFlags = OptionsOf<typeof addExport>;
 
 /** Only their owner may read the files, because orders name their buyers. */
 const FILE_MODE = 0o600;
@@ -50,8 +44,8 @@ const NOTES = `Each line is {"revision": N, "order": {...}}, with the order's la
 
 It needs the role staff, operator or service, and is audited. Passenger ids are replaced with #1, #2 and so on.`;
 
-export function addExport(parent: Command, cli: Cli): void {
-  const command = parent
+export function addExport(parent: Command, cli: Cli) {
+  const own = parent
     .command('export')
     .description('Copy orders to another system, such as a data warehouse.')
     .command('orders')
@@ -61,27 +55,27 @@ export function addExport(parent: Command, cli: Cli): void {
     .option('--follow', 'keep running, and write each change as it happens')
     .option('--line <line...>', 'only the orders of these railway lines')
     .option('--with-passengers', 'write the passenger ids too, which cannot be erased from the output later');
-  clusterOptions(command)
-    .addHelpText(
-      'after',
-      examples(
-        [
-          'railkv export orders > orders.jsonl',
-          'railkv export orders --cursor orders.cursor --out orders.jsonl --follow',
-        ],
-        NOTES,
-      ),
-    )
-    .action((values: ExportValues) =>
-      cli.run(command, 'reads', (invocation) =>
-        exportOrders(invocation, values).catch((error: unknown) => {
-          throw withCursorAdvice(error, values.cursor);
-        }),
-      ),
-    );
+  const command = clusterOptions(own).addHelpText(
+    'after',
+    examples(
+      [
+        'railkv export orders > orders.jsonl',
+        'railkv export orders --cursor orders.cursor --out orders.jsonl --follow',
+      ],
+      NOTES,
+    ),
+  );
+  command.action((values) =>
+    cli.run(command, 'reads', (invocation) =>
+      exportOrders(invocation, values).catch((error: unknown) => {
+        throw withCursorAdvice(error, values.cursor);
+      }),
+    ),
+  );
+  return command;
 }
 
-async function exportOrders(invocation: Invocation, values: ExportValues): Promise<Result> {
+async function exportOrders(invocation: Invocation, values: ExportFlags): Promise<Result> {
   const { terminal } = invocation;
   const { cursor: cursorFile, out, follow = false, line: lines } = values;
   if (cursorFile !== undefined && out !== undefined && resolve(cursorFile) === resolve(out))
@@ -118,7 +112,7 @@ async function exportOrders(invocation: Invocation, values: ExportValues): Promi
   return { human: '', json: undefined };
 }
 
-const lineOf = ({ revision, order }: ChangedOrder, { withPassengers }: ExportValues): string =>
+const lineOf = ({ revision, order }: ChangedOrder, { withPassengers }: ExportFlags): string =>
   renderJsonLine({ revision, order: withPassengers ? order : withoutPassengers(order) });
 
 /** Writes lines durably. The file is opened for each batch, so that it can be rotated by renaming it. */

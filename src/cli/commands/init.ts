@@ -1,5 +1,5 @@
 /** `railkv init`: creates a new cluster's id and the data directories of its nodes. It starts no node. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { readClusterFile } from '../../ops/local-cluster/cluster-file.js';
 import { createNodes } from '../../ops/local-cluster/create-nodes.js';
 import { shellWord } from '../../text/shell-word.js';
@@ -19,7 +19,7 @@ export function addInit(parent: Command, cli: Cli): void {
         '`railkv start` does this automatically on its first run.',
       ),
     )
-    .action((values: { readonly config?: string }) =>
+    .action((values) =>
       cli.run(command, 'changes', async ({ host }) => {
         const file = readClusterFile(values.config);
         const { config, places } = file;

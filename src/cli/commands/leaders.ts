@@ -1,14 +1,10 @@
 /** `railkv leaders show|prefer|clear`: manages the zones in which the leaders of the cluster or of a line should be. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { viewCluster } from '../../health/cluster-view.js';
 import { describeLeaderZone, leaderZoneStatuses, scopeOf } from '../../health/leader-zones.js';
 import { type Cli, examples } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions } from '../options.js';
-
-interface Scope {
-  readonly line?: string;
-}
 
 const LINE = ['--line <line>', 'the id of one line (default: the cluster)'] as const;
 
@@ -36,9 +32,7 @@ export function addLeaders(parent: Command, cli: Cli): void {
       'after',
       examples(['railkv leaders prefer north', 'railkv leaders prefer east --line jinghu'], NOTES),
     )
-    .action((zone: string, scope: Scope) =>
-      cli.run(prefer, 'changes', (invocation) => setZone(invocation, zone, scope)),
-    );
+    .action((zone, scope) => cli.run(prefer, 'changes', (invocation) => setZone(invocation, zone, scope)));
   const clear = leaders
     .command('clear')
     .description('Remove the preference of the cluster or of a line.')
@@ -51,7 +45,7 @@ export function addLeaders(parent: Command, cli: Cli): void {
         "Safe to repeat. Clearing the cluster's preference keeps those of lines.",
       ),
     )
-    .action((scope: Scope) => cli.run(clear, 'changes', (invocation) => setZone(invocation, null, scope)));
+    .action((scope) => cli.run(clear, 'changes', (invocation) => setZone(invocation, null, scope)));
 }
 
 async function showZones(invocation: Invocation): Promise<Result> {
@@ -64,7 +58,11 @@ async function showZones(invocation: Invocation): Promise<Result> {
   };
 }
 
-async function setZone(invocation: Invocation, zone: string | null, { line }: Scope): Promise<Result> {
+async function setZone(
+  invocation: Invocation,
+  zone: string | null,
+  { line }: { readonly line?: string },
+): Promise<Result> {
   const client = await invocation.client();
   await client.operations.setLeaderZone({ zone, ...(line !== undefined && { line }) }, invocation.call);
   const state = zone === null ? 'has no preferred zone of its own' : `prefers zone ${zone} for its leaders`;

@@ -1,16 +1,12 @@
 /** `railkv level hold|release`: keeps the cluster level from rising, so that an upgrade can be taken back. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { clusterLevel, viewCluster } from '../../health/cluster-view.js';
 import { pendingLevel } from '../../health/level-hold.js';
 import { LEVEL_HOLD_KEY } from '../../rules/cluster/level-hold.js';
 import { type Cli, examples } from '../cli.js';
 import { agree } from '../confirm.js';
 import type { Invocation, Result } from '../invocation.js';
-import { clusterOptions } from '../options.js';
-
-interface ReleaseValues {
-  readonly yes?: true;
-}
+import { clusterOptions, type OptionsOf } from '../options.js';
 
 export function addLevel(parent: Command, cli: Cli): void {
   const level = parent
@@ -28,15 +24,20 @@ export function addLevel(parent: Command, cli: Cli): void {
       ),
     )
     .action(() => cli.run(hold, 'changes', holdLevel));
-  const release = level
+  addRelease(level, cli);
+}
+
+function addRelease(level: Command, cli: Cli) {
+  const own = level
     .command('release')
     .description('Let the cluster level rise again. After it has risen, an older release cannot start.')
     .option('--yes', 'do not ask');
-  clusterOptions(release)
-    .addHelpText('after', examples(['railkv level release'], 'Safe to repeat.'))
-    .action((values: ReleaseValues) =>
-      cli.run(release, 'changes', (invocation) => releaseLevel(invocation, values)),
-    );
+  const command = clusterOptions(own).addHelpText(
+    'after',
+    examples(['railkv level release'], 'Safe to repeat.'),
+  );
+  command.action((values) => cli.run(command, 'changes', (invocation) => releaseLevel(invocation, values)));
+  return command;
 }
 
 async function holdLevel(invocation: Invocation): Promise<Result> {
@@ -59,7 +60,7 @@ async function holdLevel(invocation: Invocation): Promise<Result> {
   };
 }
 
-async function releaseLevel(invocation: Invocation, values: ReleaseValues): Promise<Result> {
+async function releaseLevel(invocation: Invocation, values: OptionsOf<typeof addRelease>): Promise<Result> {
   const client = await invocation.client();
   const changed = await isHeld(invocation);
   const json = { levelHeld: false, changed };

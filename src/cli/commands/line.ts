@@ -1,6 +1,6 @@
 /** `railkv line ...`: lists the rail lines and the groups that store them, and gives a line its own group. */
 
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { type Line, RailkvError, type Route } from '../../client/index.js';
 import { compareText } from '../../env/sorted.js';
 import { describeKey, describeRange } from '../../rules/cluster/boundary.js';
@@ -41,14 +41,14 @@ export function addLine(parent: Command, cli: Cli): void {
     .argument('<line>', 'line key or name, such as jinghu (see railkv line list)');
   clusterOptions(show)
     .addHelpText('after', examples(['railkv line show jinghu']))
-    .action((name: string) => cli.run(show, 'reads', (invocation) => showLine(invocation, name)));
+    .action((name) => cli.run(show, 'reads', (invocation) => showLine(invocation, name)));
   const isolate = line
     .command('isolate')
     .description('Give a line that shares a group with other lines a group of its own.')
     .argument('<line>', 'line key or name, such as jinghu (see railkv line list)');
   clusterOptions(isolate)
     .addHelpText('after', examples(['railkv line isolate jinghu'], ISOLATE_NOTES))
-    .action((name: string) => cli.run(isolate, 'changes', (invocation) => isolateLine(invocation, name)));
+    .action((name) => cli.run(isolate, 'changes', (invocation) => isolateLine(invocation, name)));
 }
 
 interface LineView extends Line {

@@ -1,7 +1,7 @@
 /** `railkv lock`: runs a command while this process holds a lock, and stops the command if the lock is lost. */
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import type { KvLock } from '../../client/index.js';
 import { describe } from '../../env/describe.js';
 import { EXIT, type ExitCode } from '../../proto/exit-codes.js';
@@ -9,16 +9,10 @@ import { CommandFailed } from '../../text/command-failed.js';
 import { type Cli, examples } from '../cli.js';
 import { parseDurationFlag } from '../dates.js';
 import type { Invocation, Result } from '../invocation.js';
-import { clusterOptions } from '../options.js';
+import { clusterOptions, type OptionsOf } from '../options.js';
 import type { Terminal } from '../terminal.js';
 import { ttlOf } from './kv/values.js';
 import { LockJob } from './lock-job.js';
-
-interface LockValues {
-  readonly ttl: string;
-  readonly wait?: string;
-  readonly value?: string;
-}
 
 const ENDING_SIGNALS: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 /** A terminal sends these to the command itself. */
@@ -44,8 +38,8 @@ Waiters get the lock in order of arrival. It is held until the command's whole p
 
 Signals are passed to the command, and its exit code becomes that of railkv lock. If the lock is lost, the command gets SIGTERM, and SIGKILL after a sixth of the TTL, or an hour at most. The exit code is then 3. It is 1 if the lock is still held after --wait.`;
 
-export function addLock(parent: Command, cli: Cli): void {
-  const command = parent
+export function addLock(parent: Command, cli: Cli) {
+  const own = parent
     .command('lock')
     .description('Run a command while holding a lock, so that it runs in one place at a time.')
     .usage('[options] <key> -- <command...>')
@@ -54,29 +48,29 @@ export function addLock(parent: Command, cli: Cli): void {
     .option('--ttl <duration>', 'how long the lock outlives a holder that crashes, from 5s to 400d', '30s')
     .option('--wait <duration>', 'give up after this time; 0 tries once (default: wait without a limit)')
     .option('--value <text>', 'the value of the key while the lock is held (default: the caller name)');
-  clusterOptions(command)
-    .addHelpText(
-      'after',
-      examples(
-        [
-          'railkv lock jobs/report --wait 0 -- ./nightly-report.sh',
-          'railkv lock leader/mailer --value "$(hostname)" -- ./mailer',
-        ],
-        NOTES,
-      ),
-    )
-    .action((key: string, words: string[], values: LockValues) =>
-      cli.run(command, 'changes', (invocation) => runLocked(invocation, key, words, values)),
-    );
+  const command = clusterOptions(own).addHelpText(
+    'after',
+    examples(
+      [
+        'railkv lock jobs/report --wait 0 -- ./nightly-report.sh',
+        'railkv lock leader/mailer --value "$(hostname)" -- ./mailer',
+      ],
+      NOTES,
+    ),
+  );
+  command.action((key, words, values) =>
+    cli.run(command, 'changes', (invocation) => runLocked(invocation, key, words, values)),
+  );
+  return command;
 }
 
 async function runLocked(
   invocation: Invocation,
   key: string,
   words: readonly string[],
-  values: LockValues,
+  values: OptionsOf<typeof addLock>,
 ): Promise<Result> {
-  const { ttlMs = 0 } = ttlOf(values);
+  const { ttlMs = 0 } = ttlOf(values.ttl);
   const options = {
     ttlMs,
     ...(values.wait !== undefined && { waitMs: parseDurationFlag(values.wait) }),

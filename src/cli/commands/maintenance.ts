@@ -1,18 +1,12 @@
 /** `railkv maintenance on|off`: pauses the placement driver during work on the machines. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import type { PlacementOperator } from '../../client/index.js';
 import { describeProgress, isOfNode, kindOf, subjectOf } from '../../health/operators.js';
 import { plural } from '../../text/format.js';
 import { type Cli, examples } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
-import { clusterOptions } from '../options.js';
+import { clusterOptions, type OptionsOf } from '../options.js';
 import { watch } from './operator/follow.js';
-
-interface OnValues {
-  readonly repairs?: true;
-  readonly reason?: string;
-  readonly wait: boolean;
-}
 
 /**
  * The kinds of operators (multi-step changes run by the placement driver) that may continue during maintenance. `maintenance on` does
@@ -26,28 +20,32 @@ export function addMaintenance(parent: Command, cli: Cli): void {
     .description(
       'Pause automatic replica moves during work on the machines. Sales, elections and drains continue.',
     );
-  const on = maintenance
-    .command('on')
-    .description('Stop starting moves, splits and repairs, and wait for the moves and splits in progress.')
-    .option('--repairs', 'still replace lost replicas')
-    .option('--reason <text>', 'a note that is shown wherever maintenance blocks something')
-    .option('--no-wait', 'return as soon as the setting is stored');
-  clusterOptions(on)
-    .addHelpText(
-      'after',
-      examples(
-        ["railkv maintenance on --reason 'rack 7 gets new switches'", 'railkv maintenance on --repairs'],
-        'Safe to repeat; new options replace the previous ones. Maintenance stays on until you run railkv maintenance off. Without --repairs,\nthe replicas of a node that fails in the meantime are not replaced. railkv status shows whether maintenance is on.',
-      ),
-    )
-    .action((values: OnValues) => cli.run(on, 'changes', (invocation) => turnOn(invocation, values)));
+  addOn(maintenance, cli);
   const off = maintenance.command('off').description('Let the placement driver move replicas again.');
   clusterOptions(off)
     .addHelpText('after', examples(['railkv maintenance off'], 'Safe to repeat.'))
     .action(() => cli.run(off, 'changes', turnOff));
 }
 
-async function turnOn(invocation: Invocation, values: OnValues): Promise<Result> {
+function addOn(maintenance: Command, cli: Cli) {
+  const own = maintenance
+    .command('on')
+    .description('Stop starting moves, splits and repairs, and wait for the moves and splits in progress.')
+    .option('--repairs', 'still replace lost replicas')
+    .option('--reason <text>', 'a note that is shown wherever maintenance blocks something')
+    .option('--no-wait', 'return as soon as the setting is stored');
+  const command = clusterOptions(own).addHelpText(
+    'after',
+    examples(
+      ["railkv maintenance on --reason 'rack 7 gets new switches'", 'railkv maintenance on --repairs'],
+      'Safe to repeat; new options replace the previous ones. Maintenance stays on until you run railkv maintenance off. Without --repairs,\nthe replicas of a node that fails in the meantime are not replaced. railkv status shows whether maintenance is on.',
+    ),
+  );
+  command.action((values) => cli.run(command, 'changes', (invocation) => turnOn(invocation, values)));
+  return command;
+}
+
+async function turnOn(invocation: Invocation, values: OptionsOf<typeof addOn>): Promise<Result> {
   const client = await invocation.client();
   const before = (await client.operations.settings(invocation.call)).maintenance;
   // Repeating the command without options keeps the previous reason and repair setting.

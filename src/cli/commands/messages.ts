@@ -1,5 +1,5 @@
 /** `railkv messages`: lists the notifications sent to buyers, and resends failed ones. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import type { OrderMessage } from '../../client/index.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { plural } from '../../text/format.js';
@@ -16,11 +16,6 @@ import { renderTable } from '../output/table.js';
 import { canonicalReference, checkReference } from '../references.js';
 
 const LIMIT_MAX = 1_000;
-
-interface ListValues {
-  readonly buyer?: string;
-  readonly limit: string;
-}
 
 export function addMessages(parent: Command, cli: Cli): void {
   const messages = parent
@@ -47,7 +42,7 @@ function addList(parent: Command, cli: Cli): void {
         'railkv messages jinghu/G1/2026-12-01/4711',
       ]),
     )
-    .action((reference: string | undefined, values: ListValues) =>
+    .action((reference, values) =>
       cli.run(command, 'reads', async (invocation) => {
         if (reference !== undefined) checkReference(reference);
         const limit = parseCount(values.limit, '--limit', 1, LIMIT_MAX);
@@ -77,7 +72,7 @@ function addResend(parent: Command, cli: Cli): void {
         'railkv messages resend --all',
       ]),
     )
-    .action((id: string | undefined, values: { readonly buyer?: string; readonly all?: true }) =>
+    .action((id, values) =>
       cli.run(command, 'changes', async (invocation) => {
         if (values.all && (id ?? values.buyer) !== undefined)
           throw new UsageError(

@@ -1,5 +1,5 @@
 /** `railkv order`, `confirm` and `cancel`: commands that act on one order reference. */
-import { type Command, Option } from 'commander';
+import { type Command, Option } from '@commander-js/extra-typings';
 import {
   type BuyerOption,
   type CommandOptions,
@@ -9,7 +9,6 @@ import {
   type RailkvClient,
   RailkvError,
   type ReadCallOptions,
-  type ReadLevel,
   type Settlement,
 } from '../../client/index.js';
 import type { ReadOrder } from '../../railway/sales/order-view.js';
@@ -19,47 +18,35 @@ import { confirmHold } from '../../railway/sales/purchase.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { shellWord } from '../../text/shell-word.js';
 import { type Cli, examples } from '../cli.js';
-import { TRAVEL_DATE_HELP } from '../dates.js';
 import type { Invocation, Result } from '../invocation.js';
 import {
   buyerOf,
   buyerOption,
   clusterOptions,
+  type OptionsOf,
   readOption,
   requestIdOf,
   requestIdOption,
   timezoneOption,
 } from '../options.js';
 import { withBarcodes } from '../orders/barcodes.js';
-import { adviseOnPrice, type NoPriceValues, noPriceOf, noPriceOption } from '../orders/no-price.js';
+import { adviseOnPrice, noPriceOf, noPriceOption } from '../orders/no-price.js';
 import { orderJson } from '../output/order.js';
 import { renderHistory } from '../output/order-history.js';
 import { explainMissingPassenger, orderResult, viewOf } from '../purchase.js';
 import { canonicalReference, checkReference } from '../references.js';
 import { settled } from '../settled.js';
 import { payOrder } from './payments/pay.js';
-import { bookingCodeIn, type LookupValues, orderOfAnyBuyer, orderOfCode } from './staff/find-order.js';
+import { bookingCodeIn, lookupOptions, orderOfAnyBuyer, orderOfCode } from './staff/find-order.js';
 
 const REFERENCE = 'the order reference: LINE/TRAIN/DATE/ID';
 
-interface OrderValues extends LookupValues {
-  readonly settle?: true;
-  readonly archive?: string;
-  readonly read?: ReadLevel;
-}
-
 export function addOrder(parent: Command, cli: Cli): void {
-  const command = parent
+  const order = parent
     .command('order')
     .description('Show an order and its tickets, or resolve a purchase whose outcome is unknown (--settle).')
-    .argument('<reference>', `${REFERENCE}; or, for staff, the booking code`, canonicalReference)
-    .addOption(
-      new Option('--train <number>', 'for a booking code, the train as on the ticket').conflicts([
-        'settle',
-        'archive',
-      ]),
-    )
-    .option('--date <date>', `for a booking code, the ${TRAVEL_DATE_HELP} (default: today)`)
+    .argument('<reference>', `${REFERENCE}; or, for staff, the booking code`, canonicalReference);
+  const command = lookupOptions(order)
     .option(
       '--settle',
       'resolve a request whose outcome is unknown: report its result, or ensure that it is never applied',
@@ -82,7 +69,7 @@ export function addOrder(parent: Command, cli: Cli): void {
         'The roles staff, clerk and operator find the order of any buyer. That search is audited.',
       ),
     )
-    .action((reference: string, values: OrderValues) =>
+    .action((reference, values) =>
       cli.run(command, values.settle === true ? 'changes' : 'reads', async (invocation) => {
         const code = bookingCodeIn(reference, values);
         if (code !== undefined)
@@ -214,60 +201,59 @@ function showOrder(order: Order, invocation: Invocation, buyer: string | undefin
 
 type StepOptions = CommandOptions & BuyerOption & NoPriceOption;
 
-interface StepValues extends NoPriceValues {
-  readonly requestId?: string;
-  readonly buyer?: string;
-}
-
-/** Adds a command, such as `confirm` or `cancel`, that calls `step` on one order and prints the updated order. */
-function addStep(
-  parent: Command,
-  cli: Cli,
-  name: string,
-  description: string,
-  step: (client: RailkvClient, reference: string, options: StepOptions) => Promise<Order>,
-): Command {
+function stepCommand(parent: Command, name: string, description: string) {
   const command = parent
     .command(name)
     .description(description)
     .argument('<reference>', REFERENCE, canonicalReference);
-  return clusterOptions(timezoneOption(requestIdOption(buyerOption(command))))
-    .addHelpText('after', examples([`railkv ${name} jinghu/G1/2026-12-01/4711`]))
-    .action((reference: string, values: StepValues) =>
-      cli.run(command, 'changes', async (invocation) => {
-        checkReference(reference);
-        const client = await invocation.client();
-        const call = { ...invocation.call, ...buyerOf(values) };
-        try {
-          const order = await settled(
-            step(client, reference, { ...call, ...requestIdOf(values), ...noPriceOf(values) }),
+  return clusterOptions(timezoneOption(requestIdOption(buyerOption(command)))).addHelpText(
+    'after',
+    examples([`railkv ${name} jinghu/G1/2026-12-01/4711`]),
+  );
+}
+
+/** Makes a command, such as `confirm` or `cancel`, call `step` on one order and print the updated order. */
+function addStep(
+  command: Command<[string], OptionsOf<typeof stepCommand> & Partial<OptionsOf<typeof noPriceOption>>>,
+  cli: Cli,
+  step: (client: RailkvClient, reference: string, options: StepOptions) => Promise<Order>,
+): void {
+  command.action((reference, values) =>
+    cli.run(command, 'changes', async (invocation) => {
+      checkReference(reference);
+      const client = await invocation.client();
+      const call = { ...invocation.call, ...buyerOf(values) };
+      try {
+        const order = await settled(
+          step(client, reference, { ...call, ...requestIdOf(values), ...noPriceOf(values) }),
+          values.buyer,
+        );
+        return await showOrder(order, invocation, values.buyer);
+      } catch (error) {
+        // Only the order service cancels a further leg or choice, because it must end the whole booking.
+        if (command.name() === 'cancel' && hasReason(error, 'LINKED_ORDER'))
+          return await orderResult(
+            await client.orders.cancel(reference, call),
+            invocation.timezone,
+            invocation,
             values.buyer,
           );
-          return await showOrder(order, invocation, values.buyer);
-        } catch (error) {
-          // Only the order service cancels a further leg or choice, because it must end the whole booking.
-          if (name === 'cancel' && hasReason(error, 'LINKED_ORDER'))
-            return await orderResult(
-              await client.orders.cancel(reference, call),
-              invocation.timezone,
-              invocation,
-              values.buyer,
-            );
-          // An order that has a price is confirmed by paying for it.
-          if (error instanceof RailkvError && error.reason === 'PAYMENT_REQUIRED') {
-            if (values.price !== false) return await payOrder(client, reference, values, invocation);
-            throw new CommandFailed(error.reason, 'the order has a price, which --no-price cannot remove', {
-              next: `pay for it: railkv pay ${shellWord(reference)}; or cancel it, and buy again with --no-price`,
-            });
-          }
-          return await explainMissingPassenger(error, () => client.tickets.order(reference, call));
+        // An order that has a price is confirmed by paying for it.
+        if (error instanceof RailkvError && error.reason === 'PAYMENT_REQUIRED') {
+          if (values.price !== false) return await payOrder(client, reference, values, invocation);
+          throw new CommandFailed(error.reason, 'the order has a price, which --no-price cannot remove', {
+            next: `pay for it: railkv pay ${shellWord(reference)}; or cancel it, and buy again with --no-price`,
+          });
         }
-      }),
-    );
+        return await explainMissingPassenger(error, () => client.tickets.order(reference, call));
+      }
+    }),
+  );
 }
 
 export function addConfirm(parent: Command, cli: Cli): void {
-  noPriceOption(addStep(parent, cli, 'confirm', 'Confirm a hold, which completes the purchase.', confirm));
+  const command = stepCommand(parent, 'confirm', 'Confirm a hold, which completes the purchase.');
+  addStep(noPriceOption(command), cli, confirm);
 }
 
 const confirm = (client: RailkvClient, reference: string, options: StepOptions): Promise<Order> =>
@@ -277,11 +263,10 @@ const confirm = (client: RailkvClient, reference: string, options: StepOptions):
   });
 
 export function addCancel(parent: Command, cli: Cli): void {
-  addStep(
+  const command = stepCommand(
     parent,
-    cli,
     'cancel',
     'Cancel a hold and release its seats, or leave the waitlist.',
-    (client, reference, options) => client.tickets.cancel(reference, options),
   );
+  addStep(command, cli, (client, reference, options) => client.tickets.cancel(reference, options));
 }

@@ -1,5 +1,5 @@
 /** `railkv orders`: lists the orders that a buyer placed through the order service. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { formatAmount, type Order } from '../../client/index.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { plural } from '../../text/format.js';
@@ -14,12 +14,6 @@ import { translated } from '../station-names.js';
 
 const LIMIT_MAX = 100;
 
-interface OrdersValues {
-  readonly buyer?: string;
-  readonly limit: string;
-  readonly before?: string;
-}
-
 export function addOrders(parent: Command, cli: Cli): void {
   const command = parent
     .command('orders')
@@ -28,7 +22,7 @@ export function addOrders(parent: Command, cli: Cli): void {
     .option('--before <number>', 'show the next page: the number that the previous page printed');
   clusterOptions(timezoneOption(buyerOption(command)))
     .addHelpText('after', examples(['railkv orders', 'railkv orders --as kiosk-7 --buyer alice -o json']))
-    .action((values: OrdersValues) =>
+    .action((values) =>
       cli.run(command, 'reads', async (invocation) => {
         const limit = parseCount(values.limit, '--limit', 1, LIMIT_MAX);
         const before =

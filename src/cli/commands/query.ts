@@ -1,18 +1,13 @@
 /** `railkv query`: which trains run between two stations on a day, and how many seats each class has left. */
 
-import { type Command, Option } from 'commander';
+import { type Command, Option } from '@commander-js/extra-typings';
 import type { Offer, ReadLevel, SearchResult, Station, TripFares } from '../../client/index.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import type { CancelledTrain } from '../../railway/sales/search/cancelled-trains.js';
 import type { NoTrains } from '../../railway/sales/search/no-trains.js';
 import { otherPlaces } from '../../railway/sales/search/places.js';
 import { listOffers, type OfferList, type SearchSources } from '../../railway/sales/search/search.js';
-import {
-  type Selection,
-  SORT_ORDERS,
-  type SortOrder,
-  selectOffers,
-} from '../../railway/sales/search/selection.js';
+import { type Selection, SORT_ORDERS, selectOffers } from '../../railway/sales/search/selection.js';
 import { CHANGES_MAX } from '../../rules/orders/itinerary-limits.js';
 import { PASSENGERS_MAX } from '../../rules/orders/passenger-choices.js';
 import { formatElapsed, formatJourney, plural } from '../../text/format.js';
@@ -22,7 +17,7 @@ import { type Cli, examples } from '../cli.js';
 import { checkDate, parseTime, TRAVEL_DATE_HELP } from '../dates.js';
 import type { Invocation, Result } from '../invocation.js';
 import { onLocalDate, zoneOfOffers } from '../local-date.js';
-import { clusterOptions, parseCount, readOption, timezoneOption } from '../options.js';
+import { clusterOptions, type OptionsOf, parseCount, readOption, timezoneOption } from '../options.js';
 import { faresOf } from '../orders/order-service.js';
 import type { Colours } from '../output/colour.js';
 import { describeDelay, describeSuspension } from '../output/delay.js';
@@ -32,21 +27,10 @@ import { renderTable, right } from '../output/table.js';
 import { translated } from '../station-names.js';
 import { queryChanges } from './query-changes.js';
 
-interface QueryValues {
-  readonly from: string;
-  readonly to: string;
-  readonly date: string;
-  readonly train?: string;
-  readonly class?: string;
-  readonly time?: string;
-  readonly sort?: SortOrder;
-  readonly passengers?: string;
-  readonly changes?: string;
-  readonly read?: ReadLevel;
-}
+type QueryFlags = OptionsOf<typeof addQuery>;
 
-export function addQuery(parent: Command, cli: Cli): void {
-  const command = parent
+export function addQuery(parent: Command, cli: Cli) {
+  const own = parent
     .command('query')
     .description('List the trains between two stations on a day, with the seats left in each class.')
     .requiredOption('--from <station>', 'city, station name or code')
@@ -62,35 +46,35 @@ export function addQuery(parent: Command, cli: Cli): void {
         .preset(String(CHANGES_MAX))
         .conflicts(['train', 'class', 'sort']),
     );
-  clusterOptions(timezoneOption(readOption(command, 'stale')))
-    .addHelpText(
-      'after',
-      examples(
-        [
-          "railkv query --from 'Beijing South' --to 'Shanghai Hongqiao' --date tomorrow",
-          "railkv query --from 'Beijing South' --to 'Hangzhou East' --date tomorrow --changes 2",
-          'railkv query --from Beijing --to Shanghai --date tomorrow --time 14:00 --passengers 3 --sort duration',
-          'railkv query --from VNP --to AOH --date +28d --read linearizable -o json',
-        ],
-        'A stale read may count seats that are already sold. The age of the data is shown below the table.\nA train that has left the station is marked "departed", and cannot be bought.\n--changes needs the order service. It leaves out trains that are sold out or have departed, and any journey for which another leaves no earlier, arrives no later and has no more changes.',
-      ),
-    )
-    .action((values: QueryValues) =>
-      cli.run(command, 'reads', async (invocation) => {
-        checkDate(values.date);
-        const { from, to } = values;
-        const read = values.read ?? 'stale';
-        const selection = selectionOf(values);
-        if (values.changes !== undefined) {
-          const changes = parseCount(values.changes, '--changes', 0, CHANGES_MAX);
-          return await queryChanges({ from, to, date: values.date, read, changes }, selection, invocation);
-        }
-        return present(await search(values, selection, read, invocation), invocation);
-      }),
-    );
+  const command = clusterOptions(timezoneOption(readOption(own, 'stale'))).addHelpText(
+    'after',
+    examples(
+      [
+        "railkv query --from 'Beijing South' --to 'Shanghai Hongqiao' --date tomorrow",
+        "railkv query --from 'Beijing South' --to 'Hangzhou East' --date tomorrow --changes 2",
+        'railkv query --from Beijing --to Shanghai --date tomorrow --time 14:00 --passengers 3 --sort duration',
+        'railkv query --from VNP --to AOH --date +28d --read linearizable -o json',
+      ],
+      'A stale read may count seats that are already sold. The age of the data is shown below the table.\nA train that has left the station is marked "departed", and cannot be bought.\n--changes needs the order service. It leaves out trains that are sold out or have departed, and any journey for which another leaves no earlier, arrives no later and has no more changes.',
+    ),
+  );
+  command.action((values) =>
+    cli.run(command, 'reads', async (invocation) => {
+      checkDate(values.date);
+      const { from, to } = values;
+      const read = values.read ?? 'stale';
+      const selection = selectionOf(values);
+      if (values.changes !== undefined) {
+        const changes = parseCount(values.changes, '--changes', 0, CHANGES_MAX);
+        return await queryChanges({ from, to, date: values.date, read, changes }, selection, invocation);
+      }
+      return present(await search(values, selection, read, invocation), invocation);
+    }),
+  );
+  return command;
 }
 
-const selectionOf = ({ time, sort, passengers }: QueryValues): Selection => ({
+const selectionOf = ({ time, sort, passengers }: QueryFlags): Selection => ({
   sort,
   ...(time !== undefined && { time: parseTime(time) }),
   ...(passengers !== undefined && {
@@ -100,7 +84,7 @@ const selectionOf = ({ time, sort, passengers }: QueryValues): Selection => ({
 });
 
 async function search(
-  values: QueryValues,
+  values: QueryFlags,
   selection: Selection,
   read: ReadLevel,
   invocation: Invocation,
@@ -161,7 +145,7 @@ interface Answer {
   readonly noTrains: NoTrains | undefined;
 }
 
-const onlyOf = (values: QueryValues): string[] =>
+const onlyOf = (values: QueryFlags): string[] =>
   (['train', 'class', 'time', 'passengers'] as const).flatMap((name) =>
     values[name] === undefined ? [] : [`--${name} ${values[name]}`],
   );

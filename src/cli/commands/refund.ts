@@ -1,5 +1,5 @@
 /** `railkv refund`: refunds sold tickets. For paid tickets, it first shows the amount to be refunded. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import {
   formatAmount,
   type PlacedOrder,
@@ -20,6 +20,7 @@ import {
   buyerOf,
   buyerOption,
   clusterOptions,
+  type OptionsOf,
   requestIdOf,
   requestIdOption,
   timezoneOption,
@@ -28,19 +29,10 @@ import { explainMissingPassenger, orderResult } from '../purchase.js';
 import { canonicalReference, checkReference } from '../references.js';
 import { settled } from '../settled.js';
 
-interface RefundValues {
-  readonly requestId?: string;
-  readonly passenger?: readonly string[];
-  readonly document?: readonly string[];
-  readonly buyer?: string;
-  readonly yes?: true;
-  /** False with `--no-fee`. */
-  readonly fee: boolean;
-  readonly reason?: string;
-}
+type RefundFlags = OptionsOf<typeof addRefund>;
 
-export function addRefund(parent: Command, cli: Cli): void {
-  const command = parent
+export function addRefund(parent: Command, cli: Cli) {
+  const own = parent
     .command('refund')
     .description('Refund the tickets of a whole order, or of some of its passengers.')
     .argument('<reference>', 'the order reference: LINE/TRAIN/DATE/ID', canonicalReference)
@@ -52,46 +44,46 @@ export function addRefund(parent: Command, cli: Cli): void {
     )
     .option('--reason <text>', 'why no fee is charged, for the audit record')
     .option('--yes', 'accept the quoted refund amount without asking');
-  clusterOptions(timezoneOption(requestIdOption(buyerOption(command))))
-    .addHelpText(
-      'after',
-      examples([
-        'railkv refund jinghu/G1/2026-12-01/4711',
-        'railkv refund jinghu/G1/2026-12-01/4711 --buyer alice --no-fee --reason "four hours late"',
-      ]),
-    )
-    .action((reference: string, given: RefundValues) =>
-      cli.run(command, 'changes', async (invocation) => {
-        checkReference(reference);
-        const reason = reasonForNoFee(given);
-        const values =
-          given.document === undefined
-            ? given
-            : { ...given, passenger: await passengerIdsOf(given.document, invocation) };
-        const client = await invocation.client();
-        const call = { ...invocation.call, ...buyerOf(values) };
-        const which = values.passenger === undefined ? call : { ...call, passengers: values.passenger };
-        if (reason !== undefined)
-          return await refundInFull(client, reference, reason, which, values, invocation);
-        try {
-          const refund = client.tickets.refund(reference, { ...which, ...requestIdOf(values) });
-          const order = await settled(refund, values.buyer);
-          return await orderResult({ order }, invocation.timezone, invocation, values.buyer);
-        } catch (error) {
-          // Paid tickets are refunded through the order service, which quotes the amount. A clerk may refund only there.
-          if (
-            error instanceof RailkvError &&
-            (error.reason === 'QUOTE_REQUIRED' || error.metadata['role'] === 'clerk')
-          )
-            return await refundPaid(client, reference, which, values, invocation);
-          return await explainMissingPassenger(error, () => client.tickets.order(reference, call));
-        }
-      }),
-    );
+  const command = clusterOptions(timezoneOption(requestIdOption(buyerOption(own)))).addHelpText(
+    'after',
+    examples([
+      'railkv refund jinghu/G1/2026-12-01/4711',
+      'railkv refund jinghu/G1/2026-12-01/4711 --buyer alice --no-fee --reason "four hours late"',
+    ]),
+  );
+  command.action((reference, given) =>
+    cli.run(command, 'changes', async (invocation) => {
+      checkReference(reference);
+      const reason = reasonForNoFee(given);
+      const values =
+        given.document === undefined
+          ? given
+          : { ...given, passenger: await passengerIdsOf(given.document, invocation) };
+      const client = await invocation.client();
+      const call = { ...invocation.call, ...buyerOf(values) };
+      const which = values.passenger === undefined ? call : { ...call, passengers: values.passenger };
+      if (reason !== undefined)
+        return await refundInFull(client, reference, reason, which, values, invocation);
+      try {
+        const refund = client.tickets.refund(reference, { ...which, ...requestIdOf(values) });
+        const order = await settled(refund, values.buyer);
+        return await orderResult({ order }, invocation.timezone, invocation, values.buyer);
+      } catch (error) {
+        // Paid tickets are refunded through the order service, which quotes the amount. A clerk may refund only there.
+        if (
+          error instanceof RailkvError &&
+          (error.reason === 'QUOTE_REQUIRED' || error.metadata['role'] === 'clerk')
+        )
+          return await refundPaid(client, reference, which, values, invocation);
+        return await explainMissingPassenger(error, () => client.tickets.order(reference, call));
+      }
+    }),
+  );
+  return command;
 }
 
 /** Returns the reason for a refund without a fee, or undefined for an ordinary refund. @throws UsageError */
-function reasonForNoFee({ fee, reason }: RefundValues): string | undefined {
+function reasonForNoFee({ fee, reason }: RefundFlags): string | undefined {
   if (!fee && !reason?.trim())
     throw new UsageError('--no-fee needs a reason, which is audited', 'add --reason "why no fee is charged"');
   if (fee && reason !== undefined)
@@ -107,7 +99,7 @@ async function refundInFull(
   reference: string,
   reason: string,
   which: RefundOptions,
-  values: RefundValues,
+  values: RefundFlags,
   invocation: Invocation,
 ): Promise<Result> {
   const tickets =
@@ -121,7 +113,7 @@ async function refundPaid(
   client: RailkvClient,
   reference: string,
   which: RefundOptions,
-  values: RefundValues,
+  values: RefundFlags,
   invocation: Invocation,
 ): Promise<Result> {
   let accepted: RefundQuote | undefined;
@@ -142,7 +134,7 @@ async function refundResult(
   client: RailkvClient,
   reference: string,
   which: RefundOptions,
-  { requestId, buyer }: RefundValues,
+  { requestId, buyer }: RefundFlags,
   invocation: Invocation,
   refund: () => Promise<PlacedOrder>,
 ): Promise<Result> {
@@ -158,7 +150,7 @@ async function refundResult(
 }
 
 /** Explains a failed quote: paid tickets cannot be refunded without the order service, and only by staff after departure. */
-function unquoted(error: unknown, reference: string, { buyer, passenger = [] }: RefundValues): unknown {
+function unquoted(error: unknown, reference: string, { buyer, passenger = [] }: RefundFlags): unknown {
   if (!(error instanceof RailkvError)) return error;
   const { reason, message, metadata } = error;
   if (reason === 'DEPARTED') {

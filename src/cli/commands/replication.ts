@@ -1,5 +1,5 @@
 /** `railkv replication [show|set]`: shows and changes the number of replicas and the ack quorum of new groups, or of all groups. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import type { OperationsApi, RailkvClient, VoteCounts } from '../../client/index.js';
 import { verdictOf } from '../../health/operators.js';
 import {
@@ -17,15 +17,11 @@ import { shellWord } from '../../text/shell-word.js';
 import { type Cli, examples } from '../cli.js';
 import { confirmWorse } from '../confirm.js';
 import type { Invocation, Result } from '../invocation.js';
-import { clusterOptions } from '../options.js';
+import { clusterOptions, type OptionsOf } from '../options.js';
 import { renderTable, right } from '../output/table.js';
-import { ackQuorumOf, type ChangeValues, changeOptions, votersCountOf } from './group/change.js';
+import { ackQuorumOf, changeOptions, votersCountOf } from './group/change.js';
 import { describeVotes, losses, survivalOf } from './group/fault-tolerance.js';
 import { watch } from './operator/follow.js';
-
-interface SetValues extends ChangeValues {
-  readonly all?: true;
-}
 
 const NOTES = `Safe to repeat. Join the nodes first, because every replica of a group needs a node of its own.
 With --all, group 0 grows too, to 3 or 5 voters. It shrinks only when nodes are decommissioned.`;
@@ -40,23 +36,24 @@ export function addReplication(parent: Command, cli: Cli): void {
   clusterOptions(show)
     .addHelpText('after', examples(['railkv replication', 'railkv replication show -o json']))
     .action(() => cli.run(show, 'reads', showReplication));
-  const set = replication
+  addSet(replication, cli);
+}
+
+function addSet(replication: Command, cli: Cli) {
+  const own = replication
     .command('set')
     .description('Set the number of replicas and the ack quorum of new groups, or with --all of every group.')
     .argument('<replicas>', 'the number of voters, from 1 to 7')
     .option('--ack-quorum <count>', 'how many of them must store a sale (default: a majority)')
     .option('--all', 'also change every existing group, and wait until all have these numbers');
-  clusterOptions(changeOptions(set))
-    .addHelpText(
-      'after',
-      examples(
-        ['railkv replication set 3 --all', 'railkv replication set 5 --ack-quorum 2 --dry-run'],
-        NOTES,
-      ),
-    )
-    .action((replicas: string, values: SetValues) =>
-      cli.run(set, 'changes', (invocation) => setReplication(invocation, replicas, values)),
-    );
+  const command = clusterOptions(changeOptions(own)).addHelpText(
+    'after',
+    examples(['railkv replication set 3 --all', 'railkv replication set 5 --ack-quorum 2 --dry-run'], NOTES),
+  );
+  command.action((replicas, values) =>
+    cli.run(command, 'changes', (invocation) => setReplication(invocation, replicas, values)),
+  );
+  return command;
 }
 
 /** @throws CommandFailed VERSION_TOO_OLD if the leader of group 0 does not report the replication. */
@@ -107,7 +104,11 @@ async function showReplication(invocation: Invocation): Promise<Result> {
   };
 }
 
-async function setReplication(invocation: Invocation, replicas: string, values: SetValues): Promise<Result> {
+async function setReplication(
+  invocation: Invocation,
+  replicas: string,
+  values: OptionsOf<typeof addSet>,
+): Promise<Result> {
   const all = values.all === true;
   const dryRun = values.dryRun === true;
   const asked = {

@@ -1,16 +1,12 @@
 /** `railkv sale open|close|times`: starts, stops or schedules ticket sales for a run (one train on one date). */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { type Cli, examples } from '../cli.js';
 import { checkDate } from '../dates.js';
 import { findRun } from '../find-run.js';
 import { clusterOptions, requestIdOf, requestIdOption, timezoneOption } from '../options.js';
 import { settled } from '../settled.js';
-import { type RunValues, runOptions } from './run/run-options.js';
+import { runOptions } from './run/run-options.js';
 import { addSaleTimes } from './run/sale-times.js';
-
-interface SaleValues extends RunValues {
-  readonly requestId?: string;
-}
 
 export function addSale(parent: Command, cli: Cli): void {
   const sale = parent
@@ -31,7 +27,7 @@ function addSetSale(sale: Command, cli: Cli, name: string, description: string, 
   const command = runOptions(sale.command(name).description(description));
   clusterOptions(timezoneOption(requestIdOption(command)))
     .addHelpText('after', examples([`railkv sale ${name} --train G1 --date +14d`]))
-    .action((values: SaleValues) =>
+    .action((values) =>
       cli.run(command, 'changes', async (invocation) => {
         checkDate(values.date);
         const client = await invocation.client();

@@ -1,5 +1,5 @@
 /** `railkv sales`: shows or sets the sales mode, which decides whether orders need payment and whether buyers are notified. */
-import { Argument, type Command } from 'commander';
+import { Argument, type Command } from '@commander-js/extra-typings';
 import { tryServices } from '../../health/outbox.js';
 import {
   SALES_MODE_INPUTS,
@@ -44,14 +44,10 @@ fares only with --no-price, which needs the role seller, service or operator. An
 cover. Before you use --forget-fares, remove the line's fares from the files, because the service would record them again.`,
       ),
     )
-    .action(
-      (
-        mode: (typeof SALES_MODE_INPUTS)[number] | undefined,
-        { forgetFares }: { readonly forgetFares?: string },
-      ) =>
-        cli.run(command, (mode ?? forgetFares) === undefined ? 'reads' : 'changes', (invocation) =>
-          run(invocation, mode && salesModeOf(mode), forgetFares),
-        ),
+    .action((mode, { forgetFares }) =>
+      cli.run(command, (mode ?? forgetFares) === undefined ? 'reads' : 'changes', (invocation) =>
+        run(invocation, mode && salesModeOf(mode), forgetFares),
+      ),
     );
 }
 

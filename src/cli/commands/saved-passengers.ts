@@ -1,23 +1,15 @@
 /** `railkv saved-passengers`: lists, saves and removes the passengers that a buyer keeps for later orders. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { documentEnding, type SavedPassenger } from '../../client/index.js';
 import { SAVED_PASSENGERS_MAX } from '../../railway/sales/rules/passenger-rules.js';
 import { UsageError } from '../../text/usage-error.js';
 import { type Cli, examples } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
-import { buyerOf, buyerOption, clusterOptions } from '../options.js';
+import { buyerOf, buyerOption, clusterOptions, type OptionsOf } from '../options.js';
 import { renderTable } from '../output/table.js';
 
-interface SavedValues {
-  readonly save?: string;
-  readonly document?: string;
-  readonly kind?: string;
-  readonly remove?: string;
-  readonly buyer?: string;
-}
-
-export function addSavedPassengers(parent: Command, cli: Cli): void {
-  const command = parent
+export function addSavedPassengers(parent: Command, cli: Cli) {
+  const own = parent
     .command('saved-passengers')
     .description(
       'List, save or remove the passengers that you keep for later orders. Document numbers are not stored.',
@@ -26,28 +18,29 @@ export function addSavedPassengers(parent: Command, cli: Cli): void {
     .option('--document <number>', "with --save: the number of the passenger's identity document")
     .option('--kind <kind>', 'with --save: the usual reduced fare, such as child')
     .option('--remove <label|id>', 'remove the passengers with this label or id');
-  clusterOptions(buyerOption(command))
-    .addHelpText(
-      'after',
-      examples(
-        [
-          'railkv saved-passengers',
-          'railkv saved-passengers --save Mei --document E12345678 --kind child',
-          'railkv saved-passengers --remove Mei',
-        ],
-        `The shop offers the same list. To order for a saved passenger, pass the id to railkv buy --passenger. A buyer can save ${SAVED_PASSENGERS_MAX} passengers.`,
-      ),
-    )
-    .action((values: SavedValues) =>
-      cli.run(
-        command,
-        (values.save ?? values.remove) === undefined ? 'reads' : 'changes',
-        async (invocation) => present(await apply(invocation, values), invocation),
-      ),
-    );
+  const command = clusterOptions(buyerOption(own)).addHelpText(
+    'after',
+    examples(
+      [
+        'railkv saved-passengers',
+        'railkv saved-passengers --save Mei --document E12345678 --kind child',
+        'railkv saved-passengers --remove Mei',
+      ],
+      `The shop offers the same list. To order for a saved passenger, pass the id to railkv buy --passenger. A buyer can save ${SAVED_PASSENGERS_MAX} passengers.`,
+    ),
+  );
+  command.action((values) =>
+    cli.run(command, (values.save ?? values.remove) === undefined ? 'reads' : 'changes', async (invocation) =>
+      present(await apply(invocation, values), invocation),
+    ),
+  );
+  return command;
 }
 
-async function apply(invocation: Invocation, values: SavedValues): Promise<readonly SavedPassenger[]> {
+async function apply(
+  invocation: Invocation,
+  values: OptionsOf<typeof addSavedPassengers>,
+): Promise<readonly SavedPassenger[]> {
   const { save: label, document, kind, remove } = values;
   if (label === undefined ? (document ?? kind) !== undefined : document === undefined)
     throw new UsageError(

@@ -1,5 +1,5 @@
 /** `railkv scrub`: makes running nodes verify all their stored rows, and compares the digests of the replicas. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { type RailkvClient, RailkvError, type Route, type ScrubProgress } from '../../client/index.js';
 import { throwWhereAllRefuse } from '../../health/caller-refused.js';
 import { EXIT } from '../../proto/exit-codes.js';
@@ -9,18 +9,13 @@ import { shellWord } from '../../text/shell-word.js';
 import { type Cli, examples } from '../cli.js';
 import { unknownGroup } from '../group-number.js';
 import type { Invocation, Result } from '../invocation.js';
-import { clusterOptions, parseCount } from '../options.js';
+import { clusterOptions, type OptionsOf, parseCount } from '../options.js';
 import type { Colours } from '../output/colour.js';
 import { startProgress } from '../output/progress.js';
 import { renderTable, right } from '../output/table.js';
 
 const NOTES = `The cluster also scrubs itself slowly in the background. A corrupt replica stops and keeps its files, and its group continues with the
 other replicas. Raft logs are verified whenever a node starts, and by railkv store audit on stopped nodes.`;
-
-interface ScrubValues {
-  readonly node?: readonly string[];
-  readonly group?: readonly string[];
-}
 
 interface NodeScrub {
   readonly nodeId: string;
@@ -38,18 +33,21 @@ interface Finding {
 
 const GROUP_MAX = Number.MAX_SAFE_INTEGER;
 
-export function addScrub(parent: Command, cli: Cli): void {
-  const command = parent
+export function addScrub(parent: Command, cli: Cli) {
+  const own = parent
     .command('scrub')
     .description('Verify every stored row on the running nodes, and compare the replicas.')
     .option('--node <id...>', 'only these nodes')
     .option('--group <group...>', 'only these groups');
-  clusterOptions(command)
-    .addHelpText('after', examples(['railkv scrub', 'railkv scrub --node n2 --group 2 3'], NOTES))
-    .action((values: ScrubValues) => cli.run(command, 'reads', (invocation) => scrub(invocation, values)));
+  const command = clusterOptions(own).addHelpText(
+    'after',
+    examples(['railkv scrub', 'railkv scrub --node n2 --group 2 3'], NOTES),
+  );
+  command.action((values) => cli.run(command, 'reads', (invocation) => scrub(invocation, values)));
+  return command;
 }
 
-async function scrub(invocation: Invocation, values: ScrubValues): Promise<Result> {
+async function scrub(invocation: Invocation, values: OptionsOf<typeof addScrub>): Promise<Result> {
   const groups = (values.group ?? []).map((text) => parseCount(text, '--group', 0, GROUP_MAX));
   const client = await invocation.client();
   const known = (await client.cluster.nodes(invocation.call)).map(({ nodeId }) => nodeId);

@@ -1,45 +1,40 @@
 /** `railkv seats`: draws the coaches of a train with the seats that are free for one journey. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import type { CoachSeats, Offer } from '../../client/index.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { shellWord } from '../../text/shell-word.js';
 import { dateIn } from '../../text/time-zones.js';
 import { type Cli, examples } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
-import { clusterOptions, timezoneOption } from '../options.js';
+import { clusterOptions, type OptionsOf, timezoneOption } from '../options.js';
 import { renderCoach } from '../output/seat-map.js';
-import { findOffer, type JourneyValues, journeyOptions, trainChoiceOf } from '../purchase.js';
+import { findOffer, journeyOptions, trainChoiceOf } from '../purchase.js';
 import { translated } from '../station-names.js';
 
-interface SeatsValues extends JourneyValues {
-  readonly class?: string;
-  readonly coach?: string;
-}
+type SeatsFlags = OptionsOf<typeof addSeats>;
 
-export function addSeats(parent: Command, cli: Cli): void {
-  const command = parent
+export function addSeats(parent: Command, cli: Cli) {
+  const seats = parent
     .command('seats')
     .description('Show the seat map of a train, with the seats that are free between two stations.');
-  journeyOptions(command)
+  const own = journeyOptions(seats)
     .option('--class <class>', 'show only the coaches of this class')
     .option('--coach <number>', 'show only this coach');
-  clusterOptions(timezoneOption(command))
-    .addHelpText(
-      'after',
-      examples(
-        [
-          "railkv seats --train G1 --date +14d --from 'Beijing South' --to 'Shanghai Hongqiao' --class first",
-          'railkv seats --train G1 --date +14d --from VNP --to AOH --coach 3 -o json',
-        ],
-        'A seat is named by its coach, row and letter: 3-12A is seat 12A of coach 3. Buy it with railkv buy --seat 3-12A.',
-      ),
-    )
-    .action((values: SeatsValues) =>
-      cli.run(command, 'reads', (invocation) => showSeats(values, invocation)),
-    );
+  const command = clusterOptions(timezoneOption(own)).addHelpText(
+    'after',
+    examples(
+      [
+        "railkv seats --train G1 --date +14d --from 'Beijing South' --to 'Shanghai Hongqiao' --class first",
+        'railkv seats --train G1 --date +14d --from VNP --to AOH --coach 3 -o json',
+      ],
+      'A seat is named by its coach, row and letter: 3-12A is seat 12A of coach 3. Buy it with railkv buy --seat 3-12A.',
+    ),
+  );
+  command.action((values) => cli.run(command, 'reads', (invocation) => showSeats(values, invocation)));
+  return command;
 }
 
-async function showSeats(values: SeatsValues, invocation: Invocation): Promise<Result> {
+async function showSeats(values: SeatsFlags, invocation: Invocation): Promise<Result> {
   const choice = trainChoiceOf(values);
   const client = await invocation.client();
   const offer = await findOffer(client, choice, invocation);
@@ -63,7 +58,7 @@ async function showSeats(values: SeatsValues, invocation: Invocation): Promise<R
   };
 }
 
-function selected(all: readonly CoachSeats[], values: SeatsValues): readonly CoachSeats[] {
+function selected(all: readonly CoachSeats[], values: SeatsFlags): readonly CoachSeats[] {
   const ofClass = all.filter((coach) => coach.class === (values.class ?? coach.class));
   if (ofClass.length === 0)
     throw new CommandFailed('CLASS_NOT_FOUND', `the train has no class ${values.class}`, {

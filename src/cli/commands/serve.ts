@@ -1,10 +1,10 @@
 /** `railkv serve`: runs one node until it is stopped. `railkv start` and service managers run it once per node. */
 
-import { type Command, Option } from 'commander';
+import { type Command, Option } from '@commander-js/extra-typings';
 import { LOG_LEVELS } from '../../ops/launch/node/join-request.js';
-import { type ServeValues, serveNode } from '../../ops/launch/node/serve.js';
+import { serveNode } from '../../ops/launch/node/serve.js';
 import { type Cli, examples } from '../cli.js';
-import { collect, securityOptions } from '../options.js';
+import { collect, commaList, optionGroup, securityOptions } from '../options.js';
 
 const GROUP = 'A node that joins, or has joined:';
 const NOTES = `The node logs to standard output: text in a terminal, and otherwise one JSON object per line. On SIGTERM or Ctrl-C it transfers its
@@ -32,7 +32,7 @@ export function addServe(parent: Command, cli: Cli): void {
         NOTES,
       ),
     )
-    .action((values: ServeValues) =>
+    .action((values) =>
       cli.run(command, 'serves', async ({ host }) => {
         const exitCode = await serveNode(values, host);
         return { human: '', json: {}, exitCode };
@@ -40,27 +40,29 @@ export function addServe(parent: Command, cli: Cli): void {
     );
 }
 
-function joinOptions(command: Command): Command {
-  const options = [
-    new Option('--data <dir>', "the node's data directory; must be empty on the first start"),
-    new Option(
-      '--join <host:port,...>',
-      'client addresses of the cluster to join; required until the node has joined',
-    ),
-    new Option('--peer <host:port>', 'listen address for the other nodes'),
-    new Option('--client <host:port>', 'listen address for clients'),
-    new Option('--http <host:port>', 'listen address for metrics and health probes (default: any free port)'),
-    new Option('--id <id>', 'node id (default: the next free one of n1, n2, ...)'),
-    new Option(
-      '--label <key=value>',
-      'failure domain for spreading replicas, such as zone=b or host=h1; may be repeated',
-    ).argParser(collect),
-    new Option('--log-level <level>', 'log level').choices([...LOG_LEVELS]),
-    new Option(
-      '--certs <dir>',
-      'for a cluster with TLS: directory with the certificates that railkv cert node created for --id, and the .crt files of both CAs',
-    ),
-  ];
-  for (const option of [...options, ...securityOptions()]) command.addOption(option.helpGroup(GROUP));
-  return command;
-}
+const joinOptions = optionGroup((command: Command) =>
+  securityOptions(
+    command
+      .optionsGroup(GROUP)
+      .option('--data <dir>', "the node's data directory; must be empty on the first start")
+      .option(
+        '--join <host:port,...>',
+        'client addresses of the cluster to join; required until the node has joined',
+        commaList,
+      )
+      .option('--peer <host:port>', 'listen address for the other nodes')
+      .option('--client <host:port>', 'listen address for clients')
+      .option('--http <host:port>', 'listen address for metrics and health probes (default: any free port)')
+      .option('--id <id>', 'node id (default: the next free one of n1, n2, ...)')
+      .option(
+        '--label <key=value>',
+        'failure domain for spreading replicas, such as zone=b or host=h1; may be repeated',
+        collect,
+      )
+      .addOption(new Option('--log-level <level>', 'log level').choices([...LOG_LEVELS]))
+      .option(
+        '--certs <dir>',
+        'for a cluster with TLS: directory with the certificates that railkv cert node created for --id, and the .crt files of both CAs',
+      ),
+  ).optionsGroup(''),
+);

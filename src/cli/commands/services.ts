@@ -1,12 +1,11 @@
 /** `railkv services`: runs the order, payment and notification services until the process is stopped. */
 
-import { type Command, Option } from 'commander';
+import { type Command, Option } from '@commander-js/extra-typings';
 import { serveServices } from '../../ops/launch/services/serve-services.js';
-import type { ServicesValues } from '../../ops/launch/services/settings.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { type Cli, examples } from '../cli.js';
 import { soldFareOptions } from '../fare-options.js';
-import { type CommonValues, securityOptions } from '../options.js';
+import { commaList, securityOptions } from '../options.js';
 
 const NOTES = `The services are stateless. Any number of these processes, on any machines, share the work, and a crash loses nothing.
 They serve only the cluster whose id they are given (railkv status shows it). A cluster restored from a snapshot has a new id,
@@ -58,10 +57,10 @@ export function addServices(parent: Command, cli: Cli): void {
     .option(
       '--cluster <host:port,...>',
       'client addresses of the nodes; one reachable node is enough (env RAILKV_CLUSTER)',
+      commaList,
     )
     .option('--config <file>', 'the cluster file (default: cluster.yaml here)');
-  for (const option of [...soldFareOptions(), ...securityOptions()]) command.addOption(option);
-  command
+  securityOptions(soldFareOptions(command))
     .addHelpText(
       'after',
       examples(
@@ -73,7 +72,7 @@ export function addServices(parent: Command, cli: Cli): void {
         NOTES,
       ),
     )
-    .action((values: ServicesValues & CommonValues) =>
+    .action((values) =>
       cli.run(command, 'serves', async ({ host }) => {
         await serveServices(values, host);
         return { human: '', json: {}, exitCode: EXIT.ok };

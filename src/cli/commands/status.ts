@@ -1,5 +1,5 @@
 /** `railkv status`: shows the cluster's problems, nodes and groups. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { type AheadGroup, aheadGroups } from '../../health/ahead-groups.js';
 import { backupOf, describeBackup } from '../../health/backup.js';
 import {
@@ -24,7 +24,7 @@ import { salesModeName } from '../../proto/placement-names.js';
 import { formatElapsed, plural } from '../../text/format.js';
 import { type Cli, examples } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
-import { clusterOptions } from '../options.js';
+import { clusterOptions, type OptionsOf } from '../options.js';
 import type { Colours } from '../output/colour.js';
 import type { Json } from '../output/json.js';
 import { credentialsJson, nodeJson, renderNodes } from '../output/node-table.js';
@@ -34,13 +34,8 @@ import { describeRunningOperators } from './operator/format.js';
 const NOTES = `The first line says whether passengers can buy, and whether one more failure would stop that.
 -o json shows the kind of each problem.`;
 
-interface StatusValues {
-  readonly groups?: true;
-  readonly ignore?: string;
-}
-
-export function addStatus(parent: Command, cli: Cli): void {
-  const command = parent
+export function addStatus(parent: Command, cli: Cli) {
+  const own = parent
     .command('status')
     .description('Show problems, nodes and groups. Exit code 5 if something needs attention.')
     .option('--groups', 'list every group with its replicas')
@@ -48,34 +43,34 @@ export function addStatus(parent: Command, cli: Cli): void {
       '--ignore <kinds>',
       'comma-separated kinds of problems to show as notes, which do not change the exit code',
     );
-  clusterOptions(command)
-    .addHelpText(
-      'after',
-      examples(
-        [
-          'railkv status',
-          'railkv status --groups',
-          'railkv status --ignore messages-late,messages-given-up',
-          'railkv status -o json',
-        ],
-        NOTES,
-      ),
-    )
-    .action((values: StatusValues) =>
-      cli.run(command, 'reads', async (invocation) => {
-        const client = await invocation.client();
-        const status = await askStatus(client, invocation.call, {
-          wallMs: () => invocation.terminal.now(),
-          withdrawals: ownWithdrawals(command.opts(), invocation.terminal.env),
-        });
-        return present(status, values, invocation);
-      }),
-    );
+  const command = clusterOptions(own).addHelpText(
+    'after',
+    examples(
+      [
+        'railkv status',
+        'railkv status --groups',
+        'railkv status --ignore messages-late,messages-given-up',
+        'railkv status -o json',
+      ],
+      NOTES,
+    ),
+  );
+  command.action((values) =>
+    cli.run(command, 'reads', async (invocation) => {
+      const client = await invocation.client();
+      const status = await askStatus(client, invocation.call, {
+        wallMs: () => invocation.terminal.now(),
+        withdrawals: ownWithdrawals(values, invocation.terminal.env),
+      });
+      return present(status, values, invocation);
+    }),
+  );
+  return command;
 }
 
 function present(
   status: ClusterStatus,
-  { groups: withGroups, ignore = '' }: StatusValues,
+  { groups: withGroups, ignore = '' }: OptionsOf<typeof addStatus>,
   { colours, terminal, pasteable }: Invocation,
 ): Result {
   const { view, placement, problems: found, availability } = status;

@@ -1,7 +1,7 @@
 /** `railkv ticket`: saves the tickets of an order as one HTML file, or its journey as a calendar entry. */
 
 import { existsSync, writeFileSync } from 'node:fs';
-import { type Command, Option } from 'commander';
+import { type Command, Option } from '@commander-js/extra-typings';
 import { describe } from '../../env/describe.js';
 import { brandOf, shopUrlOf } from '../../ops/launch/brand.js';
 import { readClusterFile } from '../../ops/local-cluster/cluster-file.js';
@@ -9,7 +9,7 @@ import { DEFAULT_CONFIG } from '../../ops/local-cluster/data-directory.js';
 import { journeyWithBarcodes } from '../../railway/sales/booking/journey.js';
 import { bookingCode } from '../../railway/sales/booking-code.js';
 import { viewOrder } from '../../railway/sales/order-view.js';
-import { LANGUAGES, type Language } from '../../railway/sales/texts/language.js';
+import { LANGUAGES } from '../../railway/sales/texts/language.js';
 import { calendarEntry } from '../../railway/sales/ticket/calendar-entry.js';
 import { requireSold, ticketFile, ticketStyle } from '../../railway/sales/ticket/ticket-document.js';
 import { UsageError } from '../../text/usage-error.js';
@@ -17,14 +17,6 @@ import { type Cli, examples } from '../cli.js';
 import { buyerOf, buyerOption, clusterOptions } from '../options.js';
 import { canonicalReference, checkReference } from '../references.js';
 import { languageOf } from './contact.js';
-
-interface TicketValues {
-  readonly file?: string;
-  readonly calendar?: true;
-  readonly language?: Language;
-  readonly buyer?: string;
-  readonly config?: string;
-}
 
 export function addTicket(parent: Command, cli: Cli): void {
   const command = parent
@@ -49,7 +41,7 @@ export function addTicket(parent: Command, cli: Cli): void {
         'railkv ticket jinghu/G1/2026-12-01/4711 --calendar --file trip.ics',
       ]),
     )
-    .action((reference: string, values: TicketValues) =>
+    .action((reference, values) =>
       cli.run(command, 'reads', async (invocation) => {
         checkReference(reference);
         const cluster =

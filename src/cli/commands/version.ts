@@ -1,5 +1,5 @@
 /** `railkv version`: prints the versions of railkv and Node.js, and the platform. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { type Cli, examples } from '../cli.js';
 import { outputOption } from '../options.js';
 

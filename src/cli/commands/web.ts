@@ -1,8 +1,8 @@
 /** `railkv web`: runs the web gateway until the process is stopped. */
-import { type Command, Option } from 'commander';
-import type { WebValues } from '../../ops/launch/web/settings.js';
+import { type Command, Option } from '@commander-js/extra-typings';
 import { EXIT } from '../../proto/exit-codes.js';
 import { type Cli, examples } from '../cli.js';
+import { commaList } from '../options.js';
 
 const NOTES = `The gateway is stateless, so any number of them can serve one cluster. Orders need a running order service (railkv services).
 Options that are not given here come from the web section of the cluster file (docs/web.md).
@@ -39,7 +39,11 @@ export function addWeb(parent: Command, cli: Cli): void {
       '--console-cert <file>',
       'certificate of the console and the staff site (default: reader.crt beside the client CA)',
     )
-    .option('--cluster <host:port,...>', 'client addresses of the nodes (default: those of the cluster file)')
+    .option(
+      '--cluster <host:port,...>',
+      'client addresses of the nodes (default: those of the cluster file)',
+      commaList,
+    )
     .option('--config <file>', 'the cluster file (default: cluster.yaml here)');
   command
     .addHelpText(
@@ -53,7 +57,7 @@ export function addWeb(parent: Command, cli: Cli): void {
         NOTES,
       ),
     )
-    .action((values: WebValues) =>
+    .action((values) =>
       cli.run(command, 'serves', async ({ host, caller }) => {
         // The help and shell completion load every command, so the gateway's libraries are imported only here.
         const { serveWeb } = await import('../../ops/launch/web/serve-web.js');

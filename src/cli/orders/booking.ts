@@ -1,21 +1,13 @@
 /** The options with which `railkv buy` and `railkv hold` order an itinerary or a return trip, or join the waitlist. */
-import { type Command, Option } from 'commander';
+import { type Command, Option } from '@commander-js/extra-typings';
 import type { Offer, PlacedOrder, RailkvClient } from '../../client/index.js';
 import { type Purchase, passesByRoom } from '../../railway/sales/purchase.js';
 import { dateIn } from '../../text/time-zones.js';
 import { UsageError } from '../../text/usage-error.js';
 import { parseInstant } from '../dates.js';
 import type { Invocation } from '../invocation.js';
-import { collect } from '../options.js';
-import { findOffer, type JourneyValues, trainChoiceOf } from '../purchase.js';
-
-export interface BookingValues {
-  readonly leg?: readonly string[];
-  readonly return?: readonly string[];
-  readonly waitlist?: true;
-  readonly waitUntil?: string;
-  readonly or?: readonly string[];
-}
+import { collect, type OptionsOf, optionGroup } from '../options.js';
+import { findOffer, type JourneyFlags, trainChoiceOf } from '../purchase.js';
 
 interface Ride {
   readonly offer: Offer;
@@ -24,10 +16,10 @@ interface Ride {
 
 const RIDE = 'TRAIN,FROM,TO[,DATE[,CLASS]]';
 
-export function bookingOptions(command: Command): Command {
-  const leg = (flags: string, text: string): Option =>
+export const bookingOptions = optionGroup((command: Command) => {
+  const leg = <Flags extends string>(flags: Flags, text: string) =>
     new Option(flags, text).argParser(collect).conflicts(['seat', 'price']);
-  const waiting = (flags: string, text: string): Option =>
+  const waiting = <Flags extends string>(flags: Flags, text: string) =>
     new Option(flags, text).conflicts(['seat', 'price', 'leg', 'return']);
   return command
     .addOption(
@@ -52,7 +44,7 @@ export function bookingOptions(command: Command): Command {
         'wait for this train too: its number, or written like --leg; repeat for each',
       ).argParser(collect),
     );
-}
+});
 
 /**
  * Finds the further trains that the options name.
@@ -61,12 +53,12 @@ export function bookingOptions(command: Command): Command {
 export async function findBooking(
   client: RailkvClient,
   { offer, class: seatClass, ...request }: Purchase & Ride,
-  values: BookingValues & JourneyValues,
+  values: OptionsOf<typeof bookingOptions> & JourneyFlags,
   invocation: Invocation,
 ): Promise<((passes: readonly string[]) => Promise<PlacedOrder>) | undefined> {
   const { leg = [], return: back = [], or = [], waitUntil } = values;
   const rides: Ride[] = [{ offer, class: seatClass }];
-  const add = async (text: string, defaults: Partial<JourneyValues>): Promise<void> => {
+  const add = async (text: string, defaults: Partial<JourneyFlags>): Promise<void> => {
     const parts = text.split(/[,，]/).map((part) => part.trim() || undefined);
     const [train, from = defaults.from, to = defaults.to, date = defaults.date, named = seatClass, ...rest] =
       parts;

@@ -1,22 +1,19 @@
 /** The option `--no-price`, without which a line that has fares sells only at its price. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import type { NoPriceOption, Reason } from '../../client/index.js';
 import { PriceRequired } from '../../railway/sales/purchase.js';
 import { CommandFailed } from '../../text/command-failed.js';
+import { type OptionsOf, optionGroup } from '../options.js';
 
-export interface NoPriceValues {
-  /** Commander stores `--no-price` as `price: false`. */
-  readonly price?: boolean;
-}
-
-export const noPriceOption = (command: Command): Command =>
+export const noPriceOption = optionGroup((command: Command) =>
   command.option(
     '--no-price',
     'for sellers and operators: sell without charging, even on a line that has fares; the audit log records it',
-  );
+  ),
+);
 
-/** Converts `--no-price` to SDK call options. The result is empty if the flag was not given. */
-export const noPriceOf = ({ price }: NoPriceValues): NoPriceOption =>
+/** Converts `--no-price`, which commander stores as `price: false`, to SDK call options. The result is empty if the flag was not given. */
+export const noPriceOf = ({ price }: Partial<OptionsOf<typeof noPriceOption>>): NoPriceOption =>
   price === false ? { noPrice: true } : {};
 
 /** Adds the next step to a refusal for want of a price. Any other error is returned as it is. */

@@ -1,6 +1,6 @@
 /** Takes the commands that place orders through the waiting rooms of their trains. */
 
-import { Option } from 'commander';
+import { Option } from '@commander-js/extra-typings';
 import type { PassStanding, RailkvClient, Room } from '../../client/index.js';
 import { hasReason } from '../../railway/sales/public-error.js';
 import type { Invocation } from '../invocation.js';
@@ -11,7 +11,7 @@ import { dateAndTime } from '../output/order.js';
 /** The buyer's place in the queue is printed at most this often. */
 const REPORT_MS = 5_000;
 
-export const passOption = (): Option =>
+export const passOption = () =>
   new Option(
     '--pass <pass>',
     "your pass for a train's waiting room; without it, the command joins the room and waits",

@@ -3,7 +3,6 @@
  * spreadsheet would run as a formula, or convert to a number or date, gets a leading apostrophe.
  */
 
-import type { Command } from 'commander';
 import { stringify } from 'csv-stringify/sync';
 import { formatAmount } from '../../client/index.js';
 
@@ -37,14 +36,6 @@ export function renderCsv(
     // Excel splits at semicolons in some locales, so an unquoted one could start a cell with a formula.
     quoted_match: /[;\t\r\n]/,
   });
-}
-
-/** Adds `csv` to the choices of `--output`, which `command` already has. */
-export function csvOption(command: Command): Command {
-  const option = command.options.find(({ long }) => long === '--output');
-  if (option === undefined) throw new Error(`${command.name()} has no option --output`);
-  option.choices([...(option.argChoices ?? []), 'csv']);
-  return command;
 }
 
 /** An amount in the currency's smallest unit as a decimal number, such as `553.00`. */

@@ -4,7 +4,7 @@
  * Suggestions contain quoted data that other people chose, such as buyer names. Nothing here reads or changes quoted text, because
  * a quote that is inserted into a quoted word would end it, and the shell would run the rest.
  */
-import type { Command, Option } from 'commander';
+import type { CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 import { COMMAND_START, QUOTED_WORD, shellWord } from '../../text/shell-word.js';
 
 /** The options that are copied from the user's command into suggested commands, by their names in commander's `opts()`. */
@@ -12,10 +12,10 @@ const REPEATED = ['cluster', 'config', 'ca', 'cert', 'key', 'token', 'as', 'buye
 type Repeated = (typeof REPEATED)[number];
 
 /** Whether the user typed any option in `REPEATED`. If so, the other commands must be loaded to find out which options they accept. */
-export const repeatsOptions = (typed: Command): boolean => givenTo(typed).length > 0;
+export const repeatsOptions = (typed: CommandUnknownOpts): boolean => givenTo(typed).length > 0;
 
 /** Adds the typed options to each command in `text`, such as `railkv group show 2`. */
-export function pasteable(text: string, typed: Command): string {
+export function pasteable(text: string, typed: CommandUnknownOpts): string {
   const given = givenTo(typed);
   const first = text.search(COMMAND_START);
   if (given.length === 0 || first < 0) return text;
@@ -40,7 +40,7 @@ export function pasteable(text: string, typed: Command): string {
  * Replaces the placeholder REFERENCE with the order that the user typed, if any.
  * @param fixed One of railkv's own texts. It must not contain any data, because data may contain the placeholder too.
  */
-export function withTypedOrder(fixed: string, typed: Command): string {
+export function withTypedOrder(fixed: string, typed: CommandUnknownOpts): string {
   const reference = typed.args[typed.registeredArguments.findIndex((each) => each.name() === 'reference')];
   if (reference === undefined) return fixed;
   const buyer: unknown = typed.getOptionValue('buyer');
@@ -48,7 +48,7 @@ export function withTypedOrder(fixed: string, typed: Command): string {
   return fixed.split('REFERENCE').join(order);
 }
 
-function givenTo(typed: Command): { readonly name: Repeated; readonly value: string }[] {
+function givenTo(typed: CommandUnknownOpts): { readonly name: Repeated; readonly value: string }[] {
   return REPEATED.flatMap((name) => {
     const option = optionOf(typed, name)?.attributeName() ?? '';
     const value: unknown = typed.getOptionValue(option);
@@ -57,10 +57,10 @@ function givenTo(typed: Command): { readonly name: Repeated; readonly value: str
 }
 
 /** Finds the option that names the caller. It is not always `--as`, which is a date in the commands that import a feed. */
-export const callerOption = ({ options }: Command): Option | undefined =>
+export const callerOption = ({ options }: CommandUnknownOpts): Option | undefined =>
   options.find(({ flags }) => flags === '--as <caller>' || flags === '--caller <caller>');
 
-const optionOf = (command: Command, name: Repeated): Option | undefined =>
+const optionOf = (command: CommandUnknownOpts, name: Repeated): Option | undefined =>
   name === 'as' ? callerOption(command) : command.options.find((option) => option.attributeName() === name);
 
 /**
@@ -68,17 +68,20 @@ const optionOf = (command: Command, name: Repeated): Option | undefined =>
  * commands may accept --config too. A command with --data never gets --config, because it refers to a node that is not in any cluster
  * file.
  */
-function takes(command: Command, name: Repeated, suggested: string): boolean {
+function takes(command: CommandUnknownOpts, name: Repeated, suggested: string): boolean {
   if (name === 'config') return !suggested.includes(' --data ');
   return optionOf(command, 'cluster') !== undefined;
 }
 
-function rootOf(command: Command): Command {
+function rootOf(command: CommandUnknownOpts): CommandUnknownOpts {
   return command.parent === null ? command : rootOf(command.parent);
 }
 
 /** Returns the subcommand named at the start of `text`, such as `railkv group show`, and the offset at which its name ends. */
-function commandIn(text: string, root: Command): { readonly command: Command; readonly end: number } {
+function commandIn(
+  text: string,
+  root: CommandUnknownOpts,
+): { readonly command: CommandUnknownOpts; readonly end: number } {
   let command = root;
   let end = root.name().length;
   for (;;) {

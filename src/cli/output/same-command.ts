@@ -1,11 +1,12 @@
 /** Rebuilds the command line that the user typed, with some option values replaced, for example to fetch the next page. */
-import type { Command } from 'commander';
+import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { shellWord } from '../../text/shell-word.js';
 
 /** @param change The new option values, by their names in `opts()`. */
-export function sameCommand(command: Command, change: Readonly<Record<string, string>>): string {
+export function sameCommand(command: CommandUnknownOpts, change: Readonly<Record<string, string>>): string {
   const names: string[] = [];
-  for (let each: Command | null = command; each !== null; each = each.parent) names.unshift(each.name());
+  for (let each: CommandUnknownOpts | null = command; each !== null; each = each.parent)
+    names.unshift(each.name());
   const options = command.options.flatMap((option): string[] => {
     const name = option.attributeName();
     const typed = command.getOptionValueSource(name) === 'cli' ? command.getOptionValue(name) : undefined;

@@ -1,6 +1,6 @@
 /** `railkv archive`: writes departed runs to files, removes them from the store, and drops them from the buyers' order lists. */
 
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { ArchiveFolder } from '../../../ops/backup/archive-files.js';
 import {
   archiveRuns,
@@ -17,44 +17,38 @@ import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
 import { recordSuccess } from '../../deployed-job.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { clusterOptions } from '../../options.js';
+import { clusterOptions, type OptionsOf } from '../../options.js';
 import { startProgress } from '../../output/progress.js';
 
 const KEEP_MS_MAX = 36_500 * DAY_MS;
 /** The text output names at most this many of the runs that could not be archived. The JSON output lists all of them. */
 const KEPT_SHOWN_MAX = 10;
 
-interface ArchiveValues {
-  readonly keep: string;
-  readonly dryRun?: true;
-  readonly withPassengers?: true;
-}
-
-export function addArchive(parent: Command, cli: Cli): void {
-  const command = parent
+export function addArchive(parent: Command, cli: Cli) {
+  const own = parent
     .command('archive')
     .description('Write departed runs and their orders to verified files, then delete them from the store.')
     .argument('<directory>', 'the folder of the archive; it is created if necessary')
     .option('--keep <duration>', 'keep a run in the store for this long after its arrival', '35d')
     .option('--with-passengers', 'write the passenger ids too, which cannot be erased from the files later')
     .option('--dry-run', 'only count the runs that are old enough');
-  clusterOptions(command)
-    .addHelpText(
-      'after',
-      examples(
-        [
-          'railkv archive /srv/railkv-archive --dry-run',
-          'railkv archive /srv/railkv-archive --keep 35d',
-          'railkv order jinghu/G1/2026-12-01/4711 --archive /srv/railkv-archive',
-        ],
-        'A run stays in the store while it has a pending payment, refund or notification, and for 30 days after its last refund. The command can be interrupted and repeated at any time. It needs the role operator.',
-      ),
-    )
-    .action((directory: string, values: ArchiveValues) =>
-      cli.run(command, values.dryRun ? 'reads' : 'changes', (invocation) =>
-        archive(invocation, directory, values),
-      ),
-    );
+  const command = clusterOptions(own).addHelpText(
+    'after',
+    examples(
+      [
+        'railkv archive /srv/railkv-archive --dry-run',
+        'railkv archive /srv/railkv-archive --keep 35d',
+        'railkv order jinghu/G1/2026-12-01/4711 --archive /srv/railkv-archive',
+      ],
+      'A run stays in the store while it has a pending payment, refund or notification, and for 30 days after its last refund. The command can be interrupted and repeated at any time. It needs the role operator.',
+    ),
+  );
+  command.action((directory, values) =>
+    cli.run(command, values.dryRun ? 'reads' : 'changes', (invocation) =>
+      archive(invocation, directory, values),
+    ),
+  );
+  return command;
 }
 
 function parseKeep(text: string): number {
@@ -69,7 +63,11 @@ function parseKeep(text: string): number {
 const countRuns = (batches: readonly Batch[]): number =>
   batches.reduce((sum, { runs }) => sum + runs.length, 0);
 
-async function archive(invocation: Invocation, directory: string, values: ArchiveValues): Promise<Result> {
+async function archive(
+  invocation: Invocation,
+  directory: string,
+  values: OptionsOf<typeof addArchive>,
+): Promise<Result> {
   const { call, terminal, colours } = invocation;
   if (directory === '') throw new UsageError('the name of the folder is empty', 'railkv archive DIR');
   const nowMs = terminal.now();

@@ -1,5 +1,6 @@
 /** `railkv backup list`, `verify` and `prune`. */
 import { tmpdir } from 'node:os';
+import type { Command } from '@commander-js/extra-typings';
 import {
   type Contents,
   describePoint,
@@ -19,29 +20,45 @@ import { drill } from '../../../ops/backup/continuous/work-folder.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
+import { type Cli, examples } from '../../cli.js';
 import { confirm } from '../../confirm.js';
 import { parseDurationFlag } from '../../dates.js';
 import type { Invocation, Result } from '../../invocation.js';
+import { type OptionsOf, outputOption } from '../../options.js';
 import type { Json } from '../../output/json.js';
 import { renderTable, right } from '../../output/table.js';
 import { jobOf } from '../snapshot/results.js';
 import {
-  type ClusterValues,
+  backupOptions,
   pointJson,
   storesOf,
+  targetOptions,
   timeOf,
   withBackup,
   withContents,
 } from './opened-backup.js';
 
-export type ListValues = ClusterValues & { readonly changes?: string };
-export type VerifyValues = ClusterValues & { readonly drill?: true };
-
 const NAMES_MAX = 3;
 /** Further faults are only counted, because a lost folder or key can affect millions of objects. */
 const FAULTS_MAX = 1_000;
 
-export function list(invocation: Invocation, values: ListValues): Promise<Result> {
+export function addList(backup: Command, cli: Cli) {
+  const own = backup
+    .command('list')
+    .description('Show the periods that can be restored.')
+    .option(
+      '--changes <duration>',
+      'also list the imports, amendments, large deletions and erasures of this recent time, each with the point before it',
+    );
+  const command = outputOption(backupOptions(own)).addHelpText(
+    'after',
+    examples(['railkv backup list', 'railkv backup list --changes 2h']),
+  );
+  command.action((values) => cli.run(command, 'reads', (invocation) => list(invocation, values)));
+  return command;
+}
+
+function list(invocation: Invocation, values: OptionsOf<typeof addList>): Promise<Result> {
   const sinceMs =
     values.changes === undefined ? undefined : invocation.terminal.now() - parseDurationFlag(values.changes);
   return withBackup(invocation, values, async (backup) => {
@@ -146,7 +163,26 @@ function describeChange(change: ListedChange): string {
     .join('; ');
 }
 
-export const verify = (invocation: Invocation, values: VerifyValues): Promise<Result> =>
+export function addVerify(backup: Command, cli: Cli) {
+  const own = backup
+    .command('verify')
+    .description('Decrypt every object of the backup, and report all that are missing or corrupt.')
+    .option(
+      '--drill',
+      'also restore the newest point into a temporary folder (TMPDIR), audit it and delete it',
+    );
+  const command = outputOption(backupOptions(own)).addHelpText(
+    'after',
+    examples(
+      ['railkv backup verify', 'railkv backup verify --drill'],
+      'A drill starts no node and no service, so it cannot move money.',
+    ),
+  );
+  command.action((values) => cli.run(command, 'reads', (invocation) => verify(invocation, values)));
+  return command;
+}
+
+const verify = (invocation: Invocation, values: OptionsOf<typeof addVerify>): Promise<Result> =>
   withContents(invocation, values, async (contents) => {
     const { colours } = invocation;
     const { store, bases, last } = contents;
@@ -203,11 +239,23 @@ function failureOf({ faults, newest }: Verified, drilled: Drilled | undefined): 
   });
 }
 
-export const prune = (
-  invocation: Invocation,
-  from: string,
-  values: ClusterValues & { readonly yes?: true },
-): Promise<Result> =>
+export function addPrune(backup: Command, cli: Cli) {
+  const own = backup
+    .command('prune')
+    .description('Delete the whole backup of a former cluster, to which no retention applies.')
+    .argument('<cluster>', "the cluster's id, from railkv backup list")
+    .option('--yes', 'do not ask');
+  const command = outputOption(targetOptions(own)).addHelpText(
+    'after',
+    examples(['railkv backup prune tickets-5f3a9c01']),
+  );
+  command.action((from, values) =>
+    cli.run(command, 'reads', (invocation) => prune(invocation, from, values)),
+  );
+  return command;
+}
+
+const prune = (invocation: Invocation, from: string, values: OptionsOf<typeof addPrune>): Promise<Result> =>
   withContents(invocation, { ...values, from }, async ({ store, last }) => {
     const newest = await readSegment(store, last).catch(asFault);
     if (!('header' in newest) && newest.reason === 'BACKUP_KEY_WRONG')

@@ -1,5 +1,6 @@
 /** Opens the backup that a command names, and presents its points. */
 import { resolve } from 'node:path';
+import { type Command, Option } from '@commander-js/extra-typings';
 import { describe } from '../../../env/describe.js';
 import { type Contents, readContents } from '../../../ops/backup/continuous/backup-contents.js';
 import { BackupStore, clustersAt } from '../../../ops/backup/continuous/backup-store.js';
@@ -15,12 +16,40 @@ import { CommandFailed } from '../../../text/command-failed.js';
 import { escapeControls } from '../../../text/escape.js';
 import { UsageError } from '../../../text/usage-error.js';
 import type { Invocation, Result } from '../../invocation.js';
+import { type OptionsOf, optionGroup } from '../../options.js';
 
 const WAITING_EVERY_MS = 10_000;
 
-export interface ClusterValues extends BackupValues {
-  readonly from?: string;
-}
+const GROUP = 'The backup:';
+
+/** Adds the options that find a backup without a running cluster. */
+export const targetOptions = optionGroup((command: Command) =>
+  command
+    .optionsGroup(GROUP)
+    .option('--config <file>', 'the cluster file (default: cluster.yaml here)')
+    .option(
+      '--target <place>',
+      "a directory or s3://BUCKET/PREFIX, instead of the cluster file's backup section",
+    )
+    .option('--key-from <source>', 'the key file, or env:NAME')
+    .option('--endpoint <url>', 'the URL of an S3-compatible server')
+    .option('--region <region>', 'the region of the bucket')
+    .addOption(
+      new Option('--addressing <style>', 'whether the bucket is in the path or in the host name').choices([
+        'path',
+        'virtual',
+      ]),
+    )
+    .option('--credentials-from <source>', 'a file with ACCESS_KEY_ID:SECRET_ACCESS_KEY, or env:NAME')
+    .optionsGroup(''),
+);
+
+/** Adds `--from` too, which chooses one of the clusters that a target holds. */
+export const backupOptions = optionGroup((command: Command) =>
+  targetOptions(command).addOption(
+    new Option('--from <cluster>', "the cluster's id, if the target has several backups").helpGroup(GROUP),
+  ),
+);
 
 export async function withBackup(
   { terminal }: Invocation,
@@ -62,7 +91,7 @@ export async function storesOf(
 /** Reads the contents of exactly one cluster's backup. */
 export const withContents = (
   invocation: Invocation,
-  values: ClusterValues,
+  values: OptionsOf<typeof backupOptions>,
   use: (contents: Contents) => Promise<Result>,
 ): Promise<Result> =>
   withBackup(invocation, values, async (backup) => {

@@ -1,5 +1,6 @@
 /** `railkv backup restore`. Nothing is created in the nodes' directories until the whole point has been replayed and checked. */
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
+import { type Command, Option } from '@commander-js/extra-typings';
 import { describePoint } from '../../../ops/backup/continuous/backup-contents.js';
 import { clustersAt } from '../../../ops/backup/continuous/backup-store.js';
 import { changesAfter } from '../../../ops/backup/continuous/later-changes.js';
@@ -7,26 +8,62 @@ import { snapshotOfPoint } from '../../../ops/backup/continuous/point-snapshot.j
 import { choosePoint } from '../../../ops/backup/continuous/restore-point.js';
 import { inWorkFolder, moveSnapshot } from '../../../ops/backup/continuous/work-folder.js';
 import { FOLDER_MODE } from '../../../ops/backup/manifest.js';
-import { type RestoreValues, restorePlace } from '../../../ops/backup/restore.js';
+import { restorePlace } from '../../../ops/backup/restore.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
+import { type Cli, examples } from '../../cli.js';
 import { confirm } from '../../confirm.js';
 import { parseExactTime } from '../../dates.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { parseCount } from '../../options.js';
+import { type OptionsOf, outputOption, parseCount } from '../../options.js';
 import { jobOf, restore as restoreSnapshot } from '../snapshot/results.js';
-import { type ClusterValues, pointJson, withContents } from './opened-backup.js';
+import { backupOptions, pointJson, withContents } from './opened-backup.js';
 
-export interface PointValues extends ClusterValues, RestoreValues {
-  readonly to?: string;
-  readonly point?: string;
-  readonly snapshot?: string;
-  readonly skipErasures?: true;
-  readonly yes?: true;
+const RESTORE_NOTES = `It needs only the target and the key. The new cluster gets its own id. Going back in time discards all later sales and recalls no refund, so the command counts the later writes and asks first.
+The disk needs space for two more copies of the data while the command runs.`;
+
+export function addRestore(backup: Command, cli: Cli) {
+  const own = backup
+    .command('restore')
+    .description(
+      'Create the node directories of a new cluster from the newest point, or an earlier one. Starts no node.',
+    )
+    .addOption(
+      new Option(
+        '--to <time>',
+        'the last exact point before a time with its UTC offset, such as 2026-12-01T08:00:30+08:00',
+      ).conflicts('point'),
+    )
+    .option('--point <number>', 'a point from railkv backup list')
+    .option(
+      '--data <directory>',
+      "where to create the nodes' directories (default: dataDirectory in the cluster file)",
+    )
+    .addOption(
+      new Option(
+        '--snapshot <folder>',
+        'only write the point as a snapshot, for railkv deploy --restore',
+      ).conflicts('data'),
+    )
+    .option('--skip-erasures', 'do not repeat the erasures that follow the point')
+    .option('--yes', 'do not ask before discarding later writes');
+  const command = outputOption(backupOptions(own)).addHelpText(
+    'after',
+    examples(
+      [
+        'railkv backup restore',
+        'railkv backup restore --to 2026-12-01T08:00:30+08:00 --config new.yaml',
+        'railkv backup restore --target s3://railway-backups/railkv --key-from backup.key --snapshot restored',
+      ],
+      RESTORE_NOTES,
+    ),
+  );
+  command.action((values) => cli.run(command, 'reads', (invocation) => restore(invocation, values)));
+  return command;
 }
 
-export async function restore(invocation: Invocation, values: PointValues): Promise<Result> {
+async function restore(invocation: Invocation, values: OptionsOf<typeof addRestore>): Promise<Result> {
   const wanted = {
     number: values.point === undefined ? undefined : parseCount(values.point, '--point', 1, 10 ** 12),
     beforeMs: values.to === undefined ? undefined : parseExactTime(values.to, '--to'),

@@ -1,11 +1,10 @@
 /** `railkv cert ca`: creates a cluster's two certificate authorities (CAs) and the key pair that signs its tokens. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { makeAuthorities } from '../../../ops/deploy/pki/authority.js';
 import { keepReplacedKeys } from '../../../ops/deploy/pki/replacing.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { type Cli, examples } from '../../cli.js';
 import {
-  type CertValues,
   certOptions,
   checkClusterName,
   keptNote,
@@ -32,7 +31,7 @@ export function addCertAuthorities(parent: Command, cli: Cli): void {
         NOTES,
       ),
     )
-    .action((values: CertValues & { readonly clusterName: string }) =>
+    .action((values) =>
       cli.run(command, 'reads', async ({ terminal }) => {
         const { clusterName: cluster, dir, force } = values;
         checkClusterName(cluster);

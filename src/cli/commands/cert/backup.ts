@@ -1,7 +1,7 @@
 /** `railkv cert backup`: creates the key that encrypts a continuous backup. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { newBackupKey, parseKeys } from '../../../ops/backup/continuous/encryption.js';
 import { writeNewFiles } from '../../../ops/deploy/pki/secret-files.js';
 import { readSecret } from '../../../ops/launch/secret-source.js';
@@ -20,7 +20,7 @@ export function addCertBackup(parent: Command, cli: Cli): void {
     .option('--rotate', 'add a new key to the file, and keep the old ones for reading');
   outputOption(command)
     .addHelpText('after', examples(['railkv cert backup', 'railkv cert backup --rotate'], NOTES))
-    .action(({ dir, rotate }: { readonly dir: string; readonly rotate?: true }) =>
+    .action(({ dir, rotate }) =>
       cli.run(command, 'reads', async () => {
         const key = join(dir, 'backup.key');
         if (!rotate && existsSync(key))

@@ -1,6 +1,6 @@
 /** `railkv cert barcode`: creates the key pair that signs and verifies the barcodes of tickets. */
 import { join } from 'node:path';
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { DEFAULT_DIRECTORY } from '../../../ops/deploy/pki/authority.js';
 import { keepReplacedKeys } from '../../../ops/deploy/pki/replacing.js';
 import { writeNewFiles } from '../../../ops/deploy/pki/secret-files.js';
@@ -25,7 +25,7 @@ export function addCertBarcode(parent: Command, cli: Cli): void {
     .option('--force', REPLACES_KEYS);
   outputOption(command)
     .addHelpText('after', examples(['railkv cert barcode', 'railkv cert barcode --dir keys/2027'], NOTES))
-    .action(({ dir, force }: { readonly dir: string; readonly force?: true }) =>
+    .action(({ dir, force }) =>
       cli.run(command, 'reads', async () => {
         const text = newBarcodeKey();
         const [key, publicKey] = [join(dir, BARCODE_KEY_FILE), join(dir, BARCODE_PUBLIC_FILE)];

@@ -1,5 +1,5 @@
 /** The options and the output that the `cert` subcommands share. */
-import { type Command, Option } from 'commander';
+import { type Command, Option } from '@commander-js/extra-typings';
 import { DEFAULT_DIRECTORY, fingerprint, type Validity } from '../../../ops/deploy/pki/authority.js';
 import { type NewFile, writeNewFiles } from '../../../ops/deploy/pki/secret-files.js';
 import { type CallerRole, NAME_SHAPE, ROLES } from '../../../proto/principal.js';
@@ -7,35 +7,26 @@ import { DAY_MS } from '../../../rules/dates.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { parseDurationFlag } from '../../dates.js';
 import type { Result } from '../../invocation.js';
-import { outputOption, parseCount } from '../../options.js';
-
-export interface CertValues {
-  readonly dir: string;
-  readonly days: string;
-  readonly force?: true;
-}
+import { optionGroup, outputOption, parseCount } from '../../options.js';
 
 const DAYS_MAX = 36_500;
 
 /** Adds the options of a command that creates certificates. @param days The default of --days. */
-export function certOptions(
-  command: Command,
-  days: number,
-  force = 'replace an earlier certificate and its key',
-): Command {
-  return outputOption(
-    command
-      .option(
-        '--dir <directory>',
-        'directory that holds the CAs and receives the new files',
-        DEFAULT_DIRECTORY,
-      )
-      .option('--days <number>', 'validity period in days', String(days))
-      .option('--force', force),
-  );
-}
+export const certOptions = optionGroup(
+  (command: Command, days: number, force: string = 'replace an earlier certificate and its key') =>
+    outputOption(
+      command
+        .option(
+          '--dir <directory>',
+          'directory that holds the CAs and receives the new files',
+          DEFAULT_DIRECTORY,
+        )
+        .option('--days <number>', 'validity period in days', String(days))
+        .option('--force', force),
+    ),
+);
 
-export function roleOption(): Option {
+export function roleOption() {
   return new Option('--role <role>', "the caller's role, which sets its permissions (docs/security.md)")
     .choices([...ROLES])
     .makeOptionMandatory();

@@ -1,6 +1,6 @@
 /** `railkv cert`: creates the CAs, certificates and tokens of a secure cluster. It works on files only and contacts no node. */
 
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import type { Cli } from '../../cli.js';
 import { addCertAuthorities } from './authorities.js';
 import { addCertBackup } from './backup.js';

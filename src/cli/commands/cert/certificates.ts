@@ -2,23 +2,17 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { makeCaller, makeNode, type Validity } from '../../../ops/deploy/pki/authority.js';
 import { hostsToKeep } from '../../../ops/deploy/pki/renewal.js';
 import { certificateIn, checkReplacesCertificates } from '../../../ops/deploy/pki/replacing.js';
 import type { NewFile } from '../../../ops/deploy/pki/secret-files.js';
-import {
-  CALLER_SHAPE,
-  type CallerRole,
-  describePrincipal,
-  NAME_SHAPE,
-  principalOfNames,
-} from '../../../proto/principal.js';
+import { CALLER_SHAPE, describePrincipal, NAME_SHAPE, principalOfNames } from '../../../proto/principal.js';
 import { isAgencyBuyerId } from '../../../rules/orders/agency-buyers.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
-import { type CertValues, certOptions, roleOption, validityOf, writeAndReport } from './cert-options.js';
+import { certOptions, roleOption, validityOf, writeAndReport } from './cert-options.js';
 
 /** Host name syntax from RFC 1123. The last label may not be a number, so that a mistyped IP address is rejected. */
 const LABEL = '[A-Za-z0-9](?:[A-Za-z0-9-]{0,61}[A-Za-z0-9])?';
@@ -50,7 +44,7 @@ export function addCertNode(parent: Command, cli: Cli): void {
         NODE_NOTES,
       ),
     )
-    .action((node: string, values: CertValues & { readonly host?: readonly string[] }) =>
+    .action((node, values) =>
       cli.run(command, 'reads', async ({ terminal }) => {
         const { dir, force } = values;
         if (!NAME_SHAPE.test(node))
@@ -125,32 +119,28 @@ export function addCertClient(parent: Command, cli: Cli): void {
         'railkv cert client services --role service --host 10.0.0.9',
       ]),
     )
-    .action(
-      (
-        caller: string,
-        values: CertValues & { readonly role: CallerRole; readonly host?: readonly string[] },
-      ) =>
-        cli.run(command, 'reads', async ({ terminal }) => {
-          const { dir, role, force, host = [] } = values;
-          checkCaller(caller);
-          if (host.length > 0 && role !== 'service')
-            throw new UsageError(
-              `--host is only for the role service: the role ${role} accepts no connections`,
-              'leave --host out; to create the certificates of a node, use railkv cert node',
-            );
-          for (const each of host) checkHost(each);
-          const replaced = join(dir, `${encodeURIComponent(caller)}.crt`);
-          const hosts = values.host ?? (role === 'service' ? hostsToKeep(replaced) : undefined);
-          const validity = validityOf(values, terminal.now());
-          const files = makeCaller(dir, caller, role, validity, hosts);
-          checkReplacesCertificates(files);
-          const aside = notesOn(files, validity);
-          const [key, certificate] = files;
-          const report = writeAndReport(files, force === true, [
-            `railkv query --ca ${shellWord(join(dir, 'client-ca.crt'))} --cert ${shellWord(certificate?.path ?? '')} --key ${shellWord(key?.path ?? '')} ...`,
-          ]);
-          return { ...report, aside };
-        }),
+    .action((caller, values) =>
+      cli.run(command, 'reads', async ({ terminal }) => {
+        const { dir, role, force, host = [] } = values;
+        checkCaller(caller);
+        if (host.length > 0 && role !== 'service')
+          throw new UsageError(
+            `--host is only for the role service: the role ${role} accepts no connections`,
+            'leave --host out; to create the certificates of a node, use railkv cert node',
+          );
+        for (const each of host) checkHost(each);
+        const replaced = join(dir, `${encodeURIComponent(caller)}.crt`);
+        const hosts = values.host ?? (role === 'service' ? hostsToKeep(replaced) : undefined);
+        const validity = validityOf(values, terminal.now());
+        const files = makeCaller(dir, caller, role, validity, hosts);
+        checkReplacesCertificates(files);
+        const aside = notesOn(files, validity);
+        const [key, certificate] = files;
+        const report = writeAndReport(files, force === true, [
+          `railkv query --ca ${shellWord(join(dir, 'client-ca.crt'))} --cert ${shellWord(certificate?.path ?? '')} --key ${shellWord(key?.path ?? '')} ...`,
+        ]);
+        return { ...report, aside };
+      }),
     );
 }
 

@@ -1,6 +1,6 @@
 /** `railkv cert show`: describes a certificate, key or token file. It never prints a secret. */
 import { createPrivateKey, createPublicKey, X509Certificate } from 'node:crypto';
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import {
   certificatesOf,
   chainOf,
@@ -35,7 +35,7 @@ export function addCertShow(parent: Command, cli: Cli): void {
       'after',
       examples(['railkv cert show .railkv/certs/n1.peer.crt', 'railkv cert show alice.token -o json']),
     )
-    .action((path: string) =>
+    .action((path) =>
       cli.run(command, 'reads', async ({ terminal, colours }) => {
         const text = readPem(path, 'the file', 'pass the path of a certificate, key or token');
         const bundle = certificatesOf(text);

@@ -1,7 +1,7 @@
 /** `railkv cert token`: issues a signed bearer token, which identifies a caller more simply than a client certificate does. */
 
 import { join } from 'node:path';
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { DEFAULT_DIRECTORY, makeToken } from '../../../ops/deploy/pki/authority.js';
 import { checkReplacesToken } from '../../../ops/deploy/pki/replacing.js';
 import { writeNewFiles } from '../../../ops/deploy/pki/secret-files.js';
@@ -9,19 +9,9 @@ import { prefixesProblem, TOKEN_LENGTH_MAX } from '../../../proto/principal.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
-import { outputOption } from '../../options.js';
-import { type CallerRole, checkClusterName, durationValidity, roleOption } from './cert-options.js';
+import { collect, outputOption } from '../../options.js';
+import { checkClusterName, durationValidity, roleOption } from './cert-options.js';
 import { checkCaller } from './certificates.js';
-
-interface TokenValues {
-  readonly role: CallerRole;
-  readonly prefix?: readonly string[];
-  readonly dir: string;
-  readonly clusterName?: string;
-  readonly for: string;
-  readonly out?: string;
-  readonly force?: true;
-}
 
 const NOTES = `The token is a JSON Web Token signed with Ed25519. Anyone who holds it can act as the caller until it expires. It is printed,
 or with --out written to a file that only its owner can read. Anyone who can read token.key can issue a token for any caller.`;
@@ -32,11 +22,7 @@ export function addCertToken(parent: Command, cli: Cli): void {
     .description('Create a bearer token for a caller with a role.')
     .argument('<caller>', "the caller's name; its orders belong to this name")
     .addOption(roleOption())
-    .option(
-      '--prefix <prefix>',
-      'allow only keys that begin with this text (role keys; repeatable)',
-      (prefix: string, earlier: readonly string[] = []) => [...earlier, prefix],
-    )
+    .option('--prefix <prefix>', 'allow only keys that begin with this text (role keys; repeatable)', collect)
     .option('--for <duration>', 'how long the token is valid, such as 30m or 12h', '12h')
     .option('--dir <directory>', 'directory that holds token.key', DEFAULT_DIRECTORY)
     .option(
@@ -57,7 +43,7 @@ export function addCertToken(parent: Command, cli: Cli): void {
         NOTES,
       ),
     )
-    .action((caller: string, values: TokenValues) =>
+    .action((caller, values) =>
       cli.run(command, 'reads', async ({ terminal }) => {
         const { role, prefix: prefixes, dir, clusterName, out, force } = values;
         checkCaller(caller);

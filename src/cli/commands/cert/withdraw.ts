@@ -1,5 +1,5 @@
 /** `railkv cert withdraw`: ends the access of one holder, without a new CA or key. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { DEFAULT_DIRECTORY } from '../../../ops/deploy/pki/authority.js';
 import { certificateOf, isOwnIdentity, withdraw } from '../../../ops/deploy/pki/withdraw.js';
 import { readRecord } from '../../../ops/deploy/plan/record.js';
@@ -22,7 +22,7 @@ export function addCertWithdraw(parent: Command, cli: Cli): void {
     .option('-y, --yes', "do not ask before withdrawing one of the cluster's own identities");
   outputOption(command)
     .addHelpText('after', examples(['railkv cert withdraw admin-2 --dir site/authority'], NOTES))
-    .action((caller: string, { dir, yes }: { readonly dir: string; readonly yes?: true }) =>
+    .action((caller, { dir, yes }) =>
       cli.run(command, 'reads', async (invocation) => {
         const { terminal } = invocation;
         checkCaller(caller);

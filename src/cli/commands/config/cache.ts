@@ -1,6 +1,6 @@
 /** `railkv config cache`: the cache size that each node of the cluster file would choose on this machine, and why. */
 
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { cacheSizesOf, readClusterFile } from '../../../ops/local-cluster/cluster-file.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { formatBytes } from '../../../text/format.js';
@@ -19,7 +19,7 @@ export function addCache(parent: Command, cli: Cli): void {
     .option('--node <id>', 'show only this node');
   outputOption(command)
     .addHelpText('after', examples(['railkv config cache', 'railkv config cache --node n2 -o json'], NOTES))
-    .action((values: { readonly config?: string; readonly node?: string }) =>
+    .action((values) =>
       cli.run(command, 'reads', async ({ colours, terminal }) => {
         const file = readClusterFile(values.config);
         const { memory, sizes } = cacheSizesOf(file, values.node);

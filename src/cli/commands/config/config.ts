@@ -1,5 +1,5 @@
 /** `railkv config`, and its subcommand `diff`, which compares the cluster file with the cluster's replicated state. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { differencesOf } from '../../../ops/launch/node/config-differences.js';
 import { readClusterFile } from '../../../ops/local-cluster/cluster-file.js';
 import { EXIT } from '../../../proto/exit-codes.js';
@@ -29,7 +29,7 @@ export function addConfig(parent: Command, cli: Cli): void {
         'Exit code 5 when something differs, 0 when nothing does.',
       ),
     )
-    .action((values: { readonly config?: string }) =>
+    .action((values) =>
       cli.run(diff, 'reads', async (invocation) => {
         const file = readClusterFile(values.config);
         const client = await invocation.client();

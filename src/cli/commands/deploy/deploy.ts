@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type Command, Option } from 'commander';
+import { type Command, Option } from '@commander-js/extra-typings';
 import { RailkvError } from '../../../client/index.js';
 import type { Deployment } from '../../../ops/deploy/plan/deployment.js';
 import type { CreateData } from '../../../ops/deploy/plan/first-start.js';
@@ -23,23 +23,12 @@ import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
 import { agree, confirm } from '../../confirm.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { collect, outputOption } from '../../options.js';
+import { collect, type OptionsOf, outputOption } from '../../options.js';
 import { renderTable, right } from '../../output/table.js';
 import { validityOf } from '../cert/cert-options.js';
 import { restore } from '../snapshot/results.js';
 
-interface DeployValues {
-  readonly config?: string;
-  readonly out: string;
-  readonly days: string;
-  readonly renew?: true;
-  readonly acceptSecret?: readonly string[];
-  readonly restore?: string;
-  readonly adopt?: string;
-  readonly program: boolean;
-  readonly dryRun?: true;
-  readonly yes?: true;
-}
+type DeployFlags = OptionsOf<typeof addDeploy>;
 
 const NOTES = `It writes FOLDER/machines/HOST for each machine, FOLDER/operator with the credentials for your own commands, and FOLDER/authority
 with the CAs and secrets. Back up authority, and never copy it to a machine. Copy each machine's folder there with any tool, and run its
@@ -49,8 +38,8 @@ a third of its validity left, and it never replaces a secret or a data directory
 It refuses a secret that is corrupt, or that cannot be made again and has changed since the last run.
 docs/deploy.md has an example of the file, and the steps of each procedure.`;
 
-export function addDeploy(parent: Command, cli: Cli): void {
-  const command = parent
+export function addDeploy(parent: Command, cli: Cli) {
+  const own = parent
     .command('deploy')
     .description('Write a folder for each machine, with its configuration, certificates, data and units.')
     .option('--config <file>', 'the cluster file (default: cluster.yaml here)')
@@ -72,45 +61,45 @@ export function addDeploy(parent: Command, cli: Cli): void {
       ).conflicts('restore'),
     )
     .option('--no-program', 'leave railkv itself out, because the machines have it at /usr/local/bin/railkv');
-  outputOption(command)
-    .addHelpText(
-      'after',
-      examples(
-        [
-          'railkv deploy',
-          'railkv deploy --renew --dry-run',
-          'railkv deploy --config main.yaml --out /secure/main',
-          'railkv deploy --restore backup-2026-12-01',
-        ],
-        NOTES,
-      ),
-    )
-    .action((values: DeployValues) =>
-      cli.run(command, 'reads', async (invocation) => {
-        const { host, terminal } = invocation;
-        if (values.adopt !== undefined && !/^[A-Za-z0-9][\w.-]*$/.test(values.adopt))
-          throw new UsageError(
-            `'${values.adopt}' is not a valid cluster id`,
-            'use the id that railkv status shows',
-          );
-        const report = await writeDeployment({
-          file: values.config ?? DEFAULT_CONFIG,
-          output: values.out,
-          packageRoot: packageRoot(fileURLToPath(import.meta.url)),
-          version: host.version,
-          validity: validityOf(values, terminal.now()),
-          renewsAll: values.renew === true,
-          acceptedSecrets: values.acceptSecret ?? [],
-          withProgram: values.program,
-          isDryRun: values.dryRun === true,
-          restore: values.restore === undefined ? undefined : restoreOf(invocation, values.restore),
-          adopt: values.adopt,
-          confirmReplacing: (clusterId) => confirmReplacing(clusterId, values, invocation),
-          checkContents: checkFares,
-        });
-        return resultOf(report, values, invocation);
-      }),
-    );
+  const command = outputOption(own).addHelpText(
+    'after',
+    examples(
+      [
+        'railkv deploy',
+        'railkv deploy --renew --dry-run',
+        'railkv deploy --config main.yaml --out /secure/main',
+        'railkv deploy --restore backup-2026-12-01',
+      ],
+      NOTES,
+    ),
+  );
+  command.action((values) =>
+    cli.run(command, 'reads', async (invocation) => {
+      const { host, terminal } = invocation;
+      if (values.adopt !== undefined && !/^[A-Za-z0-9][\w.-]*$/.test(values.adopt))
+        throw new UsageError(
+          `'${values.adopt}' is not a valid cluster id`,
+          'use the id that railkv status shows',
+        );
+      const report = await writeDeployment({
+        file: values.config ?? DEFAULT_CONFIG,
+        output: values.out,
+        packageRoot: packageRoot(fileURLToPath(import.meta.url)),
+        version: host.version,
+        validity: validityOf(values, terminal.now()),
+        renewsAll: values.renew === true,
+        acceptedSecrets: values.acceptSecret ?? [],
+        withProgram: values.program,
+        isDryRun: values.dryRun === true,
+        restore: values.restore === undefined ? undefined : restoreOf(invocation, values.restore),
+        adopt: values.adopt,
+        confirmReplacing: (clusterId) => confirmReplacing(clusterId, values, invocation),
+        checkContents: checkFares,
+      });
+      return resultOf(report, values, invocation);
+    }),
+  );
+  return command;
 }
 
 function restoreOf(invocation: Invocation, snapshot: string): CreateData {
@@ -120,7 +109,7 @@ function restoreOf(invocation: Invocation, snapshot: string): CreateData {
 /** A script needs --yes only while the cluster runs, because the restore is then probably a drill. */
 async function confirmReplacing(
   clusterId: string,
-  values: DeployValues,
+  values: DeployFlags,
   invocation: Invocation,
 ): Promise<void> {
   const effect = `the restore replaces the cluster ${clusterId} in ${values.out}`;
@@ -171,7 +160,7 @@ async function checkFares({ config, processes, base }: Deployment): Promise<void
 const countOf = ({ added, changed, removed }: FolderChanges): number =>
   added.length + changed.length + removed.length;
 
-function resultOf(report: DeployReport, values: DeployValues, invocation: Invocation): Result {
+function resultOf(report: DeployReport, values: DeployFlags, invocation: Invocation): Result {
   const { clusterId, credentials, machines, removedMachines, operator, listeners, notes } = report;
   const until = (ms: number): string => isoIn(invocation.timezone, ms);
   return {
@@ -202,7 +191,7 @@ function resultOf(report: DeployReport, values: DeployValues, invocation: Invoca
 
 function humanOf(
   report: DeployReport,
-  { dryRun, out }: DeployValues,
+  { dryRun, out }: DeployFlags,
   { colours, terminal, timezone }: Invocation,
 ): string {
   const { clusterId = '(new)', credentials, machines, removedMachines, operator, listeners } = report;
@@ -242,7 +231,7 @@ function humanOf(
 
 function nextOf(
   { machines, createsData }: DeployReport,
-  { dryRun, out, restore }: DeployValues,
+  { dryRun, out, restore }: DeployFlags,
 ): Pick<Result, 'next'> {
   const changed = machines.filter((machine) => countOf(machine) > 0).map(({ name }) => name);
   if (changed.length === 0) return {};

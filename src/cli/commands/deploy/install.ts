@@ -1,7 +1,7 @@
 /** `railkv install`: installs a folder that `railkv deploy` wrote. The folder's install.sh unpacks railkv and runs this command. */
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { type Command, Option } from 'commander';
+import { type Command, Option } from '@commander-js/extra-typings';
 import { RailkvError } from '../../../client/index.js';
 import {
   type InstallOptions,
@@ -17,14 +17,6 @@ import { type Cli, examples } from '../../cli.js';
 import type { CliHost } from '../../host.js';
 import type { Result } from '../../invocation.js';
 import { outputOption } from '../../options.js';
-
-interface InstallValues {
-  readonly restart?: true;
-  readonly replaceData?: true;
-  readonly token?: string;
-  readonly root?: string;
-  readonly systemctl?: string;
-}
 
 /** How long a first installation waits for the other nodes, which are usually not running yet. */
 const ASK_MS = 3_000;
@@ -59,7 +51,7 @@ export function addInstall(parent: Command, cli: Cli): void {
         NOTES,
       ),
     )
-    .action((path: string, values: InstallValues) =>
+    .action((path, values) =>
       cli.run(command, 'changes', async ({ host, terminal, note }) => {
         const folder = resolve(path);
         const report = await installMachine({

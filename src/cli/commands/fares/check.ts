@@ -1,5 +1,5 @@
 /** `railkv fares check`: lists the fare rows that match nothing in the timetable, and the journeys that have no fare. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { checkFares, describeUnpriced, type FareReport } from '../../../railway/fares/check-fares.js';
 import { Fares } from '../../../railway/fares/fares.js';
@@ -9,12 +9,7 @@ import { plural } from '../../../text/format.js';
 import { type Cli, examples } from '../../cli.js';
 import { soldFareOptions } from '../../fare-options.js';
 import { clusterOptions, parseCount } from '../../options.js';
-import { type NamedValues, namedFares, PATH_HELP, renderNotes } from './named-fares.js';
-
-interface CheckValues extends NamedValues {
-  readonly fares?: string;
-  readonly limit: string;
-}
+import { namedFares, PATH_HELP, renderNotes } from './named-fares.js';
 
 const NOTES = `The files are read on this machine, so you can check an edit before the order service gets it. A station is matched as
 railkv query matches it. Lines that the fares do not mention are listed, but are not a problem.
@@ -31,13 +26,12 @@ export function addCheck(fares: Command, cli: Cli): void {
     .argument('[path]', PATH_HELP)
     .option('--fares <path>', 'the same as the argument, spelled as in railkv services')
     .option('--limit <n>', 'maximum number of entries in each list', '50');
-  for (const option of soldFareOptions()) command.addOption(option);
-  clusterOptions(command)
+  clusterOptions(soldFareOptions(command))
     .addHelpText(
       'after',
       examples(['railkv fares check', 'railkv fares check new-fares/ --limit 1000 -o json'], NOTES),
     )
-    .action((path: string | undefined, values: CheckValues) =>
+    .action((path, values) =>
       cli.run(command, 'reads', async (invocation) => {
         const limit = parseCount(values.limit, '--limit', 1, LIMIT_MAX);
         const table = await namedFares(path ?? values.fares, values);

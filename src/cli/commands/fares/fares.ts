@@ -1,5 +1,5 @@
 /** `railkv fares`: groups the subcommands that show fare files and check them against the timetable. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import type { Cli } from '../../cli.js';
 import { addCheck } from './check.js';
 import { addShow } from './show.js';

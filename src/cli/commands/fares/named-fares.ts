@@ -4,23 +4,23 @@ import { dirname, resolve } from 'node:path';
 import { readClusterFile } from '../../../ops/local-cluster/cluster-file.js';
 import { DEFAULT_CONFIG } from '../../../ops/local-cluster/data-directory.js';
 import { type FareOrigin, loadOrigin } from '../../../railway/fares/fare-origin.js';
-import type { FareTable, SoldFares } from '../../../railway/fares/fare-table.js';
+import type { FareTable } from '../../../railway/fares/fare-table.js';
 import { TRIAL_FARES_TEXT } from '../../../railway/fares/trial-fares.js';
 import { escapeControls } from '../../../text/escape.js';
 import { FileError } from '../../../text/file-error.js';
 import { UsageError } from '../../../text/usage-error.js';
+import type { soldFareOptions } from '../../fare-options.js';
+import type { CommonFlags, OptionsOf } from '../../options.js';
 import { rememberedFeed } from '../start/remembered-feed.js';
 import { ownFares } from '../start/start-fares.js';
 
 export const PATH_HELP =
   'a fare file, a GTFS feed or a folder of them (default: services.fares of the cluster file, or the fares that railkv start was given)';
 
-export interface NamedValues extends SoldFares {
-  readonly config?: string;
-}
+type NamedFlags = OptionsOf<typeof soldFareOptions> & CommonFlags;
 
 /** @throws UsageError if no fare file was given, or if they are invalid */
-export async function namedFares(path: string | undefined, values: NamedValues): Promise<FareTable> {
+export async function namedFares(path: string | undefined, values: NamedFlags): Promise<FareTable> {
   const named = path === undefined ? configuredFares(values.config) : { fares: path };
   if (named?.fares === undefined)
     throw new UsageError(

@@ -1,5 +1,5 @@
 /** `railkv fares show`: prints fare files as railkv reads them. It needs no cluster. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { formatAmount } from '../../../client/currency.js';
 import type { FareTable } from '../../../railway/fares/fare-table.js';
 import { escapeControls } from '../../../text/escape.js';
@@ -8,7 +8,7 @@ import { soldFareOptions } from '../../fare-options.js';
 import { outputOption } from '../../options.js';
 import type { Colours } from '../../output/colour.js';
 import { renderTable, right } from '../../output/table.js';
-import { type NamedValues, namedFares, PATH_HELP, renderNotes } from './named-fares.js';
+import { namedFares, PATH_HELP, renderNotes } from './named-fares.js';
 
 /** Laying out a table is slow, and nobody reads a longer one. JSON output has no limit. */
 const ROWS_SHOWN = 1_000;
@@ -19,10 +19,9 @@ export function addShow(fares: Command, cli: Cli): void {
     .description('Show how fare files are read, without a cluster.')
     .argument('[path]', PATH_HELP)
     .option('--config <file>', 'the cluster file (default: cluster.yaml here)');
-  for (const option of soldFareOptions()) command.addOption(option);
-  outputOption(command)
+  outputOption(soldFareOptions(command))
     .addHelpText('after', examples(['railkv fares show fares.xlsx', 'railkv fares show fares/ -o json']))
-    .action((path: string | undefined, values: NamedValues) =>
+    .action((path, values) =>
       cli.run(command, 'reads', async ({ colours }) => {
         const table = await namedFares(path, values);
         return {

@@ -2,6 +2,8 @@
  * `railkv group set-ack-quorum` for many groups. It runs a dry run on every leader, prints a summary, asks for confirmation once,
  * and then changes a few groups at a time. Refusals are collected and do not block the other groups.
  */
+
+import type { Command } from '@commander-js/extra-typings';
 import {
   type GroupChangeProgress,
   type Line,
@@ -18,22 +20,58 @@ import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
+import { type Cli, examples } from '../../cli.js';
 import { confirmWorse } from '../../confirm.js';
 import { groupNumber, unknownGroup } from '../../group-number.js';
 import type { Invocation, Result } from '../../invocation.js';
+import { clusterOptions, commaList, type OptionsOf } from '../../options.js';
 import { type ErrorReport, errorReportOf } from '../../output/errors.js';
 import { startProgress } from '../../output/progress.js';
-import { ackQuorumOf, type ChangeValues, runChange } from './change.js';
+import { ackQuorumOf, changeOptions, runChange, SAFE } from './change.js';
 import { setDefaultAckQuorum } from './default-ack-quorum.js';
 import { describeVotes, losses, survivalOf } from './fault-tolerance.js';
 import { linesSharing } from './route-format.js';
 
-export interface AckQuorumValues extends ChangeValues {
-  readonly all?: true;
-  readonly line?: string;
-  readonly groups?: string;
-  readonly onlyRaise?: true;
+const FOR_MANY = `With --all, --line or --groups, give only the count. --all includes the groups of plain keys, but not group 0, which always
+uses a majority of its replicas. The command first shows the combined effect and asks for confirmation once. Groups that already
+have this ack quorum are skipped. A group that refuses is listed with a next step and does not block the others. The exit code
+is then 1, or 4 if all refusals are temporary. --all also sets the ack quorum of new groups (see railkv replication).`;
+
+export function addSetAckQuorum(parent: Command, cli: Cli) {
+  const own = parent
+    .command('set-ack-quorum')
+    .description(
+      'Set how many replicas, including the leader, must have a sale on disk before it is acknowledged.',
+    )
+    .usage('[options] <group> <count>\n       railkv group set-ack-quorum [options] <count> --all')
+    .argument('<number...>', 'a group and its count, from 1 to the number of voters; or the count alone')
+    .option('--all', 'every group but the placement driver (group 0), and the default for new groups')
+    .option(
+      '--line <line,...>',
+      'all groups of these lines, which must not share a group with another line',
+      commaList,
+    )
+    .option('--groups <group,...>', 'these groups', commaList)
+    .option('--only-raise', 'with --all, --line or --groups: skip groups that have a higher ack quorum');
+  const command = clusterOptions(changeOptions(own)).addHelpText(
+    'after',
+    examples(
+      [
+        'railkv group set-ack-quorum 2 3',
+        'railkv group set-ack-quorum 2 --all --dry-run',
+        'railkv group set-ack-quorum 2 --all --only-raise',
+        'railkv group set-ack-quorum 3 --line jinghu,huning',
+      ],
+      `${FOR_MANY}\n${SAFE}`,
+    ),
+  );
+  command.action((numbers, values) =>
+    cli.run(command, 'changes', async (invocation) => setAckQuorum(invocation, numbers, values)),
+  );
+  return command;
 }
+
+type AckQuorumFlags = OptionsOf<typeof addSetAckQuorum>;
 
 /** How many groups are checked or changed concurrently. Each change uses Raft joint consensus, so it replicates two log entries. */
 const CONCURRENCY = 8;
@@ -42,10 +80,10 @@ const PLAN_TIMEOUT_MS = 8_000;
 const SHOWN = 10;
 
 /** @param numbers The arguments: GROUP COUNT, or only COUNT if an option selects the groups. */
-export function setAckQuorum(
+function setAckQuorum(
   invocation: Invocation,
   numbers: readonly string[],
-  values: AckQuorumValues,
+  values: AckQuorumFlags,
 ): Promise<Result> {
   const named = [values.all === true, values.line !== undefined, values.groups !== undefined];
   const ways = named.filter(Boolean).length;
@@ -89,7 +127,7 @@ type Asked = { readonly route: Route } & (
 async function changeMany(
   invocation: Invocation,
   ackQuorum: number,
-  values: AckQuorumValues,
+  values: AckQuorumFlags,
 ): Promise<Result> {
   const client = await invocation.client();
   const routes = await routesOf(invocation, client, values);
@@ -203,7 +241,7 @@ async function each(
 async function routesOf(
   { call }: Invocation,
   client: RailkvClient,
-  { line, groups }: AckQuorumValues,
+  { line, groups }: AckQuorumFlags,
 ): Promise<readonly Route[]> {
   const names = (text: string): string[] =>
     text

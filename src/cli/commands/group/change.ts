@@ -2,33 +2,30 @@
  * Runs one change of a group. It first prints the effect, asks for confirmation if fault tolerance would drop, and then shows the
  * progress until the change is complete.
  */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { type GroupChange, type GroupChangeProgress, RailkvError } from '../../../client/index.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { confirmWorse } from '../../confirm.js';
 import { unknownGroup } from '../../group-number.js';
 import type { Invocation, Result } from '../../invocation.js';
+import { type OptionsOf, optionGroup } from '../../options.js';
 import { describeVotes, losses, survivalOf } from './fault-tolerance.js';
 import { describeWanted, effectiveVotes } from './intent.js';
 import { leaderOf } from './route-format.js';
 
-export interface ChangeValues {
-  readonly wait: boolean;
-  readonly yes?: true;
-  readonly dryRun?: true;
-  readonly ackQuorum?: string;
-  readonly voters?: string;
-}
+export const SAFE =
+  'Safe to repeat: a completed change is not applied again, and an interrupted one resumes.';
 
-export function changeOptions(
-  command: Command,
-  noWait = 'return once the request is recorded; the cluster carries it out, even after a failover',
-): Command {
-  return command
-    .option('--no-wait', noWait)
-    .option('--dry-run', 'show the effect, or why it would be refused, without changing anything')
-    .option('-y, --yes', 'do not ask for confirmation, even if fault tolerance drops');
-}
+export const changeOptions = optionGroup(
+  (
+    command: Command,
+    noWait: string = 'return once the request is recorded; the cluster carries it out, even after a failover',
+  ) =>
+    command
+      .option('--no-wait', noWait)
+      .option('--dry-run', 'show the effect, or why it would be refused, without changing anything')
+      .option('-y, --yes', 'do not ask for confirmation, even if fault tolerance drops'),
+);
 
 /**
  * Parses an ack quorum. The cluster checks its range, because that depends on the group.
@@ -55,7 +52,7 @@ export async function runChange(
   invocation: Invocation,
   group: number,
   change: GroupChange,
-  values: ChangeValues,
+  values: OptionsOf<typeof changeOptions> & { readonly voters?: string },
   done: string,
 ): Promise<Result> {
   const client = await invocation.client();

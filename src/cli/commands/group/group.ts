@@ -1,16 +1,15 @@
 /** `railkv group ...`: declares the commands that inspect Raft groups and change their replicas, leaders and ack quorums. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { type Cli, examples } from '../../cli.js';
 import { groupNumber } from '../../group-number.js';
 import { clusterOptions } from '../../options.js';
-import { type AckQuorumValues, setAckQuorum } from './ack-quorum.js';
-import { ackQuorumOf, type ChangeValues, changeOptions, runChange, votersCountOf } from './change.js';
+import { addSetAckQuorum } from './ack-quorum.js';
+import { ackQuorumOf, changeOptions, runChange, SAFE, votersCountOf } from './change.js';
 import { listGroups, locateKey, showGroup } from './show.js';
 import { addSplit } from './split.js';
 import { explainGroup } from './why.js';
 
 const GROUP = ['<group>', 'group number (see railkv group list)'] as const;
-const SAFE = 'Safe to repeat: a completed change is not applied again, and an interrupted one resumes.';
 
 export function addGroup(parent: Command, cli: Cli): void {
   const group = parent
@@ -38,9 +37,7 @@ function addReadCommands(parent: Command, cli: Cli): void {
     .argument(...GROUP);
   clusterOptions(show)
     .addHelpText('after', examples(['railkv group show 2']))
-    .action((group: string) =>
-      cli.run(show, 'reads', (invocation) => showGroup(invocation, groupNumber(group))),
-    );
+    .action((group) => cli.run(show, 'reads', (invocation) => showGroup(invocation, groupNumber(group))));
   const why = parent
     .command('why')
     .description(
@@ -49,9 +46,7 @@ function addReadCommands(parent: Command, cli: Cli): void {
     .argument(...GROUP);
   clusterOptions(why)
     .addHelpText('after', examples(['railkv group why 2']))
-    .action((group: string) =>
-      cli.run(why, 'reads', (invocation) => explainGroup(invocation, groupNumber(group))),
-    );
+    .action((group) => cli.run(why, 'reads', (invocation) => explainGroup(invocation, groupNumber(group))));
   const locate = parent
     .command('locate')
     .description('Find the group and nodes that store a line, an order, or (with --plain) a plain key.')
@@ -59,43 +54,8 @@ function addReadCommands(parent: Command, cli: Cli): void {
     .option('--plain', 'treat the key as a plain key (railkv kv)');
   clusterOptions(locate)
     .addHelpText('after', examples(['railkv group locate jinghu', 'railkv group locate seats --plain']))
-    .action((key: string, values: { readonly plain?: true }) =>
+    .action((key, values) =>
       cli.run(locate, 'reads', (invocation) => locateKey(invocation, key, values.plain === true)),
-    );
-}
-
-const FOR_MANY = `With --all, --line or --groups, give only the count. --all includes the groups of plain keys, but not group 0, which always
-uses a majority of its replicas. The command first shows the combined effect and asks for confirmation once. Groups that already
-have this ack quorum are skipped. A group that refuses is listed with a next step and does not block the others. The exit code
-is then 1, or 4 if all refusals are temporary. --all also sets the ack quorum of new groups (see railkv replication).`;
-
-function addSetAckQuorum(parent: Command, cli: Cli): void {
-  const command = parent
-    .command('set-ack-quorum')
-    .description(
-      'Set how many replicas, including the leader, must have a sale on disk before it is acknowledged.',
-    )
-    .usage('[options] <group> <count>\n       railkv group set-ack-quorum [options] <count> --all')
-    .argument('<number...>', 'a group and its count, from 1 to the number of voters; or the count alone')
-    .option('--all', 'every group but the placement driver (group 0), and the default for new groups')
-    .option('--line <line,...>', 'all groups of these lines, which must not share a group with another line')
-    .option('--groups <group,...>', 'these groups')
-    .option('--only-raise', 'with --all, --line or --groups: skip groups that have a higher ack quorum');
-  clusterOptions(changeOptions(command))
-    .addHelpText(
-      'after',
-      examples(
-        [
-          'railkv group set-ack-quorum 2 3',
-          'railkv group set-ack-quorum 2 --all --dry-run',
-          'railkv group set-ack-quorum 2 --all --only-raise',
-          'railkv group set-ack-quorum 3 --line jinghu,huning',
-        ],
-        `${FOR_MANY}\n${SAFE}`,
-      ),
-    )
-    .action((numbers: readonly string[], values: AckQuorumValues) =>
-      cli.run(command, 'changes', async (invocation) => setAckQuorum(invocation, numbers, values)),
     );
 }
 
@@ -107,7 +67,7 @@ function addTransferLeader(parent: Command, cli: Cli): void {
     .requiredOption('--to <node>', 'a node with a voting replica');
   clusterOptions(changeOptions(command))
     .addHelpText('after', examples(['railkv group transfer-leader 2 --to n2'], SAFE))
-    .action((group: string, values: ChangeValues & { readonly to: string }) =>
+    .action((group, values) =>
       cli.run(command, 'changes', (invocation) => {
         const done = `${values.to} leads group ${group}`;
         const change = { kind: 'transferLeader', node: values.to } as const;
@@ -118,7 +78,7 @@ function addTransferLeader(parent: Command, cli: Cli): void {
 
 const ACK_QUORUM = ['--ack-quorum <count>', 'the new ack quorum (default: unchanged)'] as const;
 
-const withAckQuorum = ({ ackQuorum }: ChangeValues): { readonly ackQuorum?: number } =>
+const withAckQuorum = (ackQuorum: string | undefined): { readonly ackQuorum?: number } =>
   ackQuorum === undefined ? {} : { ackQuorum: ackQuorumOf(ackQuorum) };
 
 const VOTERS = [
@@ -129,7 +89,7 @@ const REPAIR_OR_RESIZE = `Removing an unreachable voter, or adding one beside it
 brings the group closer to that number. Any other change of the number of voters is a resize, which sets it.
 ${SAFE}`;
 
-const withVoters = ({ voters }: ChangeValues): { readonly voters?: number } =>
+const withVoters = (voters: string | undefined): { readonly voters?: number } =>
   voters === undefined ? {} : { voters: votersCountOf(voters) };
 
 function addAddReplica(parent: Command, cli: Cli): void {
@@ -143,7 +103,7 @@ function addAddReplica(parent: Command, cli: Cli): void {
     .option(...ACK_QUORUM);
   clusterOptions(changeOptions(command))
     .addHelpText('after', examples(['railkv group add-replica 2 --node n4'], REPAIR_OR_RESIZE))
-    .action((group: string, values: ChangeValues & { readonly node: string; readonly learner?: true }) =>
+    .action((group, values) =>
       cli.run(command, 'changes', (invocation) => {
         const { node } = values;
         const learner = values.learner === true;
@@ -151,8 +111,8 @@ function addAddReplica(parent: Command, cli: Cli): void {
           kind: 'addReplica',
           node,
           learner,
-          ...withAckQuorum(values),
-          ...withVoters(values),
+          ...withAckQuorum(values.ackQuorum),
+          ...withVoters(values.voters),
         } as const;
         const done = `${node} hosts a replica of group ${group}`;
         return runChange(invocation, groupNumber(group), change, values, done);
@@ -179,14 +139,14 @@ function addRemoveReplica(parent: Command, cli: Cli): void {
         REPAIR_OR_RESIZE,
       ),
     )
-    .action((group: string, values: ChangeValues & { readonly node: string }) =>
+    .action((group, values) =>
       cli.run(command, 'changes', (invocation) => {
         const { node } = values;
         const change = {
           kind: 'removeReplica',
           node,
-          ...withAckQuorum(values),
-          ...withVoters(values),
+          ...withAckQuorum(values.ackQuorum),
+          ...withVoters(values.voters),
         } as const;
         const done = `${node} hosts no replica of group ${group}`;
         return runChange(invocation, groupNumber(group), change, values, done);
@@ -204,10 +164,10 @@ function addMoveReplica(parent: Command, cli: Cli): void {
     .option(...ACK_QUORUM);
   clusterOptions(changeOptions(command))
     .addHelpText('after', examples(['railkv group move-replica 2 --from n1 --to n4'], SAFE))
-    .action((group: string, values: ChangeValues & { readonly from: string; readonly to: string }) =>
+    .action((group, values) =>
       cli.run(command, 'changes', (invocation) => {
         const { from, to } = values;
-        const change = { kind: 'moveReplica', from, to, ...withAckQuorum(values) } as const;
+        const change = { kind: 'moveReplica', from, to, ...withAckQuorum(values.ackQuorum) } as const;
         const done = `group ${group} is on ${to} instead of ${from}`;
         return runChange(invocation, groupNumber(group), change, values, done);
       }),

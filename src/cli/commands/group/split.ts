@@ -1,5 +1,5 @@
 /** `railkv group split`: builds the split key from a line, a train, a date or a plain key, and splits the group there. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import type { RunSummary } from '../../../client/index.js';
 import { COMPONENT_BYTES_MAX, isPlainSpace } from '../../../proto/keys.js';
 import {
@@ -19,19 +19,11 @@ import { type Cli, examples } from '../../cli.js';
 import { checkDate } from '../../dates.js';
 import { groupNumber, unknownGroup } from '../../group-number.js';
 import type { Invocation } from '../../invocation.js';
-import { clusterOptions } from '../../options.js';
-import { type ChangeValues, changeOptions, runChange } from './change.js';
+import { clusterOptions, type OptionsOf } from '../../options.js';
+import { changeOptions, runChange } from './change.js';
 
-interface SplitValues extends ChangeValues {
-  readonly at?: string;
-  readonly line?: string;
-  readonly train?: string;
-  readonly date?: string;
-  readonly plainKey?: string;
-}
-
-export function addSplit(parent: Command, cli: Cli): void {
-  const command = parent
+export function addSplit(parent: Command, cli: Cli) {
+  const own = parent
     .command('split')
     .description(
       'Split a group in two. The keys from the split point onwards become a new group on the same nodes, so no data moves.',
@@ -45,35 +37,36 @@ export function addSplit(parent: Command, cli: Cli): void {
     .option('--train <train>', 'split before this train, by its published name')
     .option('--date <date>', 'split before this service date of --train')
     .option('--plain-key <key>', 'split before this plain key (railkv kv), which need not exist');
-  clusterOptions(
-    changeOptions(
-      command,
-      'return once the split has started; it continues as long as the same replica leads',
+  const command = clusterOptions(
+    changeOptions(own, 'return once the split has started; it continues as long as the same replica leads'),
+  ).addHelpText(
+    'after',
+    examples(
+      [
+        'railkv group split 2 --train G5',
+        'railkv group split 2 --train G5 --date 2026-12-01',
+        'railkv group split 1 --plain-key railkv/orders/m',
+      ],
+      'Safe to repeat: if a group already begins there, nothing changes. A split cannot be undone, because groups are never merged.\nEvery caller can read the split keys, so give --plain-key a short prefix and never a whole buyer name.',
     ),
-  )
-    .addHelpText(
-      'after',
-      examples(
-        [
-          'railkv group split 2 --train G5',
-          'railkv group split 2 --train G5 --date 2026-12-01',
-          'railkv group split 1 --plain-key railkv/orders/m',
-        ],
-        'Safe to repeat: if a group already begins there, nothing changes. A split cannot be undone, because groups are never merged.\nEvery caller can read the split keys, so give --plain-key a short prefix and never a whole buyer name.',
-      ),
-    )
-    .action((group: string, values: SplitValues) =>
-      cli.run(command, 'changes', async (invocation) => {
-        const number = groupNumber(group);
-        const boundary = await boundaryFor(invocation, number, values);
-        const done = `a group begins at ${describeBoundary(boundary)}`;
-        return runChange(invocation, number, { kind: 'split', key: boundaryKey(boundary) }, values, done);
-      }),
-    );
+  );
+  command.action((group, values) =>
+    cli.run(command, 'changes', async (invocation) => {
+      const number = groupNumber(group);
+      const boundary = await boundaryFor(invocation, number, values);
+      const done = `a group begins at ${describeBoundary(boundary)}`;
+      return runChange(invocation, number, { kind: 'split', key: boundaryKey(boundary) }, values, done);
+    }),
+  );
+  return command;
 }
 
 /** @throws UsageError @throws CommandFailed NO_SUCH_GROUP, RUN_NOT_FOUND */
-async function boundaryFor(invocation: Invocation, group: number, values: SplitValues): Promise<Boundary> {
+async function boundaryFor(
+  invocation: Invocation,
+  group: number,
+  values: OptionsOf<typeof addSplit>,
+): Promise<Boundary> {
   const { at, line, train, date, plainKey } = values;
   if (plainKey !== undefined) {
     if ((at ?? line ?? train ?? date) !== undefined)

@@ -1,5 +1,5 @@
 /** `railkv kv`: reads and writes plain keys, which are general-purpose key-value pairs stored separately from tickets. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import type { Cli } from '../../cli.js';
 import { addGet, addScan, addWatch } from './read.js';
 import { addTxn } from './txn.js';

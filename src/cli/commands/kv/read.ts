@@ -1,5 +1,5 @@
 /** The subcommands of `railkv kv` that read keys: `get`, `scan` and `watch`. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import {
   type KvApi,
   type KvChange,
@@ -7,7 +7,6 @@ import {
   type KvRange,
   RailkvError,
   type ReadCallOptions,
-  type ReadLevel,
 } from '../../../client/index.js';
 import { withoutServiceKeys } from '../../../client/kv/key-ranges.js';
 import { EXIT, exitCodeOfReason } from '../../../proto/exit-codes.js';
@@ -16,33 +15,23 @@ import { escapeControls, escapeControlsInLines } from '../../../text/escape.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { clusterOptions, parseCount, readOption } from '../../options.js';
+import {
+  type CliCommand,
+  clusterOptions,
+  type OptionsOf,
+  optionGroup,
+  parseCount,
+  readOption,
+} from '../../options.js';
 import { renderJsonLine } from '../../output/json.js';
 import { outageWarnings } from '../../output/progress.js';
 import { sameCommand } from '../../output/same-command.js';
 import { renderTable } from '../../output/table.js';
 import { cellOf, entryJson, textOf } from './values.js';
 
-interface ReadValues {
-  readonly read?: ReadLevel;
-}
-
-interface ScanValues extends ReadValues {
-  readonly from?: string;
-  readonly to?: string;
-  readonly limit: string;
-  readonly keys?: true;
-}
-
-interface WatchValues {
-  readonly exact?: true;
-  readonly cursor?: string;
-  readonly skipExisting?: true;
-  readonly follow: boolean;
-}
-
-const reading = (command: Command): Command =>
-  clusterOptions(readOption(command, 'linearizable, or stale with a warning if the group has no quorum'));
+const reading = optionGroup((command: Command) =>
+  clusterOptions(readOption(command, 'linearizable, or stale with a warning if the group has no quorum')),
+);
 
 /**
  * Reads at the level of `--read`. Without it, the read is linearizable. If that is impossible, any replica serves it, because an
@@ -50,7 +39,7 @@ const reading = (command: Command): Command =>
  */
 async function latest<T>(
   { call, terminal }: Invocation,
-  values: ReadValues,
+  values: OptionsOf<typeof readOption>,
   read: (options: ReadCallOptions) => Promise<T>,
 ): Promise<T> {
   if (values.read !== undefined) return await read({ ...call, read: values.read });
@@ -82,7 +71,7 @@ export function addGet(kv: Command, cli: Cli): void {
         "With -o json, the output includes the key's revision and expiry.",
       ),
     )
-    .action((key: string, values: ReadValues & { readonly raw?: true }) =>
+    .action((key, values) =>
       cli.run(command, 'reads', async (invocation) => {
         const client = await invocation.client();
         const found = await latest(invocation, values, (options) => client.kv.get(key, options));
@@ -117,7 +106,7 @@ export function addScan(kv: Command, cli: Cli): void {
         "The table leaves out the services' own keys, unless the prefix or --from begins with railkv/.",
       ),
     )
-    .action((prefix: string | undefined, values: ScanValues) =>
+    .action((prefix, values) =>
       cli.run(command, 'reads', async (invocation) => {
         const limit = parseCount(values.limit, '--limit', 1, 1_000_000);
         const range = { prefix: prefix ?? '', from: values.from ?? '', to: values.to ?? '' };
@@ -128,7 +117,13 @@ export function addScan(kv: Command, cli: Cli): void {
         const found = await latest(invocation, values, (options) =>
           scan(client.kv, ranges, limit + 1, options),
         );
-        return scanResult(found.slice(0, limit), found[limit]?.key, command, invocation);
+        return scanResult(
+          found.slice(0, limit),
+          found[limit]?.key,
+          values.keys === true,
+          command,
+          invocation,
+        );
       }),
     );
 }
@@ -149,10 +144,10 @@ async function scan(
 function scanResult(
   pairs: readonly KvPair[],
   next: string | undefined,
-  command: Command,
+  onlyKeys: boolean,
+  command: CliCommand,
   { terminal, colours }: Invocation,
 ): Result {
-  const onlyKeys = command.opts<ScanValues>().keys === true;
   const human = onlyKeys
     ? pairs.map(({ key }) => `${terminal.outIsTty ? escapeControls(key) : key}\n`).join('')
     : renderTable(
@@ -171,8 +166,8 @@ function scanResult(
   };
 }
 
-export function addWatch(kv: Command, cli: Cli): void {
-  const command = kv
+export function addWatch(kv: Command, cli: Cli) {
+  const own = kv
     .command('watch')
     .description('Print the keys with a prefix, and then each change to them, until interrupted.')
     .argument('[prefix]', 'only keys with this prefix')
@@ -180,24 +175,28 @@ export function addWatch(kv: Command, cli: Cli): void {
     .option('--skip-existing', 'print only changes, and not the keys that exist')
     .option('--cursor <cursor>', 'continue after the batch that had this cursor in -o json')
     .option('--no-follow', 'exit when no further change is waiting');
-  clusterOptions(command)
-    .addHelpText(
-      'after',
-      examples(
-        [
-          'railkv kv watch config/',
-          'railkv kv watch leader --exact',
-          'railkv kv watch user/ --skip-existing -o json',
-        ],
-        'Each line shows the latest state of a key, so quick successive values may be merged. With -o json, each line is a batch of changes with its cursor.',
-      ),
-    )
-    .action((prefix: string | undefined, values: WatchValues) =>
-      cli.run(command, 'reads', (invocation) => watch(invocation, prefix ?? '', values)),
-    );
+  const command = clusterOptions(own).addHelpText(
+    'after',
+    examples(
+      [
+        'railkv kv watch config/',
+        'railkv kv watch leader --exact',
+        'railkv kv watch user/ --skip-existing -o json',
+      ],
+      'Each line shows the latest state of a key, so quick successive values may be merged. With -o json, each line is a batch of changes with its cursor.',
+    ),
+  );
+  command.action((prefix, values) =>
+    cli.run(command, 'reads', (invocation) => watch(invocation, prefix ?? '', values)),
+  );
+  return command;
 }
 
-async function watch(invocation: Invocation, prefix: string, values: WatchValues): Promise<Result> {
+async function watch(
+  invocation: Invocation,
+  prefix: string,
+  values: OptionsOf<typeof addWatch>,
+): Promise<Result> {
   const { terminal, json } = invocation;
   const { exact, cursor, skipExisting = false, follow } = values;
   if (exact && prefix === '')

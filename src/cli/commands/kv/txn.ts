@@ -1,5 +1,5 @@
 /** `railkv kv txn`: runs a transaction that is given as JSON, in the form that the SDK's `kv.txn` takes. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import type { KvOperation, KvOperationResult, KvTransaction } from '../../../client/index.js';
 import { describe } from '../../../env/describe.js';
 import { EXIT } from '../../../proto/exit-codes.js';
@@ -44,7 +44,7 @@ export function addTxn(kv: Command, cli: Cli): void {
         FORM,
       ),
     )
-    .action((argument: string, values: { readonly requestId?: string }) =>
+    .action((argument, values) =>
       cli.run(command, 'changes', async (invocation) => {
         const transaction = parse(argument === '-' ? await readInput(invocation) : argument);
         const client = await invocation.client();

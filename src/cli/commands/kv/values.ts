@@ -8,12 +8,8 @@ import { type Json, jsonBytes } from '../../output/json.js';
 
 const SHOWN_MAX = 80;
 
-export interface TtlValues {
-  readonly ttl?: string;
-}
-
 /** Converts `--ttl` to SDK call options. The result is empty if the flag was not given. */
-export function ttlOf({ ttl }: TtlValues): { readonly ttlMs?: number } {
+export function ttlOf(ttl: string | undefined): { readonly ttlMs?: number } {
   if (ttl === undefined) return {};
   const ttlMs = parseDurationFlag(ttl);
   if (ttlMs >= TTL_MS_MIN && ttlMs <= TTL_MS_MAX) return { ttlMs };

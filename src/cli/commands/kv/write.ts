@@ -1,5 +1,5 @@
 /** The subcommands of `railkv kv` that change keys, except `txn`. */
-import { type Command, Option } from 'commander';
+import { type Command, Option } from '@commander-js/extra-typings';
 import type { KvCounter, KvSettlement } from '../../../client/index.js';
 import { PLAIN_VALUE_BYTES_MAX } from '../../../proto/keys.js';
 import { CommandFailed } from '../../../text/command-failed.js';
@@ -7,30 +7,14 @@ import { escapeControls } from '../../../text/escape.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { clusterOptions, parseCount, requestIdOf, requestIdOption } from '../../options.js';
+import { clusterOptions, optionGroup, parseCount, requestIdOf, requestIdOption } from '../../options.js';
 import { jsonBytes } from '../../output/json.js';
 import { settled } from '../../settled.js';
-import { type TtlValues, textOf, ttlOf, txnJson } from './values.js';
-
-interface WriteValues {
-  readonly requestId?: string;
-}
-
-interface CasValues extends WriteValues, TtlValues {
-  readonly expect?: string;
-  readonly absent?: true;
-  readonly keepTtl?: true;
-}
-
-interface AddValues extends WriteValues, TtlValues {
-  readonly by: string;
-  readonly floor?: string;
-  readonly ceiling?: string;
-}
+import { textOf, ttlOf, txnJson } from './values.js';
 
 const PROGRESS_EVERY_MS = 2_000;
 
-const writing = (command: Command): Command => clusterOptions(requestIdOption(command));
+const writing = optionGroup((command: Command) => clusterOptions(requestIdOption(command)));
 
 export function addPut(kv: Command, cli: Cli): void {
   const command = kv
@@ -52,9 +36,9 @@ export function addPut(kv: Command, cli: Cli): void {
         'railkv kv put notice - < notice.txt',
       ]),
     )
-    .action((key: string, value: string, values: WriteValues & TtlValues) =>
+    .action((key, value, values) =>
       cli.run(command, 'changes', async (invocation) => {
-        const ttl = ttlOf(values);
+        const ttl = ttlOf(values.ttl);
         const bytes = value === '-' ? await readValue(invocation) : value;
         const client = await invocation.client();
         const { position, revision } = await settled(
@@ -92,7 +76,7 @@ export function addDel(kv: Command, cli: Cli): void {
         'Deleting a prefix is not atomic. If it is interrupted, run it again. To see the keys first, run railkv kv scan PREFIX --keys.',
       ),
     )
-    .action((key: string, values: WriteValues & { readonly prefix?: true }) =>
+    .action((key, values) =>
       cli.run(command, 'changes', async (invocation) => {
         if (values.prefix) return await deletePrefix(invocation, key);
         const client = await invocation.client();
@@ -148,7 +132,7 @@ export function addCas(kv: Command, cli: Cli): void {
         'For a lock, use railkv lock, because a key that cas writes outlives an owner that crashes.',
       ),
     )
-    .action((key: string, value: string, values: CasValues) =>
+    .action((key, value, values) =>
       cli.run(command, 'changes', async (invocation) => {
         if ((values.expect === undefined) !== (values.absent === true)) {
           throw new UsageError(
@@ -157,7 +141,7 @@ export function addCas(kv: Command, cli: Cli): void {
           );
         }
         const { expect: expected = null, keepTtl } = values;
-        const request = { expected, value, ...ttlOf(values), ...(keepTtl && { keepTtl }) };
+        const request = { expected, value, ...ttlOf(values.ttl), ...(keepTtl && { keepTtl }) };
         const client = await invocation.client();
         const answer = await settled(
           client.kv.compareAndSet(key, request, { ...invocation.call, ...requestIdOf(values) }),
@@ -183,7 +167,7 @@ export function addDecr(kv: Command, cli: Cli): void {
     .option('--floor <n>', 'the counter never goes below this', '0');
   writing(command)
     .addHelpText('after', examples(['railkv kv put seats 100', 'railkv kv decr seats --by 2']))
-    .action((key: string, values: WriteValues & { readonly by: string; readonly floor: string }) =>
+    .action((key, values) =>
       cli.run(command, 'changes', async (invocation) => {
         const by = parseCount(values.by, '--by', 1, Number.MAX_SAFE_INTEGER);
         const floor = parseInteger(values.floor, '--floor');
@@ -214,13 +198,13 @@ export function addAdd(kv: Command, cli: Cli): void {
         'railkv kv add attempts/ada --ceiling 5 --ttl 10m',
       ]),
     )
-    .action((key: string, values: AddValues) =>
+    .action((key, values) =>
       cli.run(command, 'changes', async (invocation) => {
         const request = {
           by: parseInteger(values.by, '--by'),
           ...(values.floor !== undefined && { floor: parseInteger(values.floor, '--floor') }),
           ...(values.ceiling !== undefined && { ceiling: parseInteger(values.ceiling, '--ceiling') }),
-          ...ttlOf(values),
+          ...ttlOf(values.ttl),
         };
         const client = await invocation.client();
         const options = { ...request, ...invocation.call, ...requestIdOf(values) };
@@ -252,7 +236,7 @@ export function addSettle(kv: Command, cli: Cli): void {
     .argument('<request-id>', 'the request id that the failed command printed');
   clusterOptions(command)
     .addHelpText('after', examples(['railkv kv settle seats 4711']))
-    .action((key: string, requestId: string) =>
+    .action((key, requestId) =>
       cli.run(command, 'changes', async (invocation) => {
         const client = await invocation.client();
         return settlementResult(await client.kv.settle(key, requestId, invocation.call), key, requestId);

@@ -2,6 +2,8 @@
  * Drains, undrains, decommissions or recommissions a node. It first prints the effect on the node's groups, asks for confirmation
  * if the change cannot be undone, and then shows the progress until the change is complete.
  */
+
+import type { Command } from '@commander-js/extra-typings';
 import { type NodeChangeOptions, type RailkvClient, RailkvError } from '../../../client/index.js';
 import { labelsOf, stateOf } from '../../../health/node-state.js';
 import { isRunning } from '../../../health/operators.js';
@@ -11,6 +13,7 @@ import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { confirm } from '../../confirm.js';
 import type { Invocation, Result } from '../../invocation.js';
+import { type OptionsOf, optionGroup } from '../../options.js';
 import type { Json } from '../../output/json.js';
 import { type GroupImpact, impactJson } from '../../output/node-format.js';
 import { describeVotes, survivalOf } from '../group/fault-tolerance.js';
@@ -19,16 +22,33 @@ import { follow, requireDone } from '../operator/follow.js';
 export type Verb = 'drain' | 'undrain' | 'decommission' | 'recommission';
 type Answer = Awaited<ReturnType<RailkvClient['operations']['drain']>>;
 
-export interface ChangeValues {
-  readonly wait: boolean;
-  readonly dryRun?: true;
-  readonly yes?: true;
-  readonly reason?: string;
-  /** For a decommission: the node's disk is permanently lost. */
-  readonly lost?: true;
-  /** For a drain: proceed even if stopping the node would stop sales. */
-  readonly allowOutage?: true;
-}
+const operatorOptions = optionGroup((command: Command) =>
+  command
+    .option(
+      '--no-wait',
+      'print the operator id and return immediately; the placement driver continues in the background',
+    )
+    .option('--reason <text>', 'a note that is stored with the operator'),
+);
+
+export const drainOptions = optionGroup((command: Command) =>
+  operatorOptions(command).option(
+    '--allow-outage',
+    'drain the node even if stopping it would stop the sales of some groups',
+  ),
+);
+
+export const decommissionOptions = optionGroup((command: Command) =>
+  operatorOptions(command)
+    .option(
+      '--lost',
+      'the disk is permanently lost: replace its replicas without waiting for downAfter; refused while the node is reachable',
+    )
+    .option('-y, --yes', 'do not ask for confirmation'),
+);
+
+type ChangeFlags = OptionsOf<typeof drainOptions> &
+  OptionsOf<typeof decommissionOptions> & { readonly dryRun?: true };
 
 /** Describes the node after each change. */
 const DONE: Readonly<Record<Verb, (node: string) => string>> = {
@@ -50,7 +70,7 @@ export async function changeNode(
   invocation: Invocation,
   verb: Verb,
   id: string,
-  values: ChangeValues,
+  values: ChangeFlags,
 ): Promise<Result> {
   const client = await invocation.client();
   const flags = { ...(values.lost && { lost: true }), ...(values.allowOutage && { allowOutage: true }) };
@@ -137,7 +157,7 @@ export async function changeNode(
 const outageOf = ({ arithmetic }: Answer): string => arithmetic?.outage ?? '';
 
 /** @throws CommandFailed WOULD_STOP_SALES */
-function refuseOutage(answer: Answer, { allowOutage }: ChangeValues, state: string): void {
+function refuseOutage(answer: Answer, { allowOutage }: ChangeFlags, state: string): void {
   if (outageOf(answer) !== '' && allowOutage !== true)
     throw new CommandFailed('WOULD_STOP_SALES', `${outageOf(answer)}: ${state}`);
 }
@@ -266,7 +286,7 @@ async function sayZones(invocation: Invocation, id: string, sums: readonly Group
 }
 
 /** Describes the irreversible part of a decommission. */
-const finality = (id: string, { lost }: ChangeValues): string =>
+const finality = (id: string, { lost }: ChangeFlags): string =>
   lost === true
     ? `${id} will be declared permanently lost: its replicas are rebuilt immediately from the remaining ones, and its id cannot be reused`
     : `${id} will be removed permanently once it is empty, and its id cannot be reused`;

@@ -1,10 +1,10 @@
 /** `railkv node ...`: declares the commands that inspect, label, drain and remove nodes. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { type Cli, examples } from '../../cli.js';
 import { clusterOptions } from '../../options.js';
-import { type ChangeValues, changeNode, type Verb } from './change.js';
+import { changeNode, decommissionOptions, drainOptions, type Verb } from './change.js';
 import { labelNode } from './label.js';
-import { type ListValues, listNodes, showNode } from './show.js';
+import { addList, showNode } from './show.js';
 
 const NODE = ['<node>', 'node id (see railkv node list)'] as const;
 const SAFE =
@@ -14,14 +14,7 @@ export function addNode(parent: Command, cli: Cli): void {
   const node = parent
     .command('node')
     .description('Inspect, label, drain and remove the nodes of the cluster.');
-  const list = node
-    .command('list')
-    .description('List every node with its health, replicas, moves in progress and labels.')
-    .option('--removed', 'include removed nodes')
-    .option('--label <key=value>', 'only nodes with this label');
-  clusterOptions(list)
-    .addHelpText('after', examples(['railkv node list', 'railkv node list --label zone=b']))
-    .action((values: ListValues) => cli.run(list, 'reads', (invocation) => listNodes(invocation, values)));
+  addList(node, cli);
   const show = node
     .command('show')
     .description(
@@ -30,7 +23,7 @@ export function addNode(parent: Command, cli: Cli): void {
     .argument(...NODE);
   clusterOptions(show)
     .addHelpText('after', examples(['railkv node show n2']))
-    .action((id: string) => cli.run(show, 'reads', (invocation) => showNode(invocation, id)));
+    .action((id) => cli.run(show, 'reads', (invocation) => showNode(invocation, id)));
   const label = node
     .command('label')
     .description("Set a node's labels. The replicas of a group are spread across zones, then across hosts.")
@@ -42,7 +35,7 @@ export function addNode(parent: Command, cli: Cli): void {
       'after',
       examples(['railkv node label n4 zone=b host=rack7', 'railkv node label n4 host-'], 'Safe to repeat.'),
     )
-    .action((id: string, labels: readonly string[], values: { readonly dryRun?: true }) =>
+    .action((id, labels, values) =>
       cli.run(label, 'changes', (invocation) => labelNode(invocation, id, labels, values.dryRun === true)),
     );
   addChange(
@@ -67,28 +60,11 @@ function addChange(parent: Command, cli: Cli, verb: Verb, description: string): 
     .description(description)
     .argument(...NODE)
     .option('--dry-run', 'show the effect, or why it would be refused, without changing anything');
-  if (verb === 'drain' || verb === 'decommission')
-    command
-      .option(
-        '--no-wait',
-        'print the operator id and return immediately; the placement driver continues in the background',
-      )
-      .option('--reason <text>', 'a note that is stored with the operator');
-  if (verb === 'drain')
-    command.option(
-      '--allow-outage',
-      'drain the node even if stopping it would stop the sales of some groups',
-    );
-  if (verb === 'decommission')
-    command
-      .option(
-        '--lost',
-        'the disk is permanently lost: replace its replicas without waiting for downAfter; refused while the node is reachable',
-      )
-      .option('-y, --yes', 'do not ask for confirmation');
+  if (verb === 'drain') drainOptions(command);
+  if (verb === 'decommission') decommissionOptions(command);
   clusterOptions(command)
     .addHelpText('after', examples([`railkv node ${verb} n2`, `railkv node ${verb} n2 --dry-run`], SAFE))
-    .action((id: string, values: Partial<ChangeValues>) =>
+    .action((id, values) =>
       cli.run(command, 'changes', (invocation) =>
         changeNode(invocation, verb, id, { wait: true, ...values }),
       ),

@@ -1,5 +1,6 @@
 /** Implements `railkv node list` and `railkv node show`. */
 
+import type { Command } from '@commander-js/extra-typings';
 import { type NodeInfo, type RailkvClient, RailkvError } from '../../../client/index.js';
 import { certificateDaysLeft, NODE_TIMEOUT_MS } from '../../../health/cluster-view.js';
 import { formatLabels, healthOf, labelsOf, stateOf } from '../../../health/node-state.js';
@@ -9,7 +10,9 @@ import { labelOf } from '../../../ops/launch/node/join-request.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { formatBytes, formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
+import { type Cli, examples } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
+import { clusterOptions, type OptionsOf } from '../../options.js';
 import {
   describeState,
   formatCertificateDays,
@@ -21,12 +24,21 @@ import {
 import { hanging, renderFacts, renderTable, right } from '../../output/table.js';
 import { describeRunningOperators, operatorJson } from '../operator/format.js';
 
-export interface ListValues {
-  readonly removed?: true;
-  readonly label?: string;
+export function addList(node: Command, cli: Cli) {
+  const own = node
+    .command('list')
+    .description('List every node with its health, replicas, moves in progress and labels.')
+    .option('--removed', 'include removed nodes')
+    .option('--label <key=value>', 'only nodes with this label');
+  const command = clusterOptions(own).addHelpText(
+    'after',
+    examples(['railkv node list', 'railkv node list --label zone=b']),
+  );
+  command.action((values) => cli.run(command, 'reads', (invocation) => listNodes(invocation, values)));
+  return command;
 }
 
-export async function listNodes(invocation: Invocation, values: ListValues): Promise<Result> {
+async function listNodes(invocation: Invocation, values: OptionsOf<typeof addList>): Promise<Result> {
   const client = await invocation.client();
   const wanted = values.label === undefined ? undefined : labelOf(values.label);
   const [listed, running] = await Promise.all([

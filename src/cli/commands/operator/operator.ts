@@ -1,5 +1,5 @@
 /** `railkv operator ...`: lists, shows and cancels operators, which are the placement driver's multi-step changes. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import type { OperationsApi, PlacementOperator, RailkvClient } from '../../../client/index.js';
 import {
   describeProgress,
@@ -17,18 +17,14 @@ import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
 import { groupNumber, unknownGroup } from '../../group-number.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { clusterOptions, parseCount } from '../../options.js';
+import { clusterOptions, type OptionsOf, parseCount } from '../../options.js';
 import { renderTable, right } from '../../output/table.js';
 import { follow, requireDone, watch } from './follow.js';
 import { operatorJson, paintResult } from './format.js';
 
 const LISTED_MAX = 1_000;
 
-interface ListValues {
-  readonly group?: string;
-  readonly node?: string;
-  readonly limit: string;
-}
+type ListFlags = OptionsOf<typeof addList>;
 
 export function addOperator(parent: Command, cli: Cli): void {
   const operator = parent
@@ -40,9 +36,9 @@ export function addOperator(parent: Command, cli: Cli): void {
   addCancel(operator, cli);
 }
 
-function addList(parent: Command, cli: Cli, name: 'list' | 'history'): void {
+function addList(parent: Command, cli: Cli, name: 'list' | 'history') {
   const history = name === 'history';
-  const command = parent
+  const own = parent
     .command(name)
     .description(
       history
@@ -52,37 +48,40 @@ function addList(parent: Command, cli: Cli, name: 'list' | 'history'): void {
     .option('--group <group>', 'only operators of this group')
     .option('--node <node>', 'only operators that involve this node')
     .option('--limit <count>', `maximum number of operators, up to ${LISTED_MAX}`, '100');
-  clusterOptions(command)
-    .addHelpText('after', examples([`railkv operator ${name}`, `railkv operator ${name} --node n2`]))
-    .action((values: ListValues) =>
-      cli.run(command, 'reads', async (invocation) => {
-        const client = await invocation.client();
-        const { operators, more } = await client.operations.operators(
-          {
-            history,
-            limit: parseCount(values.limit, '--limit', 1, LISTED_MAX),
-            ...(values.group !== undefined && { group: groupNumber(values.group) }),
-            ...(values.node !== undefined && { node: values.node }),
-          },
-          invocation.call,
-        );
-        if (operators.length === 0) await requireKnown(client, values, invocation);
-        const rest = more ? `there are more: --limit, up to ${LISTED_MAX}\n` : '';
-        const none = `no operator${ofWhom(values)} ${history ? 'has finished yet' : 'is in progress'}\n`;
-        const table = history ? renderEnded(operators, invocation) : renderRunning(operators, invocation);
-        return {
-          human: operators.length === 0 ? '' : table,
-          aside: operators.length === 0 ? none : `${plural(operators.length, 'operator')}\n${rest}`,
-          json: { operators: operators.map(operatorJson), more },
-        };
-      }),
-    );
+  const command = clusterOptions(own).addHelpText(
+    'after',
+    examples([`railkv operator ${name}`, `railkv operator ${name} --node n2`]),
+  );
+  command.action((values) =>
+    cli.run(command, 'reads', async (invocation) => {
+      const client = await invocation.client();
+      const { operators, more } = await client.operations.operators(
+        {
+          history,
+          limit: parseCount(values.limit, '--limit', 1, LISTED_MAX),
+          ...(values.group !== undefined && { group: groupNumber(values.group) }),
+          ...(values.node !== undefined && { node: values.node }),
+        },
+        invocation.call,
+      );
+      if (operators.length === 0) await requireKnown(client, values, invocation);
+      const rest = more ? `there are more: --limit, up to ${LISTED_MAX}\n` : '';
+      const none = `no operator${ofWhom(values)} ${history ? 'has finished yet' : 'is in progress'}\n`;
+      const table = history ? renderEnded(operators, invocation) : renderRunning(operators, invocation);
+      return {
+        human: operators.length === 0 ? '' : table,
+        aside: operators.length === 0 ? none : `${plural(operators.length, 'operator')}\n${rest}`,
+        json: { operators: operators.map(operatorJson), more },
+      };
+    }),
+  );
+  return command;
 }
 
 /** Throws if the node or group does not exist, so that a typing error is not reported as an empty list. */
 async function requireKnown(
   client: RailkvClient,
-  { group, node }: ListValues,
+  { group, node }: ListFlags,
   { call }: Invocation,
 ): Promise<void> {
   if (node !== undefined) await client.operations.node(node, call);
@@ -93,7 +92,7 @@ async function requireKnown(
 }
 
 /** Formats the --group and --node filters for the "no operator" message, so that the user notices a mistyped filter. */
-const ofWhom = ({ group, node }: ListValues): string =>
+const ofWhom = ({ group, node }: ListFlags): string =>
   [group === undefined ? '' : ` of group ${group}`, node === undefined ? '' : ` on ${node}`].join('');
 
 function renderRunning(operators: readonly PlacementOperator[], { colours, terminal }: Invocation): string {
@@ -170,7 +169,7 @@ function addShow(parent: Command, cli: Cli): void {
     .option('--wait', 'wait until it finishes; exit code 1 unless it succeeds');
   clusterOptions(command)
     .addHelpText('after', examples(['railkv operator show 12', 'railkv operator show 12 --wait']))
-    .action((text: string, values: { readonly wait?: true }) =>
+    .action((text, values) =>
       cli.run(command, 'reads', async (invocation) => {
         const id = operatorNumber(text);
         const client = await invocation.client();
@@ -227,7 +226,7 @@ function addCancel(parent: Command, cli: Cli): void {
         'Safe to repeat. If the cause remains, the placement driver may start a similar operator. To prevent that, run\nrailkv maintenance on. To cancel a drain, use railkv node undrain; to cancel a decommission, use\nrailkv node recommission.',
       ),
     )
-    .action((text: string, values: { readonly wait: boolean }) =>
+    .action((text, values) =>
       cli.run(command, 'changes', async (invocation) => {
         const id = operatorNumber(text);
         const client = await invocation.client();

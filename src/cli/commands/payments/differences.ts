@@ -1,5 +1,5 @@
 /** `railkv payments differences` and `close`: what an operator does about money that railkv cannot settle by itself. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { formatAmount } from '../../../client/currency.js';
 import { type OpenDifferences, parseOrderReference } from '../../../client/index.js';
 import { formatElapsed, plural } from '../../../text/format.js';
@@ -21,7 +21,7 @@ export function addDifferences(parent: Command, cli: Cli): void {
     .option('--limit <count>', `maximum length of each list, up to ${LIMIT_MAX}`, '100');
   clusterOptions(timezoneOption(command))
     .addHelpText('after', examples(['railkv payments differences']))
-    .action((values: { readonly limit: string }) =>
+    .action((values) =>
       cli.run(command, 'reads', async (invocation) => {
         const limit = parseCount(values.limit, '--limit', 1, LIMIT_MAX);
         const client = await invocation.client();
@@ -105,7 +105,7 @@ export function addClose(parent: Command, cli: Cli): void {
         CLOSE_NOTES,
       ),
     )
-    .action((subject: string, values: { readonly note: string; readonly buyer?: string }) =>
+    .action((subject, values) =>
       cli.run(command, 'changes', async ({ client, call }) => {
         const { payments } = await client();
         const { note } = values;

@@ -1,6 +1,6 @@
 /** `railkv pay`: pays for an order at the sandbox bank. With any other provider it prints the payment link. */
 
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import {
   type BuyerOption,
   type CallOptions,
@@ -18,7 +18,14 @@ import { UsageError } from '../../../text/usage-error.js';
 import { addressMapOf, mappedUrl } from '../../address-map.js';
 import { type Cli, examples } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { buyerOf, buyerOption, clusterOptions, timezoneOption } from '../../options.js';
+import {
+  buyerOf,
+  buyerOption,
+  clusterOptions,
+  type OptionsOf,
+  optionGroup,
+  timezoneOption,
+} from '../../options.js';
 import { errorReportOf } from '../../output/errors.js';
 import { orderResult } from '../../purchase.js';
 import { canonicalReference, checkReference } from '../../references.js';
@@ -28,17 +35,14 @@ import { payOnPage } from './bank-page.js';
 const RESULT_TIMEOUT_MS = 15_000;
 const POLL_MS = 300;
 
-export interface PayValues {
-  readonly card?: string;
-  readonly buyer?: string;
-}
+type PayFlags = OptionsOf<typeof cardOption> & OptionsOf<typeof buyerOption>;
 
-export function cardOption(command: Command): Command {
-  return command.option(
+export const cardOption = optionGroup((command: Command) =>
+  command.option(
     '--card <card>',
     `test card for the sandbox bank: ${Object.keys(CARDS).join(', ')} (default: good)`,
-  );
-}
+  ),
+);
 
 export function addPay(parent: Command, cli: Cli): void {
   const command = parent
@@ -55,7 +59,7 @@ export function addPay(parent: Command, cli: Cli): void {
           .join('\n')}`,
       ),
     )
-    .action((reference: string, values: PayValues) =>
+    .action((reference, values) =>
       cli.run(command, 'changes', async (invocation) => {
         checkReference(reference);
         checkCard(values.card);
@@ -77,7 +81,7 @@ export function checkCard(card: string | undefined): void {
 export async function payOrder(
   client: RailkvClient,
   reference: string,
-  values: PayValues,
+  values: PayFlags,
   invocation: Invocation,
 ): Promise<Result> {
   const { buyer, card } = values;
@@ -149,7 +153,7 @@ function notSoldError(view: OrderView, which: string): CommandFailed | RailkvErr
 export async function payNewOrder(
   client: RailkvClient,
   reference: string,
-  values: PayValues,
+  values: PayFlags,
   invocation: Invocation,
 ): Promise<Result> {
   invocation.note(`ordered ${reference}\n`);

@@ -1,5 +1,5 @@
 /** `railkv payments`: lists pending and failed payment tasks (refunds, and payments to close), and retries failed refunds. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { formatAmount } from '../../../client/currency.js';
 import type { OutboxList, OutboxTask, RefundRecord } from '../../../client/index.js';
 import { readTaskErrors } from '../../../client/orders/task-error-records.js';
@@ -20,11 +20,6 @@ import { addResumeSales } from './resume-sales.js';
 import { addLedger, addSandbox } from './sandbox.js';
 
 const LIMIT_MAX = 1_000;
-
-interface ListValues {
-  readonly failed?: true;
-  readonly limit: string;
-}
 
 export function addPayments(parent: Command, cli: Cli): void {
   const payments = parent
@@ -52,7 +47,7 @@ function addList(parent: Command, cli: Cli): void {
     .option('--limit <count>', `maximum number of orders, up to ${LIMIT_MAX}`, '100');
   clusterOptions(timezoneOption(command))
     .addHelpText('after', examples(['railkv payments', 'railkv payments list --failed']))
-    .action((values: ListValues) =>
+    .action((values) =>
       cli.run(command, 'reads', async (invocation) => {
         const limit = parseCount(values.limit, '--limit', 1, LIMIT_MAX);
         const client = await invocation.client();
@@ -81,7 +76,7 @@ function addRetry(parent: Command, cli: Cli): void {
     .argument('<reference>', 'the order reference: LINE/TRAIN/DATE/ID', canonicalReference);
   clusterOptions(buyerOption(command))
     .addHelpText('after', examples(['railkv payments retry jinghu/G1/2026-12-01/4711 --buyer alice']))
-    .action((reference: string, values: { readonly buyer?: string }) =>
+    .action((reference, values) =>
       cli.run(command, 'changes', async (invocation) => {
         checkReference(reference);
         const client = await invocation.client();

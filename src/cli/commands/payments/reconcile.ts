@@ -1,6 +1,6 @@
 /** `railkv payments reconcile`: compares the provider's payments with the orders, and repairs the differences. */
 import { existsSync } from 'node:fs';
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { namedGroups, stopsSales, surveyLosses } from '../../../client/admin/possible-losses.js';
 import {
   type PaymentDifference,
@@ -18,7 +18,7 @@ import { type Cli, examples } from '../../cli.js';
 import { confirm } from '../../confirm.js';
 import { parseDurationFlag } from '../../dates.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { aliasOption, clusterOptions } from '../../options.js';
+import { aliasOption, clusterOptions, type OptionsOf } from '../../options.js';
 import { renderTable } from '../../output/table.js';
 
 const NOTES = `The payment service reconciles automatically every ten minutes. Only this command refunds a payment that has no order, and
@@ -35,16 +35,8 @@ const UNNOTICED =
 
 const PROGRESS_EVERY_MS = 2_000;
 
-interface ReconcileValues {
-  readonly last?: string;
-  readonly dryRun?: boolean;
-  readonly yes?: true;
-  readonly formerGone?: string;
-  readonly archive?: string | false;
-}
-
-export function addReconcile(parent: Command, cli: Cli): void {
-  const command = parent
+export function addReconcile(parent: Command, cli: Cli) {
+  const own = parent
     .command('reconcile')
     .description(
       "Compare the provider's payments with the orders, and repair the differences. Exit code 5 if any remain.",
@@ -64,22 +56,23 @@ export function addReconcile(parent: Command, cli: Cli): void {
       '--no-archive',
       'after a restore or a recovery: declare that nothing was archived in the lost period',
     );
-  clusterOptions(aliasOption(command, '--only-look', '--dry-run'))
-    .addHelpText(
-      'after',
-      examples(['railkv payments reconcile --dry-run', 'railkv payments reconcile --last 48h'], NOTES),
-    )
-    .action((values: ReconcileValues) =>
-      cli.run(command, values.dryRun === true ? 'reads' : 'changes', (invocation) =>
-        reconcile(values, invocation),
-      ),
-    );
+  const command = clusterOptions(aliasOption(own, '--only-look', '--dry-run')).addHelpText(
+    'after',
+    examples(['railkv payments reconcile --dry-run', 'railkv payments reconcile --last 48h'], NOTES),
+  );
+  command.action((values) =>
+    cli.run(command, values.dryRun === true ? 'reads' : 'changes', (invocation) =>
+      reconcile(values, invocation),
+    ),
+  );
+  return command;
 }
 
 async function reconcile(
-  { last, dryRun: onlyLook = false, yes, formerGone, archive }: ReconcileValues,
+  { last, dryRun, yes, formerGone, archive }: OptionsOf<typeof addReconcile>,
   invocation: Invocation,
 ): Promise<Result> {
+  const onlyLook = dryRun === true;
   const sinceMs = last === undefined ? 0 : invocation.terminal.now() - parseDurationFlag(last);
   const archived =
     archive === false ? { archivedRuns: [] } : archive && (await searchArchive(archive, sinceMs, invocation));

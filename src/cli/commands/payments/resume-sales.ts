@@ -1,5 +1,5 @@
 /** `railkv payments resume-sales`: ends the stop of sales after a restore or a recovery, before the payments are reconciled. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { resumeRecovered } from '../../../client/admin/possible-losses.js';
 import { liftSalesStop } from '../../../client/admin/sales-stop.js';
 import { RailkvError } from '../../../client/index.js';
@@ -53,7 +53,7 @@ export function addResumeSales(parent: Command, cli: Cli): void {
       'after',
       examples(["railkv payments resume-sales --reason 'the provider is down'"], RESUME_NOTES),
     )
-    .action(({ reason }: { readonly reason: string }) =>
+    .action(({ reason }) =>
       cli.run(command, 'changes', async (invocation) => {
         const unreconciled = await resumeSales(reason, invocation);
         return {

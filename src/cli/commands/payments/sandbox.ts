@@ -1,6 +1,6 @@
 /** `railkv payments sandbox` runs a test bank that moves no real money. `railkv payments ledger` lists that bank's payments. */
 
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { formatAmount } from '../../../client/currency.js';
 import {
   type Account,
@@ -14,7 +14,7 @@ import { plural } from '../../../text/format.js';
 import { isoIn } from '../../../text/time-zones.js';
 import { type Cli, examples } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { aliasOption, outputOption, parseCount } from '../../options.js';
+import { aliasOption, type OptionsOf, outputOption, parseCount } from '../../options.js';
 import { renderJson } from '../../output/json.js';
 import { renderTable, right } from '../../output/table.js';
 
@@ -25,17 +25,8 @@ ${Object.entries(CARDS)
   .map(([name, { does }]) => `  ${name.padEnd(12)} ${does}\n`)
   .join('')}`;
 
-interface SandboxValues {
-  readonly directory: string;
-  readonly listen: string;
-  readonly publicUrl?: string;
-  readonly secret?: string;
-  readonly faultRate: string;
-  readonly seed: string;
-}
-
-export function addSandbox(payments: Command, cli: Cli): void {
-  const command = payments
+export function addSandbox(payments: Command, cli: Cli) {
+  const own = payments
     .command('sandbox')
     .description('Run a test bank that takes no real money, until it is stopped.')
     .option('--directory <dir>', "directory of the bank's ledger", BANK_DIRECTORY)
@@ -47,15 +38,15 @@ export function addSandbox(payments: Command, cli: Cli): void {
     )
     .option('--fault-rate <percent>', 'the percentage of API calls, good cards and webhooks that fail', '0')
     .option('--seed <number>', 'random seed of the injected faults', '1');
-  outputOption(aliasOption(command, '--trouble', '--fault-rate'))
-    .addHelpText(
-      'after',
-      examples(['railkv payments sandbox', 'railkv payments sandbox --fault-rate 20 --seed 7'], CARD_NOTES),
-    )
-    .action((values: SandboxValues) => cli.run(command, 'reads', (invocation) => serve(values, invocation)));
+  const command = outputOption(aliasOption(own, '--trouble', '--fault-rate')).addHelpText(
+    'after',
+    examples(['railkv payments sandbox', 'railkv payments sandbox --fault-rate 20 --seed 7'], CARD_NOTES),
+  );
+  command.action((values) => cli.run(command, 'reads', (invocation) => serve(values, invocation)));
+  return command;
 }
 
-async function serve(values: SandboxValues, { terminal, json }: Invocation): Promise<Result> {
+async function serve(values: OptionsOf<typeof addSandbox>, { terminal, json }: Invocation): Promise<Result> {
   const trouble = parseCount(values.faultRate, '--fault-rate', 0, 100) / 100;
   const seed = parseCount(values.seed, '--seed', 0, SEED_MAX);
   await serveBank({ ...values, trouble, seed }, (address, secretFile) =>
@@ -75,7 +66,7 @@ export function addLedger(payments: Command, cli: Cli): void {
     .argument('[dir]', "the bank's directory", BANK_DIRECTORY);
   outputOption(command)
     .addHelpText('after', examples(['railkv payments ledger', 'railkv payments ledger -o json']))
-    .action((directory: string) =>
+    .action((directory) =>
       cli.run(command, 'reads', async (invocation) => {
         return listed(await readAccounts(directory), invocation);
       }),

@@ -1,5 +1,6 @@
 /** `railkv recover apply`: checks that a recovery plan still matches the cluster, and executes it node by node. */
 
+import type { Command } from '@commander-js/extra-typings';
 import { RailkvError } from '../../../client/index.js';
 import { ordersOf, repairOf, type Verified, verifyRecovery } from '../../../ops/recovery/carry-out.js';
 import { admitForgotten } from '../../../ops/recovery/forgotten-nodes.js';
@@ -13,15 +14,31 @@ import { EXIT } from '../../../proto/exit-codes.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
+import { type Cli, examples } from '../../cli.js';
 import { confirm } from '../../confirm.js';
 import type { Invocation, Result } from '../../invocation.js';
+import { type CommonFlags, clusterOptions, type OptionsOf } from '../../options.js';
 import { startProgress } from '../../output/progress.js';
 import { lossWarning, planCommand, renderPlan } from './show-plan.js';
-import { type ClusterValues, surveyCluster } from './survey-cluster.js';
+import { surveyCluster } from './survey-cluster.js';
 import { ackQuorumAdvice, reconcileAdvice, renderVerified, verifiedJson } from './verify-command.js';
 
-export interface ApplyValues extends ClusterValues {
-  readonly yes?: true;
+export function addApply(recover: Command, cli: Cli) {
+  const own = recover
+    .command('apply')
+    .description(
+      'Execute a plan after confirmation. Fails if the cluster no longer matches it. Safe to repeat.',
+    )
+    .argument('<plan>', 'the file that recover plan wrote')
+    .option('-y, --yes', 'do not ask for confirmation');
+  const command = clusterOptions(own).addHelpText(
+    'after',
+    examples(['railkv recover apply recovery-plan-1.json'], 'If the command is interrupted, run it again.'),
+  );
+  command.action((path, values) =>
+    cli.run(command, 'changes', (invocation) => applyPlan(invocation, path, values)),
+  );
+  return command;
 }
 
 /** It covers the 20 s after which a forgotten node can take the addresses of a lost one. */
@@ -29,7 +46,11 @@ const SETTLE_MS = 45_000;
 const POLL_MS = 500;
 const LOST_ORDERS_SHOWN = 20;
 
-export async function applyPlan(invocation: Invocation, path: string, values: ApplyValues): Promise<Result> {
+async function applyPlan(
+  invocation: Invocation,
+  path: string,
+  values: OptionsOf<typeof addApply>,
+): Promise<Result> {
   const plan = readPlan(path);
   const survey = await surveyCluster(invocation, values);
   const stale = differences(plan, survey);
@@ -101,7 +122,7 @@ class Application {
 
   constructor(
     private readonly invocation: Invocation,
-    private readonly values: ClusterValues,
+    private readonly values: CommonFlags,
     private readonly plan: RecoveryPlan,
   ) {}
 
@@ -173,7 +194,7 @@ class Application {
 async function settle(
   invocation: Invocation,
   plan: RecoveryPlan,
-  values: ClusterValues,
+  values: CommonFlags,
 ): Promise<{ verified: Verified; survey: Surveyed }> {
   const untilMs = invocation.terminal.now() + SETTLE_MS;
   for (;;) {

@@ -1,26 +1,52 @@
 /** `railkv recover directories`: makes a snapshot from the directories of stopped nodes, including those that were refused as old copies. */
 
+import type { Command } from '@commander-js/extra-typings';
 import { contentOf } from '../../../health/group-content.js';
 import { directoriesToSnapshot } from '../../../ops/recovery/directories/to-snapshot.js';
 import { storeDirectories } from '../../../ops/recovery/store-directories.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
+import { type Cli, examples } from '../../cli.js';
 import { parseExactTime } from '../../dates.js';
 import type { Invocation, Result } from '../../invocation.js';
+import { commaList, type OptionsOf, outputOption } from '../../options.js';
 import { renderTable, right } from '../../output/table.js';
 import { jobOf } from '../snapshot/results.js';
 import { lostNodesOf } from './plan-command.js';
 
-export interface DirectoriesValues {
-  readonly data: readonly string[];
-  readonly taken: string;
-  readonly out: string;
-  readonly lost?: string;
-  readonly allowGone?: true;
+export function addDirectories(recover: Command, cli: Cli) {
+  const own = recover
+    .command('directories')
+    .description(
+      'Make a snapshot from the directories of stopped nodes, such as restored images of their disks.',
+    )
+    .requiredOption('--data <directory...>', 'the directory of each node, including those that were refused')
+    .requiredOption(
+      '--taken <time>',
+      'when the oldest image was taken, or earlier: 2026-12-01T02:00:00+08:00',
+    )
+    .requiredOption('--out <folder>', 'a new or empty folder for the snapshot')
+    .option('--lost <node,...>', 'nodes whose disks are permanently lost', commaList)
+    .option('--allow-gone', 'replace a group that no directory has with an empty one');
+  const command = outputOption(own).addHelpText(
+    'after',
+    examples(
+      ['railkv recover directories --data images/n* --taken 2026-12-01T02:00:00+08:00 --out recovered'],
+      `Use this if nodes are refused as old copies and the others cannot continue without them. Each group continues from its newest
+log. Restore the snapshot as a new cluster with railkv snapshot restore. Sales after --taken may be lost.`,
+    ),
+  );
+  command.action((values) =>
+    cli.run(command, 'changes', (invocation) => recoverDirectories(invocation, values)),
+  );
+  return command;
 }
 
-export async function recoverDirectories(invocation: Invocation, values: DirectoriesValues): Promise<Result> {
+async function recoverDirectories(
+  invocation: Invocation,
+  values: OptionsOf<typeof addDirectories>,
+): Promise<Result> {
   const { colours, terminal } = invocation;
   const takenMs = parseExactTime(values.taken, '--taken');
   if (takenMs > terminal.now())

@@ -3,23 +3,45 @@
  * and applies in one step, because no node is running that could invalidate the plan in between.
  */
 
+import type { Command } from '@commander-js/extra-typings';
 import { applyToStores, surveyStores } from '../../../ops/recovery/offline.js';
 import { planOrFail } from '../../../ops/recovery/plan-file.js';
 import { withStores } from '../../../ops/recovery/stopped-node.js';
 import { storeDirectories } from '../../../ops/recovery/store-directories.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
+import { type Cli, examples } from '../../cli.js';
 import { confirm } from '../../confirm.js';
 import type { Invocation, Result } from '../../invocation.js';
+import { commaList, type OptionsOf, outputOption } from '../../options.js';
 import { lostNodesOf } from './plan-command.js';
 import { lossWarning, planCommand, planJson, renderPlan } from './show-plan.js';
 
-export interface PlacementValues {
-  readonly lost: string;
-  readonly data: readonly string[];
-  readonly yes?: true;
+export function addPlacement(recover: Command, cli: Cli) {
+  const own = recover
+    .command('placement')
+    .description(
+      'Recover only the placement driver, from the directories of stopped nodes, after confirmation.',
+    )
+    .requiredOption('--data <directory...>', 'the directory of each surviving node')
+    .requiredOption('--lost <node,...>', 'nodes whose disks are permanently lost', commaList)
+    .option('-y, --yes', 'do not ask for confirmation');
+  const command = outputOption(own).addHelpText(
+    'after',
+    examples(
+      ['railkv recover placement --lost n2,n3 --data .railkv/data/n1'],
+      'If the nodes are running, use recover plan and recover apply, which recover the placement driver and all other groups together.',
+    ),
+  );
+  command.action((values) =>
+    cli.run(command, 'changes', (invocation) => recoverPlacement(invocation, values)),
+  );
+  return command;
 }
 
-export async function recoverPlacement(invocation: Invocation, values: PlacementValues): Promise<Result> {
+async function recoverPlacement(
+  invocation: Invocation,
+  values: OptionsOf<typeof addPlacement>,
+): Promise<Result> {
   return await withStores(storeDirectories(values.data), async (stores) => {
     const survey = surveyStores(stores, [PLACEMENT_GROUP]);
     const plan = planOrFail(survey, lostNodesOf(values.lost));

@@ -3,19 +3,36 @@
  * cluster.
  */
 
+import type { Command } from '@commander-js/extra-typings';
 import { planOrFail, writePlan } from '../../../ops/recovery/plan-file.js';
 import { isEmptyPlan } from '../../../ops/recovery/plan-types.js';
 import type { Surveyed } from '../../../ops/recovery/survey.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';
+import { type Cli, examples } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
+import { clusterOptions, commaList, type OptionsOf } from '../../options.js';
 import { planJson, renderPlan } from './show-plan.js';
-import { type ClusterValues, surveyCluster } from './survey-cluster.js';
+import { surveyCluster } from './survey-cluster.js';
 
-export interface PlanValues extends ClusterValues {
-  readonly lost?: string;
-  readonly out?: string;
+const WHEN = `Use this only when disks are permanently lost. If a node can be restarted, restart it instead: that loses nothing.
+Start every surviving node first. Each group that cannot elect a leader without the lost nodes continues from the surviving
+replica with the most advanced log, and keeps that whole log. Its other replicas and the lost nodes are rejected from then on.
+Without --lost, the plan only repairs what an earlier recovery has left, as railkv status reports it.`;
+
+export function addPlan(recover: Command, cli: Cli) {
+  const own = recover
+    .command('plan')
+    .description('Show which replica each group would continue from, and what may be lost. Changes nothing.')
+    .option('--lost <node,...>', 'nodes whose disks are permanently lost', commaList)
+    .option('--out <file>', 'file to write the plan to (default: ./recovery-plan-EPOCH.json)');
+  const command = clusterOptions(own).addHelpText(
+    'after',
+    examples(['railkv recover plan --lost n2,n3'], WHEN),
+  );
+  command.action((values) => cli.run(command, 'reads', (invocation) => makePlan(invocation, values)));
+  return command;
 }
 
 export const lostNodesOf = (text: string): string[] =>
@@ -44,7 +61,7 @@ function refuseUnknown({ known }: Surveyed, lost: readonly string[]): void {
 const refusedWarning = (refused: readonly string[]): string =>
   `warning: this plan cannot use the directories of ${refused.join(', ')}, which were refused as old copies. If the responding nodes run on old images too, it understates the loss. To use all directories, run railkv recover directories instead: docs/operations.md#a-reverted-disk\n`;
 
-export async function makePlan(invocation: Invocation, values: PlanValues): Promise<Result> {
+async function makePlan(invocation: Invocation, values: OptionsOf<typeof addPlan>): Promise<Result> {
   const survey = await surveyCluster(invocation, values);
   const lost = lostNodesOf(values.lost ?? '');
   refuseUnknown(survey, lost);

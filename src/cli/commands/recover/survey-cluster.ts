@@ -8,16 +8,12 @@ import { compareText } from '../../../env/sorted.js';
 import { findSeeds } from '../../../ops/launch/seeds.js';
 import type { Surveyed, SurveyedNode } from '../../../ops/recovery/survey.js';
 import type { Invocation } from '../../invocation.js';
-
-export interface ClusterValues {
-  readonly cluster?: string;
-  readonly config?: string;
-}
+import type { CommonFlags } from '../../options.js';
 
 const NODE_TIMEOUT_MS = 3_000;
 
 /** @throws RailkvError UNREACHABLE if no node responds */
-export async function surveyCluster(invocation: Invocation, values: ClusterValues): Promise<Surveyed> {
+export async function surveyCluster(invocation: Invocation, values: CommonFlags): Promise<Surveyed> {
   const client = await invocation.client();
   const { timeoutMs = NODE_TIMEOUT_MS } = invocation.call;
   const known = await client.cluster.nodes({ timeoutMs }).catch(ifUnreachable([]));

@@ -1,5 +1,6 @@
 /** `railkv recover verify`: checks that a recovery plan has taken full effect. */
 
+import type { Command } from '@commander-js/extra-typings';
 import { type Verified, verifyRecovery } from '../../../ops/recovery/carry-out.js';
 import { compareReplicaDigests } from '../../../ops/recovery/compare-digests.js';
 import type { RecoveryPlan } from '../../../ops/recovery/plan.js';
@@ -9,17 +10,27 @@ import { EXIT } from '../../../proto/exit-codes.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
+import { type Cli, examples } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
+import { type CommonFlags, clusterOptions } from '../../options.js';
 import { renderTable, right } from '../../output/table.js';
 import { describeVotes } from '../group/fault-tolerance.js';
 import { describeContent } from './show-plan.js';
-import { type ClusterValues, surveyCluster } from './survey-cluster.js';
+import { surveyCluster } from './survey-cluster.js';
 
-export async function verifyPlan(
-  invocation: Invocation,
-  path: string,
-  values: ClusterValues,
-): Promise<Result> {
+export function addVerify(recover: Command, cli: Cli): void {
+  const command = recover
+    .command('verify')
+    .description('Check that a plan has taken full effect. Exit code 5 if it is only partly applied.')
+    .argument('<plan>', 'the file that recover plan wrote');
+  clusterOptions(command)
+    .addHelpText('after', examples(['railkv recover verify recovery-plan-1.json']))
+    .action((path, values) =>
+      cli.run(command, 'reads', (invocation) => verifyPlan(invocation, path, values)),
+    );
+}
+
+async function verifyPlan(invocation: Invocation, path: string, values: CommonFlags): Promise<Result> {
   const plan = readPlan(path);
   const survey = await surveyCluster(invocation, values);
   const { problems, groups } = verifyRecovery(plan, survey);

@@ -1,5 +1,5 @@
 /** `railkv room`: creates, shows, changes and ends waiting rooms. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { RailkvError, type Room, type RoomSettings } from '../../../client/index.js';
 import { LEVEL_OF } from '../../../proto/versions.js';
 import { plannedEndOf, ROOM_RATE_DEFAULT } from '../../../rules/orders/rooms.js';
@@ -11,34 +11,31 @@ import { type Cli, examples } from '../../cli.js';
 import { confirm } from '../../confirm.js';
 import { parseDurationFlag, parseInstant, SERVICE_DATE_HELP } from '../../dates.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { clusterOptions, parseCount, timezoneOption } from '../../options.js';
+import {
+  clusterOptions,
+  collect,
+  type OptionsOf,
+  optionGroup,
+  parseCount,
+  timezoneOption,
+} from '../../options.js';
 import { withLocalTimes } from '../../output/local-times.js';
-import { repeated } from '../run/run-options.js';
 import { roomFacts, roomJson, roomsTable } from './room-output.js';
 import { compareRoom, confirmOpening, timetableWarnings } from './room-warnings.js';
-
-interface CreateValues {
-  readonly date: string;
-  readonly line?: string;
-  readonly opens: string;
-  readonly for: string;
-  readonly rate: string;
-  readonly seller?: readonly string[];
-}
-
-interface ExtendValues {
-  readonly by?: string;
-  readonly until?: string;
-}
-
-interface PostponeValues {
-  readonly opens: string;
-  readonly yes?: true;
-}
 
 const HOW_IT_WORKS = `While a room exists, its trains are sold only to the buyers that it has admitted, and each buyer gets one order. Buyers who
 join before the opening get their places by lot, and later ones in order of arrival. The admission rate starts at 25 a second,
 rises to --rate, and falls while the cluster, a gateway or the payment provider is slow. railkv buy and the web shop join by themselves.`;
+
+const subcommand = <Usage extends string>(
+  room: Command,
+  usage: Usage,
+  description: string,
+  lines: readonly string[],
+  notes?: string,
+) => room.command(usage).description(description).addHelpText('after', examples(lines, notes));
+
+const roomOptions = optionGroup((command: Command) => clusterOptions(timezoneOption(command)));
 
 export function addRoom(parent: Command, cli: Cli): void {
   const room = parent
@@ -51,11 +48,70 @@ export function addRoom(parent: Command, cli: Cli): void {
         HOW_IT_WORKS,
       ),
     );
-  const add = (usage: string, description: string, lines: readonly string[], notes?: string): Command =>
-    room.command(usage).description(description).addHelpText('after', examples(lines, notes));
-  const common = (command: Command): Command => clusterOptions(timezoneOption(command));
 
-  const create = add(
+  addCreate(room, cli);
+
+  const list = roomOptions(
+    subcommand(room, 'list', 'List the waiting rooms and their queues.', ['railkv room list']),
+  );
+  list.action(() => cli.run(list, 'reads', listRooms));
+
+  const show = roomOptions(
+    subcommand(room, 'show <id>', 'Show the settings and the queue of a waiting room.', [
+      'railkv room show spring',
+    ]),
+  );
+  show.action((id) => cli.run(show, 'reads', (invocation) => showRoom(id, invocation)));
+
+  for (const [change, description, state] of [
+    [
+      'pause',
+      'Stop admitting buyers. Buyers keep their places, and admitted ones can still order.',
+      'is paused',
+    ],
+    ['resume', 'Admit buyers again after a pause, for the time that remained.', 'is not paused'],
+  ] as const) {
+    const command = roomOptions(
+      subcommand(room, `${change} <id>`, description, [`railkv room ${change} spring`]),
+    );
+    command.action((id) =>
+      cli.run(command, 'changes', async (invocation) => {
+        const changed = await (await invocation.client()).rooms[change](id, invocation.call);
+        return report(`waiting room ${id} ${state}`, changed, invocation, pauseWarnings(changed));
+      }),
+    );
+  }
+
+  const cover = roomOptions(
+    subcommand(
+      room,
+      'cover <id>',
+      "Add the runs that leave on a waiting room's date, but have another service date.",
+      ['railkv room cover spring'],
+      `A train at 00:30 may belong to the previous service date. The command adds the runs that are published now, and they stay in the
+room until it ends. It needs cluster level ${LEVEL_OF.roomRuns}. Below that level, create a room for the service date of these runs.`,
+    ),
+  );
+  cover.action((id) => cli.run(cover, 'changes', (invocation) => coverRuns(id, invocation)));
+
+  addExtend(room, cli);
+  addPostpone(room, cli);
+
+  const end = subcommand(
+    room,
+    'end <id>',
+    'End a waiting room before its time. Its trains are then sold to all buyers at once.',
+    ['railkv room end spring'],
+    'The queue is deleted, and cannot be restored. To stop admitting buyers for a while, use railkv room pause.',
+  ).option('--yes', 'end the room even if buyers are waiting');
+  roomOptions(end).action((id, { yes }) =>
+    cli.run(end, 'changes', (invocation) => endRoom(id, yes === true, invocation)),
+  );
+}
+
+function addCreate(room: Command, cli: Cli) {
+  const own = subcommand(
+    room,
     'create <id>',
     'Create a waiting room for the trains of one service date.',
     [
@@ -78,49 +134,18 @@ open when their sale does. Dates and times are in --timezone (default Asia/Shang
     .option(
       '--seller <name>',
       'a seller that may queue for the buyers whom it names; can be repeated',
-      repeated,
+      collect,
     );
-  common(create).action((id: string, values: CreateValues) =>
-    cli.run(create, 'changes', (invocation) => createRoom(id, values, invocation)),
+  const command = roomOptions(own);
+  command.action((id, values) =>
+    cli.run(command, 'changes', (invocation) => createRoom(id, values, invocation)),
   );
+  return command;
+}
 
-  const list = common(add('list', 'List the waiting rooms and their queues.', ['railkv room list']));
-  list.action(() => cli.run(list, 'reads', listRooms));
-
-  const show = common(
-    add('show <id>', 'Show the settings and the queue of a waiting room.', ['railkv room show spring']),
-  );
-  show.action((id: string) => cli.run(show, 'reads', (invocation) => showRoom(id, invocation)));
-
-  for (const [change, description, state] of [
-    [
-      'pause',
-      'Stop admitting buyers. Buyers keep their places, and admitted ones can still order.',
-      'is paused',
-    ],
-    ['resume', 'Admit buyers again after a pause, for the time that remained.', 'is not paused'],
-  ] as const) {
-    const command = common(add(`${change} <id>`, description, [`railkv room ${change} spring`]));
-    command.action((id: string) =>
-      cli.run(command, 'changes', async (invocation) => {
-        const changed = await (await invocation.client()).rooms[change](id, invocation.call);
-        return report(`waiting room ${id} ${state}`, changed, invocation, pauseWarnings(changed));
-      }),
-    );
-  }
-
-  const cover = common(
-    add(
-      'cover <id>',
-      "Add the runs that leave on a waiting room's date, but have another service date.",
-      ['railkv room cover spring'],
-      `A train at 00:30 may belong to the previous service date. The command adds the runs that are published now, and they stay in the
-room until it ends. It needs cluster level ${LEVEL_OF.roomRuns}. Below that level, create a room for the service date of these runs.`,
-    ),
-  );
-  cover.action((id: string) => cli.run(cover, 'changes', (invocation) => coverRuns(id, invocation)));
-
-  const extend = add(
+function addExtend(room: Command, cli: Cli) {
+  const own = subcommand(
+    room,
     'extend <id>',
     'Give a waiting room a later end. Buyers keep their places.',
     ['railkv room extend spring --by 1h', "railkv room extend spring --until 'tomorrow 12:00'"],
@@ -128,11 +153,16 @@ room until it ends. It needs cluster level ${LEVEL_OF.roomRuns}. Below that leve
   )
     .option('--by <duration>', 'how much later the room ends')
     .option('--until <time>', "when the room ends: '2026-12-01 12:00', 'tomorrow 12:00' or +3h");
-  common(extend).action((id: string, values: ExtendValues) =>
-    cli.run(extend, 'changes', (invocation) => extendRoom(id, values, invocation)),
+  const command = roomOptions(own);
+  command.action((id, values) =>
+    cli.run(command, 'changes', (invocation) => extendRoom(id, values, invocation)),
   );
+  return command;
+}
 
-  const postpone = add(
+function addPostpone(room: Command, cli: Cli) {
+  const own = subcommand(
+    room,
     'postpone <id>',
     'Open a waiting room later, and move its end equally. Passes stay valid.',
     ["railkv room postpone spring --opens 'tomorrow 10:00'"],
@@ -141,22 +171,18 @@ An opening cannot be moved back. If it is after the departure of a train, the co
   )
     .requiredOption('--opens <time>', "when admission begins: '2026-12-01 10:00', 'tomorrow 10:00' or +2h")
     .option('--yes', 'do not ask, even if a train leaves before the new opening');
-  common(postpone).action((id: string, values: PostponeValues) =>
-    cli.run(postpone, 'changes', (invocation) => postponeRoom(id, values, invocation)),
+  const command = roomOptions(own);
+  command.action((id, values) =>
+    cli.run(command, 'changes', (invocation) => postponeRoom(id, values, invocation)),
   );
-
-  const end = add(
-    'end <id>',
-    'End a waiting room before its time. Its trains are then sold to all buyers at once.',
-    ['railkv room end spring'],
-    'The queue is deleted, and cannot be restored. To stop admitting buyers for a while, use railkv room pause.',
-  ).option('--yes', 'end the room even if buyers are waiting');
-  common(end).action((id: string, { yes }: { readonly yes?: true }) =>
-    cli.run(end, 'changes', (invocation) => endRoom(id, yes === true, invocation)),
-  );
+  return command;
 }
 
-async function createRoom(id: string, values: CreateValues, invocation: Invocation): Promise<Result> {
+async function createRoom(
+  id: string,
+  values: OptionsOf<typeof addCreate>,
+  invocation: Invocation,
+): Promise<Result> {
   const { line, seller: sellers = [] } = values;
   const date = parseDate(values.date, invocation.today);
   const opensMs = timeOf(values.opens, invocation);
@@ -178,7 +204,11 @@ async function createRoom(id: string, values: CreateValues, invocation: Invocati
   return { ...report(title, room, invocation, warnings), next: `watch the queue: railkv room show ${id}` };
 }
 
-async function extendRoom(id: string, { by, until }: ExtendValues, invocation: Invocation): Promise<Result> {
+async function extendRoom(
+  id: string,
+  { by, until }: OptionsOf<typeof addExtend>,
+  invocation: Invocation,
+): Promise<Result> {
   if ((by === undefined) === (until === undefined))
     throw new UsageError(
       'room extend needs either --by or --until',
@@ -193,7 +223,7 @@ async function extendRoom(id: string, { by, until }: ExtendValues, invocation: I
 
 async function postponeRoom(
   id: string,
-  { opens, yes }: PostponeValues,
+  { opens, yes }: OptionsOf<typeof addPostpone>,
   invocation: Invocation,
 ): Promise<Result> {
   const { call, terminal, json } = invocation;

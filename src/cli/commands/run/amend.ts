@@ -1,68 +1,56 @@
 /** `railkv run amend`: changes the times, stops or coaches of a published run. */
 
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
+import { collect, type OptionsOf } from '../../options.js';
 import { addedStop, withAddedStops } from './added-stops.js';
-import { alreadyCancelled, backdating, type ChangeValues, changeRun, newPlanOptions } from './change-run.js';
-import { type CoachValues, coachChanges, describeCoaches } from './coach-changes.js';
+import { alreadyCancelled, backdating, changeRun, newPlanOptions } from './change-run.js';
+import { coachChanges, coachOptions, describeCoaches } from './coach-changes.js';
 import { withStationNames } from './named-stops.js';
-import { repeated, runOptions } from './run-options.js';
-import { amendedStops, describeStops, namedDrops, type StopValues } from './stop-changes.js';
-
-type AmendValues = ChangeValues &
-  StopValues &
-  CoachValues & { readonly addStop?: readonly string[]; readonly unblock?: readonly string[] };
+import { runOptions } from './run-options.js';
+import { amendedStops, describeStops, namedDrops, stopOptions } from './stop-changes.js';
 
 const NOTES = `Flags can be combined, and all but --start-at and --end-at can be repeated.
 A station is its name, its code, or the index of its stop, such as @3.
 A coach is its number, followed by settings: like (a coach to copy), class, rows, letters, windows, aisles and missing (seats, such as 1A+1B). A swapped coach keeps the settings that are not given.
 Passengers whose seats are removed get other seats in their class. If there are none, or if their stop is dropped, they get the whole fare back. Journeys that have ended stay as they are. If the change took effect earlier, give --since, or correct it later with "railkv run backdate".`;
 
-export function addAmend(parent: Command, cli: Cli): void {
-  const command = runOptions(
-    parent
-      .command('amend')
-      .description(
-        'Change the times, stops or coaches of a train on a date. Affected passengers are notified.',
-      ),
-  )
-    .requiredOption('--reason <text>', 'the reason that passengers are given')
-    .option('--shift <[station=]duration>', 'move all times, or those from a station on: 30m, -5m', repeated)
-    .option('--arrive <station=time>', 'set the local time of one arrival', repeated)
-    .option('--depart <station=time>', 'set the local time of one departure', repeated)
-    .option('--add-stop <station=time>', 'also stop at this station of the line: TAK=10:42-10:45', repeated)
-    .option('--drop <station>', 'do not stop at this station', repeated)
-    .option('--start-at <station>', 'drop the stops before this station')
-    .option('--end-at <station>', 'drop the stops after this station')
-    .option('--add-coach <coach>', 'add a coach: 17,like=4', repeated)
-    .option('--remove-coach <number>', 'remove a coach', repeated)
-    .option('--swap-coach <coach>', 'replace a coach with another of the same number: 4,rows=12', repeated)
-    .option(
-      '--unblock <name>',
-      'release a block, first for the passengers whose seats are removed',
-      repeated,
+export function addAmend(parent: Command, cli: Cli) {
+  const described = parent
+    .command('amend')
+    .description(
+      'Change the times, stops or coaches of a train on a date. Affected passengers are notified.',
     );
+  const reasoned = runOptions(described).requiredOption(
+    '--reason <text>',
+    'the reason that passengers are given',
+  );
+  const own = coachOptions(stopOptions(reasoned)).option(
+    '--unblock <name>',
+    'release a block, first for the passengers whose seats are removed',
+    collect,
+  );
   const amend = 'railkv run amend --train G1 --date tomorrow';
-  newPlanOptions(command)
-    .addHelpText(
-      'after',
-      examples(
-        [
-          `${amend} --reason 'Track works' --shift 30m`,
-          `${amend} --reason Flooding --end-at NKH --dry-run`,
-          `${amend} --reason 'Faulty coach' --swap-coach 4,rows=12`,
-        ],
-        NOTES,
-      ),
-    )
-    .action((values: AmendValues) =>
-      cli.run(command, values.dryRun ? 'reads' : 'changes', (invocation) => amendRun(values, invocation)),
-    );
+  const command = newPlanOptions(own).addHelpText(
+    'after',
+    examples(
+      [
+        `${amend} --reason 'Track works' --shift 30m`,
+        `${amend} --reason Flooding --end-at NKH --dry-run`,
+        `${amend} --reason 'Faulty coach' --swap-coach 4,rows=12`,
+      ],
+      NOTES,
+    ),
+  );
+  command.action((values) =>
+    cli.run(command, values.dryRun ? 'reads' : 'changes', (invocation) => amendRun(values, invocation)),
+  );
+  return command;
 }
 
-function amendRun(values: AmendValues, invocation: Invocation): Promise<Result> {
+function amendRun(values: OptionsOf<typeof addAmend>, invocation: Invocation): Promise<Result> {
   const changesStops =
     (values.shift ?? values.arrive ?? values.depart ?? values.drop ?? values.startAt ?? values.endAt) !==
     undefined;

@@ -1,14 +1,10 @@
 /** `railkv run backdate`: corrects an amendment or a cancellation that took effect earlier than it was recorded. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
 import { parseCount } from '../../options.js';
-import { backdating, type ChangeValues, changeOptions, changeRun } from './change-run.js';
+import { backdating, changeOptions, changeRun } from './change-run.js';
 import { runOptions } from './run-options.js';
-
-interface BackdateValues extends ChangeValues {
-  readonly plan?: string;
-}
 
 export function addBackdate(parent: Command, cli: Cli): void {
   const command = runOptions(
@@ -29,7 +25,7 @@ export function addBackdate(parent: Command, cli: Cli): void {
         'Passengers who counted as arrived or on board are then refunded, reseated or retimed. The time can only move back, because\nrefunds cannot be undone. The first amendment creates plan 2, and the preview shows the reason of the chosen one.',
       ),
     )
-    .action((values: BackdateValues) =>
+    .action((values) =>
       cli.run(command, values.dryRun ? 'reads' : 'changes', (invocation) =>
         changeRun(values, invocation, (client, detail, { sinceMs = 0 }) => {
           const { planVersion, run } = detail;

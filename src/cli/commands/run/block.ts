@@ -1,5 +1,5 @@
 /** `railkv run block`, `unblock` and `blocks`: keep seats off sale, or keep them as a quota for one station. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import type { RailkvClient, RunDetail, SeatBlock } from '../../../client/index.js';
 import { parseSeatName } from '../../../rules/orders/passenger-choices.js';
 import { CommandFailed } from '../../../text/command-failed.js';
@@ -9,60 +9,34 @@ import { type Cli, examples } from '../../cli.js';
 import { checkDate, parseDurationFlag } from '../../dates.js';
 import { type FoundRun, findRun } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { clusterOptions, requestIdOf, requestIdOption, timezoneOption } from '../../options.js';
+import {
+  clusterOptions,
+  collect,
+  type OptionsOf,
+  requestIdOf,
+  requestIdOption,
+  timezoneOption,
+} from '../../options.js';
 import { renderTable, right } from '../../output/table.js';
 import { parseSeats } from '../../passengers.js';
 import { settled } from '../../settled.js';
 import { findStop, withStationNames, zoneAt } from './named-stops.js';
-import { type RunValues, repeated, runOptions } from './run-options.js';
+import { type RunFlags, runOptions } from './run-options.js';
 
-interface NamedValues extends RunValues {
-  readonly name: string;
-  readonly requestId?: string;
-}
-
-interface BlockValues extends NamedValues {
-  readonly seat?: readonly string[];
-  readonly count?: string;
-  readonly class?: string;
-  readonly from?: string;
-  readonly to?: string;
-  readonly quota?: true;
-  readonly releaseBefore?: string;
-}
+type BlockFlags = OptionsOf<typeof addBlock>;
 
 /** The table names at most this many seats of a block. */
 const SEATS_SHOWN = 6;
 
 export function addBlocks(parent: Command, cli: Cli): void {
-  const block = runOptions(parent.command('block'))
-    .description('Take free seats off sale, or keep them as a quota for passengers who board at one station.')
-    .requiredOption('--name <name>', 'a name for the block, which every caller can read')
-    .option('--seat <seat>', 'a seat to block, such as 3-12A; repeat, or separate by commas', repeated)
-    .option('--count <number>', 'block this many free seats of --class, instead of naming them')
-    .option('--class <class>', 'seat class (default: that of the named seats)')
-    .option('--from <station>', 'where the block begins (default: the first stop)')
-    .option('--to <station>', 'where the block ends (default: the last stop)')
-    .option('--quota', 'sell the seats, but only to passengers who board at --from')
-    .option('--release-before <duration>', 'release the seats this long before the departure from --from');
-  clusterOptions(timezoneOption(requestIdOption(block)))
-    .addHelpText(
-      'after',
-      examples([
-        'railkv run block --train G1 --date +14d --name crew --seat 4-1A,4-1B',
-        'railkv run block --train G1 --date +14d --name nanjing --quota --from NKH --class second --count 40 --release-before 24h',
-      ]),
-    )
-    .action((values: BlockValues) =>
-      cli.run(block, 'changes', (invocation) => blockSeats(values, invocation)),
-    );
+  addBlock(parent, cli);
 
   const unblock = runOptions(parent.command('unblock'))
     .description('Put the seats of a block or a quota on general sale. Tickets that were sold stay valid.')
     .requiredOption('--name <name>', 'the name of the block');
   clusterOptions(timezoneOption(requestIdOption(unblock)))
     .addHelpText('after', examples(['railkv run unblock --train G1 --date +14d --name crew']))
-    .action((values: NamedValues) =>
+    .action((values) =>
       cli.run(unblock, 'changes', async (invocation) => {
         const { client, found } = await open(values, invocation);
         await settled(
@@ -75,7 +49,7 @@ export function addBlocks(parent: Command, cli: Cli): void {
   const list = runOptions(parent.command('blocks')).description('List the blocks and quotas of a train.');
   clusterOptions(timezoneOption(list))
     .addHelpText('after', examples(['railkv run blocks --train G1 --date +14d']))
-    .action((values: RunValues) =>
+    .action((values) =>
       cli.run(list, 'reads', async (invocation) => {
         const { client, found } = await open(values, invocation);
         return await listBlocks(client, found, invocation);
@@ -83,8 +57,30 @@ export function addBlocks(parent: Command, cli: Cli): void {
     );
 }
 
+function addBlock(parent: Command, cli: Cli) {
+  const own = runOptions(parent.command('block'))
+    .description('Take free seats off sale, or keep them as a quota for passengers who board at one station.')
+    .requiredOption('--name <name>', 'a name for the block, which every caller can read')
+    .option('--seat <seat>', 'a seat to block, such as 3-12A; repeat, or separate by commas', collect)
+    .option('--count <number>', 'block this many free seats of --class, instead of naming them')
+    .option('--class <class>', 'seat class (default: that of the named seats)')
+    .option('--from <station>', 'where the block begins (default: the first stop)')
+    .option('--to <station>', 'where the block ends (default: the last stop)')
+    .option('--quota', 'sell the seats, but only to passengers who board at --from')
+    .option('--release-before <duration>', 'release the seats this long before the departure from --from');
+  const command = clusterOptions(timezoneOption(requestIdOption(own))).addHelpText(
+    'after',
+    examples([
+      'railkv run block --train G1 --date +14d --name crew --seat 4-1A,4-1B',
+      'railkv run block --train G1 --date +14d --name nanjing --quota --from NKH --class second --count 40 --release-before 24h',
+    ]),
+  );
+  command.action((values) => cli.run(command, 'changes', (invocation) => blockSeats(values, invocation)));
+  return command;
+}
+
 async function open(
-  values: RunValues,
+  values: RunFlags,
   invocation: Invocation,
 ): Promise<{ client: RailkvClient; found: FoundRun }> {
   checkDate(values.date);
@@ -92,7 +88,7 @@ async function open(
   return { client, found: await findRun(client, values, invocation) };
 }
 
-async function blockSeats(values: BlockValues, invocation: Invocation): Promise<Result> {
+async function blockSeats(values: BlockFlags, invocation: Invocation): Promise<Result> {
   const seats = seatsOf(values);
   const beforeMs = values.releaseBefore === undefined ? undefined : parseDurationFlag(values.releaseBefore);
   const { client, found } = await open(values, invocation);
@@ -119,7 +115,7 @@ async function blockSeats(values: BlockValues, invocation: Invocation): Promise<
   return await listBlocks(client, found, invocation);
 }
 
-function seatsOf({ seat, count }: BlockValues): readonly string[] | number {
+function seatsOf({ seat, count }: BlockFlags): readonly string[] | number {
   if (seat !== undefined && count === undefined) return parseSeats(seat);
   if (seat !== undefined || count === undefined)
     throw new UsageError('a block needs either --seat or --count', 'give exactly one of them');

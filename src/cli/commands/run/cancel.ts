@@ -1,7 +1,7 @@
 /** `railkv run cancel`: cancels a run (one train on one date), ends all its orders, and refunds the paid ones in full. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { type Cli, examples } from '../../cli.js';
-import { alreadyCancelled, backdating, type ChangeValues, changeRun, newPlanOptions } from './change-run.js';
+import { alreadyCancelled, backdating, changeRun, newPlanOptions } from './change-run.js';
 import { runOptions } from './run-options.js';
 
 export function addCancel(parent: Command, cli: Cli): void {
@@ -21,7 +21,7 @@ export function addCancel(parent: Command, cli: Cli): void {
         'A cancellation cannot be undone. To stop the sale and keep the orders, use "railkv sale close". Passengers who have already arrived, by the timetable and the reported delay, keep their orders. If you enter a cancellation late, give --since. To correct that time later, repeat the command with an earlier --since. Cancelling a suspended train confirms its suspension, from the time at which that took effect.',
       ),
     )
-    .action((values: ChangeValues) =>
+    .action((values) =>
       cli.run(command, values.dryRun ? 'reads' : 'changes', (invocation) =>
         changeRun(values, invocation, (client, detail, cancellation) => {
           const { sinceMs } = cancellation;

@@ -1,5 +1,5 @@
 /** The steps that `railkv run amend` and `railkv run cancel` share: preview the change, ask, apply it, and wait until the orders are adjusted. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import {
   type Amended,
   type AmendmentPreview,
@@ -16,19 +16,13 @@ import { confirm } from '../../confirm.js';
 import { checkDate, parseDurationFlag } from '../../dates.js';
 import { describeRun, type FoundRun, selectRun, warnOfOtherDay } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { clusterOptions, parseCount, timezoneOption } from '../../options.js';
+import { clusterOptions, type OptionsOf, optionGroup, parseCount, timezoneOption } from '../../options.js';
 import { noProgress, startProgress } from '../../output/progress.js';
 import { effectLines, effectsJson } from './effects.js';
-import type { RunValues } from './run-options.js';
+import type { runOptions } from './run-options.js';
 
-export interface ChangeValues extends RunValues {
-  readonly reason?: string;
-  readonly baseVersion?: string;
-  readonly since?: string;
-  readonly dryRun?: true;
-  readonly yes?: true;
-  readonly otherDay?: true;
-}
+type ChangeFlags = OptionsOf<typeof runOptions> &
+  OptionsOf<typeof newPlanOptions> & { readonly reason?: string };
 
 export interface Change {
   readonly verb: keyof typeof DONE;
@@ -48,20 +42,24 @@ const STALL_MS_MAX = 60_000;
 const VERSION_MAX = 1_000;
 
 /** The options of a command that makes a new version of the plan. */
-export const newPlanOptions = (command: Command): Command =>
+export const newPlanOptions = optionGroup((command: Command) =>
   changeOptions(
     command
       .option('--base-version <n>', "refuse unless the run's plan has this version")
       .option('--since <duration>', 'how long ago the change took effect, such as 2h (default: now)'),
-  );
+  ),
+);
 
-export function changeOptions(command: Command): Command {
-  command
-    .option('--dry-run', 'show what would happen, and change nothing')
-    .option('--other-day', 'change the train even if it leaves on another day than --date')
-    .option('-y, --yes', 'do not ask for confirmation');
-  return clusterOptions(timezoneOption(command));
-}
+export const changeOptions = optionGroup((command: Command) =>
+  clusterOptions(
+    timezoneOption(
+      command
+        .option('--dry-run', 'show what would happen, and change nothing')
+        .option('--other-day', 'change the train even if it leaves on another day than --date')
+        .option('-y, --yes', 'do not ask for confirmation'),
+    ),
+  ),
+);
 
 export const alreadyCancelled = ({ run, amendments }: RunDetail): CommandFailed =>
   new CommandFailed(
@@ -92,7 +90,7 @@ type Common = Cancellation & { readonly baseVersion: number };
 
 /** @param prepare Builds the change from the present plan. */
 export async function changeRun(
-  values: ChangeValues,
+  values: ChangeFlags,
   invocation: Invocation,
   prepare: (client: RailkvClient, detail: RunDetail, common: Common) => Change | Promise<Change>,
 ): Promise<Result> {

@@ -1,15 +1,18 @@
 /** Turns the coach flags of `railkv run amend` into the coaches to remove and to add, and describes them. */
+
+import type { Command } from '@commander-js/extra-typings';
 import type { Coach, RunPlan } from '../../../client/index.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { parseCount } from '../../options.js';
+import { collect, type OptionsOf, optionGroup, parseCount } from '../../options.js';
 
-export interface CoachValues {
-  readonly addCoach?: readonly string[];
-  readonly removeCoach?: readonly string[];
-  readonly swapCoach?: readonly string[];
-}
+export const coachOptions = optionGroup((command: Command) =>
+  command
+    .option('--add-coach <coach>', 'add a coach: 17,like=4', collect)
+    .option('--remove-coach <number>', 'remove a coach', collect)
+    .option('--swap-coach <coach>', 'replace a coach with another of the same number: 4,rows=12', collect),
+);
 
 export interface CoachChanges {
   readonly removeCoaches: readonly number[];
@@ -25,7 +28,7 @@ const SETTINGS = ['like', 'class', 'rows', 'letters', 'windows', 'aisles', 'miss
 const HOW_TO_WRITE = 'write a coach as 9,like=4 or as 9,class=second,rows=18,letters=ABCDF';
 
 /** @throws UsageError, or CommandFailed COACH_NOT_FOUND. */
-export function coachChanges(plan: RunPlan, values: CoachValues): CoachChanges {
+export function coachChanges(plan: RunPlan, values: OptionsOf<typeof coachOptions>): CoachChanges {
   const swapped = (values.swapCoach ?? []).map((text) => parseCoach(plan, text, true));
   const removed = (values.removeCoach ?? []).map((text) => findCoach(plan, text));
   return {

@@ -1,5 +1,5 @@
 /** `railkv run delay`: reports how late a train is. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import type { RunDetail, StopDelay } from '../../../client/index.js';
 import { applyDelays, type GivenDelay, ON_TIME } from '../../../railway/sales/run-state.js';
 import { DELAY_S_MAX } from '../../../rules/trains/run-limits.js';
@@ -10,20 +10,15 @@ import { type Cli, examples } from '../../cli.js';
 import { checkDate } from '../../dates.js';
 import { findRun } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { clusterOptions, timezoneOption } from '../../options.js';
+import { clusterOptions, collect, type OptionsOf, timezoneOption } from '../../options.js';
 import { minutesLate } from '../../output/delay.js';
 import { renderTable, right } from '../../output/table.js';
 import { settled } from '../../settled.js';
 import { clockAt, type NamedPlan, splitStop, withStationNames } from './named-stops.js';
-import { type RunValues, repeated, runOptions } from './run-options.js';
+import { runOptions } from './run-options.js';
 
-interface DelayValues extends RunValues {
-  readonly by: readonly string[];
-  readonly reason?: string;
-}
-
-export function addDelay(parent: Command, cli: Cli): void {
-  const command = runOptions(
+export function addDelay(parent: Command, cli: Cli) {
+  const own = runOptions(
     parent
       .command('delay')
       .description('Report how late a train is. Passengers are notified from 15 minutes on.'),
@@ -31,25 +26,25 @@ export function addDelay(parent: Command, cli: Cli): void {
     .requiredOption(
       '--by <[station=]duration>',
       'the delay from a station on, or of the whole train; repeatable',
-      repeated,
+      collect,
     )
     .option('--reason <text>', 'the reason that passengers are given');
-  clusterOptions(timezoneOption(command))
-    .addHelpText(
-      'after',
-      examples(
-        [
-          'railkv run delay --train G1 --date today --by 25m --reason "Signal failure"',
-          'railkv run delay --train G1 --date today --by NKH=40m --by AOH=30m',
-          'railkv run delay --train G1 --date today --by 0',
-        ],
-        'Without a station, the delay applies from where the train is due to be now. Name a station if the train has not come so far.\nStops before the first named station keep their delay, and --by 0 means on time. A delay ends no order, and the sale still\nends at the timetabled departure. To change the timetable, use "railkv run amend --shift".',
-      ),
-    )
-    .action((values: DelayValues) => cli.run(command, 'changes', (invocation) => delay(values, invocation)));
+  const command = clusterOptions(timezoneOption(own)).addHelpText(
+    'after',
+    examples(
+      [
+        'railkv run delay --train G1 --date today --by 25m --reason "Signal failure"',
+        'railkv run delay --train G1 --date today --by NKH=40m --by AOH=30m',
+        'railkv run delay --train G1 --date today --by 0',
+      ],
+      'Without a station, the delay applies from where the train is due to be now. Name a station if the train has not come so far.\nStops before the first named station keep their delay, and --by 0 means on time. A delay ends no order, and the sale still\nends at the timetabled departure. To change the timetable, use "railkv run amend --shift".',
+    ),
+  );
+  command.action((values) => cli.run(command, 'changes', (invocation) => delay(values, invocation)));
+  return command;
 }
 
-async function delay(values: DelayValues, invocation: Invocation): Promise<Result> {
+async function delay(values: OptionsOf<typeof addDelay>, invocation: Invocation): Promise<Result> {
   checkDate(values.date);
   const client = await invocation.client();
   const { run: key, title, json: named } = await findRun(client, values, invocation);

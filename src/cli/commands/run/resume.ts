@@ -1,5 +1,5 @@
 /** `railkv run resume`: lifts the suspension of a run that a realtime feed reports as cancelled. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { type Cli, examples } from '../../cli.js';
 import { checkDate } from '../../dates.js';
 import { findRun } from '../../find-run.js';
@@ -7,7 +7,7 @@ import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, timezoneOption } from '../../options.js';
 import { settled } from '../../settled.js';
 import { alreadyCancelled } from './change-run.js';
-import { type RunValues, runOptions } from './run-options.js';
+import { type RunFlags, runOptions } from './run-options.js';
 
 export function addResume(parent: Command, cli: Cli): void {
   const command = runOptions(
@@ -23,10 +23,10 @@ export function addResume(parent: Command, cli: Cli): void {
         'The sale resumes, and the passengers are notified. The feed cannot suspend or cancel the train again until it has shown\nthe train as running. To confirm the cancellation instead, use "railkv run cancel". "railkv status" lists suspended trains.',
       ),
     )
-    .action((values: RunValues) => cli.run(command, 'changes', (invocation) => resume(values, invocation)));
+    .action((values) => cli.run(command, 'changes', (invocation) => resume(values, invocation)));
 }
 
-async function resume(values: RunValues, invocation: Invocation): Promise<Result> {
+async function resume(values: RunFlags, invocation: Invocation): Promise<Result> {
   checkDate(values.date);
   const client = await invocation.client();
   const { run, title: name, json } = await findRun(client, values, invocation);

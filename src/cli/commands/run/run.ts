@@ -1,6 +1,6 @@
 /** `railkv run`: groups the subcommands that change one run (one train on one date) after it was published. */
 
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import type { Cli } from '../../cli.js';
 import { addAmend } from './amend.js';
 import { addBackdate } from './backdate.js';

@@ -1,5 +1,5 @@
 /** `railkv sale times`: shows or sets when the sale of a run opens and closes. */
-import { type Command, Option } from 'commander';
+import { type Command, Option } from '@commander-js/extra-typings';
 import type { RunDetail, SaleTimes } from '../../../client/index.js';
 import { formatDuration } from '../../../text/quantities.js';
 import { isoIn } from '../../../text/time-zones.js';
@@ -7,60 +7,60 @@ import { type Cli, examples } from '../../cli.js';
 import { checkDate, parseDurationFlag, parseInstant } from '../../dates.js';
 import { type FoundRun, findRun } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { clusterOptions, requestIdOf, requestIdOption, timezoneOption } from '../../options.js';
+import {
+  clusterOptions,
+  collect,
+  type OptionsOf,
+  requestIdOf,
+  requestIdOption,
+  timezoneOption,
+} from '../../options.js';
 import { dateAndTime } from '../../output/order.js';
 import { renderTable } from '../../output/table.js';
 import { settled } from '../../settled.js';
 import { type NamedPlan, splitStop, withStationNames, zoneAt } from './named-stops.js';
-import { type RunValues, repeated, runOptions } from './run-options.js';
+import { runOptions } from './run-options.js';
 
-interface TimesValues extends RunValues {
-  readonly opens?: readonly string[];
-  readonly closesBefore?: string;
-  readonly clear?: true;
-  readonly requestId?: string;
-}
-
-export function addSaleTimes(sale: Command, cli: Cli): void {
-  const command = runOptions(
+export function addSaleTimes(sale: Command, cli: Cli) {
+  const own = runOptions(
     sale.command('times').description('Show or set when the sale of a run opens and closes.'),
   )
     .option(
       '--opens <[station=]date time>',
       'when the sale opens, for all stations or for one; can be repeated',
-      repeated,
+      collect,
     )
     .option('--closes-before <duration>', 'close the sale this long before each departure, such as 5m')
     .addOption(new Option('--clear', 'sell from now until departure').conflicts(['opens', 'closesBefore']));
-  clusterOptions(timezoneOption(requestIdOption(command)))
-    .addHelpText(
-      'after',
-      examples(
-        [
-          'railkv sale times --train G1 --date +14d',
-          "railkv sale times --train G1 --date +14d --opens 'tomorrow 08:00' --closes-before 5m",
-          "railkv sale times --train G1 --date +14d --opens 'NKH=2026-12-01 08:15'",
-        ],
-        'A time is local to the station that it names, or else to the first station. Times that are not given stay as they are.',
-      ),
-    )
-    .action((values: TimesValues) => {
-      const changes = (values.opens ?? values.closesBefore ?? values.clear) !== undefined;
-      return cli.run(command, changes ? 'changes' : 'reads', async (invocation) => {
-        checkDate(values.date);
-        const client = await invocation.client();
-        const found = await findRun(client, values, invocation);
-        const { run } = found;
-        const read = await client.tickets.run(run, { ...invocation.call, read: 'linearizable' });
-        const detail = await withStationNames(client, read, invocation.call);
-        const times = values.clear ? {} : saleTimesOf(detail, values, invocation.terminal.now());
-        if (changes)
-          await settled(
-            client.tickets.setSaleTimes(run, times, { ...invocation.call, ...requestIdOf(values) }),
-          );
-        return present(found, detail, times, invocation);
-      });
+  const command = clusterOptions(timezoneOption(requestIdOption(own))).addHelpText(
+    'after',
+    examples(
+      [
+        'railkv sale times --train G1 --date +14d',
+        "railkv sale times --train G1 --date +14d --opens 'tomorrow 08:00' --closes-before 5m",
+        "railkv sale times --train G1 --date +14d --opens 'NKH=2026-12-01 08:15'",
+      ],
+      'A time is local to the station that it names, or else to the first station. Times that are not given stay as they are.',
+    ),
+  );
+  command.action((values) => {
+    const changes = (values.opens ?? values.closesBefore ?? values.clear) !== undefined;
+    return cli.run(command, changes ? 'changes' : 'reads', async (invocation) => {
+      checkDate(values.date);
+      const client = await invocation.client();
+      const found = await findRun(client, values, invocation);
+      const { run } = found;
+      const read = await client.tickets.run(run, { ...invocation.call, read: 'linearizable' });
+      const detail = await withStationNames(client, read, invocation.call);
+      const times = values.clear ? {} : saleTimesOf(detail, values, invocation.terminal.now());
+      if (changes)
+        await settled(
+          client.tickets.setSaleTimes(run, times, { ...invocation.call, ...requestIdOf(values) }),
+        );
+      return present(found, detail, times, invocation);
     });
+  });
+  return command;
 }
 
 /** The opening time of each stop. 0 means that the sale is open from publication. */
@@ -73,7 +73,7 @@ const openingTimes = ({ stops }: RunDetail, { opensMs = 0 }: SaleTimes): number[
  */
 function saleTimesOf(
   detail: RunDetail & NamedPlan,
-  { opens = [], closesBefore }: TimesValues,
+  { opens = [], closesBefore }: OptionsOf<typeof addSaleTimes>,
   nowMs: number,
 ): SaleTimes {
   const times = openingTimes(detail, detail.sale ?? {});

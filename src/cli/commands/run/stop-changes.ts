@@ -1,20 +1,26 @@
 /** Turns the timetable flags of `railkv run amend` into the new list of stops, and describes how it differs from the present one. */
 
+import type { Command } from '@commander-js/extra-typings';
 import type { RunPlan, StopTime } from '../../../client/index.js';
 import { stopNameIn } from '../../../rules/stations/shared-names.js';
 import { timeIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { parseDurationFlag, parseTime } from '../../dates.js';
+import { collect, type OptionsOf, optionGroup } from '../../options.js';
 import { clockAt, findStop, type NamedPlan, splitStop, zoneAt } from './named-stops.js';
 
-export interface StopValues {
-  readonly shift?: readonly string[];
-  readonly arrive?: readonly string[];
-  readonly depart?: readonly string[];
-  readonly drop?: readonly string[];
-  readonly startAt?: string;
-  readonly endAt?: string;
-}
+export const stopOptions = optionGroup((command: Command) =>
+  command
+    .option('--shift <[station=]duration>', 'move all times, or those from a station on: 30m, -5m', collect)
+    .option('--arrive <station=time>', 'set the local time of one arrival', collect)
+    .option('--depart <station=time>', 'set the local time of one departure', collect)
+    .option('--add-stop <station=time>', 'also stop at this station of the line: TAK=10:42-10:45', collect)
+    .option('--drop <station>', 'do not stop at this station', collect)
+    .option('--start-at <station>', 'drop the stops before this station')
+    .option('--end-at <station>', 'drop the stops after this station'),
+);
+
+type StopFlags = OptionsOf<typeof stopOptions>;
 
 type Stop = { -readonly [Field in keyof StopTime]: StopTime[Field] };
 
@@ -27,7 +33,7 @@ export const isDropped = ({ boarding, alighting }: StopTime): boolean =>
  * @returns Every stop of the run, including the dropped ones, which forbid boarding and alighting.
  * @throws UsageError
  */
-export function amendedStops(plan: NamedPlan, values: StopValues): readonly StopTime[] {
+export function amendedStops(plan: NamedPlan, values: StopFlags): readonly StopTime[] {
   const stops: Stop[] = plan.stops.map((stop) => ({ ...stop }));
   for (const text of values.shift ?? []) shift(plan, stops, text);
   for (const text of values.arrive ?? []) setTime(plan, stops, 'arrivalS', text);
@@ -40,7 +46,7 @@ export function amendedStops(plan: NamedPlan, values: StopValues): readonly Stop
 }
 
 /** The indexes of the stops that --drop, --start-at and --end-at drop. */
-export function namedDrops(plan: NamedPlan, values: StopValues): number[] {
+export function namedDrops(plan: NamedPlan, values: StopFlags): number[] {
   const first = values.startAt === undefined ? 0 : findStop(plan, values.startAt);
   const last = values.endAt === undefined ? plan.stops.length - 1 : findStop(plan, values.endAt);
   const drops = (values.drop ?? []).map((text) => findStop(plan, text));

@@ -1,7 +1,6 @@
 /** `railkv snapshot`: backs up a whole cluster into a folder, verifies the backup, and restores it as a new cluster. */
 
-import type { Command } from 'commander';
-import type { RestoreValues } from '../../../ops/backup/restore.js';
+import type { Command } from '@commander-js/extra-typings';
 import { type Cli, examples } from '../../cli.js';
 import { recordSuccess } from '../../deployed-job.js';
 import { clusterOptions, outputOption, parseCount } from '../../options.js';
@@ -32,7 +31,7 @@ export function addSnapshot(parent: Command, cli: Cli): void {
         '--keep deletes only snapshots of the same cluster that it made itself. The disk needs space for three more than the count.',
       ),
     )
-    .action((folder: string, { keep }: { readonly keep?: string }) =>
+    .action((folder, { keep }) =>
       cli.run(save, 'reads', async (invocation) => {
         const result = await (keep === undefined
           ? results.save(invocation, folder)
@@ -47,7 +46,7 @@ export function addSnapshot(parent: Command, cli: Cli): void {
     .argument(...FOLDER);
   outputOption(verify)
     .addHelpText('after', examples(['railkv snapshot verify backup-2026-12-01']))
-    .action((folder: string) => cli.run(verify, 'reads', (invocation) => results.verify(invocation, folder)));
+    .action((folder) => cli.run(verify, 'reads', (invocation) => results.verify(invocation, folder)));
   const restore = snapshot
     .command('restore')
     .description('Create the node directories of a new cluster from a snapshot. Starts no node.')
@@ -65,7 +64,7 @@ export function addSnapshot(parent: Command, cli: Cli): void {
         'The new cluster gets its own cluster id, recovery epoch and replica ids. It may have more or fewer nodes than the original.',
       ),
     )
-    .action((folder: string, values: RestoreValues) =>
+    .action((folder, values) =>
       cli.run(restore, 'changes', (invocation) => results.restore(invocation, folder, values)),
     );
 }

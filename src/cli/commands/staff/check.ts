@@ -4,7 +4,7 @@
  */
 
 import { join } from 'node:path';
-import { type Command, Option } from 'commander';
+import { type Command, Option } from '@commander-js/extra-typings';
 import {
   BarcodeVerifier,
   type CheckResult,
@@ -26,22 +26,20 @@ import { type Cli, examples } from '../../cli.js';
 import { checkDate, SERVICE_DATE_HELP } from '../../dates.js';
 import { findRun } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { clusterOptions, requestIdOf, requestIdOption, timezoneOption } from '../../options.js';
+import {
+  clusterOptions,
+  collect,
+  type OptionsOf,
+  requestIdOf,
+  requestIdOption,
+  timezoneOption,
+} from '../../options.js';
 import { translated } from '../../station-names.js';
 import { checkOffline, readChecks, readList, saveList } from './saved-list.js';
-import { type UndoValues, undoCheck } from './undo-check.js';
+import { undoCheck, undoOptions } from './undo-check.js';
 import { factsOf, NOT_FOUND, type Verdict, verdictResult } from './verdict.js';
 
-interface CheckValues extends UndoValues {
-  readonly undo?: string;
-  readonly train?: string;
-  readonly date: string;
-  readonly line?: string;
-  readonly keys?: readonly string[];
-  readonly list?: string;
-  readonly save?: string;
-  readonly upload?: string;
-}
+type CheckFlags = OptionsOf<typeof addCheck>;
 
 const DEFAULT_KEYS = join(DEFAULT_DIRECTORY, BARCODE_PUBLIC_FILE);
 
@@ -55,9 +53,9 @@ const FORGED = {
 
 const NOTES = `The first check of a ticket is recorded, so a second one reports already-checked. The verdicts are valid (exit code 0); forged, wrong-train, refunded, not-found and already-checked (1); and, offline, unlisted (5) for a genuine ticket that was sold after the list was saved. Offline checks are kept in FILE.checks until you upload them. Online, the command needs the role staff, clerk, operator or service.`;
 
-export function addCheck(parent: Command, cli: Cli): void {
+export function addCheck(parent: Command, cli: Cli) {
   const ofRun = ['train', 'date', 'line', 'keys'];
-  const command = parent
+  const own = parent
     .command('check')
     .description("Check a ticket's barcode, online or offline.")
     .argument('[barcode]', 'the text of the barcode, which railkv order shows')
@@ -67,7 +65,7 @@ export function addCheck(parent: Command, cli: Cli): void {
     .option(
       '--keys <file>',
       `file with trusted public keys; may be repeated (env RAILKV_BARCODE_KEYS; default: ${DEFAULT_KEYS})`,
-      (file: string, files: readonly string[] = []) => [...files, file],
+      collect,
     )
     .addOption(
       new Option('--save <file>', "save the train's tickets and the keys for offline checks").conflicts([
@@ -86,10 +84,7 @@ export function addCheck(parent: Command, cli: Cli): void {
         '--undo <reference>',
         'for clerks and operators: remove the check of a ticket of this order',
       ).conflicts([...ofRun, 'save', 'list', 'upload']),
-    )
-    .option('--reason <text>', "with --undo, the reason, which stays in the order's history")
-    .option('--passenger <id>', 'with --undo, the passenger, if the order has several')
-    .option('--buyer <id>', 'with --undo, the buyer, if several have this reference');
+    );
   const lines = [
     'railkv check RK1.CgQ... --train G1',
     'railkv check --save G1.list --train G1 --date today',
@@ -97,16 +92,19 @@ export function addCheck(parent: Command, cli: Cli): void {
     'railkv check --upload G1.list',
     "railkv check --undo jinghu/G1/2026-12-01/k3 --reason 'Scanned on the wrong day'",
   ];
-  clusterOptions(timezoneOption(requestIdOption(command)))
-    .addHelpText('after', examples(lines, NOTES))
-    .action((code: string | undefined, values: CheckValues) =>
-      cli.run(command, (values.save ?? values.list) === undefined ? 'changes' : 'reads', (invocation) =>
-        check(code, values, invocation),
-      ),
-    );
+  const command = clusterOptions(timezoneOption(requestIdOption(undoOptions(own)))).addHelpText(
+    'after',
+    examples(lines, NOTES),
+  );
+  command.action((code, values) =>
+    cli.run(command, (values.save ?? values.list) === undefined ? 'changes' : 'reads', (invocation) =>
+      check(code, values, invocation),
+    ),
+  );
+  return command;
 }
 
-async function check(code: string | undefined, values: CheckValues, invocation: Invocation): Promise<Result> {
+async function check(code: string | undefined, values: CheckFlags, invocation: Invocation): Promise<Result> {
   checkDate(values.date);
   const { save, upload, list, undo } = values;
   if (code !== undefined && (save ?? upload) !== undefined)
@@ -125,7 +123,7 @@ async function check(code: string | undefined, values: CheckValues, invocation: 
   return verdictResult(verdict, invocation);
 }
 
-function trainOf({ train }: CheckValues): string {
+function trainOf({ train }: CheckFlags): string {
   if (train !== undefined) return train;
   throw new UsageError('no train was given', 'name the train whose tickets you check: --train NUMBER');
 }
@@ -143,7 +141,7 @@ function verifierOf(pem: string, source: string): BarcodeVerifier {
 }
 
 /** Returns the trusted keys as one PEM text. Each file is validated, so that a wrong one does not make genuine tickets look forged. */
-function trustedKeys({ keys }: CheckValues, { terminal }: Invocation): string {
+function trustedKeys({ keys }: CheckFlags, { terminal }: Invocation): string {
   const texts = (keys ?? [terminal.env['RAILKV_BARCODE_KEYS'] || DEFAULT_KEYS]).map((file) => {
     const pem = readPem(
       file,
@@ -161,7 +159,7 @@ const wrongTrain = (signed: SignedTicket, train: string, date: string): Verdict 
   signed,
 });
 
-async function online(code: string, values: CheckValues, invocation: Invocation): Promise<Verdict> {
+async function online(code: string, values: CheckFlags, invocation: Invocation): Promise<Verdict> {
   const train = trainOf(values);
   const { ticket: signed, fault } = new BarcodeVerifier(trustedKeys(values, invocation)).verify(code);
   if (signed === undefined) return { verdict: 'forged', why: FORGED[fault] };
@@ -205,7 +203,7 @@ function offline(code: string, path: string, { terminal }: Invocation): Verdict 
   return checkOffline(path, list, signed, { code: code.trim(), atMs: terminal.now() });
 }
 
-async function saveForOffline(path: string, values: CheckValues, invocation: Invocation): Promise<Result> {
+async function saveForOffline(path: string, values: CheckFlags, invocation: Invocation): Promise<Result> {
   const train = trainOf(values);
   const keys = trustedKeys(values, invocation);
   const client = await invocation.client();

@@ -1,4 +1,6 @@
 /** The part of `railkv order` with which staff find the order of any buyer, by its reference or its booking code. */
+
+import { type Command, Option } from '@commander-js/extra-typings';
 import type { ListedOrder } from '../../../client/index.js';
 import { parseBookingCode } from '../../../railway/sales/booking-code.js';
 import { ordersOfReference, searchOrders } from '../../../railway/sales/order-lookup.js';
@@ -6,18 +8,26 @@ import { hasReason } from '../../../railway/sales/public-error.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { checkDate } from '../../dates.js';
+import { checkDate, TRAVEL_DATE_HELP } from '../../dates.js';
 import type { Invocation } from '../../invocation.js';
+import { type buyerOption, type OptionsOf, optionGroup } from '../../options.js';
 import { dayOf } from './reading-runs.js';
 
-export interface LookupValues {
-  readonly train?: string;
-  readonly date?: string;
-  readonly buyer?: string;
-}
+export const lookupOptions = optionGroup((command: Command) =>
+  command
+    .addOption(
+      new Option('--train <number>', 'for a booking code, the train as on the ticket').conflicts([
+        'settle',
+        'archive',
+      ]),
+    )
+    .option('--date <date>', `for a booking code, the ${TRAVEL_DATE_HELP} (default: today)`),
+);
+
+type LookupFlags = OptionsOf<typeof lookupOptions> & OptionsOf<typeof buyerOption>;
 
 /** Returns undefined if the text is to be read as a reference. @throws UsageError */
-export function bookingCodeIn(text: string, { train, date }: LookupValues): string | undefined {
+export function bookingCodeIn(text: string, { train, date }: LookupFlags): string | undefined {
   const code = parseBookingCode(text);
   if (code !== undefined || (train ?? date) === undefined) return code;
   throw new UsageError(
@@ -28,7 +38,7 @@ export function bookingCodeIn(text: string, { train, date }: LookupValues): stri
 
 export async function orderOfCode(
   code: string,
-  { train, date: typed = 'today', buyer }: LookupValues,
+  { train, date: typed = 'today', buyer }: LookupFlags,
   invocation: Invocation,
 ): Promise<ListedOrder> {
   if (train === undefined)
@@ -51,7 +61,7 @@ export async function orderOfCode(
 export async function orderOfAnyBuyer(
   failure: unknown,
   reference: string,
-  { buyer }: LookupValues,
+  { buyer }: LookupFlags,
   invocation: Invocation,
 ): Promise<ListedOrder> {
   const mayBeAnothers = buyer === undefined && hasReason(failure, 'ORDER_NOT_FOUND');
@@ -65,7 +75,7 @@ export async function orderOfAnyBuyer(
 
 export async function orderOfReference(
   reference: string,
-  { buyer }: LookupValues,
+  { buyer }: LookupFlags,
   invocation: Invocation,
 ): Promise<ListedOrder> {
   const found = await ordersOfReference(await invocation.client(), reference, invocation.call);

@@ -1,5 +1,5 @@
 /** `railkv passengers`: lists the passengers of a run by coach and seat, or finds the tickets of one passenger on a date. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import {
   type ListedOrder,
   normalizeDocument,
@@ -17,23 +17,15 @@ import { checkDate, SERVICE_DATE_HELP } from '../../dates.js';
 import { documentOption, passengerIdsOf } from '../../documents.js';
 import { selectRun } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { clusterOptions, timezoneOption } from '../../options.js';
-import { csvOption, renderCsv } from '../../output/csv.js';
+import { connectionOptions, csvOutputOption, type OptionsOf, timezoneOption } from '../../options.js';
+import { renderCsv } from '../../output/csv.js';
 import { minutesLate } from '../../output/delay.js';
 import { renderTable, right } from '../../output/table.js';
 import { translated } from '../../station-names.js';
 import { findStops, withStationNames } from '../run/named-stops.js';
 import { dayOf, readRuns } from './reading-runs.js';
 
-interface PassengersValues {
-  readonly date: string;
-  readonly train?: string;
-  readonly line?: string;
-  readonly at?: string;
-  readonly passenger?: string | undefined;
-  readonly document?: string;
-  readonly output: string;
-}
+type PassengersFlags = OptionsOf<typeof addPassengers>;
 
 /** One held or sold ticket. */
 interface Seated {
@@ -51,8 +43,8 @@ interface Listing {
 
 const NOTES = `The list has the sold and held tickets. It needs the role staff, clerk, operator or service, and is audited. Without --train, --passenger and --document search every train, which --line makes faster. The date may then also be the date of travel.`;
 
-export function addPassengers(parent: Command, cli: Cli): void {
-  const command = parent
+export function addPassengers(parent: Command, cli: Cli) {
+  const own = parent
     .command('passengers')
     .description("List a train's passengers by coach and seat, or find a passenger's tickets.")
     .option('--train <number>', 'train number, id or display name')
@@ -67,41 +59,42 @@ export function addPassengers(parent: Command, cli: Cli): void {
     'railkv passengers --passenger alice --date tomorrow',
     'railkv passengers --document E12345678 --date tomorrow',
   ];
-  csvOption(clusterOptions(timezoneOption(command)))
-    .addHelpText('after', examples(lines, NOTES))
-    .action((given: PassengersValues) =>
-      cli.run(command, 'reads', async (invocation) => {
-        checkDate(given.date);
-        const [passenger] =
-          given.document === undefined
-            ? [given.passenger]
-            : await passengerIdsOf([given.document], invocation);
-        const values = { ...given, passenger };
-        const { train, at } = values;
-        if (train !== undefined)
-          return await resultOf(
-            await ofRun(await invocation.client(), train, values, invocation),
-            values,
-            invocation,
-          );
-        if (passenger === undefined || at !== undefined)
-          throw new UsageError(
-            at === undefined ? 'neither a train nor a passenger was given' : '--at needs a train',
-            'list a train with --train NUMBER, or search all trains with --passenger ID or --document NUMBER',
-          );
+  const command = csvOutputOption(connectionOptions(timezoneOption(own))).addHelpText(
+    'after',
+    examples(lines, NOTES),
+  );
+  command.action((given) =>
+    cli.run(command, 'reads', async (invocation) => {
+      checkDate(given.date);
+      const [passenger] =
+        given.document === undefined ? [given.passenger] : await passengerIdsOf([given.document], invocation);
+      const values = passenger === undefined ? given : { ...given, passenger };
+      const { train, at } = values;
+      if (train !== undefined)
         return await resultOf(
-          await ofPassenger(await invocation.client(), passenger, values, invocation),
+          await ofRun(await invocation.client(), train, values, invocation),
           values,
           invocation,
         );
-      }),
-    );
+      if (passenger === undefined || at !== undefined)
+        throw new UsageError(
+          at === undefined ? 'neither a train nor a passenger was given' : '--at needs a train',
+          'list a train with --train NUMBER, or search all trains with --passenger ID or --document NUMBER',
+        );
+      return await resultOf(
+        await ofPassenger(await invocation.client(), passenger, values, invocation),
+        values,
+        invocation,
+      );
+    }),
+  );
+  return command;
 }
 
 async function ofRun(
   client: RailkvClient,
   train: string,
-  values: PassengersValues,
+  values: PassengersFlags,
   invocation: Invocation,
 ): Promise<Listing> {
   const { passenger, at } = values;
@@ -126,7 +119,7 @@ async function ofRun(
 async function ofPassenger(
   client: RailkvClient,
   passenger: string,
-  values: PassengersValues,
+  values: PassengersFlags,
   invocation: Invocation,
 ): Promise<Listing> {
   const { date } = await dayOf(client, values.date, values.line, invocation);
@@ -239,7 +232,7 @@ const DELAY_HEADINGS: Partial<Record<Field, string>> = {
 
 async function resultOf(
   { date, seated, remarks }: Listing,
-  values: PassengersValues,
+  values: PassengersFlags,
   invocation: Invocation,
 ): Promise<Result> {
   const orders = seated.map(({ order }) => order);
@@ -256,7 +249,7 @@ async function resultOf(
   };
 }
 
-function render(passengers: readonly Fields[], values: PassengersValues, invocation: Invocation): string {
+function render(passengers: readonly Fields[], values: PassengersFlags, invocation: Invocation): string {
   if (invocation.json) return '';
   if (values.output === 'csv') {
     const fields = CSV_FIELDS.filter((field) => field !== 'at' || values.at !== undefined);

@@ -1,5 +1,5 @@
 /** `railkv report`: a day's tickets, revenue, refunds and load factors, or its cash book, for each run and in total. */
-import { type Command, Option } from 'commander';
+import { type Command, Option } from '@commander-js/extra-typings';
 import {
   type CashPeriod,
   formatAmount,
@@ -14,26 +14,19 @@ import { dateIn } from '../../../text/time-zones.js';
 import { type Cli, examples } from '../../cli.js';
 import { checkDate } from '../../dates.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { clusterOptions, timezoneOption } from '../../options.js';
-import { amountCell, type CsvCell, csvOption, renderCsv } from '../../output/csv.js';
+import { connectionOptions, csvOutputOption, type OptionsOf, timezoneOption } from '../../options.js';
+import { amountCell, type CsvCell, renderCsv } from '../../output/csv.js';
 import type { Json } from '../../output/json.js';
 import { renderFacts, renderTable, right } from '../../output/table.js';
 import { cashCsv, cashJson, cashText, undatedWarning } from './cash-report.js';
 import { dayOf, readRuns } from './reading-runs.js';
 
-interface ReportValues {
-  readonly date: string;
-  readonly by: 'travel' | 'sale' | 'cash';
-  readonly line?: string;
-  readonly output: string;
-}
-
 const LINES_NAMED_MAX = 5;
 
 const NOTES = `A report by travel or sale shows the orders as they are now, so a later refund changes it. A report by cash shows the money that was received and refunded on the day. Revenue is the fares of the sold tickets plus the fees that were kept from refunded ones. LOAD is the share of seats sold, weighted by running time, and PEAK is that share on the fullest segment. The table leaves out runs without tickets or money; JSON and CSV have them. Archived runs are not included, and a warning says so. The command needs the role staff, operator or service.`;
 
-export function addReport(parent: Command, cli: Cli): void {
-  const command = parent
+export function addReport(parent: Command, cli: Cli) {
+  const own = parent
     .command('report')
     .description("Report a day's sales, refunds, revenue and load factors.")
     .option('--date <date>', 'the day', 'today')
@@ -52,12 +45,15 @@ export function addReport(parent: Command, cli: Cli): void {
     'railkv report --by cash',
     'railkv report --date 2026-12-01 -o csv > 2026-12-01.csv',
   ];
-  csvOption(clusterOptions(timezoneOption(command)))
-    .addHelpText('after', examples(lines, NOTES))
-    .action((values: ReportValues) => cli.run(command, 'reads', (invocation) => report(values, invocation)));
+  const command = csvOutputOption(connectionOptions(timezoneOption(own))).addHelpText(
+    'after',
+    examples(lines, NOTES),
+  );
+  command.action((values) => cli.run(command, 'reads', (invocation) => report(values, invocation)));
+  return command;
 }
 
-async function report(values: ReportValues, invocation: Invocation): Promise<Result> {
+async function report(values: OptionsOf<typeof addReport>, invocation: Invocation): Promise<Result> {
   checkDate(values.date);
   const { by, line } = values;
   const isCsv = values.output === 'csv';

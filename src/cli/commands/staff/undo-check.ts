@@ -1,19 +1,23 @@
 /** `railkv check --undo`: removes a check that was recorded by mistake. */
+
+import type { Command } from '@commander-js/extra-typings';
 import { UsageError } from '../../../text/usage-error.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { requestIdOf } from '../../options.js';
+import { type OptionsOf, optionGroup, requestIdOf, type requestIdOption } from '../../options.js';
 import { orderOfReference } from './find-order.js';
 
-export interface UndoValues {
-  readonly passenger?: string;
-  readonly reason?: string;
-  readonly buyer?: string;
-  readonly requestId?: string;
-}
+export const undoOptions = optionGroup((command: Command) =>
+  command
+    .option('--reason <text>', "with --undo, the reason, which stays in the order's history")
+    .option('--passenger <id>', 'with --undo, the passenger, if the order has several')
+    .option('--buyer <id>', 'with --undo, the buyer, if several have this reference'),
+);
+
+type UndoFlags = OptionsOf<typeof undoOptions> & OptionsOf<typeof requestIdOption>;
 
 export async function undoCheck(
   reference: string,
-  values: UndoValues,
+  values: UndoFlags,
   invocation: Invocation,
 ): Promise<Result> {
   const { reason } = values;

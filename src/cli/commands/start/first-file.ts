@@ -1,22 +1,28 @@
 /** Reads the cluster file of `railkv start`, and creates it on the first start. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, parse } from 'node:path';
+import type { Command } from '@commander-js/extra-typings';
 import { isSeq, parseDocument } from 'yaml';
 import { type ClusterFile, readClusterFile } from '../../../ops/local-cluster/cluster-file.js';
 import { DEFAULT_CONFIG } from '../../../ops/local-cluster/data-directory.js';
 import { UsageError } from '../../../text/usage-error.js';
+import { type OptionsOf, optionGroup } from '../../options.js';
 
-export interface FileValues {
-  readonly config?: string;
-  readonly single?: true;
-}
+export const fileOptions = optionGroup((command: Command) =>
+  command
+    .option(
+      '--config <file>',
+      'the cluster file (default: ./cluster.yaml, which is created if it is missing)',
+    )
+    .option('--single', 'create the cluster file with one node instead of three'),
+);
 
 /**
  * @param template The path of the package's cluster file, which has three nodes.
  * @throws UsageError if the file is invalid, or has several nodes despite --single
  */
 export function clusterFileToStart(
-  { config, single }: FileValues,
+  { config, single }: OptionsOf<typeof fileOptions>,
   template: string,
   say: (text: string) => void,
 ): ClusterFile {

@@ -26,7 +26,7 @@ import { UsageError } from '../../../text/usage-error.js';
 import { startProgress } from '../../output/progress.js';
 import type { Terminal } from '../../terminal.js';
 import { describeFares } from '../timetable/fares-report.js';
-import { type FeedValues, linesPerGroupOf, sourceOptions } from '../timetable/feed-options.js';
+import { type FeedFlags, linesPerGroupOf, sourceOptions } from '../timetable/feed-options.js';
 import { renderTally, unpublishedAdvice } from '../timetable/import-report.js';
 import { nothingToPublish, renderOutline } from '../timetable/outline.js';
 import { publishWithProgress } from '../timetable/publish-with-progress.js';
@@ -35,7 +35,7 @@ import type { ExampleJourney } from './suggestions.js';
 
 export interface OwnFeedOptions {
   readonly path: string;
-  readonly values: FeedValues;
+  readonly values: FeedFlags;
   /** The layout file that applies if `values` names none. */
   readonly defaultLayout: string;
   /** The fares that the user named, which replace those of the feed. */

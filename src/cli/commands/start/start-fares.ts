@@ -1,24 +1,37 @@
 /** Decides which fares `railkv start` charges, from its options and from those that earlier starts remembered. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { type Command, Option } from '@commander-js/extra-typings';
 import type { ClusterFile } from '../../../ops/local-cluster/cluster-file.js';
 import type { FareOrigin } from '../../../railway/fares/fare-origin.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { soldFareArguments } from '../../fare-options.js';
+import { type OptionsOf, optionGroup } from '../../options.js';
 import type { RememberedFeed } from './remembered-feed.js';
 
-export interface FareValues {
-  readonly feed?: string;
-  readonly fares?: string;
-  readonly trialFares?: true;
-}
+export const fareOptions = optionGroup((command: Command) =>
+  command
+    .option('--feed <path>', 'publish this GTFS feed (folder or .zip), and charge its fares')
+    .addOption(
+      new Option(
+        '--fares <path>',
+        'charge these fares: a table, a folder of tables, or a GTFS feed',
+      ).conflicts('services'),
+    )
+    .addOption(
+      new Option(
+        '--trial-fares',
+        'for a feed without fares: charge invented fares by distance, through the sandbox bank only',
+      ).conflicts(['fares', 'services']),
+    ),
+);
 
 /**
  * Returns the remembered settings without the fares that this start's options replace.
  * @throws UsageError if the options contradict each other or the cluster file
  */
 export function keptSettings(
-  given: FareValues,
+  given: OptionsOf<typeof fareOptions>,
   remembered: RememberedFeed,
   { config }: ClusterFile,
 ): RememberedFeed {

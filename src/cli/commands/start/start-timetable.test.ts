@@ -6,7 +6,7 @@ import type { RunPlan } from '../../../client/index.js';
 import { readClusterFile } from '../../../ops/local-cluster/cluster-file.js';
 import { routeForEachTrain, writeFeed } from '../../../railway/timetable/testing/feeds.js';
 import { each, FakeTerminal, fakeClient } from '../../testing/fakes.js';
-import { startTimetable, type TimetableValues } from './start-timetable.js';
+import { startTimetable, type TimetableFlags } from './start-timetable.js';
 
 const FARES = {
   'fare_attributes.txt': 'fare_id,price,currency_type\nnorth,30.00,EUR\n',
@@ -24,7 +24,7 @@ function starter(services = '') {
   const yaml = `cluster: { name: test, replicas: 1, ackQuorum: 1 }\ninsecure: true\ndataDirectory: data\nnodes: [${node}]\n${services}`;
   writeFileSync(join(folder, 'cluster.yaml'), yaml);
   const file = readClusterFile(join(folder, 'cluster.yaml'));
-  return (values: Partial<TimetableValues>) =>
+  return (values: Partial<TimetableFlags>) =>
     startTimetable({ services: true, ...values }, file, resolve('examples'), new FakeTerminal());
 }
 
@@ -78,7 +78,7 @@ describe('start --feed', () => {
     const start = starter();
     const [bare, newer, priced] = [writeFeed({}), writeFeed({}), writeFeed(FARES)];
     const from = '2026-12-01';
-    const steps: [Partial<TimetableValues>, string[]][] = [
+    const steps: [Partial<TimetableFlags>, string[]][] = [
       [{ feed: bare, from }, ['--no-fares']],
       [{ trialFares: true }, ['--trial-fares', bare]],
       [{}, ['--trial-fares', bare]],

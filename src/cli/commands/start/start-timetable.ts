@@ -1,20 +1,18 @@
 /** Decides which timetable `railkv start` publishes and which fares it charges: the sample's, or the user's own. */
 import { join } from 'node:path';
-import { type Command, Option } from 'commander';
+import { Command } from '@commander-js/extra-typings';
 import type { ClusterFile } from '../../../ops/local-cluster/cluster-file.js';
-import type { SoldFares } from '../../../railway/fares/fare-table.js';
 import { TRIAL_FARES_TEXT } from '../../../railway/fares/trial-fares.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { soldFareOptions } from '../../fare-options.js';
+import { type OptionsOf, optionGroup } from '../../options.js';
 import type { Terminal } from '../../terminal.js';
-import { type FeedValues, feedOptions } from '../timetable/feed-options.js';
+import { feedOptions, shiftOption } from '../timetable/feed-options.js';
 import { type OwnFeed, readOwnFeed } from './own-feed.js';
 import { hasRememberedFeed, rememberedFeed, rememberFeed } from './remembered-feed.js';
-import { type FareValues, fareArguments, keptSettings, ownFares, usesSandboxBank } from './start-fares.js';
+import { fareArguments, fareOptions, keptSettings, ownFares, usesSandboxBank } from './start-fares.js';
 
-export interface TimetableValues extends Partial<FeedValues>, FareValues, SoldFares {
-  readonly services: boolean;
-}
+export type TimetableFlags = OptionsOf<typeof timetableOptions> & { readonly services: boolean };
 
 export interface StartTimetable {
   /** Undefined without --feed. */
@@ -27,40 +25,32 @@ export interface StartTimetable {
   remember(): void;
 }
 
-const readingOptions = (): Option[] => [
-  new Option('--from <date>', 'first service date in the feed (default: tomorrow)'),
-  new Option('--days <n>', 'number of service dates to keep on sale (default: 7)'),
-  ...feedOptions(),
-];
-
-export function addTimetableOptions(command: Command): void {
-  const options = [
-    new Option('--feed <path>', 'publish this GTFS feed (folder or .zip), and charge its fares'),
-    new Option('--fares <path>', 'charge these fares: a table, a folder of tables, or a GTFS feed').conflicts(
-      'services',
+const readingOptions = optionGroup((command: Command) =>
+  feedOptions(
+    shiftOption(
+      command
+        .option('--from <date>', 'first service date in the feed (default: tomorrow)')
+        .option('--days <n>', 'number of service dates to keep on sale (default: 7)'),
     ),
-    new Option(
-      '--trial-fares',
-      'for a feed without fares: charge invented fares by distance, through the sandbox bank only',
-    ).conflicts(['fares', 'services']),
-    ...soldFareOptions(),
-    ...readingOptions(),
-  ];
-  for (const option of options) command.addOption(option.helpGroup('Your own timetable:'));
-}
+  ),
+);
+
+export const timetableOptions = optionGroup((command: Command) =>
+  readingOptions(soldFareOptions(fareOptions(command.optionsGroup('Your own timetable:')))).optionsGroup(''),
+);
 
 /**
  * @param examples The package's folder of examples.
  * @throws UsageError if the options contradict each other, or the feed cannot be sold
  */
 export async function startTimetable(
-  given: TimetableValues,
+  given: TimetableFlags,
   file: ClusterFile,
   examples: string,
   terminal: Terminal,
 ): Promise<StartTimetable> {
   const services = file.config.services;
-  const stray = readingOptions().find((option) => option.attributeName() in given);
+  const stray = readingOptions(new Command()).options.find((option) => option.attributeName() in given);
   if (given.feed === undefined && stray !== undefined)
     throw new UsageError(
       `${stray.long} applies only to a GTFS feed, but no feed was given`,

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { delimiter, dirname, join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Command, Option } from 'commander';
+import { type Command, Option } from '@commander-js/extra-typings';
 import { listenForStop } from '../../../env/stop-signals.js';
 import {
   operatorCertificate,
@@ -24,25 +24,12 @@ import { parseDurationFlag } from '../../dates.js';
 import type { CliHost } from '../../host.js';
 import { securityOptions, timezoneOption } from '../../options.js';
 import type { Terminal } from '../../terminal.js';
-import { clusterFileToStart, type FileValues } from './first-file.js';
+import { clusterFileToStart, fileOptions } from './first-file.js';
 import { startCluster } from './flow.js';
 import { RollingWindow } from './rolling-window.js';
 import { publishSample, sampleFeedPath } from './sample.js';
-import { addTimetableOptions, startTimetable, type TimetableValues } from './start-timetable.js';
+import { startTimetable, timetableOptions } from './start-timetable.js';
 import { clusterExport } from './suggestions.js';
-
-interface StartValues extends TimetableValues, FileValues {
-  readonly restart?: true;
-  readonly sample: boolean;
-  readonly web: boolean;
-  readonly wait: string;
-  readonly secure?: true;
-  readonly host?: string;
-  readonly ca?: string;
-  readonly cert?: string;
-  readonly key?: string;
-  readonly token?: string;
-}
 
 const NOTES = `The first start creates the nodes' directories and publishes a sample timetable. Later starts reuse the data. If only some nodes
 have a directory, the command fails and creates nothing.
@@ -61,14 +48,9 @@ railkv serve --node ID. With --restart it is restarted automatically.
 the environment variables that other commands need in order to connect.`;
 
 export function addStart(parent: Command, cli: Cli): void {
-  const command = parent
-    .command('start')
-    .description('Run every node of cluster.yaml on this machine, until Ctrl-C.')
-    .option(
-      '--config <file>',
-      'the cluster file (default: ./cluster.yaml, which is created if it is missing)',
-    )
-    .option('--single', 'create the cluster file with one node instead of three')
+  const command = fileOptions(
+    parent.command('start').description('Run every node of cluster.yaml on this machine, until Ctrl-C.'),
+  )
     .option('--restart', 'restart a node when it dies')
     .option('--no-sample', 'publish no sample timetable, and no further dates of it')
     .option('--no-services', 'run only the nodes, without the services and the web gateway')
@@ -81,9 +63,7 @@ export function addStart(parent: Command, cli: Cli): void {
       ).implies({ secure: true, services: false }),
     )
     .option('--wait <duration>', 'how long to wait for the cluster to become ready', '2m');
-  addTimetableOptions(command);
-  for (const option of securityOptions()) command.addOption(option);
-  timezoneOption(command)
+  timezoneOption(securityOptions(timetableOptions(command)))
     .addHelpText(
       'after',
       examples(
@@ -99,7 +79,7 @@ export function addStart(parent: Command, cli: Cli): void {
         NOTES,
       ),
     )
-    .action((values: StartValues) =>
+    .action((values) =>
       cli.run(command, 'changes', async ({ terminal, colours, today, caller, host }) => {
         requireNodePlatform();
         const template = join(packageRoot(host.main), DEFAULT_CONFIG);

@@ -1,6 +1,6 @@
 /** `railkv store audit` and `railkv store dump`: inspect the directories of stopped nodes. Neither changes the stored data. */
 
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { compareReplicas, type Disagreement } from '../../../ops/recovery/compare-replicas.js';
 import {
   type AuditedGroup,
@@ -40,7 +40,7 @@ function addAudit(store: Command, cli: Cli): void {
       'after',
       examples(['railkv store audit .railkv/data/n1', 'railkv store audit .railkv/data/n*'], IN_USE),
     )
-    .action((paths: readonly string[]) =>
+    .action((paths) =>
       cli.run(command, 'reads', async (invocation) => {
         const directories = storeDirectories(paths);
         const nodes: AuditedNode[] = [];
@@ -149,14 +149,6 @@ function renderGroups(groups: readonly AuditedGroup[], colours: Colours): string
   );
 }
 
-interface DumpValues {
-  readonly log?: true;
-  readonly state?: true;
-  readonly orders?: true;
-  readonly group?: string;
-  readonly output: 'table' | 'json';
-}
-
 function addDump(store: Command, cli: Cli): void {
   const command = store
     .command('dump')
@@ -183,7 +175,7 @@ function addDump(store: Command, cli: Cli): void {
         IN_USE,
       ),
     )
-    .action((path: string, values: DumpValues) =>
+    .action((path, values) =>
       cli.run(command, 'reads', async (invocation) => {
         const group =
           values.group === undefined

@@ -1,7 +1,7 @@
 /** `railkv timetable follow`: imports a GTFS feed repeatedly, so that a fixed number of days ahead is always on sale. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { listenForStop } from '../../../env/stop-signals.js';
 import {
   type FollowOptions,
@@ -17,28 +17,16 @@ import { type Cli, examples } from '../../cli.js';
 import { parseDurationFlag } from '../../dates.js';
 import { recordSuccess, reportFailure, reportState } from '../../deployed-job.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { clusterOptions, parseCount } from '../../options.js';
+import { clusterOptions, collect, type OptionsOf, parseCount } from '../../options.js';
 import { errorReportOf, renderError } from '../../output/errors.js';
-import { type FeedValues, feedOptions, sourceOptions } from './feed-options.js';
+import { feedOptions, sourceOptions } from './feed-options.js';
 import { followRealtime } from './follow-realtime.js';
-import {
-  hasOpeningTime,
-  type PublishFlags,
-  publishOptions,
-  publishValues,
-  saleRules,
-} from './publish-options.js';
+import { hasOpeningTime, publishOptions, publishValues, saleRules } from './publish-options.js';
 import { realtimeHeaders } from './realtime-headers.js';
 import { describeRound, renderApplied, renderFindings, roundJson } from './round-report.js';
 import { layoutFor } from './saved-layout.js';
 
-interface FollowValues extends Omit<FeedValues, 'from' | 'as'>, PublishFlags {
-  readonly every: string;
-  readonly amend?: true;
-  readonly realtime?: string;
-  readonly cancelEarly?: true;
-  readonly realtimeHeader?: readonly string[];
-}
+type FollowFlags = OptionsOf<typeof addFollow>;
 
 /**
  * A feed is read only after its files have been unchanged for this long. A program that is still copying a feed writes more
@@ -60,8 +48,8 @@ or lose orders, that day is left unchanged until a person confirms with railkv t
 The cancellations and skipped stops of a realtime feed need --amend too, and have the same limit. A skipped stop has the same waiting
 time. A cancelled train is suspended immediately, and refunded 30 minutes after its last arrival unless the feed takes that back.`;
 
-export function addFollow(timetable: Command, cli: Cli): void {
-  const command = timetable
+export function addFollow(timetable: Command, cli: Cli) {
+  const own = timetable
     .command('follow')
     .description('Keep the next days of a GTFS feed on sale, by importing it every hour.')
     .argument('<path>', 'folder or .zip of the feed')
@@ -74,37 +62,37 @@ export function addFollow(timetable: Command, cli: Cli): void {
     .option(
       '--realtime-header <name=source>',
       'HTTP header for the realtime feed, with its value in a file or in env:VARIABLE (repeatable)',
-      (header: string, earlier: readonly string[] = []) => [...earlier, header],
+      collect,
     )
     .option('--amend', 'also amend and cancel published runs that differ from the feed, without asking')
     .option(
       '--cancel-early',
       'refund a train once the realtime feed has cancelled it for 30 minutes, without suspending it first',
     );
-  for (const option of feedOptions()) if (option.long !== '--as') command.addOption(option);
-  clusterOptions(publishOptions(command), '--caller <caller>')
-    .addHelpText(
-      'after',
-      examples(
-        [
-          'railkv timetable follow gtfs.zip --days 15',
-          'railkv timetable follow gtfs.zip --days 15 --opens-at 08:00 --closes-before 5m --amend',
-          'railkv timetable follow gtfs.zip --days 15 --realtime https://example.com/trip-updates.pb',
-          'railkv timetable follow gtfs.zip --days 15 --realtime https://example.com/rt --realtime-header x-api-key=env:FEED_KEY',
-        ],
-        NOTES,
-      ),
-    )
-    .action((path: string, values: FollowValues) =>
-      cli.run(command, 'changes', (invocation) => follow(path, values, invocation)),
-    );
+  const command = clusterOptions(publishOptions(feedOptions(own)), '--caller <caller>').addHelpText(
+    'after',
+    examples(
+      [
+        'railkv timetable follow gtfs.zip --days 15',
+        'railkv timetable follow gtfs.zip --days 15 --opens-at 08:00 --closes-before 5m --amend',
+        'railkv timetable follow gtfs.zip --days 15 --realtime https://example.com/trip-updates.pb',
+        'railkv timetable follow gtfs.zip --days 15 --realtime https://example.com/rt --realtime-header x-api-key=env:FEED_KEY',
+      ],
+      NOTES,
+    ),
+  );
+  command.action((path, values) =>
+    cli.run(command, 'changes', (invocation) => follow(path, values, invocation)),
+  );
+  return command;
 }
 
-async function follow(path: string, values: FollowValues, invocation: Invocation): Promise<Result> {
+async function follow(path: string, values: FollowFlags, invocation: Invocation): Promise<Result> {
   const everyMs = parseDurationFlag(values.every);
   if (everyMs < EVERY_MS_MIN || everyMs > EVERY_MS_MAX)
     throw new UsageError(`--every ${values.every} is out of range`, 'give a duration from 1s to 12h');
-  const options = followOptions(path, { ...values, layout: layoutFor(values, invocation) });
+  const layout = layoutFor(values, invocation);
+  const options = followOptions(path, layout === undefined ? values : { ...values, layout });
   const { realtime: location } = values;
   const headers = () => realtimeHeaders(values.realtimeHeader ?? [], location, invocation.terminal);
   headers(); // An invalid header ends the command before the first poll.
@@ -134,7 +122,10 @@ async function follow(path: string, values: FollowValues, invocation: Invocation
 }
 
 /** @throws UsageError if an option is invalid */
-export function followOptions(path: string, values: FollowValues): Omit<FollowOptions, 'client' | 'clock'> {
+export function followOptions(
+  path: string,
+  values: Omit<FollowFlags, 'output'>,
+): Omit<FollowOptions, 'client' | 'clock'> {
   const ahead = parseCount(values.days, '--days', 1, DAYS_MAX - 2);
   const opensLater = hasOpeningTime(values);
   // The window includes today. A date with an opening time is published a day early, so that its sale opens punctually.

@@ -1,5 +1,5 @@
 /** `railkv timetable import`: registers the rail lines of a GTFS feed and puts its runs (one for each train and date) on sale. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { RailkvError } from '../../../client/index.js';
 import { EXIT, type ExitCode } from '../../../proto/exit-codes.js';
 import type { SoldFares } from '../../../railway/fares/fare-table.js';
@@ -27,12 +27,12 @@ import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
 import { soldFareArguments, soldFareOptions } from '../../fare-options.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { clusterOptions, parseCount } from '../../options.js';
+import { clusterOptions, type OptionsOf, parseCount } from '../../options.js';
 import { noProgress, startProgress } from '../../output/progress.js';
 import { amendRuns, type Consent } from './amend-runs.js';
 import { changesJson, describeExceeded, renderChanges, renderSkipped } from './changes-report.js';
 import { describeFares, faresJson } from './fares-report.js';
-import { type FeedValues, feedOptions, sourceOptions } from './feed-options.js';
+import { feedOptions, shiftOption, sourceOptions } from './feed-options.js';
 import {
   matchesCancelledJson,
   removedJson,
@@ -45,20 +45,11 @@ import {
   unpublishedAdvice,
 } from './import-report.js';
 import { nothingToPublish, outlineJson, renderOutline } from './outline.js';
-import { type PublishFlags, publishOptions, publishValues, saleRules } from './publish-options.js';
+import { publishOptions, publishValues, saleRules } from './publish-options.js';
 import { publishWithProgress } from './publish-with-progress.js';
 import { layoutFor } from './saved-layout.js';
 
-interface ImportValues extends FeedValues, PublishFlags, SoldFares {
-  readonly opensDays?: string;
-  readonly amend?: true;
-  readonly match?: readonly string[];
-  readonly yes?: true;
-  readonly confirmCancel?: string;
-  readonly dryRun?: true;
-  readonly cluster?: string;
-  readonly config?: string;
-}
+type ImportFlags = OptionsOf<typeof addImport>;
 
 /** A feed that has been read. */
 interface Feed {
@@ -77,8 +68,8 @@ Each new line gets a Raft group, unless --lines-per-group lets several share one
 If the feed has a route for each train, group the trains with --line-by train:N.
 The import does not store fares. To charge the feed's own fares, pass the feed to railkv services --fares.`;
 
-export function addImport(timetable: Command, cli: Cli): void {
-  const command = timetable
+export function addImport(timetable: Command, cli: Cli) {
+  const dated = timetable
     .command('import')
     .description(
       'Publish the trains of a GTFS feed: registers its lines and stations, then puts each run on sale.',
@@ -86,8 +77,7 @@ export function addImport(timetable: Command, cli: Cli): void {
     .argument('<path>', 'folder or .zip of the feed')
     .requiredOption('--from <date>', 'first service date in the feed: 2016-03-10, today, +1d')
     .option('--days <n>', 'number of service dates to import', '1');
-  for (const option of [...feedOptions(), ...soldFareOptions()]) command.addOption(option);
-  publishOptions(command)
+  const own = publishOptions(soldFareOptions(feedOptions(shiftOption(dated))))
     .option(
       '--opens-days <n>',
       'open each sale this many days before the departure (default: when it is published)',
@@ -112,25 +102,25 @@ export function addImport(timetable: Command, cli: Cli): void {
       '--dry-run',
       'read and check everything, publish nothing; with --cluster or --config, also check against the cluster',
     );
-  clusterOptions(command, '--caller <caller>')
-    .addHelpText(
-      'after',
-      examples(
-        [
-          'railkv timetable import gtfs.zip --from 2016-03-10 --as +28d',
-          'railkv timetable import feed/ --from 2016-03-10 --days 14 --as tomorrow --line jinghu',
-          'railkv timetable import feed/ --from 2016-03-10 --dry-run',
-          'railkv timetable import gtfs.zip --from today --days 16 --amend',
-        ],
-        NOTES,
-      ),
-    )
-    .action((path: string, values: ImportValues) =>
-      cli.run(command, 'changes', (invocation) => importFeed(path, values, invocation)),
-    );
+  const command = clusterOptions(own, '--caller <caller>').addHelpText(
+    'after',
+    examples(
+      [
+        'railkv timetable import gtfs.zip --from 2016-03-10 --as +28d',
+        'railkv timetable import feed/ --from 2016-03-10 --days 14 --as tomorrow --line jinghu',
+        'railkv timetable import feed/ --from 2016-03-10 --dry-run',
+        'railkv timetable import gtfs.zip --from today --days 16 --amend',
+      ],
+      NOTES,
+    ),
+  );
+  command.action((path, values) =>
+    cli.run(command, 'changes', (invocation) => importFeed(path, values, invocation)),
+  );
+  return command;
 }
 
-async function importFeed(path: string, values: ImportValues, invocation: Invocation): Promise<Result> {
+async function importFeed(path: string, values: ImportFlags, invocation: Invocation): Promise<Result> {
   const { terminal, json } = invocation;
   const flags = publishValues(values);
   const rules = saleRules(values, values.opensDays);
@@ -174,11 +164,11 @@ function suggestSharing(added: number, how: PublishValues, invocation: Invocatio
   if (advice !== undefined) invocation.note(`note: ${advice}\n`);
 }
 
-const namesCluster = ({ cluster, config }: ImportValues): boolean => (cluster ?? config) !== undefined;
+const namesCluster = ({ cluster, config }: ImportFlags): boolean => (cluster ?? config) !== undefined;
 
 /** A dry run without --amend works without a cluster, and then uses the feed's own ids. */
 function publishedIdsFor(
-  values: ImportValues,
+  values: ImportFlags,
   flags: PublishValues,
   invocation: Invocation,
 ): FindPublishedIds | undefined {
@@ -212,7 +202,7 @@ function decisionsOf(values: readonly string[], plan: TimetablePlan): Map<string
 }
 
 /** @returns undefined without --amend */
-function consentOf({ amend, yes, confirmCancel }: ImportValues): Consent | undefined {
+function consentOf({ amend, yes, confirmCancel }: ImportFlags): Consent | undefined {
   if (amend === undefined && confirmCancel !== undefined)
     throw new UsageError('--confirm-cancel has no effect without --amend', 'add --amend');
   const irreversibleCount =

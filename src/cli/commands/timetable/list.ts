@@ -1,5 +1,5 @@
 /** `railkv timetable list`: lists all lines, or the trains of one line. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import type { RailkvClient, ReadLevel, RunSummary } from '../../../client/index.js';
 import { trainLabelOf } from '../../../rules/trains/train-names.js';
 import { formatJourney, plural } from '../../../text/format.js';
@@ -14,12 +14,6 @@ import { timeOfDay } from '../../output/order.js';
 import { renderTable, right } from '../../output/table.js';
 import { translator } from '../../station-names.js';
 import { partsOf } from '../group/route-format.js';
-
-interface ListValues {
-  readonly date?: string;
-  readonly limit: string;
-  readonly read?: ReadLevel;
-}
 
 export function addList(timetable: Command, cli: Cli): void {
   const command = timetable
@@ -37,7 +31,7 @@ export function addList(timetable: Command, cli: Cli): void {
         'railkv timetable list -o json',
       ]),
     )
-    .action((line: string | undefined, values: ListValues) =>
+    .action((line, values) =>
       cli.run(command, 'reads', async (invocation) => {
         const { date } = values;
         if (date !== undefined) checkDate(date);

@@ -1,29 +1,19 @@
 /** The options that say which trains of a feed go on sale and when, which `timetable import` and `timetable follow` share. */
 
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import type { PublishValues } from '../../../railway/timetable/publish/publish-plan.js';
 import type { SaleRules } from '../../../railway/timetable/publish/sale-rules.js';
 import { DAYS_MAX } from '../../../railway/timetable/read-timetable.js';
 import { gtfsTime } from '../../../railway/timetable/service-day.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { parseDurationFlag, parseTime } from '../../dates.js';
-import { parseCount } from '../../options.js';
-import { linesPerGroupOf } from './feed-options.js';
+import { type OptionsOf, optionGroup, parseCount } from '../../options.js';
+import { type feedOptions, linesPerGroupOf } from './feed-options.js';
 
-export interface PublishFlags {
-  readonly line?: readonly string[];
-  readonly lineBy?: string | undefined;
-  readonly linesPerGroup?: string | undefined;
-  readonly railway?: string;
-  readonly renamed?: true;
-  readonly supplement?: true;
-  readonly opensAt?: string;
-  readonly opensTable?: string;
-  readonly closesBefore?: string;
-}
+type PublishFlags = OptionsOf<typeof publishOptions> & OptionsOf<typeof feedOptions>;
 
-export function publishOptions(command: Command): Command {
-  return command
+export const publishOptions = optionGroup((command: Command) =>
+  command
     .option('--line <line...>', 'only these lines')
     .option(
       '--railway <key>',
@@ -39,8 +29,8 @@ export function publishOptions(command: Command): Command {
       '--opens-table <file>',
       'table of stations that open at other times, with the columns station and opens',
     )
-    .option('--closes-before <duration>', 'close the sale this long before the departure, such as 5m');
-}
+    .option('--closes-before <duration>', 'close the sale this long before the departure, such as 5m'),
+);
 
 /** @throws UsageError if --railway or --lines-per-group is invalid */
 export function publishValues(flags: PublishFlags): PublishValues {

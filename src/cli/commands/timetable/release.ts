@@ -1,5 +1,5 @@
 /** `railkv timetable release`: lets the followers of a restored cluster cancel and amend runs again. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { releaseFollowers } from '../../../railway/timetable/follow/restore-hold.js';
 import { type Cli, examples } from '../../cli.js';
 import { clusterOptions } from '../../options.js';

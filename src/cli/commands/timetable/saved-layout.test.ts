@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { writeFeed } from '../../../railway/timetable/testing/feeds.js';
 import { FakeTerminal } from '../../testing/fakes.js';
 import { type FeedWindow, RollingWindow } from '../start/rolling-window.js';
-import { type LayoutValues, layoutFor } from './saved-layout.js';
+import { layoutFor } from './saved-layout.js';
 
 const NODE = "{ id: n1, peer: '127.0.0.1:7101', client: '127.0.0.1:7201', http: '127.0.0.1:7301' }";
 const CLUSTER = `cluster: { name: test, replicas: 1, ackQuorum: 1 }\ninsecure: true\ndataDirectory: data\nnodes: [${NODE}]\n`;
@@ -18,7 +18,7 @@ const FEED = {
   layout: '/seats.yaml',
 };
 
-it.each<[string, FeedWindow | 'sample' | undefined, LayoutValues, string | undefined]>([
+it.each<[string, FeedWindow | 'sample' | undefined, Parameters<typeof layoutFor>[0], string | undefined]>([
   ['the saved layout', FEED, {}, '/seats.yaml'],
   ['the saved layout for an address of the same cluster', FEED, { cluster: 'localhost:7201' }, '/seats.yaml'],
   ['the layout that is given', FEED, { layout: 'own.yaml' }, 'own.yaml'],

@@ -8,6 +8,8 @@ import { readTextFile } from '../../../text/text-file.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { parseYaml } from '../../../text/yaml-file.js';
 import type { Invocation } from '../../invocation.js';
+import type { CommonFlags, OptionsOf } from '../../options.js';
+import type { feedOptions } from './feed-options.js';
 
 /** The file in the data directory in which `railkv start` saves the feed that it keeps on sale. */
 export const WINDOW_FILE = '.window.json';
@@ -16,19 +18,13 @@ const schema = z.object({
   feed: z.union([z.literal('sample'), z.object({ layout: z.string().optional() })]),
 });
 
-export interface LayoutValues {
-  readonly layout?: string | undefined;
-  readonly cluster?: string | undefined;
-  readonly config?: string | undefined;
-}
-
 /**
  * Returns the value of --layout, or else the saved layout, or else undefined. A saved layout applies only if the command addresses
  * the nodes of the cluster file, because a trial in the working directory must not change the seats of another cluster.
  * @throws FileError if the saved settings are invalid
  */
 export function layoutFor(
-  { layout, cluster, config }: LayoutValues,
+  { layout, cluster, config }: CommonFlags & OptionsOf<typeof feedOptions>,
   { terminal, note }: Pick<Invocation, 'terminal' | 'note'>,
 ): string | undefined {
   if (layout !== undefined) return layout;

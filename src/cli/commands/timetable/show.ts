@@ -1,6 +1,6 @@
 /** `railkv timetable show`: shows one train's stops, and the seat counts of each class on each segment. */
-import type { Command } from 'commander';
-import type { ReadLevel, RunDetail, StopTime } from '../../../client/index.js';
+import type { Command } from '@commander-js/extra-typings';
+import type { RunDetail, StopTime } from '../../../client/index.js';
 import { trainLabelOf } from '../../../rules/trains/train-names.js';
 import { isoIn } from '../../../text/time-zones.js';
 import { type Cli, examples } from '../../cli.js';
@@ -11,12 +11,6 @@ import { clusterOptions, readOption, timezoneOption } from '../../options.js';
 import { timeOfDay } from '../../output/order.js';
 import { renderTable, right } from '../../output/table.js';
 import { type Translate, translator } from '../../station-names.js';
-
-interface ShowValues {
-  readonly date: string;
-  readonly line?: string;
-  readonly read?: ReadLevel;
-}
 
 export function addShow(timetable: Command, cli: Cli): void {
   const command = timetable
@@ -29,7 +23,7 @@ export function addShow(timetable: Command, cli: Cli): void {
     .option('--line <line>', "the train's line (default: search all lines)");
   clusterOptions(timezoneOption(readOption(command, 'session')))
     .addHelpText('after', examples(['railkv timetable show G1 --date +14d']))
-    .action((train: string, values: ShowValues) =>
+    .action((train, values) =>
       cli.run(command, 'reads', async (invocation) => {
         checkDate(values.date);
         const client = await invocation.client();

@@ -1,5 +1,5 @@
 /** `railkv timetable`: groups the subcommands that import a timetable and show the published lines and trains. */
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import type { Cli } from '../../cli.js';
 import { addFollow } from './follow.js';
 import { addImport } from './import.js';

@@ -1,6 +1,6 @@
 /** `railkv top`: samples the cluster's traffic at a fixed interval and displays it until it is stopped. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Command } from 'commander';
+import type { Command } from '@commander-js/extra-typings';
 import { type RailkvClient, RailkvError } from '../../../client/index.js';
 import { NODE_TIMEOUT_MS } from '../../../health/cluster-view.js';
 import { type Rates, ratesBetween, sampleNodes } from '../../../health/rates.js';
@@ -10,7 +10,7 @@ import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
 import { parseDurationFlag } from '../../dates.js';
 import type { Invocation } from '../../invocation.js';
-import { clusterOptions, parseCount, timezoneOption } from '../../options.js';
+import { clusterOptions, type OptionsOf, parseCount, timezoneOption } from '../../options.js';
 import type { Json } from '../../output/json.js';
 import { renderTop } from './screen.js';
 
@@ -18,33 +18,28 @@ const NOTES = `Rates cover the time between two samples. Latencies are measured 
 and callers cover about the last 30 seconds, and train rates are estimated from one command in 16. Ctrl-C exits. Without a terminal,
 or with --count, each sample is printed below the previous one. -o json prints one document per line.`;
 
-interface TopValues {
-  readonly every: string;
-  readonly count?: string;
-}
-
 const EVERY_MIN_MS = 100;
 const HISTORY_KEPT = 120;
 /** Moves the cursor home and clears what is below it, which flickers less than clearing the screen. */
 const REDRAW = '\x1b[H\x1b[J';
 
-export function addTop(parent: Command, cli: Cli): void {
-  const command = parent
+export function addTop(parent: Command, cli: Cli) {
+  const own = parent
     .command('top')
     .description(
       'Show live sales, queries, refusals and latencies, the busiest trains and callers, and the load of each node.',
     )
     .option('--every <duration>', 'the interval between samples', '2s')
     .option('--count <n>', 'exit after this many samples');
-  timezoneOption(clusterOptions(command))
-    .addHelpText(
-      'after',
-      examples(['railkv top', 'railkv top --every 5s --count 1', 'railkv top -o json | head -3'], NOTES),
-    )
-    .action((values: TopValues) => cli.run(command, 'reads', (invocation) => watch(invocation, values)));
+  const command = timezoneOption(clusterOptions(own)).addHelpText(
+    'after',
+    examples(['railkv top', 'railkv top --every 5s --count 1', 'railkv top -o json | head -3'], NOTES),
+  );
+  command.action((values) => cli.run(command, 'reads', (invocation) => watch(invocation, values)));
+  return command;
 }
 
-async function watch(invocation: Invocation, values: TopValues) {
+async function watch(invocation: Invocation, values: OptionsOf<typeof addTop>) {
   const everyMs = parseDurationFlag(values.every);
   if (everyMs < EVERY_MIN_MS)
     throw new UsageError(`--every ${values.every} is too short`, 'give at least --every 100ms');
