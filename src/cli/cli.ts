@@ -51,10 +51,14 @@ export function makeCli(
   };
 }
 
-/** Builds the text below a command's help: example command lines, then wrapped notes. It is computed only when the help is shown. */
-export function examples(lines: readonly string[], more = ''): () => string {
-  return () =>
-    `\nExamples:\n${lines.map((line) => `  $ ${line}\n`).join('')}${more === '' ? '' : `\n${flowing(more)}\n`}`;
+/** Adds example command lines and notes below a command's help. The text is computed only when the help is shown. */
+export function addExamples(command: CliCommand, lines: readonly string[], notes = ''): void {
+  command.addHelpText('after', () => examples(lines, notes));
+}
+
+/** Formats example command lines, followed by wrapped notes. */
+export function examples(lines: readonly string[], more: string): string {
+  return `\nExamples:\n${lines.map((line) => `  $ ${line}\n`).join('')}${more === '' ? '' : `\n${flowing(more)}\n`}`;
 }
 
 const NOTE_WIDTH = 80;

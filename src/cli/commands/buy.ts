@@ -12,7 +12,7 @@ import type {
 import { placeIfPriced, placeOrder } from '../../railway/sales/purchase.js';
 import { HOLD_MS_MAX } from '../../rules/trains/run-limits.js';
 import { UsageError } from '../../text/usage-error.js';
-import { type Cli, examples } from '../cli.js';
+import { addExamples, type Cli } from '../cli.js';
 import { parseDurationFlag } from '../dates.js';
 import { documentOption, identified } from '../documents.js';
 import type { Invocation } from '../invocation.js';
@@ -53,24 +53,22 @@ export function addBuy(parent: Command, cli: Cli): void {
     .description(
       'Buy seats on a train, and pay if they have a price. All passengers (one to five) get a seat, or none does.',
     );
+  addExamples(
+    command,
+    [
+      "railkv buy --train G1 --date +14d --from 'Beijing South' --to 'Shanghai Hongqiao' --class second --passenger P1001:window",
+      "railkv buy --train G1 --date +14d --from 'Beijing South' --to 'Nanjing South' --class first --passenger A --passenger B",
+      'railkv buy --train G1 --date +14d --from "Beijing South" --to AOH --class second --document E12345678',
+      'railkv buy --train G1 --date +14d --from VNP --to AOH --class second --passenger A --passenger B --seat 4-12A,4-12B --kind B=child',
+      'railkv buy --train G1 --date +14d --from VNP --to AOH --class second --passenger P1 --request-id my-app-4711 -o json',
+      'railkv buy --train G1 --date +14d --from VNP --to AOH --class second --passenger P1 --as kiosk-7 --buyer alice',
+      'railkv buy --train G1 --date +4d --from VNP --to AOH --class second --passenger P1 --return G2,AOH,VNP,+7d',
+      'railkv buy --train G1 --date +4d --from VNP --to AOH --class second --passenger P1 --waitlist --or G3',
+    ],
+    NOTES,
+  );
   cardOption(purchaseOptions(command))
     .option('--hold [duration]', `only hold the seats until they are confirmed (default ${DEFAULT_HOLD})`)
-    .addHelpText(
-      'after',
-      examples(
-        [
-          "railkv buy --train G1 --date +14d --from 'Beijing South' --to 'Shanghai Hongqiao' --class second --passenger P1001:window",
-          "railkv buy --train G1 --date +14d --from 'Beijing South' --to 'Nanjing South' --class first --passenger A --passenger B",
-          'railkv buy --train G1 --date +14d --from "Beijing South" --to AOH --class second --document E12345678',
-          'railkv buy --train G1 --date +14d --from VNP --to AOH --class second --passenger A --passenger B --seat 4-12A,4-12B --kind B=child',
-          'railkv buy --train G1 --date +14d --from VNP --to AOH --class second --passenger P1 --request-id my-app-4711 -o json',
-          'railkv buy --train G1 --date +14d --from VNP --to AOH --class second --passenger P1 --as kiosk-7 --buyer alice',
-          'railkv buy --train G1 --date +4d --from VNP --to AOH --class second --passenger P1 --return G2,AOH,VNP,+7d',
-          'railkv buy --train G1 --date +4d --from VNP --to AOH --class second --passenger P1 --waitlist --or G3',
-        ],
-        NOTES,
-      ),
-    )
     .action((values) => {
       const hold = values.hold === true ? DEFAULT_HOLD : values.hold;
       return purchase(cli, command, values, hold, typeof values.hold === 'string');
@@ -83,17 +81,15 @@ export function addHold(parent: Command, cli: Cli): void {
     .description(
       'Hold seats until a deadline. Then `confirm` or `pay` completes the purchase, and `cancel` releases the seats.',
     );
+  addExamples(
+    command,
+    [
+      "railkv hold --train G1 --date +14d --from 'Beijing South' --to 'Shanghai Hongqiao' --class second --passenger P1001 --for 5m",
+    ],
+    NOTES,
+  );
   purchaseOptions(command)
     .option('--for <duration>', 'how long to hold the seats', DEFAULT_HOLD)
-    .addHelpText(
-      'after',
-      examples(
-        [
-          "railkv hold --train G1 --date +14d --from 'Beijing South' --to 'Shanghai Hongqiao' --class second --passenger P1001 --for 5m",
-        ],
-        NOTES,
-      ),
-    )
     .action((values) =>
       purchase(cli, command, values, values.for, command.getOptionValueSource('for') === 'cli'),
     );

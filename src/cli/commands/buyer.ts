@@ -5,7 +5,7 @@ import { DAY_MS } from '../../rules/dates.js';
 import { EVENT_KEPT_MS, LOG_KEPT_MS_MAX } from '../../rules/retention.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { plural } from '../../text/format.js';
-import { type Cli, examples } from '../cli.js';
+import { addExamples, type Cli } from '../cli.js';
 import { confirm } from '../confirm.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions, type OptionsOf } from '../options.js';
@@ -34,12 +34,11 @@ export function addBuyer(parent: Command, cli: Cli) {
       'erase although an order is unsettled; refunds are still paid, but nothing is notified',
     )
     .option('-y, --yes', 'do not ask for confirmation');
-  const command = clusterOptions(own).addHelpText(
-    'after',
-    examples(
-      ['railkv buyer erase alice --dry-run', 'railkv buyer erase alice --yes'],
-      'It needs the role operator or service, and a running order service. Tickets stay valid. If it is interrupted, run it again.',
-    ),
+  const command = clusterOptions(own);
+  addExamples(
+    command,
+    ['railkv buyer erase alice --dry-run', 'railkv buyer erase alice --yes'],
+    'It needs the role operator or service, and a running order service. Tickets stay valid. If it is interrupted, run it again.',
   );
   command.action((buyer, values) =>
     cli.run(command, values.dryRun ? 'reads' : 'changes', (invocation) => erase(invocation, buyer, values)),

@@ -9,7 +9,7 @@ import {
 import { hasReason } from '../../railway/sales/public-error.js';
 import { passesByRoom } from '../../railway/sales/purchase.js';
 import { dateIn } from '../../text/time-zones.js';
-import { type Cli, examples } from '../cli.js';
+import { addExamples, type Cli } from '../cli.js';
 import { agree } from '../confirm.js';
 import { documentOption, passengerIdsOf } from '../documents.js';
 import type { Invocation, Result } from '../invocation.js';
@@ -47,15 +47,14 @@ export function addChange(parent: Command, cli: Cli) {
     .addOption(passOption())
     .option('--dry-run', 'only show the cost')
     .option('--yes', 'accept the cost without asking');
-  const command = clusterOptions(timezoneOption(requestIdOption(buyerOption(cardOption(own))))).addHelpText(
-    'after',
-    examples(
-      [
-        'railkv change jinghu/G1/2026-12-01/4711 --train G3 --dry-run',
-        'railkv change jinghu/G1/2026-12-01/4711 --train G3 --date +5d --passenger P1',
-      ],
-      NOTES,
-    ),
+  const command = clusterOptions(timezoneOption(requestIdOption(buyerOption(cardOption(own)))));
+  addExamples(
+    command,
+    [
+      'railkv change jinghu/G1/2026-12-01/4711 --train G3 --dry-run',
+      'railkv change jinghu/G1/2026-12-01/4711 --train G3 --date +5d --passenger P1',
+    ],
+    NOTES,
   );
   command.action((reference, values) =>
     cli.run(command, values.dryRun ? 'reads' : 'changes', (invocation) =>

@@ -3,7 +3,7 @@ import type { Command } from '@commander-js/extra-typings';
 import type { OrderContact } from '../../client/index.js';
 import { dateIn, isoIn, timeIn } from '../../text/time-zones.js';
 import { UsageError } from '../../text/usage-error.js';
-import { type Cli, examples } from '../cli.js';
+import { addExamples, type Cli } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
 import { buyerOf, buyerOption, clusterOptions, timezoneOption } from '../options.js';
 import { renderFacts } from '../output/table.js';
@@ -18,39 +18,35 @@ export function addContact(parent: Command, cli: Cli): void {
     .option('--webhook <address>', "https URL that receives signed events; '' removes it")
     .option('--language <zh|en>', 'language of the e-mails (default for a first address: from LANG)')
     .option('--remove', 'remove all contact details, which stops notifications');
-  clusterOptions(timezoneOption(buyerOption(command)))
-    .addHelpText(
-      'after',
-      examples([
-        'railkv contact',
-        'railkv contact --email alice@example.com --language en',
-        'railkv contact --webhook https://example.com/tickets',
-      ]),
-    )
-    .action((values) => {
-      const { email, webhook, language, remove } = values;
-      const changes = [email, webhook, language].some((value) => value !== undefined);
-      return cli.run(command, changes || remove ? 'changes' : 'reads', async (invocation) => {
-        if (changes && remove)
-          throw new UsageError(
-            '--remove cannot be combined with --email, --webhook or --language',
-            'use either --remove or the other options',
-          );
-        const client = await invocation.client();
-        const call = { ...invocation.call, ...buyerOf(values) };
-        if (remove) return shown(await client.orders.setContact({}, call), invocation);
-        if (!changes) return shown(await client.orders.contact(call), invocation);
-        const isFirst =
-          email && language === undefined && (await client.orders.contact(call)).language === undefined;
-        const named = {
-          ...(isFirst && { language: languageOf(invocation.terminal) }),
-          ...(email !== undefined && { email }),
-          ...(webhook !== undefined && { webhook }),
-          ...(language !== undefined && { language }),
-        };
-        return shown(await client.orders.updateContact(named, call), invocation);
-      });
+  addExamples(command, [
+    'railkv contact',
+    'railkv contact --email alice@example.com --language en',
+    'railkv contact --webhook https://example.com/tickets',
+  ]);
+  clusterOptions(timezoneOption(buyerOption(command))).action((values) => {
+    const { email, webhook, language, remove } = values;
+    const changes = [email, webhook, language].some((value) => value !== undefined);
+    return cli.run(command, changes || remove ? 'changes' : 'reads', async (invocation) => {
+      if (changes && remove)
+        throw new UsageError(
+          '--remove cannot be combined with --email, --webhook or --language',
+          'use either --remove or the other options',
+        );
+      const client = await invocation.client();
+      const call = { ...invocation.call, ...buyerOf(values) };
+      if (remove) return shown(await client.orders.setContact({}, call), invocation);
+      if (!changes) return shown(await client.orders.contact(call), invocation);
+      const isFirst =
+        email && language === undefined && (await client.orders.contact(call)).language === undefined;
+      const named = {
+        ...(isFirst && { language: languageOf(invocation.terminal) }),
+        ...(email !== undefined && { email }),
+        ...(webhook !== undefined && { webhook }),
+        ...(language !== undefined && { language }),
+      };
+      return shown(await client.orders.updateContact(named, call), invocation);
     });
+  });
 }
 
 /** Returns the language of the user's locale, which is English unless the locale is Chinese. */

@@ -8,7 +8,7 @@ import { type Diagnosis, runChecks } from '../../health/doctor/diagnosis.js';
 import { examine } from '../../health/doctor/examination.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { plural } from '../../text/format.js';
-import { type Cli, examples } from '../cli.js';
+import { addExamples, type Cli } from '../cli.js';
 import { parseDurationFlag } from '../dates.js';
 import type { Invocation } from '../invocation.js';
 import { aliasOption, clusterOptions } from '../options.js';
@@ -32,44 +32,44 @@ export function addDoctor(parent: Command, cli: Cli): void {
       '2s',
     )
     .option('--bundle <file>', 'write the status, configuration, versions and metrics to a new file');
-  clusterOptions(aliasOption(command, '--again', '--recheck'))
-    .addHelpText(
-      'after',
-      examples(['railkv doctor', 'railkv doctor -o json', 'railkv doctor --bundle support.json'], NOTES),
-    )
-    .action((values) =>
-      cli.run(command, 'reads', async (invocation) => {
-        if (values.bundle !== undefined) return writeBundle(values.bundle, values.config, invocation);
-        const client = await invocation.client();
-        const againMs = parseDurationFlag(values.recheck);
-        const recheck = (): Promise<void> => {
-          invocation.note('found a problem: checking again to see whether it persists\n');
-          return sleep(againMs);
-        };
-        const { examination, diagnoses: checked } = await runChecks(
-          () => examine(client, invocation.call),
-          againMs > 0 ? recheck : undefined,
-        );
-        const diagnoses = checked.map(({ check, findings: found }) => ({
-          check,
-          findings: found.map((each) => ({ ...each, next: invocation.pasteable(each.next) })),
-        }));
-        const findings = diagnoses.flatMap((each) => each.findings);
-        const { nodes, groups } = examination.view;
-        return {
-          human: `${diagnoses.map((each) => render(each, invocation)).join('')}${plural(nodes.length, 'node')}, ${plural(groups.length, 'group')}: ${findings.length === 0 ? 'nothing found' : plural(findings.length, 'finding')}\n`,
-          json: {
-            clusterId: examination.view.cluster.clusterId,
-            findings: findings.map((finding) => ({ ...finding })),
-            checks: diagnoses.map(({ check, findings: found }) => ({
-              claim: check.claim,
-              findings: found.length,
-            })),
-          },
-          exitCode: findings.length === 0 ? EXIT.ok : EXIT.attention,
-        };
-      }),
-    );
+  addExamples(
+    command,
+    ['railkv doctor', 'railkv doctor -o json', 'railkv doctor --bundle support.json'],
+    NOTES,
+  );
+  clusterOptions(aliasOption(command, '--again', '--recheck')).action((values) =>
+    cli.run(command, 'reads', async (invocation) => {
+      if (values.bundle !== undefined) return writeBundle(values.bundle, values.config, invocation);
+      const client = await invocation.client();
+      const againMs = parseDurationFlag(values.recheck);
+      const recheck = (): Promise<void> => {
+        invocation.note('found a problem: checking again to see whether it persists\n');
+        return sleep(againMs);
+      };
+      const { examination, diagnoses: checked } = await runChecks(
+        () => examine(client, invocation.call),
+        againMs > 0 ? recheck : undefined,
+      );
+      const diagnoses = checked.map(({ check, findings: found }) => ({
+        check,
+        findings: found.map((each) => ({ ...each, next: invocation.pasteable(each.next) })),
+      }));
+      const findings = diagnoses.flatMap((each) => each.findings);
+      const { nodes, groups } = examination.view;
+      return {
+        human: `${diagnoses.map((each) => render(each, invocation)).join('')}${plural(nodes.length, 'node')}, ${plural(groups.length, 'group')}: ${findings.length === 0 ? 'nothing found' : plural(findings.length, 'finding')}\n`,
+        json: {
+          clusterId: examination.view.cluster.clusterId,
+          findings: findings.map((finding) => ({ ...finding })),
+          checks: diagnoses.map(({ check, findings: found }) => ({
+            claim: check.claim,
+            findings: found.length,
+          })),
+        },
+        exitCode: findings.length === 0 ? EXIT.ok : EXIT.attention,
+      };
+    }),
+  );
 }
 
 function render({ check, findings }: Diagnosis, { colours, terminal }: Invocation): string {

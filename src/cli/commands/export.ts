@@ -22,7 +22,7 @@ import { CommandFailed } from '../../text/command-failed.js';
 import { plural } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';
 import { UsageError } from '../../text/usage-error.js';
-import { type Cli, examples } from '../cli.js';
+import { addExamples, type Cli } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions, type OptionsOf } from '../options.js';
 import { renderJsonLine } from '../output/json.js';
@@ -55,15 +55,14 @@ export function addExport(parent: Command, cli: Cli) {
     .option('--follow', 'keep running, and write each change as it happens')
     .option('--line <line...>', 'only the orders of these railway lines')
     .option('--with-passengers', 'write the passenger ids too, which cannot be erased from the output later');
-  const command = clusterOptions(own).addHelpText(
-    'after',
-    examples(
-      [
-        'railkv export orders > orders.jsonl',
-        'railkv export orders --cursor orders.cursor --out orders.jsonl --follow',
-      ],
-      NOTES,
-    ),
+  const command = clusterOptions(own);
+  addExamples(
+    command,
+    [
+      'railkv export orders > orders.jsonl',
+      'railkv export orders --cursor orders.cursor --out orders.jsonl --follow',
+    ],
+    NOTES,
   );
   command.action((values) =>
     cli.run(command, 'reads', (invocation) =>

@@ -3,7 +3,7 @@ import type { Command } from '@commander-js/extra-typings';
 import { readClusterFile } from '../../ops/local-cluster/cluster-file.js';
 import { createNodes } from '../../ops/local-cluster/create-nodes.js';
 import { shellWord } from '../../text/shell-word.js';
-import { type Cli, examples } from '../cli.js';
+import { addExamples, type Cli } from '../cli.js';
 import { outputOption } from '../options.js';
 
 export function addInit(parent: Command, cli: Cli): void {
@@ -11,28 +11,25 @@ export function addInit(parent: Command, cli: Cli): void {
     .command('init')
     .description('Create the node directories of a new cluster. Fails if they already hold a cluster.')
     .option('--config <file>', 'the cluster file (default: cluster.yaml here)');
-  outputOption(command)
-    .addHelpText(
-      'after',
-      examples(
-        ['railkv init', 'railkv init --config big.yaml && railkv serve --config big.yaml --node n1'],
-        '`railkv start` does this automatically on its first run.',
-      ),
-    )
-    .action((values) =>
-      cli.run(command, 'changes', async ({ host }) => {
-        const file = readClusterFile(values.config);
-        const { config, places } = file;
-        const clusterId = await createNodes(file, host.version);
-        const directories = config.nodes.map(({ id }) => ({ node: id, directory: places.directoryOf(id) }));
-        return {
-          human: [
-            `cluster ${clusterId} initialised: ${config.cluster.replicas} replicas per group, ack quorum ${config.cluster.ackQuorum}\n`,
-            ...directories.map(({ node, directory }) => `  ${node}  ${directory}\n`),
-          ].join(''),
-          next: `start all nodes (railkv start), or one at a time (railkv serve --node ${shellWord(config.nodes[0]?.id ?? 'ID')})`,
-          json: { clusterId, directories },
-        };
-      }),
-    );
+  addExamples(
+    command,
+    ['railkv init', 'railkv init --config big.yaml && railkv serve --config big.yaml --node n1'],
+    '`railkv start` does this automatically on its first run.',
+  );
+  outputOption(command).action((values) =>
+    cli.run(command, 'changes', async ({ host }) => {
+      const file = readClusterFile(values.config);
+      const { config, places } = file;
+      const clusterId = await createNodes(file, host.version);
+      const directories = config.nodes.map(({ id }) => ({ node: id, directory: places.directoryOf(id) }));
+      return {
+        human: [
+          `cluster ${clusterId} initialised: ${config.cluster.replicas} replicas per group, ack quorum ${config.cluster.ackQuorum}\n`,
+          ...directories.map(({ node, directory }) => `  ${node}  ${directory}\n`),
+        ].join(''),
+        next: `start all nodes (railkv start), or one at a time (railkv serve --node ${shellWord(config.nodes[0]?.id ?? 'ID')})`,
+        json: { clusterId, directories },
+      };
+    }),
+  );
 }

@@ -2,7 +2,7 @@
 import type { Command } from '@commander-js/extra-typings';
 import { viewCluster } from '../../health/cluster-view.js';
 import { describeLeaderZone, leaderZoneStatuses, scopeOf } from '../../health/leader-zones.js';
-import { type Cli, examples } from '../cli.js';
+import { addExamples, type Cli } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions } from '../options.js';
 
@@ -19,33 +19,29 @@ export function addLeaders(parent: Command, cli: Cli): void {
   const show = leaders
     .command('show')
     .description('Show the preferred zones, and how many groups each one leads.');
-  clusterOptions(show)
-    .addHelpText('after', examples(['railkv leaders show']))
-    .action(() => cli.run(show, 'reads', showZones));
+  addExamples(show, ['railkv leaders show']);
+  clusterOptions(show).action(() => cli.run(show, 'reads', showZones));
   const prefer = leaders
     .command('prefer')
     .description('Prefer a zone for the leaders of the cluster or of a line.')
     .argument('<zone>', "a value of the nodes' label zone")
     .option(...LINE);
-  clusterOptions(prefer)
-    .addHelpText(
-      'after',
-      examples(['railkv leaders prefer north', 'railkv leaders prefer east --line jinghu'], NOTES),
-    )
-    .action((zone, scope) => cli.run(prefer, 'changes', (invocation) => setZone(invocation, zone, scope)));
+  addExamples(prefer, ['railkv leaders prefer north', 'railkv leaders prefer east --line jinghu'], NOTES);
+  clusterOptions(prefer).action((zone, scope) =>
+    cli.run(prefer, 'changes', (invocation) => setZone(invocation, zone, scope)),
+  );
   const clear = leaders
     .command('clear')
     .description('Remove the preference of the cluster or of a line.')
     .option(...LINE);
-  clusterOptions(clear)
-    .addHelpText(
-      'after',
-      examples(
-        ['railkv leaders clear', 'railkv leaders clear --line jinghu'],
-        "Safe to repeat. Clearing the cluster's preference keeps those of lines.",
-      ),
-    )
-    .action((scope) => cli.run(clear, 'changes', (invocation) => setZone(invocation, null, scope)));
+  addExamples(
+    clear,
+    ['railkv leaders clear', 'railkv leaders clear --line jinghu'],
+    "Safe to repeat. Clearing the cluster's preference keeps those of lines.",
+  );
+  clusterOptions(clear).action((scope) =>
+    cli.run(clear, 'changes', (invocation) => setZone(invocation, null, scope)),
+  );
 }
 
 async function showZones(invocation: Invocation): Promise<Result> {

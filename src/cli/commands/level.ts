@@ -3,7 +3,7 @@ import type { Command } from '@commander-js/extra-typings';
 import { clusterLevel, viewCluster } from '../../health/cluster-view.js';
 import { pendingLevel } from '../../health/level-hold.js';
 import { LEVEL_HOLD_KEY } from '../../rules/cluster/level-hold.js';
-import { type Cli, examples } from '../cli.js';
+import { addExamples, type Cli } from '../cli.js';
 import { agree } from '../confirm.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions, type OptionsOf } from '../options.js';
@@ -15,15 +15,12 @@ export function addLevel(parent: Command, cli: Cli): void {
   const hold = level
     .command('hold')
     .description('Keep the cluster level from rising, even when every node supports a higher one.');
-  clusterOptions(hold)
-    .addHelpText(
-      'after',
-      examples(
-        ['railkv level hold'],
-        'Run it before the last node is upgraded. It also works while all nodes run release 0.6. A hold never lowers the level, and it\nlasts until railkv level release. Safe to repeat.',
-      ),
-    )
-    .action(() => cli.run(hold, 'changes', holdLevel));
+  addExamples(
+    hold,
+    ['railkv level hold'],
+    'Run it before the last node is upgraded. It also works while all nodes run release 0.6. A hold never lowers the level, and it\nlasts until railkv level release. Safe to repeat.',
+  );
+  clusterOptions(hold).action(() => cli.run(hold, 'changes', holdLevel));
   addRelease(level, cli);
 }
 
@@ -32,10 +29,8 @@ function addRelease(level: Command, cli: Cli) {
     .command('release')
     .description('Let the cluster level rise again. After it has risen, an older release cannot start.')
     .option('--yes', 'do not ask');
-  const command = clusterOptions(own).addHelpText(
-    'after',
-    examples(['railkv level release'], 'Safe to repeat.'),
-  );
+  const command = clusterOptions(own);
+  addExamples(command, ['railkv level release'], 'Safe to repeat.');
   command.action((values) => cli.run(command, 'changes', (invocation) => releaseLevel(invocation, values)));
   return command;
 }

@@ -9,7 +9,7 @@ import { CommandFailed } from '../../text/command-failed.js';
 import { plural } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';
 import { UsageError } from '../../text/usage-error.js';
-import { type Cli, examples } from '../cli.js';
+import { addExamples, type Cli } from '../cli.js';
 import { NO_LINES } from '../empty-store.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions } from '../options.js';
@@ -32,23 +32,22 @@ export function addLine(parent: Command, cli: Cli): void {
   const list = line
     .command('list')
     .description('List every line with its groups, their leaders and their nodes.');
-  clusterOptions(list)
-    .addHelpText('after', examples(['railkv line list', 'railkv line list -o json']))
-    .action(() => cli.run(list, 'reads', listLines));
+  addExamples(list, ['railkv line list', 'railkv line list -o json']);
+  clusterOptions(list).action(() => cli.run(list, 'reads', listLines));
   const show = line
     .command('show')
     .description('Show the groups of one line, with their key ranges, replicas and fault tolerance.')
     .argument('<line>', 'line key or name, such as jinghu (see railkv line list)');
-  clusterOptions(show)
-    .addHelpText('after', examples(['railkv line show jinghu']))
-    .action((name) => cli.run(show, 'reads', (invocation) => showLine(invocation, name)));
+  addExamples(show, ['railkv line show jinghu']);
+  clusterOptions(show).action((name) => cli.run(show, 'reads', (invocation) => showLine(invocation, name)));
   const isolate = line
     .command('isolate')
     .description('Give a line that shares a group with other lines a group of its own.')
     .argument('<line>', 'line key or name, such as jinghu (see railkv line list)');
-  clusterOptions(isolate)
-    .addHelpText('after', examples(['railkv line isolate jinghu'], ISOLATE_NOTES))
-    .action((name) => cli.run(isolate, 'changes', (invocation) => isolateLine(invocation, name)));
+  addExamples(isolate, ['railkv line isolate jinghu'], ISOLATE_NOTES);
+  clusterOptions(isolate).action((name) =>
+    cli.run(isolate, 'changes', (invocation) => isolateLine(invocation, name)),
+  );
 }
 
 interface LineView extends Line {

@@ -6,7 +6,7 @@ import type { KvLock } from '../../client/index.js';
 import { describe } from '../../env/describe.js';
 import { EXIT, type ExitCode } from '../../proto/exit-codes.js';
 import { CommandFailed } from '../../text/command-failed.js';
-import { type Cli, examples } from '../cli.js';
+import { addExamples, type Cli } from '../cli.js';
 import { parseDurationFlag } from '../dates.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions, type OptionsOf } from '../options.js';
@@ -48,15 +48,14 @@ export function addLock(parent: Command, cli: Cli) {
     .option('--ttl <duration>', 'how long the lock outlives a holder that crashes, from 5s to 400d', '30s')
     .option('--wait <duration>', 'give up after this time; 0 tries once (default: wait without a limit)')
     .option('--value <text>', 'the value of the key while the lock is held (default: the caller name)');
-  const command = clusterOptions(own).addHelpText(
-    'after',
-    examples(
-      [
-        'railkv lock jobs/report --wait 0 -- ./nightly-report.sh',
-        'railkv lock leader/mailer --value "$(hostname)" -- ./mailer',
-      ],
-      NOTES,
-    ),
+  const command = clusterOptions(own);
+  addExamples(
+    command,
+    [
+      'railkv lock jobs/report --wait 0 -- ./nightly-report.sh',
+      'railkv lock leader/mailer --value "$(hostname)" -- ./mailer',
+    ],
+    NOTES,
   );
   command.action((key, words, values) =>
     cli.run(command, 'changes', (invocation) => runLocked(invocation, key, words, values)),

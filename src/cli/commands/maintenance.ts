@@ -3,7 +3,7 @@ import type { Command } from '@commander-js/extra-typings';
 import type { PlacementOperator } from '../../client/index.js';
 import { describeProgress, isOfNode, kindOf, subjectOf } from '../../health/operators.js';
 import { plural } from '../../text/format.js';
-import { type Cli, examples } from '../cli.js';
+import { addExamples, type Cli } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions, type OptionsOf } from '../options.js';
 import { watch } from './operator/follow.js';
@@ -22,9 +22,8 @@ export function addMaintenance(parent: Command, cli: Cli): void {
     );
   addOn(maintenance, cli);
   const off = maintenance.command('off').description('Let the placement driver move replicas again.');
-  clusterOptions(off)
-    .addHelpText('after', examples(['railkv maintenance off'], 'Safe to repeat.'))
-    .action(() => cli.run(off, 'changes', turnOff));
+  addExamples(off, ['railkv maintenance off'], 'Safe to repeat.');
+  clusterOptions(off).action(() => cli.run(off, 'changes', turnOff));
 }
 
 function addOn(maintenance: Command, cli: Cli) {
@@ -34,12 +33,11 @@ function addOn(maintenance: Command, cli: Cli) {
     .option('--repairs', 'still replace lost replicas')
     .option('--reason <text>', 'a note that is shown wherever maintenance blocks something')
     .option('--no-wait', 'return as soon as the setting is stored');
-  const command = clusterOptions(own).addHelpText(
-    'after',
-    examples(
-      ["railkv maintenance on --reason 'rack 7 gets new switches'", 'railkv maintenance on --repairs'],
-      'Safe to repeat; new options replace the previous ones. Maintenance stays on until you run railkv maintenance off. Without --repairs,\nthe replicas of a node that fails in the meantime are not replaced. railkv status shows whether maintenance is on.',
-    ),
+  const command = clusterOptions(own);
+  addExamples(
+    command,
+    ["railkv maintenance on --reason 'rack 7 gets new switches'", 'railkv maintenance on --repairs'],
+    'Safe to repeat; new options replace the previous ones. Maintenance stays on until you run railkv maintenance off. Without --repairs,\nthe replicas of a node that fails in the meantime are not replaced. railkv status shows whether maintenance is on.',
   );
   command.action((values) => cli.run(command, 'changes', (invocation) => turnOn(invocation, values)));
   return command;

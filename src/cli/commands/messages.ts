@@ -6,7 +6,7 @@ import { plural } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';
 import { dateIn, isoIn, timeIn } from '../../text/time-zones.js';
 import { UsageError } from '../../text/usage-error.js';
-import { type Cli, examples } from '../cli.js';
+import { addExamples, type Cli } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
 import { buyerOf, buyerOption, clusterOptions, parseCount, timezoneOption } from '../options.js';
 import type { Json } from '../output/json.js';
@@ -33,29 +33,25 @@ function addList(parent: Command, cli: Cli): void {
     )
     .argument('[reference]', 'the order reference: LINE/TRAIN/DATE/ID', canonicalReference)
     .option('--limit <count>', `maximum number of messages, up to ${LIMIT_MAX}`, '100');
-  clusterOptions(timezoneOption(buyerOption(command)))
-    .addHelpText(
-      'after',
-      examples([
-        'railkv messages',
-        'railkv messages list --limit 5',
-        'railkv messages jinghu/G1/2026-12-01/4711',
-      ]),
-    )
-    .action((reference, values) =>
-      cli.run(command, 'reads', async (invocation) => {
-        if (reference !== undefined) checkReference(reference);
-        const limit = parseCount(values.limit, '--limit', 1, LIMIT_MAX);
-        const client = await invocation.client();
-        const messages = await client.messages.list({
-          ...invocation.call,
-          ...buyerOf(values),
-          limit,
-          ...(reference !== undefined && { reference }),
-        });
-        return listed(messages, reference, invocation);
-      }),
-    );
+  addExamples(command, [
+    'railkv messages',
+    'railkv messages list --limit 5',
+    'railkv messages jinghu/G1/2026-12-01/4711',
+  ]);
+  clusterOptions(timezoneOption(buyerOption(command))).action((reference, values) =>
+    cli.run(command, 'reads', async (invocation) => {
+      if (reference !== undefined) checkReference(reference);
+      const limit = parseCount(values.limit, '--limit', 1, LIMIT_MAX);
+      const client = await invocation.client();
+      const messages = await client.messages.list({
+        ...invocation.call,
+        ...buyerOf(values),
+        limit,
+        ...(reference !== undefined && { reference }),
+      });
+      return listed(messages, reference, invocation);
+    }),
+  );
 }
 
 function addResend(parent: Command, cli: Cli): void {
@@ -64,33 +60,29 @@ function addResend(parent: Command, cli: Cli): void {
     .description('Send a notification again now. The recipient can detect duplicates by the message id.')
     .argument('[id]', 'the message id that railkv messages shows, or REFERENCE#REVISION')
     .option('--all', 'resend every notification that was given up, on the channels that failed');
-  clusterOptions(timezoneOption(buyerOption(command)))
-    .addHelpText(
-      'after',
-      examples([
-        "railkv messages resend 'jinghu/G1/2026-12-01/4711#2' --buyer alice",
-        'railkv messages resend --all',
-      ]),
-    )
-    .action((id, values) =>
-      cli.run(command, 'changes', async (invocation) => {
-        if (values.all && (id ?? values.buyer) !== undefined)
-          throw new UsageError(
-            '--all cannot be combined with a message id or --buyer',
-            'use either --all or the id of one message',
-          );
-        if (values.all) return await resendAll(invocation);
-        if (id === undefined)
-          throw new UsageError('the message id is missing', 'copy an id from railkv messages, or pass --all');
-        const client = await invocation.client();
-        const message = await client.messages.resend(id, { ...invocation.call, ...buyerOf(values) });
-        return {
-          human: resultLine(message),
-          json: messageJson(message, invocation),
-          ...(message.state !== 'told' && { exitCode: EXIT.refused }),
-        };
-      }),
-    );
+  addExamples(command, [
+    "railkv messages resend 'jinghu/G1/2026-12-01/4711#2' --buyer alice",
+    'railkv messages resend --all',
+  ]);
+  clusterOptions(timezoneOption(buyerOption(command))).action((id, values) =>
+    cli.run(command, 'changes', async (invocation) => {
+      if (values.all && (id ?? values.buyer) !== undefined)
+        throw new UsageError(
+          '--all cannot be combined with a message id or --buyer',
+          'use either --all or the id of one message',
+        );
+      if (values.all) return await resendAll(invocation);
+      if (id === undefined)
+        throw new UsageError('the message id is missing', 'copy an id from railkv messages, or pass --all');
+      const client = await invocation.client();
+      const message = await client.messages.resend(id, { ...invocation.call, ...buyerOf(values) });
+      return {
+        human: resultLine(message),
+        json: messageJson(message, invocation),
+        ...(message.state !== 'told' && { exitCode: EXIT.refused }),
+      };
+    }),
+  );
 }
 
 const resultLine = ({ id, state, failure }: OrderMessage): string =>

@@ -17,7 +17,7 @@ import { hasReason } from '../../railway/sales/public-error.js';
 import { confirmHold } from '../../railway/sales/purchase.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { shellWord } from '../../text/shell-word.js';
-import { type Cli, examples } from '../cli.js';
+import { addExamples, type Cli } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
 import {
   buyerOf,
@@ -57,47 +57,44 @@ export function addOrder(parent: Command, cli: Cli): void {
         'read the order of a retired run from the files of railkv archive',
       ).conflicts(['settle', 'read']),
     );
-  clusterOptions(timezoneOption(readOption(buyerOption(command), 'session')))
-    .addHelpText(
-      'after',
-      examples(
-        [
-          'railkv order jinghu/G1/2026-12-01/4711',
-          'railkv order jinghu/G1/2026-12-01/4711 --settle',
-          'railkv order 7KQ2MX --train G1 --date tomorrow',
-        ],
-        'The roles staff, clerk and operator find the order of any buyer. That search is audited.',
-      ),
-    )
-    .action((reference, values) =>
-      cli.run(command, values.settle === true ? 'changes' : 'reads', async (invocation) => {
-        const code = bookingCodeIn(reference, values);
-        if (code !== undefined)
-          return await showListed(await orderOfCode(code, values, invocation), invocation);
-        checkReference(reference);
-        if (values.archive !== undefined) {
-          const { showArchived } = await import('./archive/archived-order.js');
-          return await showArchived(invocation, values.archive, reference, values.buyer);
-        }
-        const client = await invocation.client();
-        const read = values.read === undefined ? {} : { read: values.read };
-        const call = { ...invocation.call, ...read, ...buyerOf(values) };
-        const look = (of: string): Promise<Order> => client.tickets.order(of, call);
-        if (values.settle !== true)
-          return await currentOrder(client, reference, call).then(
-            (current) => showWithHistory(client, current, call, invocation),
-            async (error: unknown) =>
-              showListed(await orderOfAnyBuyer(error, reference, values, invocation), invocation),
-          );
-        const settlement = await client.tickets.settle(reference, { ...invocation.call, ...buyerOf(values) });
-        return await settlementResult(
-          await asOfNow(settlement, look, invocation),
-          reference,
-          invocation,
-          values.buyer,
+  addExamples(
+    command,
+    [
+      'railkv order jinghu/G1/2026-12-01/4711',
+      'railkv order jinghu/G1/2026-12-01/4711 --settle',
+      'railkv order 7KQ2MX --train G1 --date tomorrow',
+    ],
+    'The roles staff, clerk and operator find the order of any buyer. That search is audited.',
+  );
+  clusterOptions(timezoneOption(readOption(buyerOption(command), 'session'))).action((reference, values) =>
+    cli.run(command, values.settle === true ? 'changes' : 'reads', async (invocation) => {
+      const code = bookingCodeIn(reference, values);
+      if (code !== undefined)
+        return await showListed(await orderOfCode(code, values, invocation), invocation);
+      checkReference(reference);
+      if (values.archive !== undefined) {
+        const { showArchived } = await import('./archive/archived-order.js');
+        return await showArchived(invocation, values.archive, reference, values.buyer);
+      }
+      const client = await invocation.client();
+      const read = values.read === undefined ? {} : { read: values.read };
+      const call = { ...invocation.call, ...read, ...buyerOf(values) };
+      const look = (of: string): Promise<Order> => client.tickets.order(of, call);
+      if (values.settle !== true)
+        return await currentOrder(client, reference, call).then(
+          (current) => showWithHistory(client, current, call, invocation),
+          async (error: unknown) =>
+            showListed(await orderOfAnyBuyer(error, reference, values, invocation), invocation),
         );
-      }),
-    );
+      const settlement = await client.tickets.settle(reference, { ...invocation.call, ...buyerOf(values) });
+      return await settlementResult(
+        await asOfNow(settlement, look, invocation),
+        reference,
+        invocation,
+        values.buyer,
+      );
+    }),
+  );
 }
 
 /** Shows an order that staff have found, with its buyer, whom the commands that change the order need. */
@@ -206,10 +203,8 @@ function stepCommand(parent: Command, name: string, description: string) {
     .command(name)
     .description(description)
     .argument('<reference>', REFERENCE, canonicalReference);
-  return clusterOptions(timezoneOption(requestIdOption(buyerOption(command)))).addHelpText(
-    'after',
-    examples([`railkv ${name} jinghu/G1/2026-12-01/4711`]),
-  );
+  addExamples(command, [`railkv ${name} jinghu/G1/2026-12-01/4711`]);
+  return clusterOptions(timezoneOption(requestIdOption(buyerOption(command))));
 }
 
 /** Makes a command, such as `confirm` or `cancel`, call `step` on one order and print the updated order. */

@@ -4,7 +4,7 @@ import { formatAmount, type Order } from '../../client/index.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { plural } from '../../text/format.js';
 import { dateIn, timeIn } from '../../text/time-zones.js';
-import { type Cli, examples } from '../cli.js';
+import { addExamples, type Cli } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
 import { buyerOf, buyerOption, clusterOptions, parseCount, timezoneOption } from '../options.js';
 import { orderJson, stateOf } from '../output/order.js';
@@ -20,44 +20,43 @@ export function addOrders(parent: Command, cli: Cli): void {
     .description('List your orders, newest first. Needs an order service.')
     .option('--limit <count>', `maximum number of orders, up to ${LIMIT_MAX}`, '20')
     .option('--before <number>', 'show the next page: the number that the previous page printed');
-  clusterOptions(timezoneOption(buyerOption(command)))
-    .addHelpText('after', examples(['railkv orders', 'railkv orders --as kiosk-7 --buyer alice -o json']))
-    .action((values) =>
-      cli.run(command, 'reads', async (invocation) => {
-        const limit = parseCount(values.limit, '--limit', 1, LIMIT_MAX);
-        const before =
-          values.before === undefined ? undefined : parseCount(values.before, '--before', 1, 2 ** 32 - 1);
-        const client = await invocation.client();
-        const page = await client.orders.list({
-          ...invocation.call,
-          ...buyerOf(values),
-          limit,
-          ...(before !== undefined && { before }),
-        });
-        const { orders, unanswered, next } = page;
-        const missing = unanswered.map((reference) => `missing: ${reference} cannot be read now\n`).join('');
-        return {
-          human:
-            orders.length === 0
-              ? ''
-              : table(
-                  await translated(
-                    orders.map(({ order }) => order),
-                    invocation,
-                  ),
+  addExamples(command, ['railkv orders', 'railkv orders --as kiosk-7 --buyer alice -o json']);
+  clusterOptions(timezoneOption(buyerOption(command))).action((values) =>
+    cli.run(command, 'reads', async (invocation) => {
+      const limit = parseCount(values.limit, '--limit', 1, LIMIT_MAX);
+      const before =
+        values.before === undefined ? undefined : parseCount(values.before, '--before', 1, 2 ** 32 - 1);
+      const client = await invocation.client();
+      const page = await client.orders.list({
+        ...invocation.call,
+        ...buyerOf(values),
+        limit,
+        ...(before !== undefined && { before }),
+      });
+      const { orders, unanswered, next } = page;
+      const missing = unanswered.map((reference) => `missing: ${reference} cannot be read now\n`).join('');
+      return {
+        human:
+          orders.length === 0
+            ? ''
+            : table(
+                await translated(
+                  orders.map(({ order }) => order),
                   invocation,
                 ),
-          aside: `${plural(orders.length, 'order')}\n${missing}`,
-          ...(next !== undefined && { next: `older ones: railkv orders --before ${next}` }),
-          json: {
-            orders: orders.map(({ order }) => orderJson(viewOf(order, invocation))),
-            unanswered,
-            next: next ?? null,
-          },
-          exitCode: unanswered.length === 0 ? EXIT.ok : EXIT.unavailable,
-        } satisfies Result;
-      }),
-    );
+                invocation,
+              ),
+        aside: `${plural(orders.length, 'order')}\n${missing}`,
+        ...(next !== undefined && { next: `older ones: railkv orders --before ${next}` }),
+        json: {
+          orders: orders.map(({ order }) => orderJson(viewOf(order, invocation))),
+          unanswered,
+          next: next ?? null,
+        },
+        exitCode: unanswered.length === 0 ? EXIT.ok : EXIT.unavailable,
+      } satisfies Result;
+    }),
+  );
 }
 
 function table(orders: readonly Order[], invocation: Invocation): string {

@@ -13,7 +13,7 @@ import { PASSENGERS_MAX } from '../../rules/orders/passenger-choices.js';
 import { formatElapsed, formatJourney, plural } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';
 import { dateIn, isoIn, timeIn } from '../../text/time-zones.js';
-import { type Cli, examples } from '../cli.js';
+import { addExamples, type Cli } from '../cli.js';
 import { checkDate, parseTime, TRAVEL_DATE_HELP } from '../dates.js';
 import type { Invocation, Result } from '../invocation.js';
 import { onLocalDate, zoneOfOffers } from '../local-date.js';
@@ -46,17 +46,16 @@ export function addQuery(parent: Command, cli: Cli) {
         .preset(String(CHANGES_MAX))
         .conflicts(['train', 'class', 'sort']),
     );
-  const command = clusterOptions(timezoneOption(readOption(own, 'stale'))).addHelpText(
-    'after',
-    examples(
-      [
-        "railkv query --from 'Beijing South' --to 'Shanghai Hongqiao' --date tomorrow",
-        "railkv query --from 'Beijing South' --to 'Hangzhou East' --date tomorrow --changes 2",
-        'railkv query --from Beijing --to Shanghai --date tomorrow --time 14:00 --passengers 3 --sort duration',
-        'railkv query --from VNP --to AOH --date +28d --read linearizable -o json',
-      ],
-      'A stale read may count seats that are already sold. The age of the data is shown below the table.\nA train that has left the station is marked "departed", and cannot be bought.\n--changes needs the order service. It leaves out trains that are sold out or have departed, and any journey for which another leaves no earlier, arrives no later and has no more changes.',
-    ),
+  const command = clusterOptions(timezoneOption(readOption(own, 'stale')));
+  addExamples(
+    command,
+    [
+      "railkv query --from 'Beijing South' --to 'Shanghai Hongqiao' --date tomorrow",
+      "railkv query --from 'Beijing South' --to 'Hangzhou East' --date tomorrow --changes 2",
+      'railkv query --from Beijing --to Shanghai --date tomorrow --time 14:00 --passengers 3 --sort duration',
+      'railkv query --from VNP --to AOH --date +28d --read linearizable -o json',
+    ],
+    'A stale read may count seats that are already sold. The age of the data is shown below the table.\nA train that has left the station is marked "departed", and cannot be bought.\n--changes needs the order service. It leaves out trains that are sold out or have departed, and any journey for which another leaves no earlier, arrives no later and has no more changes.',
   );
   command.action((values) =>
     cli.run(command, 'reads', async (invocation) => {

@@ -12,7 +12,7 @@ import { refundOnce } from '../../railway/sales/refund.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { shellWord } from '../../text/shell-word.js';
 import { UsageError } from '../../text/usage-error.js';
-import { type Cli, examples } from '../cli.js';
+import { addExamples, type Cli } from '../cli.js';
 import { agree } from '../confirm.js';
 import { documentOption, passengerIdsOf } from '../documents.js';
 import type { Invocation, Result } from '../invocation.js';
@@ -44,13 +44,11 @@ export function addRefund(parent: Command, cli: Cli) {
     )
     .option('--reason <text>', 'why no fee is charged, for the audit record')
     .option('--yes', 'accept the quoted refund amount without asking');
-  const command = clusterOptions(timezoneOption(requestIdOption(buyerOption(own)))).addHelpText(
-    'after',
-    examples([
-      'railkv refund jinghu/G1/2026-12-01/4711',
-      'railkv refund jinghu/G1/2026-12-01/4711 --buyer alice --no-fee --reason "four hours late"',
-    ]),
-  );
+  const command = clusterOptions(timezoneOption(requestIdOption(buyerOption(own))));
+  addExamples(command, [
+    'railkv refund jinghu/G1/2026-12-01/4711',
+    'railkv refund jinghu/G1/2026-12-01/4711 --buyer alice --no-fee --reason "four hours late"',
+  ]);
   command.action((reference, given) =>
     cli.run(command, 'changes', async (invocation) => {
       checkReference(reference);

@@ -14,7 +14,7 @@ import { placementReplicasFor } from '../../rules/cluster/placement-size.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { plural } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';
-import { type Cli, examples } from '../cli.js';
+import { addExamples, type Cli } from '../cli.js';
 import { confirmWorse } from '../confirm.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions, type OptionsOf } from '../options.js';
@@ -33,9 +33,8 @@ export function addReplication(parent: Command, cli: Cli): void {
   const show = replication
     .command('show', { isDefault: true })
     .description('Show the defaults, and the wanted and actual numbers of the groups. This is the default.');
-  clusterOptions(show)
-    .addHelpText('after', examples(['railkv replication', 'railkv replication show -o json']))
-    .action(() => cli.run(show, 'reads', showReplication));
+  addExamples(show, ['railkv replication', 'railkv replication show -o json']);
+  clusterOptions(show).action(() => cli.run(show, 'reads', showReplication));
   addSet(replication, cli);
 }
 
@@ -46,9 +45,11 @@ function addSet(replication: Command, cli: Cli) {
     .argument('<replicas>', 'the number of voters, from 1 to 7')
     .option('--ack-quorum <count>', 'how many of them must store a sale (default: a majority)')
     .option('--all', 'also change every existing group, and wait until all have these numbers');
-  const command = clusterOptions(changeOptions(own)).addHelpText(
-    'after',
-    examples(['railkv replication set 3 --all', 'railkv replication set 5 --ack-quorum 2 --dry-run'], NOTES),
+  const command = clusterOptions(changeOptions(own));
+  addExamples(
+    command,
+    ['railkv replication set 3 --all', 'railkv replication set 5 --ack-quorum 2 --dry-run'],
+    NOTES,
   );
   command.action((replicas, values) =>
     cli.run(command, 'changes', (invocation) => setReplication(invocation, replicas, values)),

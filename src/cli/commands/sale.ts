@@ -1,6 +1,6 @@
 /** `railkv sale open|close|times`: starts, stops or schedules ticket sales for a run (one train on one date). */
 import type { Command } from '@commander-js/extra-typings';
-import { type Cli, examples } from '../cli.js';
+import { addExamples, type Cli } from '../cli.js';
 import { checkDate } from '../dates.js';
 import { findRun } from '../find-run.js';
 import { clusterOptions, requestIdOf, requestIdOption, timezoneOption } from '../options.js';
@@ -25,19 +25,18 @@ export function addSale(parent: Command, cli: Cli): void {
 
 function addSetSale(sale: Command, cli: Cli, name: string, description: string, open: boolean): void {
   const command = runOptions(sale.command(name).description(description));
-  clusterOptions(timezoneOption(requestIdOption(command)))
-    .addHelpText('after', examples([`railkv sale ${name} --train G1 --date +14d`]))
-    .action((values) =>
-      cli.run(command, 'changes', async (invocation) => {
-        checkDate(values.date);
-        const client = await invocation.client();
-        const { run, title, json } = await findRun(client, values, invocation);
-        await settled(client.tickets.setSale(run, open, { ...invocation.call, ...requestIdOf(values) }));
-        const state = open ? 'open' : 'closed';
-        return {
-          human: `sale of ${title} is ${state}\n`,
-          json: { ...json, open },
-        };
-      }),
-    );
+  addExamples(command, [`railkv sale ${name} --train G1 --date +14d`]);
+  clusterOptions(timezoneOption(requestIdOption(command))).action((values) =>
+    cli.run(command, 'changes', async (invocation) => {
+      checkDate(values.date);
+      const client = await invocation.client();
+      const { run, title, json } = await findRun(client, values, invocation);
+      await settled(client.tickets.setSale(run, open, { ...invocation.call, ...requestIdOf(values) }));
+      const state = open ? 'open' : 'closed';
+      return {
+        human: `sale of ${title} is ${state}\n`,
+        json: { ...json, open },
+      };
+    }),
+  );
 }

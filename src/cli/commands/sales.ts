@@ -10,7 +10,7 @@ import {
   salesToWire,
 } from '../../proto/placement-names.js';
 import { CommandFailed } from '../../text/command-failed.js';
-import { type Cli, examples } from '../cli.js';
+import { addExamples, type Cli } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions } from '../options.js';
 
@@ -31,24 +31,21 @@ export function addSales(parent: Command, cli: Cli): void {
       '--forget-fares <line>',
       'record that a line no longer has fares, so that its seats are sold without a price',
     );
-  clusterOptions(command)
-    .addHelpText(
-      'after',
-      examples(
-        ['railkv sales', 'railkv sales notify', 'railkv sales paid', 'railkv sales --forget-fares huning'],
-        `${SALES_MODES.map((mode) => `${salesModeName(mode).padEnd(6)}  ${MEANING[mode]}`).join('\n')}
+  addExamples(
+    command,
+    ['railkv sales', 'railkv sales notify', 'railkv sales paid', 'railkv sales --forget-fares huning'],
+    `${SALES_MODES.map((mode) => `${salesModeName(mode).padEnd(6)}  ${MEANING[mode]}`).join('\n')}
 
 "told" is an alias of "notify", and is the name of that mode in JSON output. The modes notify and paid need running services (see
 railkv services --help). Existing orders are not changed. In every mode, railkv buy sells without a price on a line that has
 fares only with --no-price, which needs the role seller, service or operator. An order service records the lines that its fares
 cover. Before you use --forget-fares, remove the line's fares from the files, because the service would record them again.`,
-      ),
-    )
-    .action((mode, { forgetFares }) =>
-      cli.run(command, (mode ?? forgetFares) === undefined ? 'reads' : 'changes', (invocation) =>
-        run(invocation, mode && salesModeOf(mode), forgetFares),
-      ),
-    );
+  );
+  clusterOptions(command).action((mode, { forgetFares }) =>
+    cli.run(command, (mode ?? forgetFares) === undefined ? 'reads' : 'changes', (invocation) =>
+      run(invocation, mode && salesModeOf(mode), forgetFares),
+    ),
+  );
 }
 
 async function run(

@@ -3,7 +3,7 @@ import type { Command } from '@commander-js/extra-typings';
 import { documentEnding, type SavedPassenger } from '../../client/index.js';
 import { SAVED_PASSENGERS_MAX } from '../../railway/sales/rules/passenger-rules.js';
 import { UsageError } from '../../text/usage-error.js';
-import { type Cli, examples } from '../cli.js';
+import { addExamples, type Cli } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
 import { buyerOf, buyerOption, clusterOptions, type OptionsOf } from '../options.js';
 import { renderTable } from '../output/table.js';
@@ -18,16 +18,15 @@ export function addSavedPassengers(parent: Command, cli: Cli) {
     .option('--document <number>', "with --save: the number of the passenger's identity document")
     .option('--kind <kind>', 'with --save: the usual reduced fare, such as child')
     .option('--remove <label|id>', 'remove the passengers with this label or id');
-  const command = clusterOptions(buyerOption(own)).addHelpText(
-    'after',
-    examples(
-      [
-        'railkv saved-passengers',
-        'railkv saved-passengers --save Mei --document E12345678 --kind child',
-        'railkv saved-passengers --remove Mei',
-      ],
-      `The shop offers the same list. To order for a saved passenger, pass the id to railkv buy --passenger. A buyer can save ${SAVED_PASSENGERS_MAX} passengers.`,
-    ),
+  const command = clusterOptions(buyerOption(own));
+  addExamples(
+    command,
+    [
+      'railkv saved-passengers',
+      'railkv saved-passengers --save Mei --document E12345678 --kind child',
+      'railkv saved-passengers --remove Mei',
+    ],
+    `The shop offers the same list. To order for a saved passenger, pass the id to railkv buy --passenger. A buyer can save ${SAVED_PASSENGERS_MAX} passengers.`,
   );
   command.action((values) =>
     cli.run(command, (values.save ?? values.remove) === undefined ? 'reads' : 'changes', async (invocation) =>

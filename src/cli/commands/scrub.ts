@@ -6,7 +6,7 @@ import { EXIT } from '../../proto/exit-codes.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { formatBytes, plural } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';
-import { type Cli, examples } from '../cli.js';
+import { addExamples, type Cli } from '../cli.js';
 import { unknownGroup } from '../group-number.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions, type OptionsOf, parseCount } from '../options.js';
@@ -39,10 +39,8 @@ export function addScrub(parent: Command, cli: Cli) {
     .description('Verify every stored row on the running nodes, and compare the replicas.')
     .option('--node <id...>', 'only these nodes')
     .option('--group <group...>', 'only these groups');
-  const command = clusterOptions(own).addHelpText(
-    'after',
-    examples(['railkv scrub', 'railkv scrub --node n2 --group 2 3'], NOTES),
-  );
+  const command = clusterOptions(own);
+  addExamples(command, ['railkv scrub', 'railkv scrub --node n2 --group 2 3'], NOTES);
   command.action((values) => cli.run(command, 'reads', (invocation) => scrub(invocation, values)));
   return command;
 }

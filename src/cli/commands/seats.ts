@@ -4,7 +4,7 @@ import type { CoachSeats, Offer } from '../../client/index.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { shellWord } from '../../text/shell-word.js';
 import { dateIn } from '../../text/time-zones.js';
-import { type Cli, examples } from '../cli.js';
+import { addExamples, type Cli } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions, type OptionsOf, timezoneOption } from '../options.js';
 import { renderCoach } from '../output/seat-map.js';
@@ -20,15 +20,14 @@ export function addSeats(parent: Command, cli: Cli) {
   const own = journeyOptions(seats)
     .option('--class <class>', 'show only the coaches of this class')
     .option('--coach <number>', 'show only this coach');
-  const command = clusterOptions(timezoneOption(own)).addHelpText(
-    'after',
-    examples(
-      [
-        "railkv seats --train G1 --date +14d --from 'Beijing South' --to 'Shanghai Hongqiao' --class first",
-        'railkv seats --train G1 --date +14d --from VNP --to AOH --coach 3 -o json',
-      ],
-      'A seat is named by its coach, row and letter: 3-12A is seat 12A of coach 3. Buy it with railkv buy --seat 3-12A.',
-    ),
+  const command = clusterOptions(timezoneOption(own));
+  addExamples(
+    command,
+    [
+      "railkv seats --train G1 --date +14d --from 'Beijing South' --to 'Shanghai Hongqiao' --class first",
+      'railkv seats --train G1 --date +14d --from VNP --to AOH --coach 3 -o json',
+    ],
+    'A seat is named by its coach, row and letter: 3-12A is seat 12A of coach 3. Buy it with railkv buy --seat 3-12A.',
   );
   command.action((values) => cli.run(command, 'reads', (invocation) => showSeats(values, invocation)));
   return command;

@@ -3,7 +3,7 @@
 import { type Command, Option } from '@commander-js/extra-typings';
 import { LOG_LEVELS } from '../../ops/launch/node/join-request.js';
 import { serveNode } from '../../ops/launch/node/serve.js';
-import { type Cli, examples } from '../cli.js';
+import { addExamples, type Cli } from '../cli.js';
 import { collect, commaList, optionGroup, securityOptions } from '../options.js';
 
 const GROUP = 'A node that joins, or has joined:';
@@ -18,26 +18,23 @@ export function addServe(parent: Command, cli: Cli): void {
     )
     .option('--node <id>', 'the id of the node in the cluster file')
     .option('--config <file>', 'the cluster file (default: cluster.yaml here)');
-  joinOptions(command)
-    .addHelpText(
-      'after',
-      examples(
-        [
-          'railkv serve --config cluster.yaml --node n1',
-          'railkv serve --node n2 > n2.log &',
-          'railkv serve --join 127.0.0.1:7201 --data ./n4 --peer 127.0.0.1:7104 --client 127.0.0.1:7204 --label zone=b',
-          'railkv serve --data ./n4     # every later start of that node',
-          'railkv serve --node n4 --join 127.0.0.1:7201     # a node added to the cluster file later',
-        ],
-        NOTES,
-      ),
-    )
-    .action((values) =>
-      cli.run(command, 'serves', async ({ host }) => {
-        const exitCode = await serveNode(values, host);
-        return { human: '', json: {}, exitCode };
-      }),
-    );
+  addExamples(
+    command,
+    [
+      'railkv serve --config cluster.yaml --node n1',
+      'railkv serve --node n2 > n2.log &',
+      'railkv serve --join 127.0.0.1:7201 --data ./n4 --peer 127.0.0.1:7104 --client 127.0.0.1:7204 --label zone=b',
+      'railkv serve --data ./n4     # every later start of that node',
+      'railkv serve --node n4 --join 127.0.0.1:7201     # a node added to the cluster file later',
+    ],
+    NOTES,
+  );
+  joinOptions(command).action((values) =>
+    cli.run(command, 'serves', async ({ host }) => {
+      const exitCode = await serveNode(values, host);
+      return { human: '', json: {}, exitCode };
+    }),
+  );
 }
 
 const joinOptions = optionGroup((command: Command) =>

@@ -3,7 +3,7 @@
 import { type Command, Option } from '@commander-js/extra-typings';
 import { serveServices } from '../../ops/launch/services/serve-services.js';
 import { EXIT } from '../../proto/exit-codes.js';
-import { type Cli, examples } from '../cli.js';
+import { addExamples, type Cli } from '../cli.js';
 import { soldFareOptions } from '../fare-options.js';
 import { commaList, securityOptions } from '../options.js';
 
@@ -60,22 +60,19 @@ export function addServices(parent: Command, cli: Cli): void {
       commaList,
     )
     .option('--config <file>', 'the cluster file (default: cluster.yaml here)');
-  securityOptions(soldFareOptions(command))
-    .addHelpText(
-      'after',
-      examples(
-        [
-          'railkv services --cluster-id main-1a2b3c4d --fares fares/ --bank http://127.0.0.1:7600 --bank-secret .railkv/bank/secret',
-          'railkv services --config cluster.yaml --only notifications',
-          'railkv services --cluster-id main-1a2b3c4d --sandbox',
-        ],
-        NOTES,
-      ),
-    )
-    .action((values) =>
-      cli.run(command, 'serves', async ({ host }) => {
-        await serveServices(values, host);
-        return { human: '', json: {}, exitCode: EXIT.ok };
-      }),
-    );
+  addExamples(
+    command,
+    [
+      'railkv services --cluster-id main-1a2b3c4d --fares fares/ --bank http://127.0.0.1:7600 --bank-secret .railkv/bank/secret',
+      'railkv services --config cluster.yaml --only notifications',
+      'railkv services --cluster-id main-1a2b3c4d --sandbox',
+    ],
+    NOTES,
+  );
+  securityOptions(soldFareOptions(command)).action((values) =>
+    cli.run(command, 'serves', async ({ host }) => {
+      await serveServices(values, host);
+      return { human: '', json: {}, exitCode: EXIT.ok };
+    }),
+  );
 }

@@ -22,7 +22,7 @@ import { ownWithdrawals } from '../../ops/launch/own-withdrawals.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { salesModeName } from '../../proto/placement-names.js';
 import { formatElapsed, plural } from '../../text/format.js';
-import { type Cli, examples } from '../cli.js';
+import { addExamples, type Cli } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions, type OptionsOf } from '../options.js';
 import type { Colours } from '../output/colour.js';
@@ -43,17 +43,16 @@ export function addStatus(parent: Command, cli: Cli) {
       '--ignore <kinds>',
       'comma-separated kinds of problems to show as notes, which do not change the exit code',
     );
-  const command = clusterOptions(own).addHelpText(
-    'after',
-    examples(
-      [
-        'railkv status',
-        'railkv status --groups',
-        'railkv status --ignore messages-late,messages-given-up',
-        'railkv status -o json',
-      ],
-      NOTES,
-    ),
+  const command = clusterOptions(own);
+  addExamples(
+    command,
+    [
+      'railkv status',
+      'railkv status --groups',
+      'railkv status --ignore messages-late,messages-given-up',
+      'railkv status -o json',
+    ],
+    NOTES,
   );
   command.action((values) =>
     cli.run(command, 'reads', async (invocation) => {

@@ -13,7 +13,7 @@ import { LANGUAGES } from '../../railway/sales/texts/language.js';
 import { calendarEntry } from '../../railway/sales/ticket/calendar-entry.js';
 import { requireSold, ticketFile, ticketStyle } from '../../railway/sales/ticket/ticket-document.js';
 import { UsageError } from '../../text/usage-error.js';
-import { type Cli, examples } from '../cli.js';
+import { addExamples, type Cli } from '../cli.js';
 import { buyerOf, buyerOption, clusterOptions } from '../options.js';
 import { canonicalReference, checkReference } from '../references.js';
 import { languageOf } from './contact.js';
@@ -33,54 +33,50 @@ export function addTicket(parent: Command, cli: Cli): void {
     .addOption(
       new Option('--language <language>', 'language of the file (default: from LANG)').choices(LANGUAGES),
     );
-  clusterOptions(buyerOption(command))
-    .addHelpText(
-      'after',
-      examples([
-        'railkv ticket jinghu/G1/2026-12-01/4711',
-        'railkv ticket jinghu/G1/2026-12-01/4711 --calendar --file trip.ics',
-      ]),
-    )
-    .action((reference, values) =>
-      cli.run(command, 'reads', async (invocation) => {
-        checkReference(reference);
-        const cluster =
-          values.config !== undefined || existsSync(DEFAULT_CONFIG)
-            ? readClusterFile(values.config)
-            : undefined;
-        const site = { brand: brandOf(cluster), shopUrl: shopUrlOf(cluster) };
-        const client = await invocation.client();
-        const call = { ...invocation.call, ...buyerOf(values) };
-        const placed = (await client.orders.available(invocation.call))
-          ? await client.orders.get(reference, { ...call, barcodes: true })
-          : { order: await client.tickets.order(reference, call) };
-        const nowMs = invocation.terminal.now();
-        const view = viewOrder(placed, nowMs);
-        requireSold(view);
-        const journey = await journeyWithBarcodes(client, view, call, nowMs);
-        const style = await ticketStyle(
-          client.tickets,
-          journey,
-          values.language ?? languageOf(invocation.terminal),
-          site,
-        );
-        const { name, content } = values.calendar
-          ? calendarEntry(journey, style)
-          : ticketFile(journey, style, nowMs);
-        const { file = name } = values;
-        const json = { reference, bookingCode: bookingCode(view.order.orderId) };
-        if (file === '-') return { human: Buffer.from(content), json: { ...json, content } };
-        save(file, content);
-        const lacksCodes = !values.calendar && view.barcodes === undefined;
-        return {
-          human: `saved ${file}\n`,
-          ...(lacksCodes && {
-            aside: 'the tickets have no QR code, because no order service with a barcode key runs\n',
-          }),
-          json: { ...json, file },
-        };
-      }),
-    );
+  addExamples(command, [
+    'railkv ticket jinghu/G1/2026-12-01/4711',
+    'railkv ticket jinghu/G1/2026-12-01/4711 --calendar --file trip.ics',
+  ]);
+  clusterOptions(buyerOption(command)).action((reference, values) =>
+    cli.run(command, 'reads', async (invocation) => {
+      checkReference(reference);
+      const cluster =
+        values.config !== undefined || existsSync(DEFAULT_CONFIG)
+          ? readClusterFile(values.config)
+          : undefined;
+      const site = { brand: brandOf(cluster), shopUrl: shopUrlOf(cluster) };
+      const client = await invocation.client();
+      const call = { ...invocation.call, ...buyerOf(values) };
+      const placed = (await client.orders.available(invocation.call))
+        ? await client.orders.get(reference, { ...call, barcodes: true })
+        : { order: await client.tickets.order(reference, call) };
+      const nowMs = invocation.terminal.now();
+      const view = viewOrder(placed, nowMs);
+      requireSold(view);
+      const journey = await journeyWithBarcodes(client, view, call, nowMs);
+      const style = await ticketStyle(
+        client.tickets,
+        journey,
+        values.language ?? languageOf(invocation.terminal),
+        site,
+      );
+      const { name, content } = values.calendar
+        ? calendarEntry(journey, style)
+        : ticketFile(journey, style, nowMs);
+      const { file = name } = values;
+      const json = { reference, bookingCode: bookingCode(view.order.orderId) };
+      if (file === '-') return { human: Buffer.from(content), json: { ...json, content } };
+      save(file, content);
+      const lacksCodes = !values.calendar && view.barcodes === undefined;
+      return {
+        human: `saved ${file}\n`,
+        ...(lacksCodes && {
+          aside: 'the tickets have no QR code, because no order service with a barcode key runs\n',
+        }),
+        json: { ...json, file },
+      };
+    }),
+  );
 }
 
 /** Only its owner may read the file, because a barcode is proof of a ticket. */

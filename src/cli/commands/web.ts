@@ -1,7 +1,7 @@
 /** `railkv web`: runs the web gateway until the process is stopped. */
 import { type Command, Option } from '@commander-js/extra-typings';
 import { EXIT } from '../../proto/exit-codes.js';
-import { type Cli, examples } from '../cli.js';
+import { addExamples, type Cli } from '../cli.js';
 import { commaList } from '../options.js';
 
 const NOTES = `The gateway is stateless, so any number of them can serve one cluster. Orders need a running order service (railkv services).
@@ -45,24 +45,21 @@ export function addWeb(parent: Command, cli: Cli): void {
       commaList,
     )
     .option('--config <file>', 'the cluster file (default: cluster.yaml here)');
-  command
-    .addHelpText(
-      'after',
-      examples(
-        [
-          'railkv web',
-          'railkv web --only shop --shop 0.0.0.0:7500 --public-url https://tickets.example',
-          'railkv web --config /etc/railkv/cluster.yaml --only console',
-        ],
-        NOTES,
-      ),
-    )
-    .action((values) =>
-      cli.run(command, 'serves', async ({ host, caller }) => {
-        // The help and shell completion load every command, so the gateway's libraries are imported only here.
-        const { serveWeb } = await import('../../ops/launch/web/serve-web.js');
-        await serveWeb(values, host, caller);
-        return { human: '', json: {}, exitCode: EXIT.ok };
-      }),
-    );
+  addExamples(
+    command,
+    [
+      'railkv web',
+      'railkv web --only shop --shop 0.0.0.0:7500 --public-url https://tickets.example',
+      'railkv web --config /etc/railkv/cluster.yaml --only console',
+    ],
+    NOTES,
+  );
+  command.action((values) =>
+    cli.run(command, 'serves', async ({ host, caller }) => {
+      // The help and shell completion load every command, so the gateway's libraries are imported only here.
+      const { serveWeb } = await import('../../ops/launch/web/serve-web.js');
+      await serveWeb(values, host, caller);
+      return { human: '', json: {}, exitCode: EXIT.ok };
+    }),
+  );
 }

@@ -14,7 +14,7 @@ import { SEAL_AFTER_MS } from '../../../rules/trains/run-limits.js';
 import { formatBytes, plural } from '../../../text/format.js';
 import { formatDuration, parseDuration } from '../../../text/quantities.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { recordSuccess } from '../../deployed-job.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, type OptionsOf } from '../../options.js';
@@ -32,16 +32,15 @@ export function addArchive(parent: Command, cli: Cli) {
     .option('--keep <duration>', 'keep a run in the store for this long after its arrival', '35d')
     .option('--with-passengers', 'write the passenger ids too, which cannot be erased from the files later')
     .option('--dry-run', 'only count the runs that are old enough');
-  const command = clusterOptions(own).addHelpText(
-    'after',
-    examples(
-      [
-        'railkv archive /srv/railkv-archive --dry-run',
-        'railkv archive /srv/railkv-archive --keep 35d',
-        'railkv order jinghu/G1/2026-12-01/4711 --archive /srv/railkv-archive',
-      ],
-      'A run stays in the store while it has a pending payment, refund or notification, and for 30 days after its last refund. The command can be interrupted and repeated at any time. It needs the role operator.',
-    ),
+  const command = clusterOptions(own);
+  addExamples(
+    command,
+    [
+      'railkv archive /srv/railkv-archive --dry-run',
+      'railkv archive /srv/railkv-archive --keep 35d',
+      'railkv order jinghu/G1/2026-12-01/4711 --archive /srv/railkv-archive',
+    ],
+    'A run stays in the store while it has a pending payment, refund or notification, and for 30 days after its last refund. The command can be interrupted and repeated at any time. It needs the role operator.',
   );
   command.action((directory, values) =>
     cli.run(command, values.dryRun ? 'reads' : 'changes', (invocation) =>

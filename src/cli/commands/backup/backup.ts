@@ -1,6 +1,6 @@
 /** `railkv backup`: copies the cluster's logs to a directory or to S3 every second, and restores the cluster to a point in time. */
 import type { Command } from '@commander-js/extra-typings';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { clusterOptions } from '../../options.js';
 import { requestBase } from './base.js';
 import { addList, addPrune, addVerify } from './inspect.js';
@@ -25,34 +25,30 @@ function addRunning(backup: Command, cli: Cli): void {
   const running = backup
     .command('run')
     .description('Copy the new log entries to the target every second, and a base once a day.');
-  clusterOptions(running)
-    .addHelpText(
-      'after',
-      examples(['railkv backup run', 'railkv backup run --config /etc/railkv/cluster.yaml'], RUN_NOTES),
-    )
-    .action((values) => cli.run(running, 'serves', (invocation) => run(invocation, values)));
+  addExamples(
+    running,
+    ['railkv backup run', 'railkv backup run --config /etc/railkv/cluster.yaml'],
+    RUN_NOTES,
+  );
+  clusterOptions(running).action((values) =>
+    cli.run(running, 'serves', (invocation) => run(invocation, values)),
+  );
   const saving = backup
     .command('base')
     .description('Make the running backup save a base now, and wait until it is complete.');
-  clusterOptions(saving)
-    .addHelpText(
-      'after',
-      examples(
-        ['railkv backup base'],
-        'Later points then need no earlier object. It also acknowledges the faults that railkv status reports as backup-damaged.',
-      ),
-    )
-    .action(() => cli.run(saving, 'changes', requestBase));
+  addExamples(
+    saving,
+    ['railkv backup base'],
+    'Later points then need no earlier object. It also acknowledges the faults that railkv status reports as backup-damaged.',
+  );
+  clusterOptions(saving).action(() => cli.run(saving, 'changes', requestBase));
   const stopping = backup
     .command('off')
     .description('Record that the cluster has no continuous backup, after its process was stopped.');
-  clusterOptions(stopping)
-    .addHelpText(
-      'after',
-      examples(
-        ['railkv backup off'],
-        'The nodes stop keeping their logs for it, and railkv status stops reporting it. No object is deleted.',
-      ),
-    )
-    .action(() => cli.run(stopping, 'changes', off));
+  addExamples(
+    stopping,
+    ['railkv backup off'],
+    'The nodes stop keeping their logs for it, and railkv status stops reporting it. No object is deleted.',
+  );
+  clusterOptions(stopping).action(() => cli.run(stopping, 'changes', off));
 }

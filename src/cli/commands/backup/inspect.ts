@@ -20,7 +20,7 @@ import { drill } from '../../../ops/backup/continuous/work-folder.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { confirm } from '../../confirm.js';
 import { parseDurationFlag } from '../../dates.js';
 import type { Invocation, Result } from '../../invocation.js';
@@ -50,10 +50,8 @@ export function addList(backup: Command, cli: Cli) {
       '--changes <duration>',
       'also list the imports, amendments, large deletions and erasures of this recent time, each with the point before it',
     );
-  const command = outputOption(backupOptions(own)).addHelpText(
-    'after',
-    examples(['railkv backup list', 'railkv backup list --changes 2h']),
-  );
+  const command = outputOption(backupOptions(own));
+  addExamples(command, ['railkv backup list', 'railkv backup list --changes 2h']);
   command.action((values) => cli.run(command, 'reads', (invocation) => list(invocation, values)));
   return command;
 }
@@ -171,12 +169,11 @@ export function addVerify(backup: Command, cli: Cli) {
       '--drill',
       'also restore the newest point into a temporary folder (TMPDIR), audit it and delete it',
     );
-  const command = outputOption(backupOptions(own)).addHelpText(
-    'after',
-    examples(
-      ['railkv backup verify', 'railkv backup verify --drill'],
-      'A drill starts no node and no service, so it cannot move money.',
-    ),
+  const command = outputOption(backupOptions(own));
+  addExamples(
+    command,
+    ['railkv backup verify', 'railkv backup verify --drill'],
+    'A drill starts no node and no service, so it cannot move money.',
   );
   command.action((values) => cli.run(command, 'reads', (invocation) => verify(invocation, values)));
   return command;
@@ -245,10 +242,8 @@ export function addPrune(backup: Command, cli: Cli) {
     .description('Delete the whole backup of a former cluster, to which no retention applies.')
     .argument('<cluster>', "the cluster's id, from railkv backup list")
     .option('--yes', 'do not ask');
-  const command = outputOption(targetOptions(own)).addHelpText(
-    'after',
-    examples(['railkv backup prune tickets-5f3a9c01']),
-  );
+  const command = outputOption(targetOptions(own));
+  addExamples(command, ['railkv backup prune tickets-5f3a9c01']);
   command.action((from, values) =>
     cli.run(command, 'reads', (invocation) => prune(invocation, from, values)),
   );

@@ -12,7 +12,7 @@ import { restorePlace } from '../../../ops/backup/restore.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { confirm } from '../../confirm.js';
 import { parseExactTime } from '../../dates.js';
 import type { Invocation, Result } from '../../invocation.js';
@@ -48,16 +48,15 @@ export function addRestore(backup: Command, cli: Cli) {
     )
     .option('--skip-erasures', 'do not repeat the erasures that follow the point')
     .option('--yes', 'do not ask before discarding later writes');
-  const command = outputOption(backupOptions(own)).addHelpText(
-    'after',
-    examples(
-      [
-        'railkv backup restore',
-        'railkv backup restore --to 2026-12-01T08:00:30+08:00 --config new.yaml',
-        'railkv backup restore --target s3://railway-backups/railkv --key-from backup.key --snapshot restored',
-      ],
-      RESTORE_NOTES,
-    ),
+  const command = outputOption(backupOptions(own));
+  addExamples(
+    command,
+    [
+      'railkv backup restore',
+      'railkv backup restore --to 2026-12-01T08:00:30+08:00 --config new.yaml',
+      'railkv backup restore --target s3://railway-backups/railkv --key-from backup.key --snapshot restored',
+    ],
+    RESTORE_NOTES,
   );
   command.action((values) => cli.run(command, 'reads', (invocation) => restore(invocation, values)));
   return command;

@@ -3,7 +3,7 @@ import type { Command } from '@commander-js/extra-typings';
 import { makeAuthorities } from '../../../ops/deploy/pki/authority.js';
 import { keepReplacedKeys } from '../../../ops/deploy/pki/replacing.js';
 import { shellWord } from '../../../text/shell-word.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import {
   certOptions,
   checkClusterName,
@@ -23,25 +23,22 @@ export function addCertAuthorities(parent: Command, cli: Cli): void {
     .command('ca')
     .description("Create a cluster's certificate authorities (CAs) and the key that signs its tokens.")
     .requiredOption('--cluster-name <name>', "the cluster's name (cluster.name in the cluster file)");
-  certOptions(command, 3_650, REPLACES_KEYS)
-    .addHelpText(
-      'after',
-      examples(
-        ['railkv cert ca --cluster-name main', 'railkv cert ca --cluster-name main --dir /secure/ca'],
-        NOTES,
-      ),
-    )
-    .action((values) =>
-      cli.run(command, 'reads', async ({ terminal }) => {
-        const { clusterName: cluster, dir, force } = values;
-        checkClusterName(cluster);
-        const files = makeAuthorities(dir, cluster, validityOf(values, terminal.now()));
-        const aside = keptNote(keepReplacedKeys(files, force === true));
-        const report = writeAndReport(files, force === true, [
-          `create the certificates of each node: railkv cert node n1 --host 10.0.0.1 --dir ${shellWord(dir)}`,
-          `then move the CA keys (${dir}/*.key) to a place that no node can read`,
-        ]);
-        return { ...report, aside };
-      }),
-    );
+  addExamples(
+    command,
+    ['railkv cert ca --cluster-name main', 'railkv cert ca --cluster-name main --dir /secure/ca'],
+    NOTES,
+  );
+  certOptions(command, 3_650, REPLACES_KEYS).action((values) =>
+    cli.run(command, 'reads', async ({ terminal }) => {
+      const { clusterName: cluster, dir, force } = values;
+      checkClusterName(cluster);
+      const files = makeAuthorities(dir, cluster, validityOf(values, terminal.now()));
+      const aside = keptNote(keepReplacedKeys(files, force === true));
+      const report = writeAndReport(files, force === true, [
+        `create the certificates of each node: railkv cert node n1 --host 10.0.0.1 --dir ${shellWord(dir)}`,
+        `then move the CA keys (${dir}/*.key) to a place that no node can read`,
+      ]);
+      return { ...report, aside };
+    }),
+  );
 }

@@ -11,7 +11,7 @@ import {
   publicPemOf,
 } from '../../../ops/local-cluster/barcode-key.js';
 import { shellWord } from '../../../text/shell-word.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { outputOption } from '../../options.js';
 import { keptNote, REPLACES_KEYS } from './cert-options.js';
 
@@ -23,24 +23,23 @@ export function addCertBarcode(parent: Command, cli: Cli): void {
     .description('Create the key pair that signs the barcodes of tickets.')
     .option('--dir <directory>', 'directory for barcode.key and barcode.pub', DEFAULT_DIRECTORY)
     .option('--force', REPLACES_KEYS);
-  outputOption(command)
-    .addHelpText('after', examples(['railkv cert barcode', 'railkv cert barcode --dir keys/2027'], NOTES))
-    .action(({ dir, force }) =>
-      cli.run(command, 'reads', async () => {
-        const text = newBarcodeKey();
-        const [key, publicKey] = [join(dir, BARCODE_KEY_FILE), join(dir, BARCODE_PUBLIC_FILE)];
-        const files = [
-          { path: key, text, secret: true },
-          { path: publicKey, text: publicPemOf(text), secret: false },
-        ];
-        const aside = keptNote(keepReplacedKeys(files, force === true));
-        writeNewFiles(files, force === true);
-        return {
-          aside,
-          human: `  ${key}  signs barcodes; secret, 0600\n  ${publicKey}  verifies them\n`,
-          next: `railkv services --barcode-key-from ${shellWord(key)} ...`,
-          json: { key, publicKey },
-        };
-      }),
-    );
+  addExamples(command, ['railkv cert barcode', 'railkv cert barcode --dir keys/2027'], NOTES);
+  outputOption(command).action(({ dir, force }) =>
+    cli.run(command, 'reads', async () => {
+      const text = newBarcodeKey();
+      const [key, publicKey] = [join(dir, BARCODE_KEY_FILE), join(dir, BARCODE_PUBLIC_FILE)];
+      const files = [
+        { path: key, text, secret: true },
+        { path: publicKey, text: publicPemOf(text), secret: false },
+      ];
+      const aside = keptNote(keepReplacedKeys(files, force === true));
+      writeNewFiles(files, force === true);
+      return {
+        aside,
+        human: `  ${key}  signs barcodes; secret, 0600\n  ${publicKey}  verifies them\n`,
+        next: `railkv services --barcode-key-from ${shellWord(key)} ...`,
+        json: { key, publicKey },
+      };
+    }),
+  );
 }

@@ -11,7 +11,7 @@ import { CALLER_SHAPE, describePrincipal, NAME_SHAPE, principalOfNames } from '.
 import { isAgencyBuyerId } from '../../../rules/orders/agency-buyers.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { certOptions, roleOption, validityOf, writeAndReport } from './cert-options.js';
 
 /** Host name syntax from RFC 1123. The last label may not be a number, so that a mistyped IP address is rejected. */
@@ -33,35 +33,32 @@ export function addCertNode(parent: Command, cli: Cli): void {
       '--host <hosts...>',
       'addresses at which clients reach the node (default: those of the certificate that is replaced, or else loopback)',
     );
-  certOptions(command, 365)
-    .addHelpText(
-      'after',
-      examples(
-        [
-          'railkv cert node n1 --host 10.0.0.1 n1.example',
-          'railkv cert node n1 --force   # renew, with the same addresses',
-        ],
-        NODE_NOTES,
-      ),
-    )
-    .action((node, values) =>
-      cli.run(command, 'reads', async ({ terminal }) => {
-        const { dir, force } = values;
-        if (!NAME_SHAPE.test(node))
-          throw new UsageError(`'${node}' is not a valid node id`, 'use the id from the cluster file');
-        for (const each of values.host ?? []) checkHost(each);
-        const hosts = values.host ?? hostsToKeep(join(dir, `${node}.client.crt`)) ?? LOOPBACK;
-        const validity = validityOf(values, terminal.now());
-        const files = makeNode(dir, node, hosts, validity);
-        checkReplacesCertificates(files);
-        const notes = notesOn(files, validity);
-        const report = writeAndReport(files, force === true, [
-          `add the files to the cluster file: security.peer.cert: ${join(dir, '{node}.peer.crt')}, and so on (docs/configuration.md)`,
-        ]);
-        const advice = hosts === LOOPBACK ? '; for clients on other machines, pass --host ADDRESS' : '';
-        return { ...report, aside: `${notes}clients can reach ${node} at ${hosts.join(', ')}${advice}\n` };
-      }),
-    );
+  addExamples(
+    command,
+    [
+      'railkv cert node n1 --host 10.0.0.1 n1.example',
+      'railkv cert node n1 --force   # renew, with the same addresses',
+    ],
+    NODE_NOTES,
+  );
+  certOptions(command, 365).action((node, values) =>
+    cli.run(command, 'reads', async ({ terminal }) => {
+      const { dir, force } = values;
+      if (!NAME_SHAPE.test(node))
+        throw new UsageError(`'${node}' is not a valid node id`, 'use the id from the cluster file');
+      for (const each of values.host ?? []) checkHost(each);
+      const hosts = values.host ?? hostsToKeep(join(dir, `${node}.client.crt`)) ?? LOOPBACK;
+      const validity = validityOf(values, terminal.now());
+      const files = makeNode(dir, node, hosts, validity);
+      checkReplacesCertificates(files);
+      const notes = notesOn(files, validity);
+      const report = writeAndReport(files, force === true, [
+        `add the files to the cluster file: security.peer.cert: ${join(dir, '{node}.peer.crt')}, and so on (docs/configuration.md)`,
+      ]);
+      const advice = hosts === LOOPBACK ? '; for clients on other machines, pass --host ADDRESS' : '';
+      return { ...report, aside: `${notes}clients can reach ${node} at ${hosts.join(', ')}${advice}\n` };
+    }),
+  );
 }
 
 function holderOf(certificate: X509Certificate | undefined): string | undefined {
@@ -110,38 +107,34 @@ export function addCertClient(parent: Command, cli: Cli): void {
       '--host <hosts...>',
       'for the role service only: addresses at which buyers reach the services (default: those of the certificate that is replaced)',
     );
-  certOptions(command, 90)
-    .addHelpText(
-      'after',
-      examples([
-        'railkv cert client alice --role buyer',
-        'railkv cert client metrics --role reader --days 30 --dir /secure/ca',
-        'railkv cert client services --role service --host 10.0.0.9',
-      ]),
-    )
-    .action((caller, values) =>
-      cli.run(command, 'reads', async ({ terminal }) => {
-        const { dir, role, force, host = [] } = values;
-        checkCaller(caller);
-        if (host.length > 0 && role !== 'service')
-          throw new UsageError(
-            `--host is only for the role service: the role ${role} accepts no connections`,
-            'leave --host out; to create the certificates of a node, use railkv cert node',
-          );
-        for (const each of host) checkHost(each);
-        const replaced = join(dir, `${encodeURIComponent(caller)}.crt`);
-        const hosts = values.host ?? (role === 'service' ? hostsToKeep(replaced) : undefined);
-        const validity = validityOf(values, terminal.now());
-        const files = makeCaller(dir, caller, role, validity, hosts);
-        checkReplacesCertificates(files);
-        const aside = notesOn(files, validity);
-        const [key, certificate] = files;
-        const report = writeAndReport(files, force === true, [
-          `railkv query --ca ${shellWord(join(dir, 'client-ca.crt'))} --cert ${shellWord(certificate?.path ?? '')} --key ${shellWord(key?.path ?? '')} ...`,
-        ]);
-        return { ...report, aside };
-      }),
-    );
+  addExamples(command, [
+    'railkv cert client alice --role buyer',
+    'railkv cert client metrics --role reader --days 30 --dir /secure/ca',
+    'railkv cert client services --role service --host 10.0.0.9',
+  ]);
+  certOptions(command, 90).action((caller, values) =>
+    cli.run(command, 'reads', async ({ terminal }) => {
+      const { dir, role, force, host = [] } = values;
+      checkCaller(caller);
+      if (host.length > 0 && role !== 'service')
+        throw new UsageError(
+          `--host is only for the role service: the role ${role} accepts no connections`,
+          'leave --host out; to create the certificates of a node, use railkv cert node',
+        );
+      for (const each of host) checkHost(each);
+      const replaced = join(dir, `${encodeURIComponent(caller)}.crt`);
+      const hosts = values.host ?? (role === 'service' ? hostsToKeep(replaced) : undefined);
+      const validity = validityOf(values, terminal.now());
+      const files = makeCaller(dir, caller, role, validity, hosts);
+      checkReplacesCertificates(files);
+      const aside = notesOn(files, validity);
+      const [key, certificate] = files;
+      const report = writeAndReport(files, force === true, [
+        `railkv query --ca ${shellWord(join(dir, 'client-ca.crt'))} --cert ${shellWord(certificate?.path ?? '')} --key ${shellWord(key?.path ?? '')} ...`,
+      ]);
+      return { ...report, aside };
+    }),
+  );
 }
 
 /** @throws UsageError if `caller` is not a valid caller name */

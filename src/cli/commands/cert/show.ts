@@ -15,7 +15,7 @@ import { EXIT } from '../../../proto/exit-codes.js';
 import { describePrincipal, principalOfNames } from '../../../proto/principal.js';
 import { DAY_MS } from '../../../rules/dates.js';
 import { CommandFailed } from '../../../text/command-failed.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { outputOption } from '../../options.js';
 import type { Json } from '../../output/json.js';
 
@@ -30,28 +30,27 @@ export function addCertShow(parent: Command, cli: Cli): void {
     .command('show')
     .description('Describe a certificate, key or token file. Exit code 5 if it has expired.')
     .argument('<file>', 'a file created by railkv cert, or any other PEM file');
-  outputOption(command)
-    .addHelpText(
-      'after',
-      examples(['railkv cert show .railkv/certs/n1.peer.crt', 'railkv cert show alice.token -o json']),
-    )
-    .action((path) =>
-      cli.run(command, 'reads', async ({ terminal, colours }) => {
-        const text = readPem(path, 'the file', 'pass the path of a certificate, key or token');
-        const bundle = certificatesOf(text);
-        const all = partsOf(text).map((part) => shown(part, path, terminal.now(), bundle));
-        const expired = all.some(({ expiresMs }) => expiresMs !== undefined && expiresMs <= terminal.now());
-        return {
-          human: all
-            .map(({ rows }) =>
-              rows.map(([name, value]) => `${colours.dim(name.padEnd(12))}${value}\n`).join(''),
-            )
-            .join('\n'),
-          json: all.length === 1 && all[0] !== undefined ? all[0].json : all.map(({ json }) => json),
-          exitCode: expired ? EXIT.attention : EXIT.ok,
-        };
-      }),
-    );
+  addExamples(command, [
+    'railkv cert show .railkv/certs/n1.peer.crt',
+    'railkv cert show alice.token -o json',
+  ]);
+  outputOption(command).action((path) =>
+    cli.run(command, 'reads', async ({ terminal, colours }) => {
+      const text = readPem(path, 'the file', 'pass the path of a certificate, key or token');
+      const bundle = certificatesOf(text);
+      const all = partsOf(text).map((part) => shown(part, path, terminal.now(), bundle));
+      const expired = all.some(({ expiresMs }) => expiresMs !== undefined && expiresMs <= terminal.now());
+      return {
+        human: all
+          .map(({ rows }) =>
+            rows.map(([name, value]) => `${colours.dim(name.padEnd(12))}${value}\n`).join(''),
+          )
+          .join('\n'),
+        json: all.length === 1 && all[0] !== undefined ? all[0].json : all.map(({ json }) => json),
+        exitCode: expired ? EXIT.attention : EXIT.ok,
+      };
+    }),
+  );
 }
 
 /** Splits a file, which may be a bundle, into its PEM blocks. A file without any is treated as a single token. */

@@ -8,7 +8,7 @@ import { writeNewFiles } from '../../../ops/deploy/pki/secret-files.js';
 import { prefixesProblem, TOKEN_LENGTH_MAX } from '../../../proto/principal.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { collect, outputOption } from '../../options.js';
 import { checkClusterName, durationValidity, roleOption } from './cert-options.js';
 import { checkCaller } from './certificates.js';
@@ -31,50 +31,46 @@ export function addCertToken(parent: Command, cli: Cli): void {
     )
     .option('--out <file>', 'write the token to this file instead of printing it')
     .option('--force', 'replace the file if it holds an earlier token');
-  outputOption(command)
-    .addHelpText(
-      'after',
-      examples(
-        [
-          'railkv cert token alice --role buyer --out alice.token',
-          'railkv cert token kiosk-7 --role seller --for 8h',
-          'railkv cert token basket --role keys --prefix basket/ --prefix locks/basket/',
-        ],
-        NOTES,
-      ),
-    )
-    .action((caller, values) =>
-      cli.run(command, 'reads', async ({ terminal }) => {
-        const { role, prefix: prefixes, dir, clusterName, out, force } = values;
-        checkCaller(caller);
-        if (clusterName !== undefined) checkClusterName(clusterName);
-        const fault = prefixes && prefixesProblem(role, prefixes);
-        if (fault !== undefined)
-          throw new UsageError(`--prefix is invalid: ${fault}`, 'see railkv cert token --help');
-        const validity = durationValidity(values.for, terminal.now());
-        if (validity.lengthMs < 1_000)
-          throw new UsageError(
-            `--for ${values.for} is too short for a token`,
-            'use a duration of at least one second',
-          );
-        const token = makeToken(dir, caller, role, validity, prefixes, clusterName);
-        if (token.length > TOKEN_LENGTH_MAX)
-          throw new UsageError(
-            `the token would have ${token.length} characters, and the limit is ${TOKEN_LENGTH_MAX}`,
-            'use fewer or shorter prefixes',
-          );
-        const firstCommand =
-          role === 'keys' ? `kv scan${prefixes ? ` ${shellWord(prefixes[0] ?? '')}` : ''}` : 'query';
-        const expires = new Date(validity.nowMs + validity.lengthMs).toISOString();
-        if (out === undefined)
-          return { human: `${token}\n`, json: { caller, role, prefixes, expires, token } };
-        checkReplacesToken(out);
-        writeNewFiles([{ path: out, text: `${token}\n`, secret: true }], force === true);
-        return {
-          human: `  ${out}  ${role} ${caller}, until ${expires}; secret, 0600\n`,
-          next: `railkv ${firstCommand} --ca ${shellWord(join(dir, 'client-ca.crt'))} --token ${shellWord(out)} ...`,
-          json: { caller, role, prefixes, expires, file: out },
-        };
-      }),
-    );
+  addExamples(
+    command,
+    [
+      'railkv cert token alice --role buyer --out alice.token',
+      'railkv cert token kiosk-7 --role seller --for 8h',
+      'railkv cert token basket --role keys --prefix basket/ --prefix locks/basket/',
+    ],
+    NOTES,
+  );
+  outputOption(command).action((caller, values) =>
+    cli.run(command, 'reads', async ({ terminal }) => {
+      const { role, prefix: prefixes, dir, clusterName, out, force } = values;
+      checkCaller(caller);
+      if (clusterName !== undefined) checkClusterName(clusterName);
+      const fault = prefixes && prefixesProblem(role, prefixes);
+      if (fault !== undefined)
+        throw new UsageError(`--prefix is invalid: ${fault}`, 'see railkv cert token --help');
+      const validity = durationValidity(values.for, terminal.now());
+      if (validity.lengthMs < 1_000)
+        throw new UsageError(
+          `--for ${values.for} is too short for a token`,
+          'use a duration of at least one second',
+        );
+      const token = makeToken(dir, caller, role, validity, prefixes, clusterName);
+      if (token.length > TOKEN_LENGTH_MAX)
+        throw new UsageError(
+          `the token would have ${token.length} characters, and the limit is ${TOKEN_LENGTH_MAX}`,
+          'use fewer or shorter prefixes',
+        );
+      const firstCommand =
+        role === 'keys' ? `kv scan${prefixes ? ` ${shellWord(prefixes[0] ?? '')}` : ''}` : 'query';
+      const expires = new Date(validity.nowMs + validity.lengthMs).toISOString();
+      if (out === undefined) return { human: `${token}\n`, json: { caller, role, prefixes, expires, token } };
+      checkReplacesToken(out);
+      writeNewFiles([{ path: out, text: `${token}\n`, secret: true }], force === true);
+      return {
+        human: `  ${out}  ${role} ${caller}, until ${expires}; secret, 0600\n`,
+        next: `railkv ${firstCommand} --ca ${shellWord(join(dir, 'client-ca.crt'))} --token ${shellWord(out)} ...`,
+        json: { caller, role, prefixes, expires, file: out },
+      };
+    }),
+  );
 }

@@ -4,7 +4,7 @@ import { DEFAULT_DIRECTORY } from '../../../ops/deploy/pki/authority.js';
 import { certificateOf, isOwnIdentity, withdraw } from '../../../ops/deploy/pki/withdraw.js';
 import { readRecord } from '../../../ops/deploy/plan/record.js';
 import { shellWord } from '../../../text/shell-word.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { confirm } from '../../confirm.js';
 import { outputOption } from '../../options.js';
 import { checkCaller } from './certificates.js';
@@ -20,35 +20,34 @@ export function addCertWithdraw(parent: Command, cli: Cli): void {
     .argument('<caller>', 'the name in the certificate or token')
     .option('--dir <directory>', 'directory that holds client-ca.crt', DEFAULT_DIRECTORY)
     .option('-y, --yes', "do not ask before withdrawing one of the cluster's own identities");
-  outputOption(command)
-    .addHelpText('after', examples(['railkv cert withdraw admin-2 --dir site/authority'], NOTES))
-    .action((caller, { dir, yes }) =>
-      cli.run(command, 'reads', async (invocation) => {
-        const { terminal } = invocation;
-        checkCaller(caller);
-        const isDeployed = readRecord(dir) !== undefined;
-        const role = certificateOf(dir, caller)?.role;
-        if (isOwnIdentity(caller, role, isDeployed)) {
-          const renewal = isDeployed
-            ? 'railkv deploy issues that'
-            : `issue it with railkv cert client ${shellWord(caller)} --role ${role} --force --dir ${shellWord(dir)}`;
-          const warning = `${caller} is one of the cluster's own identities, and whatever uses it fails until it has a new certificate: ${renewal}.`;
-          if (yes === true) invocation.note(`warning: ${warning}\n`);
-          else await confirm(invocation, warning);
-        }
-        const { path, fromMs } = withdraw(dir, caller, terminal.now());
-        // A credential that is issued after this command must not be older than the withdrawal.
-        await terminal.pause(Math.max(0, Math.min(1_000, fromMs - terminal.now())));
-        const withdrawn = new Date(fromMs).toISOString();
-        const unknown =
-          role === undefined
-            ? `  ${dir} has no certificate of ${caller}, so check the spelling unless it has only tokens\n`
-            : '';
-        return {
-          human: `  ${path}  refuses the credentials of ${caller} from before ${withdrawn}\n${unknown}`,
-          next: `${isDeployed ? 'run railkv deploy and install the folder of every machine' : 'copy the file beside the client-ca.crt of every node, service process and gateway that reads another folder'}; then check: railkv status`,
-          json: { caller, withdrawn, file: path },
-        };
-      }),
-    );
+  addExamples(command, ['railkv cert withdraw admin-2 --dir site/authority'], NOTES);
+  outputOption(command).action((caller, { dir, yes }) =>
+    cli.run(command, 'reads', async (invocation) => {
+      const { terminal } = invocation;
+      checkCaller(caller);
+      const isDeployed = readRecord(dir) !== undefined;
+      const role = certificateOf(dir, caller)?.role;
+      if (isOwnIdentity(caller, role, isDeployed)) {
+        const renewal = isDeployed
+          ? 'railkv deploy issues that'
+          : `issue it with railkv cert client ${shellWord(caller)} --role ${role} --force --dir ${shellWord(dir)}`;
+        const warning = `${caller} is one of the cluster's own identities, and whatever uses it fails until it has a new certificate: ${renewal}.`;
+        if (yes === true) invocation.note(`warning: ${warning}\n`);
+        else await confirm(invocation, warning);
+      }
+      const { path, fromMs } = withdraw(dir, caller, terminal.now());
+      // A credential that is issued after this command must not be older than the withdrawal.
+      await terminal.pause(Math.max(0, Math.min(1_000, fromMs - terminal.now())));
+      const withdrawn = new Date(fromMs).toISOString();
+      const unknown =
+        role === undefined
+          ? `  ${dir} has no certificate of ${caller}, so check the spelling unless it has only tokens\n`
+          : '';
+      return {
+        human: `  ${path}  refuses the credentials of ${caller} from before ${withdrawn}\n${unknown}`,
+        next: `${isDeployed ? 'run railkv deploy and install the folder of every machine' : 'copy the file beside the client-ca.crt of every node, service process and gateway that reads another folder'}; then check: railkv status`,
+        json: { caller, withdrawn, file: path },
+      };
+    }),
+  );
 }

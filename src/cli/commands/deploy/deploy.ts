@@ -20,7 +20,7 @@ import { shellWord } from '../../../text/shell-word.js';
 import { TextFileError } from '../../../text/text-file.js';
 import { isoIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { agree, confirm } from '../../confirm.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { collect, type OptionsOf, outputOption } from '../../options.js';
@@ -61,17 +61,16 @@ export function addDeploy(parent: Command, cli: Cli) {
       ).conflicts('restore'),
     )
     .option('--no-program', 'leave railkv itself out, because the machines have it at /usr/local/bin/railkv');
-  const command = outputOption(own).addHelpText(
-    'after',
-    examples(
-      [
-        'railkv deploy',
-        'railkv deploy --renew --dry-run',
-        'railkv deploy --config main.yaml --out /secure/main',
-        'railkv deploy --restore backup-2026-12-01',
-      ],
-      NOTES,
-    ),
+  const command = outputOption(own);
+  addExamples(
+    command,
+    [
+      'railkv deploy',
+      'railkv deploy --renew --dry-run',
+      'railkv deploy --config main.yaml --out /secure/main',
+      'railkv deploy --restore backup-2026-12-01',
+    ],
+    NOTES,
   );
   command.action((values) =>
     cli.run(command, 'reads', async (invocation) => {

@@ -13,7 +13,7 @@ import { readFileJoin } from '../../../ops/launch/node/file-node.js';
 import { joinNode } from '../../../ops/launch/node/join-node.js';
 import { nodeOf, readClusterFile } from '../../../ops/local-cluster/cluster-file.js';
 import { plural } from '../../../text/format.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import type { CliHost } from '../../host.js';
 import type { Result } from '../../invocation.js';
 import { outputOption } from '../../options.js';
@@ -39,39 +39,36 @@ export function addInstall(parent: Command, cli: Cli): void {
     .addOption(
       new Option('--systemctl <program>', 'run this program instead of systemctl (env RAILKV_SYSTEMCTL)'),
     );
-  outputOption(command)
-    .addHelpText(
-      'after',
-      examples(
-        [
-          'railkv install /root/railkv',
-          'railkv install /root/railkv --restart',
-          'railkv install site/machines/m1 --root /tmp/trial',
-        ],
-        NOTES,
-      ),
-    )
-    .action((path, values) =>
-      cli.run(command, 'changes', async ({ host, terminal, note }) => {
-        const folder = resolve(path);
-        const report = await installMachine({
-          folder,
-          root: values.root ?? (terminal.env['RAILKV_ROOT'] || undefined),
-          systemctl: values.systemctl ?? (terminal.env['RAILKV_SYSTEMCTL'] || undefined),
-          nowMs: terminal.now(),
-          restarts: values.restart === true,
-          replacesData: values.replaceData === true,
-          token: values.token,
-          waiter: {
-            now: () => terminal.now(),
-            pause: (ms) => terminal.pause(ms),
-            progress: (text) => note(`${text}\n`),
-          },
-          cluster: clusterOf(host, folder),
-        });
-        return resultOf(report);
-      }),
-    );
+  addExamples(
+    command,
+    [
+      'railkv install /root/railkv',
+      'railkv install /root/railkv --restart',
+      'railkv install site/machines/m1 --root /tmp/trial',
+    ],
+    NOTES,
+  );
+  outputOption(command).action((path, values) =>
+    cli.run(command, 'changes', async ({ host, terminal, note }) => {
+      const folder = resolve(path);
+      const report = await installMachine({
+        folder,
+        root: values.root ?? (terminal.env['RAILKV_ROOT'] || undefined),
+        systemctl: values.systemctl ?? (terminal.env['RAILKV_SYSTEMCTL'] || undefined),
+        nowMs: terminal.now(),
+        restarts: values.restart === true,
+        replacesData: values.replaceData === true,
+        token: values.token,
+        waiter: {
+          now: () => terminal.now(),
+          pause: (ms) => terminal.pause(ms),
+          progress: (text) => note(`${text}\n`),
+        },
+        cluster: clusterOf(host, folder),
+      });
+      return resultOf(report);
+    }),
+  );
 }
 
 const seedsFor = ({ client }: ManifestNode, { seeds }: MachineManifest): string[] =>

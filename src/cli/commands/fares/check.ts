@@ -6,7 +6,7 @@ import { Fares } from '../../../railway/fares/fares.js';
 import { TimetableNames } from '../../../railway/fares/timetable-names.js';
 import { escapeControls } from '../../../text/escape.js';
 import { plural } from '../../../text/format.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { soldFareOptions } from '../../fare-options.js';
 import { clusterOptions, parseCount } from '../../options.js';
 import { namedFares, PATH_HELP, renderNotes } from './named-fares.js';
@@ -26,46 +26,42 @@ export function addCheck(fares: Command, cli: Cli): void {
     .argument('[path]', PATH_HELP)
     .option('--fares <path>', 'the same as the argument, spelled as in railkv services')
     .option('--limit <n>', 'maximum number of entries in each list', '50');
-  clusterOptions(soldFareOptions(command))
-    .addHelpText(
-      'after',
-      examples(['railkv fares check', 'railkv fares check new-fares/ --limit 1000 -o json'], NOTES),
-    )
-    .action((path, values) =>
-      cli.run(command, 'reads', async (invocation) => {
-        const limit = parseCount(values.limit, '--limit', 1, LIMIT_MAX);
-        const table = await namedFares(path ?? values.fares, values);
-        const { tickets } = await invocation.client();
-        const { call } = invocation;
-        const names = await TimetableNames.lookUp(table, tickets, call);
-        const report = await checkFares(new Fares(table, names), tickets, {
-          call,
-          nowMs: invocation.terminal.now(),
-          progress: (done, total) => {
-            if (done % PROGRESS_LINES === 0) invocation.note(`checked ${done} of ${total} lines\n`);
-          },
-        });
-        const { unmatchedRows, unpriced, unpricedCount } = report;
-        const ok = unmatchedRows.length === 0 && unpricedCount === 0 && report.linesWithFares.length > 0;
-        return {
-          human: renderNotes(table) + render(report, limit, ok),
-          ...(!ok && { next: nextStep(report) }),
-          json: {
-            ok,
-            currency: table.currency,
-            linesWithFares: [...report.linesWithFares],
-            linesWithoutFares: [...report.linesWithoutFares],
-            journeys: report.journeys,
-            unmatchedRowCount: unmatchedRows.length,
-            unmatchedRows: unmatchedRows.slice(0, limit).map((row) => ({ ...row })),
-            unpricedCount,
-            unpriced: unpriced.slice(0, limit).map((journey) => ({ ...journey })),
-            notes: [...table.notes],
-          },
-          exitCode: ok ? EXIT.ok : EXIT.attention,
-        };
-      }),
-    );
+  addExamples(command, ['railkv fares check', 'railkv fares check new-fares/ --limit 1000 -o json'], NOTES);
+  clusterOptions(soldFareOptions(command)).action((path, values) =>
+    cli.run(command, 'reads', async (invocation) => {
+      const limit = parseCount(values.limit, '--limit', 1, LIMIT_MAX);
+      const table = await namedFares(path ?? values.fares, values);
+      const { tickets } = await invocation.client();
+      const { call } = invocation;
+      const names = await TimetableNames.lookUp(table, tickets, call);
+      const report = await checkFares(new Fares(table, names), tickets, {
+        call,
+        nowMs: invocation.terminal.now(),
+        progress: (done, total) => {
+          if (done % PROGRESS_LINES === 0) invocation.note(`checked ${done} of ${total} lines\n`);
+        },
+      });
+      const { unmatchedRows, unpriced, unpricedCount } = report;
+      const ok = unmatchedRows.length === 0 && unpricedCount === 0 && report.linesWithFares.length > 0;
+      return {
+        human: renderNotes(table) + render(report, limit, ok),
+        ...(!ok && { next: nextStep(report) }),
+        json: {
+          ok,
+          currency: table.currency,
+          linesWithFares: [...report.linesWithFares],
+          linesWithoutFares: [...report.linesWithoutFares],
+          journeys: report.journeys,
+          unmatchedRowCount: unmatchedRows.length,
+          unmatchedRows: unmatchedRows.slice(0, limit).map((row) => ({ ...row })),
+          unpricedCount,
+          unpriced: unpriced.slice(0, limit).map((journey) => ({ ...journey })),
+          notes: [...table.notes],
+        },
+        exitCode: ok ? EXIT.ok : EXIT.attention,
+      };
+    }),
+  );
 }
 
 function render(report: FareReport, limit: number, ok: boolean): string {

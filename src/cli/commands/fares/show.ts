@@ -3,7 +3,7 @@ import type { Command } from '@commander-js/extra-typings';
 import { formatAmount } from '../../../client/currency.js';
 import type { FareTable } from '../../../railway/fares/fare-table.js';
 import { escapeControls } from '../../../text/escape.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { soldFareOptions } from '../../fare-options.js';
 import { outputOption } from '../../options.js';
 import type { Colours } from '../../output/colour.js';
@@ -19,24 +19,23 @@ export function addShow(fares: Command, cli: Cli): void {
     .description('Show how fare files are read, without a cluster.')
     .argument('[path]', PATH_HELP)
     .option('--config <file>', 'the cluster file (default: cluster.yaml here)');
-  outputOption(soldFareOptions(command))
-    .addHelpText('after', examples(['railkv fares show fares.xlsx', 'railkv fares show fares/ -o json']))
-    .action((path, values) =>
-      cli.run(command, 'reads', async ({ colours }) => {
-        const table = await namedFares(path, values);
-        return {
-          human: render(table, colours),
-          aside: renderNotes(table),
-          json: {
-            currency: table.currency,
-            pairs: table.pairs.map((pair) => ({ ...pair, amount: pair.amount ?? null })),
-            rates: table.rates.map((rate) => ({ ...rate, bands: rate.bands.map((band) => ({ ...band })) })),
-            positions: table.positions.map((position) => ({ ...position })),
-            notes: [...table.notes],
-          },
-        };
-      }),
-    );
+  addExamples(command, ['railkv fares show fares.xlsx', 'railkv fares show fares/ -o json']);
+  outputOption(soldFareOptions(command)).action((path, values) =>
+    cli.run(command, 'reads', async ({ colours }) => {
+      const table = await namedFares(path, values);
+      return {
+        human: render(table, colours),
+        aside: renderNotes(table),
+        json: {
+          currency: table.currency,
+          pairs: table.pairs.map((pair) => ({ ...pair, amount: pair.amount ?? null })),
+          rates: table.rates.map((rate) => ({ ...rate, bands: rate.bands.map((band) => ({ ...band })) })),
+          positions: table.positions.map((position) => ({ ...position })),
+          notes: [...table.notes],
+        },
+      };
+    }),
+  );
 }
 
 function render({ currency, pairs, rates, positions }: FareTable, colours: Colours): string {

@@ -20,7 +20,7 @@ import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { confirmWorse } from '../../confirm.js';
 import { groupNumber, unknownGroup } from '../../group-number.js';
 import type { Invocation, Result } from '../../invocation.js';
@@ -53,17 +53,16 @@ export function addSetAckQuorum(parent: Command, cli: Cli) {
     )
     .option('--groups <group,...>', 'these groups', commaList)
     .option('--only-raise', 'with --all, --line or --groups: skip groups that have a higher ack quorum');
-  const command = clusterOptions(changeOptions(own)).addHelpText(
-    'after',
-    examples(
-      [
-        'railkv group set-ack-quorum 2 3',
-        'railkv group set-ack-quorum 2 --all --dry-run',
-        'railkv group set-ack-quorum 2 --all --only-raise',
-        'railkv group set-ack-quorum 3 --line jinghu,huning',
-      ],
-      `${FOR_MANY}\n${SAFE}`,
-    ),
+  const command = clusterOptions(changeOptions(own));
+  addExamples(
+    command,
+    [
+      'railkv group set-ack-quorum 2 3',
+      'railkv group set-ack-quorum 2 --all --dry-run',
+      'railkv group set-ack-quorum 2 --all --only-raise',
+      'railkv group set-ack-quorum 3 --line jinghu,huning',
+    ],
+    `${FOR_MANY}\n${SAFE}`,
   );
   command.action((numbers, values) =>
     cli.run(command, 'changes', async (invocation) => setAckQuorum(invocation, numbers, values)),

@@ -1,6 +1,6 @@
 /** `railkv group ...`: declares the commands that inspect Raft groups and change their replicas, leaders and ack quorums. */
 import type { Command } from '@commander-js/extra-typings';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { groupNumber } from '../../group-number.js';
 import { clusterOptions } from '../../options.js';
 import { addSetAckQuorum } from './ack-quorum.js';
@@ -26,37 +26,37 @@ export function addGroup(parent: Command, cli: Cli): void {
 
 function addReadCommands(parent: Command, cli: Cli): void {
   const list = parent.command('list').description('List every group with its data, leader and nodes.');
-  clusterOptions(list)
-    .addHelpText('after', examples(['railkv group list', 'railkv group list -o json']))
-    .action(() => cli.run(list, 'reads', listGroups));
+  addExamples(list, ['railkv group list', 'railkv group list -o json']);
+  clusterOptions(list).action(() => cli.run(list, 'reads', listGroups));
   const show = parent
     .command('show')
     .description(
       "Show one group's actual and wanted voters and ack quorum, its replicas, and the latest requests.",
     )
     .argument(...GROUP);
-  clusterOptions(show)
-    .addHelpText('after', examples(['railkv group show 2']))
-    .action((group) => cli.run(show, 'reads', (invocation) => showGroup(invocation, groupNumber(group))));
+  addExamples(show, ['railkv group show 2']);
+  clusterOptions(show).action((group) =>
+    cli.run(show, 'reads', (invocation) => showGroup(invocation, groupNumber(group))),
+  );
   const why = parent
     .command('why')
     .description(
       "Explain a group's placement: the result of each check, the nodes that could host a replica, and any blockers.",
     )
     .argument(...GROUP);
-  clusterOptions(why)
-    .addHelpText('after', examples(['railkv group why 2']))
-    .action((group) => cli.run(why, 'reads', (invocation) => explainGroup(invocation, groupNumber(group))));
+  addExamples(why, ['railkv group why 2']);
+  clusterOptions(why).action((group) =>
+    cli.run(why, 'reads', (invocation) => explainGroup(invocation, groupNumber(group))),
+  );
   const locate = parent
     .command('locate')
     .description('Find the group and nodes that store a line, an order, or (with --plain) a plain key.')
     .argument('<key>', 'a line such as jinghu, or LINE/TRAIN/DATE/ID')
     .option('--plain', 'treat the key as a plain key (railkv kv)');
-  clusterOptions(locate)
-    .addHelpText('after', examples(['railkv group locate jinghu', 'railkv group locate seats --plain']))
-    .action((key, values) =>
-      cli.run(locate, 'reads', (invocation) => locateKey(invocation, key, values.plain === true)),
-    );
+  addExamples(locate, ['railkv group locate jinghu', 'railkv group locate seats --plain']);
+  clusterOptions(locate).action((key, values) =>
+    cli.run(locate, 'reads', (invocation) => locateKey(invocation, key, values.plain === true)),
+  );
 }
 
 function addTransferLeader(parent: Command, cli: Cli): void {
@@ -65,15 +65,14 @@ function addTransferLeader(parent: Command, cli: Cli): void {
     .description("Transfer the group's leadership to another node, and make that node the preferred leader.")
     .argument(...GROUP)
     .requiredOption('--to <node>', 'a node with a voting replica');
-  clusterOptions(changeOptions(command))
-    .addHelpText('after', examples(['railkv group transfer-leader 2 --to n2'], SAFE))
-    .action((group, values) =>
-      cli.run(command, 'changes', (invocation) => {
-        const done = `${values.to} leads group ${group}`;
-        const change = { kind: 'transferLeader', node: values.to } as const;
-        return runChange(invocation, groupNumber(group), change, values, done);
-      }),
-    );
+  addExamples(command, ['railkv group transfer-leader 2 --to n2'], SAFE);
+  clusterOptions(changeOptions(command)).action((group, values) =>
+    cli.run(command, 'changes', (invocation) => {
+      const done = `${values.to} leads group ${group}`;
+      const change = { kind: 'transferLeader', node: values.to } as const;
+      return runChange(invocation, groupNumber(group), change, values, done);
+    }),
+  );
 }
 
 const ACK_QUORUM = ['--ack-quorum <count>', 'the new ack quorum (default: unchanged)'] as const;
@@ -101,23 +100,22 @@ function addAddReplica(parent: Command, cli: Cli): void {
     .option('--learner', 'keep it as a learner, which never votes')
     .option(...VOTERS)
     .option(...ACK_QUORUM);
-  clusterOptions(changeOptions(command))
-    .addHelpText('after', examples(['railkv group add-replica 2 --node n4'], REPAIR_OR_RESIZE))
-    .action((group, values) =>
-      cli.run(command, 'changes', (invocation) => {
-        const { node } = values;
-        const learner = values.learner === true;
-        const change = {
-          kind: 'addReplica',
-          node,
-          learner,
-          ...withAckQuorum(values.ackQuorum),
-          ...withVoters(values.voters),
-        } as const;
-        const done = `${node} hosts a replica of group ${group}`;
-        return runChange(invocation, groupNumber(group), change, values, done);
-      }),
-    );
+  addExamples(command, ['railkv group add-replica 2 --node n4'], REPAIR_OR_RESIZE);
+  clusterOptions(changeOptions(command)).action((group, values) =>
+    cli.run(command, 'changes', (invocation) => {
+      const { node } = values;
+      const learner = values.learner === true;
+      const change = {
+        kind: 'addReplica',
+        node,
+        learner,
+        ...withAckQuorum(values.ackQuorum),
+        ...withVoters(values.voters),
+      } as const;
+      const done = `${node} hosts a replica of group ${group}`;
+      return runChange(invocation, groupNumber(group), change, values, done);
+    }),
+  );
 }
 
 function addRemoveReplica(parent: Command, cli: Cli): void {
@@ -128,30 +126,27 @@ function addRemoveReplica(parent: Command, cli: Cli): void {
     .requiredOption('--node <node>', 'the node whose replica is removed; it may be down')
     .option(...VOTERS)
     .option(...ACK_QUORUM);
-  clusterOptions(changeOptions(command))
-    .addHelpText(
-      'after',
-      examples(
-        [
-          'railkv group remove-replica 2 --node n1 --ack-quorum 2',
-          'railkv group remove-replica 2 --node n1 --voters 3',
-        ],
-        REPAIR_OR_RESIZE,
-      ),
-    )
-    .action((group, values) =>
-      cli.run(command, 'changes', (invocation) => {
-        const { node } = values;
-        const change = {
-          kind: 'removeReplica',
-          node,
-          ...withAckQuorum(values.ackQuorum),
-          ...withVoters(values.voters),
-        } as const;
-        const done = `${node} hosts no replica of group ${group}`;
-        return runChange(invocation, groupNumber(group), change, values, done);
-      }),
-    );
+  addExamples(
+    command,
+    [
+      'railkv group remove-replica 2 --node n1 --ack-quorum 2',
+      'railkv group remove-replica 2 --node n1 --voters 3',
+    ],
+    REPAIR_OR_RESIZE,
+  );
+  clusterOptions(changeOptions(command)).action((group, values) =>
+    cli.run(command, 'changes', (invocation) => {
+      const { node } = values;
+      const change = {
+        kind: 'removeReplica',
+        node,
+        ...withAckQuorum(values.ackQuorum),
+        ...withVoters(values.voters),
+      } as const;
+      const done = `${node} hosts no replica of group ${group}`;
+      return runChange(invocation, groupNumber(group), change, values, done);
+    }),
+  );
 }
 
 function addMoveReplica(parent: Command, cli: Cli): void {
@@ -162,14 +157,13 @@ function addMoveReplica(parent: Command, cli: Cli): void {
     .requiredOption('--from <node>', 'the node whose replica is removed; it may be down')
     .requiredOption('--to <node>', 'a node that has no replica of the group')
     .option(...ACK_QUORUM);
-  clusterOptions(changeOptions(command))
-    .addHelpText('after', examples(['railkv group move-replica 2 --from n1 --to n4'], SAFE))
-    .action((group, values) =>
-      cli.run(command, 'changes', (invocation) => {
-        const { from, to } = values;
-        const change = { kind: 'moveReplica', from, to, ...withAckQuorum(values.ackQuorum) } as const;
-        const done = `group ${group} is on ${to} instead of ${from}`;
-        return runChange(invocation, groupNumber(group), change, values, done);
-      }),
-    );
+  addExamples(command, ['railkv group move-replica 2 --from n1 --to n4'], SAFE);
+  clusterOptions(changeOptions(command)).action((group, values) =>
+    cli.run(command, 'changes', (invocation) => {
+      const { from, to } = values;
+      const change = { kind: 'moveReplica', from, to, ...withAckQuorum(values.ackQuorum) } as const;
+      const done = `group ${group} is on ${to} instead of ${from}`;
+      return runChange(invocation, groupNumber(group), change, values, done);
+    }),
+  );
 }

@@ -15,7 +15,7 @@ import { parseDate } from '../../../text/dates.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { checkDate } from '../../dates.js';
 import { groupNumber, unknownGroup } from '../../group-number.js';
 import type { Invocation } from '../../invocation.js';
@@ -39,16 +39,15 @@ export function addSplit(parent: Command, cli: Cli) {
     .option('--plain-key <key>', 'split before this plain key (railkv kv), which need not exist');
   const command = clusterOptions(
     changeOptions(own, 'return once the split has started; it continues as long as the same replica leads'),
-  ).addHelpText(
-    'after',
-    examples(
-      [
-        'railkv group split 2 --train G5',
-        'railkv group split 2 --train G5 --date 2026-12-01',
-        'railkv group split 1 --plain-key railkv/orders/m',
-      ],
-      'Safe to repeat: if a group already begins there, nothing changes. A split cannot be undone, because groups are never merged.\nEvery caller can read the split keys, so give --plain-key a short prefix and never a whole buyer name.',
-    ),
+  );
+  addExamples(
+    command,
+    [
+      'railkv group split 2 --train G5',
+      'railkv group split 2 --train G5 --date 2026-12-01',
+      'railkv group split 1 --plain-key railkv/orders/m',
+    ],
+    'Safe to repeat: if a group already begins there, nothing changes. A split cannot be undone, because groups are never merged.\nEvery caller can read the split keys, so give --plain-key a short prefix and never a whole buyer name.',
   );
   command.action((group, values) =>
     cli.run(command, 'changes', async (invocation) => {

@@ -13,7 +13,7 @@ import { EXIT, exitCodeOfReason } from '../../../proto/exit-codes.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { escapeControls, escapeControlsInLines } from '../../../text/escape.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
 import {
   type CliCommand,
@@ -63,26 +63,23 @@ export function addGet(kv: Command, cli: Cli): void {
     .description('Print the value of a key, followed by a line break.')
     .argument('<key>')
     .option('--raw', 'write exactly the bytes of the value');
-  reading(command)
-    .addHelpText(
-      'after',
-      examples(
-        ['railkv kv get seats', 'railkv kv get notice --raw > notice.txt'],
-        "With -o json, the output includes the key's revision and expiry.",
-      ),
-    )
-    .action((key, values) =>
-      cli.run(command, 'reads', async (invocation) => {
-        const client = await invocation.client();
-        const found = await latest(invocation, values, (options) => client.kv.get(key, options));
-        if (found === undefined) throw new CommandFailed('KEY_NOT_FOUND', `key '${key}' has no value`);
-        const text = invocation.terminal.outIsTty
-          ? escapeControlsInLines(textOf(found.value))
-          : textOf(found.value);
-        const human = values.raw === true ? found.value : `${text}\n`;
-        return { human, json: { key, ...entryJson(found), asOf: { ...found.asOf } } };
-      }),
-    );
+  addExamples(
+    command,
+    ['railkv kv get seats', 'railkv kv get notice --raw > notice.txt'],
+    "With -o json, the output includes the key's revision and expiry.",
+  );
+  reading(command).action((key, values) =>
+    cli.run(command, 'reads', async (invocation) => {
+      const client = await invocation.client();
+      const found = await latest(invocation, values, (options) => client.kv.get(key, options));
+      if (found === undefined) throw new CommandFailed('KEY_NOT_FOUND', `key '${key}' has no value`);
+      const text = invocation.terminal.outIsTty
+        ? escapeControlsInLines(textOf(found.value))
+        : textOf(found.value);
+      const human = values.raw === true ? found.value : `${text}\n`;
+      return { human, json: { key, ...entryJson(found), asOf: { ...found.asOf } } };
+    }),
+  );
 }
 
 export function addScan(kv: Command, cli: Cli): void {
@@ -94,38 +91,25 @@ export function addScan(kv: Command, cli: Cli): void {
     .option('--to <key>', 'end key, exclusive')
     .option('--limit <n>', 'maximum number of keys', '100')
     .option('--keys', 'print only the keys');
-  reading(command)
-    .addHelpText(
-      'after',
-      examples(
-        [
-          'railkv kv scan user/',
-          'railkv kv scan user/ --from user/k',
-          'railkv kv scan --from a --to m -o json',
-        ],
-        "The table leaves out the services' own keys, unless the prefix or --from begins with railkv/.",
-      ),
-    )
-    .action((prefix, values) =>
-      cli.run(command, 'reads', async (invocation) => {
-        const limit = parseCount(values.limit, '--limit', 1, 1_000_000);
-        const range = { prefix: prefix ?? '', from: values.from ?? '', to: values.to ?? '' };
-        const isTable = !invocation.json && values.keys !== true;
-        const ranges = isTable ? withoutServiceKeys(range) : [range];
-        const client = await invocation.client();
-        // One extra key shows whether there is another page.
-        const found = await latest(invocation, values, (options) =>
-          scan(client.kv, ranges, limit + 1, options),
-        );
-        return scanResult(
-          found.slice(0, limit),
-          found[limit]?.key,
-          values.keys === true,
-          command,
-          invocation,
-        );
-      }),
-    );
+  addExamples(
+    command,
+    ['railkv kv scan user/', 'railkv kv scan user/ --from user/k', 'railkv kv scan --from a --to m -o json'],
+    "The table leaves out the services' own keys, unless the prefix or --from begins with railkv/.",
+  );
+  reading(command).action((prefix, values) =>
+    cli.run(command, 'reads', async (invocation) => {
+      const limit = parseCount(values.limit, '--limit', 1, 1_000_000);
+      const range = { prefix: prefix ?? '', from: values.from ?? '', to: values.to ?? '' };
+      const isTable = !invocation.json && values.keys !== true;
+      const ranges = isTable ? withoutServiceKeys(range) : [range];
+      const client = await invocation.client();
+      // One extra key shows whether there is another page.
+      const found = await latest(invocation, values, (options) =>
+        scan(client.kv, ranges, limit + 1, options),
+      );
+      return scanResult(found.slice(0, limit), found[limit]?.key, values.keys === true, command, invocation);
+    }),
+  );
 }
 
 async function scan(
@@ -175,16 +159,15 @@ export function addWatch(kv: Command, cli: Cli) {
     .option('--skip-existing', 'print only changes, and not the keys that exist')
     .option('--cursor <cursor>', 'continue after the batch that had this cursor in -o json')
     .option('--no-follow', 'exit when no further change is waiting');
-  const command = clusterOptions(own).addHelpText(
-    'after',
-    examples(
-      [
-        'railkv kv watch config/',
-        'railkv kv watch leader --exact',
-        'railkv kv watch user/ --skip-existing -o json',
-      ],
-      'Each line shows the latest state of a key, so quick successive values may be merged. With -o json, each line is a batch of changes with its cursor.',
-    ),
+  const command = clusterOptions(own);
+  addExamples(
+    command,
+    [
+      'railkv kv watch config/',
+      'railkv kv watch leader --exact',
+      'railkv kv watch user/ --skip-existing -o json',
+    ],
+    'Each line shows the latest state of a key, so quick successive values may be merged. With -o json, each line is a batch of changes with its cursor.',
   );
   command.action((prefix, values) =>
     cli.run(command, 'reads', (invocation) => watch(invocation, prefix ?? '', values)),

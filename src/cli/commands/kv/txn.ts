@@ -6,7 +6,7 @@ import { EXIT } from '../../../proto/exit-codes.js';
 import { TXN_BYTES_MAX } from '../../../proto/kv-txn.js';
 import { escapeControls } from '../../../text/escape.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import type { Invocation } from '../../invocation.js';
 import { clusterOptions, requestIdOf, requestIdOption } from '../../options.js';
 import { renderTable } from '../../output/table.js';
@@ -33,35 +33,32 @@ export function addTxn(kv: Command, cli: Cli): void {
     .command('txn')
     .description('Check conditions, and then read and write several keys atomically.')
     .argument('<json>', 'the transaction; `-` reads it from standard input');
-  clusterOptions(requestIdOption(command))
-    .addHelpText(
-      'after',
-      examples(
-        [
-          `railkv kv txn '{"success": [{"op": "add", "key": "{ada}/cash", "by": -5, "floor": 0}, {"op": "add", "key": "{ada}/savings", "by": 5}]}'`,
-          'railkv kv txn - < transaction.json',
-        ],
-        FORM,
-      ),
-    )
-    .action((argument, values) =>
-      cli.run(command, 'changes', async (invocation) => {
-        const transaction = parse(argument === '-' ? await readInput(invocation) : argument);
-        const client = await invocation.client();
-        const result = await settled(
-          client.kv.txn(transaction, { ...invocation.call, ...requestIdOf(values) }),
-        );
-        const ran = (result.succeeded ? transaction.success : transaction.failure) ?? [];
-        const rows = ran.map((operation, at) => rowOf(operation, result.results[at]));
-        const table =
-          rows.length === 0 ? '' : renderTable(['OP', 'KEY', 'REVISION', 'VALUE'], rows, invocation.colours);
-        return {
-          human: `${result.succeeded ? 'succeeded' : 'failed: a condition does not hold'}\n${table}`,
-          json: txnJson(result),
-          exitCode: result.succeeded ? EXIT.ok : EXIT.refused,
-        };
-      }),
-    );
+  addExamples(
+    command,
+    [
+      `railkv kv txn '{"success": [{"op": "add", "key": "{ada}/cash", "by": -5, "floor": 0}, {"op": "add", "key": "{ada}/savings", "by": 5}]}'`,
+      'railkv kv txn - < transaction.json',
+    ],
+    FORM,
+  );
+  clusterOptions(requestIdOption(command)).action((argument, values) =>
+    cli.run(command, 'changes', async (invocation) => {
+      const transaction = parse(argument === '-' ? await readInput(invocation) : argument);
+      const client = await invocation.client();
+      const result = await settled(
+        client.kv.txn(transaction, { ...invocation.call, ...requestIdOf(values) }),
+      );
+      const ran = (result.succeeded ? transaction.success : transaction.failure) ?? [];
+      const rows = ran.map((operation, at) => rowOf(operation, result.results[at]));
+      const table =
+        rows.length === 0 ? '' : renderTable(['OP', 'KEY', 'REVISION', 'VALUE'], rows, invocation.colours);
+      return {
+        human: `${result.succeeded ? 'succeeded' : 'failed: a condition does not hold'}\n${table}`,
+        json: txnJson(result),
+        exitCode: result.succeeded ? EXIT.ok : EXIT.refused,
+      };
+    }),
+  );
 }
 
 async function readInput({ terminal }: Invocation): Promise<string> {

@@ -5,7 +5,7 @@ import { PLAIN_VALUE_BYTES_MAX } from '../../../proto/keys.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { escapeControls } from '../../../text/escape.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, optionGroup, parseCount, requestIdOf, requestIdOption } from '../../options.js';
 import { jsonBytes } from '../../output/json.js';
@@ -27,26 +27,22 @@ export function addPut(kv: Command, cli: Cli): void {
       '--ttl <duration>',
       'delete the key after this time, from 5s to 400d (default: keep it, even if it had a TTL)',
     );
-  writing(command)
-    .addHelpText(
-      'after',
-      examples([
-        'railkv kv put seats 100',
-        'railkv kv put session/ada active --ttl 30m',
-        'railkv kv put notice - < notice.txt',
-      ]),
-    )
-    .action((key, value, values) =>
-      cli.run(command, 'changes', async (invocation) => {
-        const ttl = ttlOf(values.ttl);
-        const bytes = value === '-' ? await readValue(invocation) : value;
-        const client = await invocation.client();
-        const { position, revision } = await settled(
-          client.kv.put(key, bytes, { ...ttl, ...invocation.call, ...requestIdOf(values) }),
-        );
-        return { human: `put ${escapeControls(key)}\n`, json: { key, revision, position: { ...position } } };
-      }),
-    );
+  addExamples(command, [
+    'railkv kv put seats 100',
+    'railkv kv put session/ada active --ttl 30m',
+    'railkv kv put notice - < notice.txt',
+  ]);
+  writing(command).action((key, value, values) =>
+    cli.run(command, 'changes', async (invocation) => {
+      const ttl = ttlOf(values.ttl);
+      const bytes = value === '-' ? await readValue(invocation) : value;
+      const client = await invocation.client();
+      const { position, revision } = await settled(
+        client.kv.put(key, bytes, { ...ttl, ...invocation.call, ...requestIdOf(values) }),
+      );
+      return { human: `put ${escapeControls(key)}\n`, json: { key, revision, position: { ...position } } };
+    }),
+  );
 }
 
 async function readValue({ terminal }: Invocation): Promise<Uint8Array> {
@@ -68,27 +64,24 @@ export function addDel(kv: Command, cli: Cli): void {
         'requestId',
       ),
     );
-  writing(command)
-    .addHelpText(
-      'after',
-      examples(
-        ['railkv kv del seats', 'railkv kv del session/ --prefix'],
-        'Deleting a prefix is not atomic. If it is interrupted, run it again. To see the keys first, run railkv kv scan PREFIX --keys.',
-      ),
-    )
-    .action((key, values) =>
-      cli.run(command, 'changes', async (invocation) => {
-        if (values.prefix) return await deletePrefix(invocation, key);
-        const client = await invocation.client();
-        const { found, position, revision } = await settled(
-          client.kv.delete(key, { ...invocation.call, ...requestIdOf(values) }),
-        );
-        return {
-          human: found ? `deleted ${escapeControls(key)}\n` : `${escapeControls(key)} had no value\n`,
-          json: { key, found, revision, position: { ...position } },
-        };
-      }),
-    );
+  addExamples(
+    command,
+    ['railkv kv del seats', 'railkv kv del session/ --prefix'],
+    'Deleting a prefix is not atomic. If it is interrupted, run it again. To see the keys first, run railkv kv scan PREFIX --keys.',
+  );
+  writing(command).action((key, values) =>
+    cli.run(command, 'changes', async (invocation) => {
+      if (values.prefix) return await deletePrefix(invocation, key);
+      const client = await invocation.client();
+      const { found, position, revision } = await settled(
+        client.kv.delete(key, { ...invocation.call, ...requestIdOf(values) }),
+      );
+      return {
+        human: found ? `deleted ${escapeControls(key)}\n` : `${escapeControls(key)} had no value\n`,
+        json: { key, found, revision, position: { ...position } },
+      };
+    }),
+  );
 }
 
 async function deletePrefix(invocation: Invocation, prefix: string): Promise<Result> {
@@ -120,42 +113,36 @@ export function addCas(kv: Command, cli: Cli): void {
       'delete the key after this time, from 5s to 400d (default: keep it, even if it had a TTL)',
     )
     .addOption(new Option('--keep-ttl', "keep the key's expiry as it is").conflicts('ttl'));
-  writing(command)
-    .addHelpText(
-      'after',
-      examples(
-        [
-          'railkv kv cas seats 100 --absent',
-          'railkv kv cas seats 99 --expect 100',
-          'railkv kv cas session/ada idle --expect active --keep-ttl',
-        ],
-        'For a lock, use railkv lock, because a key that cas writes outlives an owner that crashes.',
-      ),
-    )
-    .action((key, value, values) =>
-      cli.run(command, 'changes', async (invocation) => {
-        if ((values.expect === undefined) !== (values.absent === true)) {
-          throw new UsageError(
-            'exactly one expectation is required',
-            'give either --expect VALUE or --absent',
-          );
-        }
-        const { expect: expected = null, keepTtl } = values;
-        const request = { expected, value, ...ttlOf(values.ttl), ...(keepTtl && { keepTtl }) };
-        const client = await invocation.client();
-        const answer = await settled(
-          client.kv.compareAndSet(key, request, { ...invocation.call, ...requestIdOf(values) }),
-        );
-        if (!answer.swapped) {
-          const now = answer.value === undefined ? 'no value' : `'${textOf(answer.value)}'`;
-          throw new CommandFailed('CAS_MISMATCH', `key '${key}' holds ${now}, so nothing was written`);
-        }
-        return {
-          human: `set ${escapeControls(key)}\n`,
-          json: { key, swapped: true, revision: answer.revision, position: { ...answer.position } },
-        };
-      }),
-    );
+  addExamples(
+    command,
+    [
+      'railkv kv cas seats 100 --absent',
+      'railkv kv cas seats 99 --expect 100',
+      'railkv kv cas session/ada idle --expect active --keep-ttl',
+    ],
+    'For a lock, use railkv lock, because a key that cas writes outlives an owner that crashes.',
+  );
+  writing(command).action((key, value, values) =>
+    cli.run(command, 'changes', async (invocation) => {
+      if ((values.expect === undefined) !== (values.absent === true)) {
+        throw new UsageError('exactly one expectation is required', 'give either --expect VALUE or --absent');
+      }
+      const { expect: expected = null, keepTtl } = values;
+      const request = { expected, value, ...ttlOf(values.ttl), ...(keepTtl && { keepTtl }) };
+      const client = await invocation.client();
+      const answer = await settled(
+        client.kv.compareAndSet(key, request, { ...invocation.call, ...requestIdOf(values) }),
+      );
+      if (!answer.swapped) {
+        const now = answer.value === undefined ? 'no value' : `'${textOf(answer.value)}'`;
+        throw new CommandFailed('CAS_MISMATCH', `key '${key}' holds ${now}, so nothing was written`);
+      }
+      return {
+        human: `set ${escapeControls(key)}\n`,
+        json: { key, swapped: true, revision: answer.revision, position: { ...answer.position } },
+      };
+    }),
+  );
 }
 
 export function addDecr(kv: Command, cli: Cli): void {
@@ -165,19 +152,18 @@ export function addDecr(kv: Command, cli: Cli): void {
     .argument('<key>')
     .option('--by <n>', 'the amount to subtract', '1')
     .option('--floor <n>', 'the counter never goes below this', '0');
-  writing(command)
-    .addHelpText('after', examples(['railkv kv put seats 100', 'railkv kv decr seats --by 2']))
-    .action((key, values) =>
-      cli.run(command, 'changes', async (invocation) => {
-        const by = parseCount(values.by, '--by', 1, Number.MAX_SAFE_INTEGER);
-        const floor = parseInteger(values.floor, '--floor');
-        const client = await invocation.client();
-        const answer = await settled(
-          client.kv.decrement(key, { by, floor, ...invocation.call, ...requestIdOf(values) }),
-        );
-        return counterResult(key, answer);
-      }),
-    );
+  addExamples(command, ['railkv kv put seats 100', 'railkv kv decr seats --by 2']);
+  writing(command).action((key, values) =>
+    cli.run(command, 'changes', async (invocation) => {
+      const by = parseCount(values.by, '--by', 1, Number.MAX_SAFE_INTEGER);
+      const floor = parseInteger(values.floor, '--floor');
+      const client = await invocation.client();
+      const answer = await settled(
+        client.kv.decrement(key, { by, floor, ...invocation.call, ...requestIdOf(values) }),
+      );
+      return counterResult(key, answer);
+    }),
+  );
 }
 
 export function addAdd(kv: Command, cli: Cli): void {
@@ -189,28 +175,24 @@ export function addAdd(kv: Command, cli: Cli): void {
     .option('--floor <n>', 'refuse a sum below this')
     .option('--ceiling <n>', 'refuse a sum above this')
     .option('--ttl <duration>', 'if this creates the key, delete it after this time, from 5s to 400d');
-  writing(command)
-    .addHelpText(
-      'after',
-      examples([
-        'railkv kv add visits',
-        'railkv kv add stock --by -2 --floor 0',
-        'railkv kv add attempts/ada --ceiling 5 --ttl 10m',
-      ]),
-    )
-    .action((key, values) =>
-      cli.run(command, 'changes', async (invocation) => {
-        const request = {
-          by: parseInteger(values.by, '--by'),
-          ...(values.floor !== undefined && { floor: parseInteger(values.floor, '--floor') }),
-          ...(values.ceiling !== undefined && { ceiling: parseInteger(values.ceiling, '--ceiling') }),
-          ...ttlOf(values.ttl),
-        };
-        const client = await invocation.client();
-        const options = { ...request, ...invocation.call, ...requestIdOf(values) };
-        return counterResult(key, await settled(client.kv.add(key, options)));
-      }),
-    );
+  addExamples(command, [
+    'railkv kv add visits',
+    'railkv kv add stock --by -2 --floor 0',
+    'railkv kv add attempts/ada --ceiling 5 --ttl 10m',
+  ]);
+  writing(command).action((key, values) =>
+    cli.run(command, 'changes', async (invocation) => {
+      const request = {
+        by: parseInteger(values.by, '--by'),
+        ...(values.floor !== undefined && { floor: parseInteger(values.floor, '--floor') }),
+        ...(values.ceiling !== undefined && { ceiling: parseInteger(values.ceiling, '--ceiling') }),
+        ...ttlOf(values.ttl),
+      };
+      const client = await invocation.client();
+      const options = { ...request, ...invocation.call, ...requestIdOf(values) };
+      return counterResult(key, await settled(client.kv.add(key, options)));
+    }),
+  );
 }
 
 const counterResult = (key: string, { value, revision, position }: KvCounter): Result => ({
@@ -234,14 +216,13 @@ export function addSettle(kv: Command, cli: Cli): void {
     )
     .argument('<key>')
     .argument('<request-id>', 'the request id that the failed command printed');
-  clusterOptions(command)
-    .addHelpText('after', examples(['railkv kv settle seats 4711']))
-    .action((key, requestId) =>
-      cli.run(command, 'changes', async (invocation) => {
-        const client = await invocation.client();
-        return settlementResult(await client.kv.settle(key, requestId, invocation.call), key, requestId);
-      }),
-    );
+  addExamples(command, ['railkv kv settle seats 4711']);
+  clusterOptions(command).action((key, requestId) =>
+    cli.run(command, 'changes', async (invocation) => {
+      const client = await invocation.client();
+      return settlementResult(await client.kv.settle(key, requestId, invocation.call), key, requestId);
+    }),
+  );
 }
 
 function settlementResult(settlement: KvSettlement, key: string, requestId: string): Result {

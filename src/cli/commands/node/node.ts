@@ -1,6 +1,6 @@
 /** `railkv node ...`: declares the commands that inspect, label, drain and remove nodes. */
 import type { Command } from '@commander-js/extra-typings';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { clusterOptions } from '../../options.js';
 import { changeNode, decommissionOptions, drainOptions, type Verb } from './change.js';
 import { labelNode } from './label.js';
@@ -21,23 +21,22 @@ export function addNode(parent: Command, cli: Cli): void {
       'Show one node: its replicas, the moves in progress, and the effect of losing it on its groups.',
     )
     .argument(...NODE);
-  clusterOptions(show)
-    .addHelpText('after', examples(['railkv node show n2']))
-    .action((id) => cli.run(show, 'reads', (invocation) => showNode(invocation, id)));
+  addExamples(show, ['railkv node show n2']);
+  clusterOptions(show).action((id) => cli.run(show, 'reads', (invocation) => showNode(invocation, id)));
   const label = node
     .command('label')
     .description("Set a node's labels. The replicas of a group are spread across zones, then across hosts.")
     .argument(...NODE)
     .argument('<label...>', 'KEY=VALUE sets a label, and KEY- removes it')
     .option('--dry-run', 'show the change without making it');
-  clusterOptions(label)
-    .addHelpText(
-      'after',
-      examples(['railkv node label n4 zone=b host=rack7', 'railkv node label n4 host-'], 'Safe to repeat.'),
-    )
-    .action((id, labels, values) =>
-      cli.run(label, 'changes', (invocation) => labelNode(invocation, id, labels, values.dryRun === true)),
-    );
+  addExamples(
+    label,
+    ['railkv node label n4 zone=b host=rack7', 'railkv node label n4 host-'],
+    'Safe to repeat.',
+  );
+  clusterOptions(label).action((id, labels, values) =>
+    cli.run(label, 'changes', (invocation) => labelNode(invocation, id, labels, values.dryRun === true)),
+  );
   addChange(
     node,
     cli,
@@ -62,11 +61,8 @@ function addChange(parent: Command, cli: Cli, verb: Verb, description: string): 
     .option('--dry-run', 'show the effect, or why it would be refused, without changing anything');
   if (verb === 'drain') drainOptions(command);
   if (verb === 'decommission') decommissionOptions(command);
-  clusterOptions(command)
-    .addHelpText('after', examples([`railkv node ${verb} n2`, `railkv node ${verb} n2 --dry-run`], SAFE))
-    .action((id, values) =>
-      cli.run(command, 'changes', (invocation) =>
-        changeNode(invocation, verb, id, { wait: true, ...values }),
-      ),
-    );
+  addExamples(command, [`railkv node ${verb} n2`, `railkv node ${verb} n2 --dry-run`], SAFE);
+  clusterOptions(command).action((id, values) =>
+    cli.run(command, 'changes', (invocation) => changeNode(invocation, verb, id, { wait: true, ...values })),
+  );
 }

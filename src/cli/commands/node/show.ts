@@ -10,7 +10,7 @@ import { labelOf } from '../../../ops/launch/node/join-request.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { formatBytes, formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, type OptionsOf } from '../../options.js';
 import {
@@ -30,10 +30,8 @@ export function addList(node: Command, cli: Cli) {
     .description('List every node with its health, replicas, moves in progress and labels.')
     .option('--removed', 'include removed nodes')
     .option('--label <key=value>', 'only nodes with this label');
-  const command = clusterOptions(own).addHelpText(
-    'after',
-    examples(['railkv node list', 'railkv node list --label zone=b']),
-  );
+  const command = clusterOptions(own);
+  addExamples(command, ['railkv node list', 'railkv node list --label zone=b']);
   command.action((values) => cli.run(command, 'reads', (invocation) => listNodes(invocation, values)));
   return command;
 }

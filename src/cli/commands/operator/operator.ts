@@ -14,7 +14,7 @@ import { formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { isoIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { groupNumber, unknownGroup } from '../../group-number.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, type OptionsOf, parseCount } from '../../options.js';
@@ -48,10 +48,8 @@ function addList(parent: Command, cli: Cli, name: 'list' | 'history') {
     .option('--group <group>', 'only operators of this group')
     .option('--node <node>', 'only operators that involve this node')
     .option('--limit <count>', `maximum number of operators, up to ${LISTED_MAX}`, '100');
-  const command = clusterOptions(own).addHelpText(
-    'after',
-    examples([`railkv operator ${name}`, `railkv operator ${name} --node n2`]),
-  );
+  const command = clusterOptions(own);
+  addExamples(command, [`railkv operator ${name}`, `railkv operator ${name} --node n2`]);
   command.action((values) =>
     cli.run(command, 'reads', async (invocation) => {
       const client = await invocation.client();
@@ -167,19 +165,18 @@ function addShow(parent: Command, cli: Cli): void {
     .description('Show one operator: its steps, its progress, what it is waiting for, and its result.')
     .argument('<operator>', 'operator id (see railkv operator list)')
     .option('--wait', 'wait until it finishes; exit code 1 unless it succeeds');
-  clusterOptions(command)
-    .addHelpText('after', examples(['railkv operator show 12', 'railkv operator show 12 --wait']))
-    .action((text, values) =>
-      cli.run(command, 'reads', async (invocation) => {
-        const id = operatorNumber(text);
-        const client = await invocation.client();
-        if (values.wait !== true)
-          return presentOperator(await client.operations.operator(id, invocation.call), invocation);
-        const ended = await follow(invocation, id, `railkv operator show ${id} --wait`);
-        requireDone(ended, `show the details: railkv operator show ${id}`);
-        return presentOperator(ended, invocation);
-      }),
-    );
+  addExamples(command, ['railkv operator show 12', 'railkv operator show 12 --wait']);
+  clusterOptions(command).action((text, values) =>
+    cli.run(command, 'reads', async (invocation) => {
+      const id = operatorNumber(text);
+      const client = await invocation.client();
+      if (values.wait !== true)
+        return presentOperator(await client.operations.operator(id, invocation.call), invocation);
+      const ended = await follow(invocation, id, `railkv operator show ${id} --wait`);
+      requireDone(ended, `show the details: railkv operator show ${id}`);
+      return presentOperator(ended, invocation);
+    }),
+  );
 }
 
 function presentOperator(operator: PlacementOperator, invocation: Invocation): Result {
@@ -218,34 +215,31 @@ function addCancel(parent: Command, cli: Cli): void {
     .description('Cancel an operator. Its current step completes, so a group is never left half changed.')
     .argument('<operator>', 'operator id (see railkv operator list)')
     .option('--no-wait', 'return as soon as the cancellation is stored');
-  clusterOptions(command)
-    .addHelpText(
-      'after',
-      examples(
-        ['railkv operator cancel 12'],
-        'Safe to repeat. If the cause remains, the placement driver may start a similar operator. To prevent that, run\nrailkv maintenance on. To cancel a drain, use railkv node undrain; to cancel a decommission, use\nrailkv node recommission.',
-      ),
-    )
-    .action((text, values) =>
-      cli.run(command, 'changes', async (invocation) => {
-        const id = operatorNumber(text);
-        const client = await invocation.client();
-        const { operator, changed } = await client.operations.cancelOperator(id, invocation.call);
-        const ended: Partial<NonNullable<typeof operator>> = operator ?? {};
-        if (!changed)
-          return {
-            human: `nothing to do: operator ${id} has already finished (${describeResult(resultOf(ended))})\n`,
-            json: { ...operatorJson(ended), changed },
-          };
-        const group = ended.group ?? 0;
-        if (values.wait && !ended.nodeId) await unfinished(invocation, id, group);
+  addExamples(
+    command,
+    ['railkv operator cancel 12'],
+    'Safe to repeat. If the cause remains, the placement driver may start a similar operator. To prevent that, run\nrailkv maintenance on. To cancel a drain, use railkv node undrain; to cancel a decommission, use\nrailkv node recommission.',
+  );
+  clusterOptions(command).action((text, values) =>
+    cli.run(command, 'changes', async (invocation) => {
+      const id = operatorNumber(text);
+      const client = await invocation.client();
+      const { operator, changed } = await client.operations.cancelOperator(id, invocation.call);
+      const ended: Partial<NonNullable<typeof operator>> = operator ?? {};
+      if (!changed)
         return {
-          human: `${invocation.colours.green('done')} operator ${id} of ${subjectOf(ended)} is cancelled\n`,
-          next: `check what the placement driver does next: ${ended.nodeId ? `railkv node show ${shellWord(ended.nodeId)}` : `railkv group why ${group}`}`,
+          human: `nothing to do: operator ${id} has already finished (${describeResult(resultOf(ended))})\n`,
           json: { ...operatorJson(ended), changed },
         };
-      }),
-    );
+      const group = ended.group ?? 0;
+      if (values.wait && !ended.nodeId) await unfinished(invocation, id, group);
+      return {
+        human: `${invocation.colours.green('done')} operator ${id} of ${subjectOf(ended)} is cancelled\n`,
+        next: `check what the placement driver does next: ${ended.nodeId ? `railkv node show ${shellWord(ended.nodeId)}` : `railkv group why ${group}`}`,
+        json: { ...operatorJson(ended), changed },
+      };
+    }),
+  );
 }
 
 const FINE = 1;

@@ -5,7 +5,7 @@ import { type OpenDifferences, parseOrderReference } from '../../../client/index
 import { formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { isoIn } from '../../../text/time-zones.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { buyerOf, buyerOption, clusterOptions, parseCount, timezoneOption } from '../../options.js';
 import { renderTable, right } from '../../output/table.js';
@@ -19,15 +19,14 @@ export function addDifferences(parent: Command, cli: Cli): void {
       'List open differences and chargebacks, and the buyers of lost orders who have not been notified.',
     )
     .option('--limit <count>', `maximum length of each list, up to ${LIMIT_MAX}`, '100');
-  clusterOptions(timezoneOption(command))
-    .addHelpText('after', examples(['railkv payments differences']))
-    .action((values) =>
-      cli.run(command, 'reads', async (invocation) => {
-        const limit = parseCount(values.limit, '--limit', 1, LIMIT_MAX);
-        const client = await invocation.client();
-        return listed(await client.payments.differences({ ...invocation.call, limit }), invocation);
-      }),
-    );
+  addExamples(command, ['railkv payments differences']);
+  clusterOptions(timezoneOption(command)).action((values) =>
+    cli.run(command, 'reads', async (invocation) => {
+      const limit = parseCount(values.limit, '--limit', 1, LIMIT_MAX);
+      const client = await invocation.client();
+      return listed(await client.payments.differences({ ...invocation.call, limit }), invocation);
+    }),
+  );
 }
 
 function listed(
@@ -94,31 +93,28 @@ export function addClose(parent: Command, cli: Cli): void {
       'the reference of an order with a failed refund, or the id of a payment with a difference',
     )
     .requiredOption('--note <text>', 'how it was settled, in at most 200 characters');
-  clusterOptions(buyerOption(command))
-    .addHelpText(
-      'after',
-      examples(
-        [
-          "railkv payments close jinghu/G1/2026-12-01/4711 --buyer alice --note 'paid by bank transfer'",
-          "railkv payments close stripe:cs_live_a1B2 --note 'dispute lost, written off'",
-        ],
-        CLOSE_NOTES,
-      ),
-    )
-    .action((subject, values) =>
-      cli.run(command, 'changes', async ({ client, call }) => {
-        const { payments } = await client();
-        const { note } = values;
-        if (parseOrderReference(subject) === undefined) {
-          await payments.closeDifference(subject, note, call);
-          return { human: `closed the differences of ${subject}\n`, json: { payment: subject, note } };
-        }
-        const { money } = await payments.closeRefunds(subject, note, { ...call, ...buyerOf(values) });
-        const debts = (money?.debts ?? []).map((debt) => ({ ...debt }));
-        return {
-          human: `closed the failed refunds of ${subject}\n`,
-          json: { reference: subject, note, debts },
-        };
-      }),
-    );
+  addExamples(
+    command,
+    [
+      "railkv payments close jinghu/G1/2026-12-01/4711 --buyer alice --note 'paid by bank transfer'",
+      "railkv payments close stripe:cs_live_a1B2 --note 'dispute lost, written off'",
+    ],
+    CLOSE_NOTES,
+  );
+  clusterOptions(buyerOption(command)).action((subject, values) =>
+    cli.run(command, 'changes', async ({ client, call }) => {
+      const { payments } = await client();
+      const { note } = values;
+      if (parseOrderReference(subject) === undefined) {
+        await payments.closeDifference(subject, note, call);
+        return { human: `closed the differences of ${subject}\n`, json: { payment: subject, note } };
+      }
+      const { money } = await payments.closeRefunds(subject, note, { ...call, ...buyerOf(values) });
+      const debts = (money?.debts ?? []).map((debt) => ({ ...debt }));
+      return {
+        human: `closed the failed refunds of ${subject}\n`,
+        json: { reference: subject, note, debts },
+      };
+    }),
+  );
 }

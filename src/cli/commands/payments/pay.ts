@@ -16,7 +16,7 @@ import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { addressMapOf, mappedUrl } from '../../address-map.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
 import {
   buyerOf,
@@ -49,23 +49,20 @@ export function addPay(parent: Command, cli: Cli): void {
     .command('pay')
     .description("Pay for an order at the sandbox bank, or print the link to the provider's payment page.")
     .argument('<reference>', 'the order reference: LINE/TRAIN/DATE/ID', canonicalReference);
-  clusterOptions(timezoneOption(buyerOption(cardOption(command))))
-    .addHelpText(
-      'after',
-      examples(
-        ['railkv pay jinghu/G1/2026-12-01/4711', 'railkv pay jinghu/G1/2026-12-01/4711 --card declined'],
-        `Test cards of the sandbox bank:\n${Object.entries(CARDS)
-          .map(([name, { does }]) => `  ${name.padEnd(12)} ${does}`)
-          .join('\n')}`,
-      ),
-    )
-    .action((reference, values) =>
-      cli.run(command, 'changes', async (invocation) => {
-        checkReference(reference);
-        checkCard(values.card);
-        return await payOrder(await invocation.client(), reference, values, invocation);
-      }),
-    );
+  addExamples(
+    command,
+    ['railkv pay jinghu/G1/2026-12-01/4711', 'railkv pay jinghu/G1/2026-12-01/4711 --card declined'],
+    `Test cards of the sandbox bank:\n${Object.entries(CARDS)
+      .map(([name, { does }]) => `  ${name.padEnd(12)} ${does}`)
+      .join('\n')}`,
+  );
+  clusterOptions(timezoneOption(buyerOption(cardOption(command)))).action((reference, values) =>
+    cli.run(command, 'changes', async (invocation) => {
+      checkReference(reference);
+      checkCard(values.card);
+      return await payOrder(await invocation.client(), reference, values, invocation);
+    }),
+  );
 }
 
 /** @throws UsageError if `card` is not one of the sandbox bank's test cards */

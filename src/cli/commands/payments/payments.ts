@@ -8,7 +8,7 @@ import { legShares, payerLink } from '../../../rules/orders/order-links.js';
 import { formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { isoIn } from '../../../text/time-zones.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { buyerOf, buyerOption, clusterOptions, parseCount, timezoneOption } from '../../options.js';
 import type { Json } from '../../output/json.js';
@@ -45,28 +45,23 @@ function addList(parent: Command, cli: Cli): void {
     )
     .option('--failed', 'list only failed refunds, which need an operator')
     .option('--limit <count>', `maximum number of orders, up to ${LIMIT_MAX}`, '100');
-  clusterOptions(timezoneOption(command))
-    .addHelpText('after', examples(['railkv payments', 'railkv payments list --failed']))
-    .action((values) =>
-      cli.run(command, 'reads', async (invocation) => {
-        const limit = parseCount(values.limit, '--limit', 1, LIMIT_MAX);
-        const client = await invocation.client();
-        const asked = { ...invocation.call, kinds: ['money'], limit } as const;
-        const failed = client.ledger.listOutbox({ ...asked, givenUp: true });
-        const waiting = values.failed === true ? failed : client.ledger.listOutbox(asked);
-        const [{ orders }, found] = await Promise.all([failed, waiting]);
-        // The list is useful without the errors, whose keys may be unavailable or closed to the caller's role.
-        const errors =
-          found.waiting > 0 && values.failed !== true
-            ? await readTaskErrors(client.kv, invocation.terminal.now()).catch(() => undefined)
-            : undefined;
-        return listed(
-          { ...found, orders: oldestOf([...orders, ...found.orders], limit) },
-          errors,
-          invocation,
-        );
-      }),
-    );
+  addExamples(command, ['railkv payments', 'railkv payments list --failed']);
+  clusterOptions(timezoneOption(command)).action((values) =>
+    cli.run(command, 'reads', async (invocation) => {
+      const limit = parseCount(values.limit, '--limit', 1, LIMIT_MAX);
+      const client = await invocation.client();
+      const asked = { ...invocation.call, kinds: ['money'], limit } as const;
+      const failed = client.ledger.listOutbox({ ...asked, givenUp: true });
+      const waiting = values.failed === true ? failed : client.ledger.listOutbox(asked);
+      const [{ orders }, found] = await Promise.all([failed, waiting]);
+      // The list is useful without the errors, whose keys may be unavailable or closed to the caller's role.
+      const errors =
+        found.waiting > 0 && values.failed !== true
+          ? await readTaskErrors(client.kv, invocation.terminal.now()).catch(() => undefined)
+          : undefined;
+      return listed({ ...found, orders: oldestOf([...orders, ...found.orders], limit) }, errors, invocation);
+    }),
+  );
 }
 
 function addRetry(parent: Command, cli: Cli): void {
@@ -74,27 +69,26 @@ function addRetry(parent: Command, cli: Cli): void {
     .command('retry')
     .description('Retry the failed refunds of an order, after you have fixed the cause.')
     .argument('<reference>', 'the order reference: LINE/TRAIN/DATE/ID', canonicalReference);
-  clusterOptions(buyerOption(command))
-    .addHelpText('after', examples(['railkv payments retry jinghu/G1/2026-12-01/4711 --buyer alice']))
-    .action((reference, values) =>
-      cli.run(command, 'changes', async (invocation) => {
-        checkReference(reference);
-        const client = await invocation.client();
-        const order = await client.payments.retryRefunds(reference, {
-          ...invocation.call,
-          ...buyerOf(values),
-        });
-        const debts = order.money?.debts ?? [];
-        const failed = debts.find(({ state, note }) => state === 'failed' && note === undefined);
-        return {
-          human: failed
-            ? `failed again  ${reference}  ${failed.failure ?? ''}\n`
-            : `refund in progress  ${reference}\n`,
-          json: { reference, debts: debts.map((debt) => ({ ...debt })) },
-          ...(failed && { exitCode: EXIT.refused }),
-        };
-      }),
-    );
+  addExamples(command, ['railkv payments retry jinghu/G1/2026-12-01/4711 --buyer alice']);
+  clusterOptions(buyerOption(command)).action((reference, values) =>
+    cli.run(command, 'changes', async (invocation) => {
+      checkReference(reference);
+      const client = await invocation.client();
+      const order = await client.payments.retryRefunds(reference, {
+        ...invocation.call,
+        ...buyerOf(values),
+      });
+      const debts = order.money?.debts ?? [];
+      const failed = debts.find(({ state, note }) => state === 'failed' && note === undefined);
+      return {
+        human: failed
+          ? `failed again  ${reference}  ${failed.failure ?? ''}\n`
+          : `refund in progress  ${reference}\n`,
+        json: { reference, debts: debts.map((debt) => ({ ...debt })) },
+        ...(failed && { exitCode: EXIT.refused }),
+      };
+    }),
+  );
 }
 
 /**

@@ -14,7 +14,7 @@ import { EXIT } from '../../../proto/exit-codes.js';
 import { escapeControls } from '../../../text/escape.js';
 import { plural } from '../../../text/format.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { confirm } from '../../confirm.js';
 import { parseDurationFlag } from '../../dates.js';
 import type { Invocation, Result } from '../../invocation.js';
@@ -56,9 +56,11 @@ export function addReconcile(parent: Command, cli: Cli) {
       '--no-archive',
       'after a restore or a recovery: declare that nothing was archived in the lost period',
     );
-  const command = clusterOptions(aliasOption(own, '--only-look', '--dry-run')).addHelpText(
-    'after',
-    examples(['railkv payments reconcile --dry-run', 'railkv payments reconcile --last 48h'], NOTES),
+  const command = clusterOptions(aliasOption(own, '--only-look', '--dry-run'));
+  addExamples(
+    command,
+    ['railkv payments reconcile --dry-run', 'railkv payments reconcile --last 48h'],
+    NOTES,
   );
   command.action((values) =>
     cli.run(command, values.dryRun === true ? 'reads' : 'changes', (invocation) =>

@@ -5,7 +5,7 @@ import { liftSalesStop } from '../../../client/admin/sales-stop.js';
 import { RailkvError } from '../../../client/index.js';
 import { restoreRecords } from '../../../client/kv/restore-records.js';
 import { NOTE_LENGTH_MAX } from '../../../proto/order-reports.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import type { Invocation } from '../../invocation.js';
 import { clusterOptions } from '../../options.js';
 
@@ -48,23 +48,19 @@ export function addResumeSales(parent: Command, cli: Cli): void {
       'After a restore or a recovery, take orders although the payments have not been reconciled yet.',
     )
     .requiredOption('--reason <text>', 'why the sale cannot wait, for the audit log');
-  clusterOptions(command)
-    .addHelpText(
-      'after',
-      examples(["railkv payments resume-sales --reason 'the provider is down'"], RESUME_NOTES),
-    )
-    .action(({ reason }) =>
-      cli.run(command, 'changes', async (invocation) => {
-        const unreconciled = await resumeSales(reason, invocation);
-        return {
-          human: unreconciled
-            ? 'orders are taken again\n'
-            : 'no restore or recovery is waiting for reconciliation: nothing was changed\n',
-          ...(unreconciled && {
-            next: 'refund the lost orders as soon as you can: railkv payments reconcile',
-          }),
-          json: { unreconciled },
-        };
-      }),
-    );
+  addExamples(command, ["railkv payments resume-sales --reason 'the provider is down'"], RESUME_NOTES);
+  clusterOptions(command).action(({ reason }) =>
+    cli.run(command, 'changes', async (invocation) => {
+      const unreconciled = await resumeSales(reason, invocation);
+      return {
+        human: unreconciled
+          ? 'orders are taken again\n'
+          : 'no restore or recovery is waiting for reconciliation: nothing was changed\n',
+        ...(unreconciled && {
+          next: 'refund the lost orders as soon as you can: railkv payments reconcile',
+        }),
+        json: { unreconciled },
+      };
+    }),
+  );
 }

@@ -12,7 +12,7 @@ import {
 } from '../../../ops/launch/services/sandbox-bank.js';
 import { plural } from '../../../text/format.js';
 import { isoIn } from '../../../text/time-zones.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { aliasOption, type OptionsOf, outputOption, parseCount } from '../../options.js';
 import { renderJson } from '../../output/json.js';
@@ -38,9 +38,11 @@ export function addSandbox(payments: Command, cli: Cli) {
     )
     .option('--fault-rate <percent>', 'the percentage of API calls, good cards and webhooks that fail', '0')
     .option('--seed <number>', 'random seed of the injected faults', '1');
-  const command = outputOption(aliasOption(own, '--trouble', '--fault-rate')).addHelpText(
-    'after',
-    examples(['railkv payments sandbox', 'railkv payments sandbox --fault-rate 20 --seed 7'], CARD_NOTES),
+  const command = outputOption(aliasOption(own, '--trouble', '--fault-rate'));
+  addExamples(
+    command,
+    ['railkv payments sandbox', 'railkv payments sandbox --fault-rate 20 --seed 7'],
+    CARD_NOTES,
   );
   command.action((values) => cli.run(command, 'reads', (invocation) => serve(values, invocation)));
   return command;
@@ -64,13 +66,12 @@ export function addLedger(payments: Command, cli: Cli): void {
     .command('ledger')
     .description("List every payment in a sandbox bank's ledger. The bank does not have to be running.")
     .argument('[dir]', "the bank's directory", BANK_DIRECTORY);
-  outputOption(command)
-    .addHelpText('after', examples(['railkv payments ledger', 'railkv payments ledger -o json']))
-    .action((directory) =>
-      cli.run(command, 'reads', async (invocation) => {
-        return listed(await readAccounts(directory), invocation);
-      }),
-    );
+  addExamples(command, ['railkv payments ledger', 'railkv payments ledger -o json']);
+  outputOption(command).action((directory) =>
+    cli.run(command, 'reads', async (invocation) => {
+      return listed(await readAccounts(directory), invocation);
+    }),
+  );
 }
 
 function listed(accounts: readonly Account[], { colours, timezone, terminal }: Invocation): Result {

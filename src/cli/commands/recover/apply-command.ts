@@ -14,7 +14,7 @@ import { EXIT } from '../../../proto/exit-codes.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { confirm } from '../../confirm.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { type CommonFlags, clusterOptions, type OptionsOf } from '../../options.js';
@@ -31,9 +31,11 @@ export function addApply(recover: Command, cli: Cli) {
     )
     .argument('<plan>', 'the file that recover plan wrote')
     .option('-y, --yes', 'do not ask for confirmation');
-  const command = clusterOptions(own).addHelpText(
-    'after',
-    examples(['railkv recover apply recovery-plan-1.json'], 'If the command is interrupted, run it again.'),
+  const command = clusterOptions(own);
+  addExamples(
+    command,
+    ['railkv recover apply recovery-plan-1.json'],
+    'If the command is interrupted, run it again.',
   );
   command.action((path, values) =>
     cli.run(command, 'changes', (invocation) => applyPlan(invocation, path, values)),

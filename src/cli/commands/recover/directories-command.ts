@@ -7,7 +7,7 @@ import { storeDirectories } from '../../../ops/recovery/store-directories.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { parseExactTime } from '../../dates.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { commaList, type OptionsOf, outputOption } from '../../options.js';
@@ -29,13 +29,12 @@ export function addDirectories(recover: Command, cli: Cli) {
     .requiredOption('--out <folder>', 'a new or empty folder for the snapshot')
     .option('--lost <node,...>', 'nodes whose disks are permanently lost', commaList)
     .option('--allow-gone', 'replace a group that no directory has with an empty one');
-  const command = outputOption(own).addHelpText(
-    'after',
-    examples(
-      ['railkv recover directories --data images/n* --taken 2026-12-01T02:00:00+08:00 --out recovered'],
-      `Use this if nodes are refused as old copies and the others cannot continue without them. Each group continues from its newest
+  const command = outputOption(own);
+  addExamples(
+    command,
+    ['railkv recover directories --data images/n* --taken 2026-12-01T02:00:00+08:00 --out recovered'],
+    `Use this if nodes are refused as old copies and the others cannot continue without them. Each group continues from its newest
 log. Restore the snapshot as a new cluster with railkv snapshot restore. Sales after --taken may be lost.`,
-    ),
   );
   command.action((values) =>
     cli.run(command, 'changes', (invocation) => recoverDirectories(invocation, values)),

@@ -9,7 +9,7 @@ import { planOrFail } from '../../../ops/recovery/plan-file.js';
 import { withStores } from '../../../ops/recovery/stopped-node.js';
 import { storeDirectories } from '../../../ops/recovery/store-directories.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { confirm } from '../../confirm.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { commaList, type OptionsOf, outputOption } from '../../options.js';
@@ -25,12 +25,11 @@ export function addPlacement(recover: Command, cli: Cli) {
     .requiredOption('--data <directory...>', 'the directory of each surviving node')
     .requiredOption('--lost <node,...>', 'nodes whose disks are permanently lost', commaList)
     .option('-y, --yes', 'do not ask for confirmation');
-  const command = outputOption(own).addHelpText(
-    'after',
-    examples(
-      ['railkv recover placement --lost n2,n3 --data .railkv/data/n1'],
-      'If the nodes are running, use recover plan and recover apply, which recover the placement driver and all other groups together.',
-    ),
+  const command = outputOption(own);
+  addExamples(
+    command,
+    ['railkv recover placement --lost n2,n3 --data .railkv/data/n1'],
+    'If the nodes are running, use recover plan and recover apply, which recover the placement driver and all other groups together.',
   );
   command.action((values) =>
     cli.run(command, 'changes', (invocation) => recoverPlacement(invocation, values)),

@@ -10,7 +10,7 @@ import type { Surveyed } from '../../../ops/recovery/survey.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, commaList, type OptionsOf } from '../../options.js';
 import { planJson, renderPlan } from './show-plan.js';
@@ -27,10 +27,8 @@ export function addPlan(recover: Command, cli: Cli) {
     .description('Show which replica each group would continue from, and what may be lost. Changes nothing.')
     .option('--lost <node,...>', 'nodes whose disks are permanently lost', commaList)
     .option('--out <file>', 'file to write the plan to (default: ./recovery-plan-EPOCH.json)');
-  const command = clusterOptions(own).addHelpText(
-    'after',
-    examples(['railkv recover plan --lost n2,n3'], WHEN),
-  );
+  const command = clusterOptions(own);
+  addExamples(command, ['railkv recover plan --lost n2,n3'], WHEN);
   command.action((values) => cli.run(command, 'reads', (invocation) => makePlan(invocation, values)));
   return command;
 }

@@ -10,7 +10,7 @@ import { EXIT } from '../../../proto/exit-codes.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { type CommonFlags, clusterOptions } from '../../options.js';
 import { renderTable, right } from '../../output/table.js';
@@ -23,11 +23,10 @@ export function addVerify(recover: Command, cli: Cli): void {
     .command('verify')
     .description('Check that a plan has taken full effect. Exit code 5 if it is only partly applied.')
     .argument('<plan>', 'the file that recover plan wrote');
-  clusterOptions(command)
-    .addHelpText('after', examples(['railkv recover verify recovery-plan-1.json']))
-    .action((path, values) =>
-      cli.run(command, 'reads', (invocation) => verifyPlan(invocation, path, values)),
-    );
+  addExamples(command, ['railkv recover verify recovery-plan-1.json']);
+  clusterOptions(command).action((path, values) =>
+    cli.run(command, 'reads', (invocation) => verifyPlan(invocation, path, values)),
+  );
 }
 
 async function verifyPlan(invocation: Invocation, path: string, values: CommonFlags): Promise<Result> {

@@ -7,7 +7,7 @@ import { CommandFailed } from '../../../text/command-failed.js';
 import { parseDate } from '../../../text/dates.js';
 import { plural } from '../../../text/format.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { confirm } from '../../confirm.js';
 import { parseDurationFlag, parseInstant, SERVICE_DATE_HELP } from '../../dates.js';
 import type { Invocation, Result } from '../../invocation.js';
@@ -27,40 +27,28 @@ const HOW_IT_WORKS = `While a room exists, its trains are sold only to the buyer
 join before the opening get their places by lot, and later ones in order of arrival. The admission rate starts at 25 a second,
 rises to --rate, and falls while the cluster, a gateway or the payment provider is slow. railkv buy and the web shop join by themselves.`;
 
-const subcommand = <Usage extends string>(
-  room: Command,
-  usage: Usage,
-  description: string,
-  lines: readonly string[],
-  notes?: string,
-) => room.command(usage).description(description).addHelpText('after', examples(lines, notes));
-
 const roomOptions = optionGroup((command: Command) => clusterOptions(timezoneOption(command)));
 
 export function addRoom(parent: Command, cli: Cli): void {
   const room = parent
     .command('room')
-    .description('Manage waiting rooms, which admit buyers to a crowded sale in a fair order.')
-    .addHelpText(
-      'after',
-      examples(
-        ["railkv room create spring --date +14d --opens 'tomorrow 08:00'", 'railkv room list'],
-        HOW_IT_WORKS,
-      ),
-    );
+    .description('Manage waiting rooms, which admit buyers to a crowded sale in a fair order.');
+  addExamples(
+    room,
+    ["railkv room create spring --date +14d --opens 'tomorrow 08:00'", 'railkv room list'],
+    HOW_IT_WORKS,
+  );
 
   addCreate(room, cli);
 
-  const list = roomOptions(
-    subcommand(room, 'list', 'List the waiting rooms and their queues.', ['railkv room list']),
-  );
+  const list = roomOptions(room.command('list').description('List the waiting rooms and their queues.'));
+  addExamples(list, ['railkv room list']);
   list.action(() => cli.run(list, 'reads', listRooms));
 
   const show = roomOptions(
-    subcommand(room, 'show <id>', 'Show the settings and the queue of a waiting room.', [
-      'railkv room show spring',
-    ]),
+    room.command('show <id>').description('Show the settings and the queue of a waiting room.'),
   );
+  addExamples(show, ['railkv room show spring']);
   show.action((id) => cli.run(show, 'reads', (invocation) => showRoom(id, invocation)));
 
   for (const [change, description, state] of [
@@ -71,9 +59,8 @@ export function addRoom(parent: Command, cli: Cli): void {
     ],
     ['resume', 'Admit buyers again after a pause, for the time that remained.', 'is not paused'],
   ] as const) {
-    const command = roomOptions(
-      subcommand(room, `${change} <id>`, description, [`railkv room ${change} spring`]),
-    );
+    const command = roomOptions(room.command(`${change} <id>`).description(description));
+    addExamples(command, [`railkv room ${change} spring`]);
     command.action((id) =>
       cli.run(command, 'changes', async (invocation) => {
         const changed = await (await invocation.client()).rooms[change](id, invocation.call);
@@ -83,46 +70,39 @@ export function addRoom(parent: Command, cli: Cli): void {
   }
 
   const cover = roomOptions(
-    subcommand(
-      room,
-      'cover <id>',
-      "Add the runs that leave on a waiting room's date, but have another service date.",
-      ['railkv room cover spring'],
-      `A train at 00:30 may belong to the previous service date. The command adds the runs that are published now, and they stay in the
+    room
+      .command('cover <id>')
+      .description("Add the runs that leave on a waiting room's date, but have another service date."),
+  );
+  addExamples(
+    cover,
+    ['railkv room cover spring'],
+    `A train at 00:30 may belong to the previous service date. The command adds the runs that are published now, and they stay in the
 room until it ends. It needs cluster level ${LEVEL_OF.roomRuns}. Below that level, create a room for the service date of these runs.`,
-    ),
   );
   cover.action((id) => cli.run(cover, 'changes', (invocation) => coverRuns(id, invocation)));
 
   addExtend(room, cli);
   addPostpone(room, cli);
 
-  const end = subcommand(
-    room,
-    'end <id>',
-    'End a waiting room before its time. Its trains are then sold to all buyers at once.',
+  const end = room
+    .command('end <id>')
+    .description('End a waiting room before its time. Its trains are then sold to all buyers at once.')
+    .option('--yes', 'end the room even if buyers are waiting');
+  addExamples(
+    end,
     ['railkv room end spring'],
     'The queue is deleted, and cannot be restored. To stop admitting buyers for a while, use railkv room pause.',
-  ).option('--yes', 'end the room even if buyers are waiting');
+  );
   roomOptions(end).action((id, { yes }) =>
     cli.run(end, 'changes', (invocation) => endRoom(id, yes === true, invocation)),
   );
 }
 
 function addCreate(room: Command, cli: Cli) {
-  const own = subcommand(
-    room,
-    'create <id>',
-    'Create a waiting room for the trains of one service date.',
-    [
-      "railkv room create spring --date +14d --opens 'tomorrow 08:00' --for 2h",
-      'railkv room create trial --date +14d --line jinghu --opens +2m --rate 50 --seller kiosk-7',
-    ],
-    `${HOW_IT_WORKS}
-
-A room needs the sales mode paid. It closes the sale as soon as it exists, so create it before you publish the trains, and let it
-open when their sale does. Dates and times are in --timezone (default Asia/Shanghai).`,
-  )
+  const own = room
+    .command('create <id>')
+    .description('Create a waiting room for the trains of one service date.')
     .requiredOption('--date <date>', SERVICE_DATE_HELP)
     .option('--line <line>', 'only the trains of this line (default: all lines)')
     .requiredOption(
@@ -136,6 +116,17 @@ open when their sale does. Dates and times are in --timezone (default Asia/Shang
       'a seller that may queue for the buyers whom it names; can be repeated',
       collect,
     );
+  addExamples(
+    own,
+    [
+      "railkv room create spring --date +14d --opens 'tomorrow 08:00' --for 2h",
+      'railkv room create trial --date +14d --line jinghu --opens +2m --rate 50 --seller kiosk-7',
+    ],
+    `${HOW_IT_WORKS}
+
+A room needs the sales mode paid. It closes the sale as soon as it exists, so create it before you publish the trains, and let it
+open when their sale does. Dates and times are in --timezone (default Asia/Shanghai).`,
+  );
   const command = roomOptions(own);
   command.action((id, values) =>
     cli.run(command, 'changes', (invocation) => createRoom(id, values, invocation)),
@@ -144,15 +135,16 @@ open when their sale does. Dates and times are in --timezone (default Asia/Shang
 }
 
 function addExtend(room: Command, cli: Cli) {
-  const own = subcommand(
-    room,
-    'extend <id>',
-    'Give a waiting room a later end. Buyers keep their places.',
-    ['railkv room extend spring --by 1h', "railkv room extend spring --until 'tomorrow 12:00'"],
-    'If the room is paused, the time of the pause is added to the new end when it is resumed.',
-  )
+  const own = room
+    .command('extend <id>')
+    .description('Give a waiting room a later end. Buyers keep their places.')
     .option('--by <duration>', 'how much later the room ends')
     .option('--until <time>', "when the room ends: '2026-12-01 12:00', 'tomorrow 12:00' or +3h");
+  addExamples(
+    own,
+    ['railkv room extend spring --by 1h', "railkv room extend spring --until 'tomorrow 12:00'"],
+    'If the room is paused, the time of the pause is added to the new end when it is resumed.',
+  );
   const command = roomOptions(own);
   command.action((id, values) =>
     cli.run(command, 'changes', (invocation) => extendRoom(id, values, invocation)),
@@ -161,16 +153,17 @@ function addExtend(room: Command, cli: Cli) {
 }
 
 function addPostpone(room: Command, cli: Cli) {
-  const own = subcommand(
-    room,
-    'postpone <id>',
-    'Open a waiting room later, and move its end equally. Passes stay valid.',
+  const own = room
+    .command('postpone <id>')
+    .description('Open a waiting room later, and move its end equally. Passes stay valid.')
+    .requiredOption('--opens <time>', "when admission begins: '2026-12-01 10:00', 'tomorrow 10:00' or +2h")
+    .option('--yes', 'do not ask, even if a train leaves before the new opening');
+  addExamples(
+    own,
     ["railkv room postpone spring --opens 'tomorrow 10:00'"],
     `A room can be postponed until 15 s before its opening, when the places are drawn. After that, use railkv room pause.
 An opening cannot be moved back. If it is after the departure of a train, the command asks on a terminal, and warns otherwise.`,
-  )
-    .requiredOption('--opens <time>', "when admission begins: '2026-12-01 10:00', 'tomorrow 10:00' or +2h")
-    .option('--yes', 'do not ask, even if a train leaves before the new opening');
+  );
   const command = roomOptions(own);
   command.action((id, values) =>
     cli.run(command, 'changes', (invocation) => postponeRoom(id, values, invocation)),

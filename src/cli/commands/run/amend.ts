@@ -2,7 +2,7 @@
 
 import type { Command } from '@commander-js/extra-typings';
 import { UsageError } from '../../../text/usage-error.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { collect, type OptionsOf } from '../../options.js';
 import { addedStop, withAddedStops } from './added-stops.js';
@@ -33,16 +33,15 @@ export function addAmend(parent: Command, cli: Cli) {
     collect,
   );
   const amend = 'railkv run amend --train G1 --date tomorrow';
-  const command = newPlanOptions(own).addHelpText(
-    'after',
-    examples(
-      [
-        `${amend} --reason 'Track works' --shift 30m`,
-        `${amend} --reason Flooding --end-at NKH --dry-run`,
-        `${amend} --reason 'Faulty coach' --swap-coach 4,rows=12`,
-      ],
-      NOTES,
-    ),
+  const command = newPlanOptions(own);
+  addExamples(
+    command,
+    [
+      `${amend} --reason 'Track works' --shift 30m`,
+      `${amend} --reason Flooding --end-at NKH --dry-run`,
+      `${amend} --reason 'Faulty coach' --swap-coach 4,rows=12`,
+    ],
+    NOTES,
   );
   command.action((values) =>
     cli.run(command, values.dryRun ? 'reads' : 'changes', (invocation) => amendRun(values, invocation)),

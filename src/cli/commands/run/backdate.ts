@@ -1,7 +1,7 @@
 /** `railkv run backdate`: corrects an amendment or a cancellation that took effect earlier than it was recorded. */
 import type { Command } from '@commander-js/extra-typings';
 import { UsageError } from '../../../text/usage-error.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { parseCount } from '../../options.js';
 import { backdating, changeOptions, changeRun } from './change-run.js';
 import { runOptions } from './run-options.js';
@@ -14,30 +14,27 @@ export function addBackdate(parent: Command, cli: Cli): void {
   )
     .requiredOption('--since <duration>', 'how long ago the change took effect, such as 2h')
     .option('--plan <version>', 'the plan version that the change created (default: the latest)');
-  changeOptions(command)
-    .addHelpText(
-      'after',
-      examples(
-        [
-          'railkv run backdate --train G1 --date today --since 3h --dry-run',
-          'railkv run backdate --train G1 --date today --since 45m --plan 2',
-        ],
-        'Passengers who counted as arrived or on board are then refunded, reseated or retimed. The time can only move back, because\nrefunds cannot be undone. The first amendment creates plan 2, and the preview shows the reason of the chosen one.',
-      ),
-    )
-    .action((values) =>
-      cli.run(command, values.dryRun ? 'reads' : 'changes', (invocation) =>
-        changeRun(values, invocation, (client, detail, { sinceMs = 0 }) => {
-          const { planVersion, run } = detail;
-          if (planVersion === 1)
-            throw new UsageError(
-              `train ${run.train} on ${run.date} has no amendment to backdate`,
-              'give --since to railkv run amend or railkv run cancel',
-            );
-          const version =
-            values.plan === undefined ? planVersion : parseCount(values.plan, '--plan', 2, planVersion);
-          return backdating(client, detail, version, sinceMs, invocation);
-        }),
-      ),
-    );
+  addExamples(
+    command,
+    [
+      'railkv run backdate --train G1 --date today --since 3h --dry-run',
+      'railkv run backdate --train G1 --date today --since 45m --plan 2',
+    ],
+    'Passengers who counted as arrived or on board are then refunded, reseated or retimed. The time can only move back, because\nrefunds cannot be undone. The first amendment creates plan 2, and the preview shows the reason of the chosen one.',
+  );
+  changeOptions(command).action((values) =>
+    cli.run(command, values.dryRun ? 'reads' : 'changes', (invocation) =>
+      changeRun(values, invocation, (client, detail, { sinceMs = 0 }) => {
+        const { planVersion, run } = detail;
+        if (planVersion === 1)
+          throw new UsageError(
+            `train ${run.train} on ${run.date} has no amendment to backdate`,
+            'give --since to railkv run amend or railkv run cancel',
+          );
+        const version =
+          values.plan === undefined ? planVersion : parseCount(values.plan, '--plan', 2, planVersion);
+        return backdating(client, detail, version, sinceMs, invocation);
+      }),
+    ),
+  );
 }

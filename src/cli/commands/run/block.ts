@@ -5,7 +5,7 @@ import { parseSeatName } from '../../../rules/orders/passenger-choices.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { dateIn, isoIn, timeIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { checkDate, parseDurationFlag } from '../../dates.js';
 import { type FoundRun, findRun } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
@@ -34,27 +34,25 @@ export function addBlocks(parent: Command, cli: Cli): void {
   const unblock = runOptions(parent.command('unblock'))
     .description('Put the seats of a block or a quota on general sale. Tickets that were sold stay valid.')
     .requiredOption('--name <name>', 'the name of the block');
-  clusterOptions(timezoneOption(requestIdOption(unblock)))
-    .addHelpText('after', examples(['railkv run unblock --train G1 --date +14d --name crew']))
-    .action((values) =>
-      cli.run(unblock, 'changes', async (invocation) => {
-        const { client, found } = await open(values, invocation);
-        await settled(
-          client.tickets.unblock(found.run, values.name, { ...invocation.call, ...requestIdOf(values) }),
-        );
-        return await listBlocks(client, found, invocation);
-      }),
-    );
+  addExamples(unblock, ['railkv run unblock --train G1 --date +14d --name crew']);
+  clusterOptions(timezoneOption(requestIdOption(unblock))).action((values) =>
+    cli.run(unblock, 'changes', async (invocation) => {
+      const { client, found } = await open(values, invocation);
+      await settled(
+        client.tickets.unblock(found.run, values.name, { ...invocation.call, ...requestIdOf(values) }),
+      );
+      return await listBlocks(client, found, invocation);
+    }),
+  );
 
   const list = runOptions(parent.command('blocks')).description('List the blocks and quotas of a train.');
-  clusterOptions(timezoneOption(list))
-    .addHelpText('after', examples(['railkv run blocks --train G1 --date +14d']))
-    .action((values) =>
-      cli.run(list, 'reads', async (invocation) => {
-        const { client, found } = await open(values, invocation);
-        return await listBlocks(client, found, invocation);
-      }),
-    );
+  addExamples(list, ['railkv run blocks --train G1 --date +14d']);
+  clusterOptions(timezoneOption(list)).action((values) =>
+    cli.run(list, 'reads', async (invocation) => {
+      const { client, found } = await open(values, invocation);
+      return await listBlocks(client, found, invocation);
+    }),
+  );
 }
 
 function addBlock(parent: Command, cli: Cli) {
@@ -68,13 +66,11 @@ function addBlock(parent: Command, cli: Cli) {
     .option('--to <station>', 'where the block ends (default: the last stop)')
     .option('--quota', 'sell the seats, but only to passengers who board at --from')
     .option('--release-before <duration>', 'release the seats this long before the departure from --from');
-  const command = clusterOptions(timezoneOption(requestIdOption(own))).addHelpText(
-    'after',
-    examples([
-      'railkv run block --train G1 --date +14d --name crew --seat 4-1A,4-1B',
-      'railkv run block --train G1 --date +14d --name nanjing --quota --from NKH --class second --count 40 --release-before 24h',
-    ]),
-  );
+  const command = clusterOptions(timezoneOption(requestIdOption(own)));
+  addExamples(command, [
+    'railkv run block --train G1 --date +14d --name crew --seat 4-1A,4-1B',
+    'railkv run block --train G1 --date +14d --name nanjing --quota --from NKH --class second --count 40 --release-before 24h',
+  ]);
   command.action((values) => cli.run(command, 'changes', (invocation) => blockSeats(values, invocation)));
   return command;
 }

@@ -6,7 +6,7 @@ import { DELAY_S_MAX } from '../../../rules/trains/run-limits.js';
 import { parseDuration } from '../../../text/quantities.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { checkDate } from '../../dates.js';
 import { findRun } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
@@ -29,16 +29,15 @@ export function addDelay(parent: Command, cli: Cli) {
       collect,
     )
     .option('--reason <text>', 'the reason that passengers are given');
-  const command = clusterOptions(timezoneOption(own)).addHelpText(
-    'after',
-    examples(
-      [
-        'railkv run delay --train G1 --date today --by 25m --reason "Signal failure"',
-        'railkv run delay --train G1 --date today --by NKH=40m --by AOH=30m',
-        'railkv run delay --train G1 --date today --by 0',
-      ],
-      'Without a station, the delay applies from where the train is due to be now. Name a station if the train has not come so far.\nStops before the first named station keep their delay, and --by 0 means on time. A delay ends no order, and the sale still\nends at the timetabled departure. To change the timetable, use "railkv run amend --shift".',
-    ),
+  const command = clusterOptions(timezoneOption(own));
+  addExamples(
+    command,
+    [
+      'railkv run delay --train G1 --date today --by 25m --reason "Signal failure"',
+      'railkv run delay --train G1 --date today --by NKH=40m --by AOH=30m',
+      'railkv run delay --train G1 --date today --by 0',
+    ],
+    'Without a station, the delay applies from where the train is due to be now. Name a station if the train has not come so far.\nStops before the first named station keep their delay, and --by 0 means on time. A delay ends no order, and the sale still\nends at the timetabled departure. To change the timetable, use "railkv run amend --shift".',
   );
   command.action((values) => cli.run(command, 'changes', (invocation) => delay(values, invocation)));
   return command;

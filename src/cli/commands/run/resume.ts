@@ -1,6 +1,6 @@
 /** `railkv run resume`: lifts the suspension of a run that a realtime feed reports as cancelled. */
 import type { Command } from '@commander-js/extra-typings';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { checkDate } from '../../dates.js';
 import { findRun } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
@@ -15,15 +15,14 @@ export function addResume(parent: Command, cli: Cli): void {
       .command('resume')
       .description('Lift the suspension of a train that a realtime feed wrongly reports as cancelled.'),
   );
-  clusterOptions(timezoneOption(command))
-    .addHelpText(
-      'after',
-      examples(
-        ['railkv run resume --train G1 --date today'],
-        'The sale resumes, and the passengers are notified. The feed cannot suspend or cancel the train again until it has shown\nthe train as running. To confirm the cancellation instead, use "railkv run cancel". "railkv status" lists suspended trains.',
-      ),
-    )
-    .action((values) => cli.run(command, 'changes', (invocation) => resume(values, invocation)));
+  addExamples(
+    command,
+    ['railkv run resume --train G1 --date today'],
+    'The sale resumes, and the passengers are notified. The feed cannot suspend or cancel the train again until it has shown\nthe train as running. To confirm the cancellation instead, use "railkv run cancel". "railkv status" lists suspended trains.',
+  );
+  clusterOptions(timezoneOption(command)).action((values) =>
+    cli.run(command, 'changes', (invocation) => resume(values, invocation)),
+  );
 }
 
 async function resume(values: RunFlags, invocation: Invocation): Promise<Result> {

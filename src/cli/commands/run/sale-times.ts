@@ -3,7 +3,7 @@ import { type Command, Option } from '@commander-js/extra-typings';
 import type { RunDetail, SaleTimes } from '../../../client/index.js';
 import { formatDuration } from '../../../text/quantities.js';
 import { isoIn } from '../../../text/time-zones.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { checkDate, parseDurationFlag, parseInstant } from '../../dates.js';
 import { type FoundRun, findRun } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
@@ -32,16 +32,15 @@ export function addSaleTimes(sale: Command, cli: Cli) {
     )
     .option('--closes-before <duration>', 'close the sale this long before each departure, such as 5m')
     .addOption(new Option('--clear', 'sell from now until departure').conflicts(['opens', 'closesBefore']));
-  const command = clusterOptions(timezoneOption(requestIdOption(own))).addHelpText(
-    'after',
-    examples(
-      [
-        'railkv sale times --train G1 --date +14d',
-        "railkv sale times --train G1 --date +14d --opens 'tomorrow 08:00' --closes-before 5m",
-        "railkv sale times --train G1 --date +14d --opens 'NKH=2026-12-01 08:15'",
-      ],
-      'A time is local to the station that it names, or else to the first station. Times that are not given stay as they are.',
-    ),
+  const command = clusterOptions(timezoneOption(requestIdOption(own)));
+  addExamples(
+    command,
+    [
+      'railkv sale times --train G1 --date +14d',
+      "railkv sale times --train G1 --date +14d --opens 'tomorrow 08:00' --closes-before 5m",
+      "railkv sale times --train G1 --date +14d --opens 'NKH=2026-12-01 08:15'",
+    ],
+    'A time is local to the station that it names, or else to the first station. Times that are not given stay as they are.',
   );
   command.action((values) => {
     const changes = (values.opens ?? values.closesBefore ?? values.clear) !== undefined;

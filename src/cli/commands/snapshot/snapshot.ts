@@ -1,7 +1,7 @@
 /** `railkv snapshot`: backs up a whole cluster into a folder, verifies the backup, and restores it as a new cluster. */
 
 import type { Command } from '@commander-js/extra-typings';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { recordSuccess } from '../../deployed-job.js';
 import { clusterOptions, outputOption, parseCount } from '../../options.js';
 import * as results from './results.js';
@@ -23,30 +23,28 @@ export function addSnapshot(parent: Command, cli: Cli): void {
       '--keep <count>',
       "save into a new subfolder, verify it, and then delete all but this many of the cluster's snapshots there",
     );
-  clusterOptions(save)
-    .addHelpText(
-      'after',
-      examples(
-        ['railkv snapshot save backup-2026-12-01', 'railkv snapshot save /var/backups/railkv --keep 7'],
-        '--keep deletes only snapshots of the same cluster that it made itself. The disk needs space for three more than the count.',
-      ),
-    )
-    .action((folder, { keep }) =>
-      cli.run(save, 'reads', async (invocation) => {
-        const result = await (keep === undefined
-          ? results.save(invocation, folder)
-          : results.rotate(invocation, folder, parseCount(keep, '--keep', 1, KEEP_MAX)));
-        await recordSuccess(invocation, 'snapshot');
-        return result;
-      }),
-    );
+  addExamples(
+    save,
+    ['railkv snapshot save backup-2026-12-01', 'railkv snapshot save /var/backups/railkv --keep 7'],
+    '--keep deletes only snapshots of the same cluster that it made itself. The disk needs space for three more than the count.',
+  );
+  clusterOptions(save).action((folder, { keep }) =>
+    cli.run(save, 'reads', async (invocation) => {
+      const result = await (keep === undefined
+        ? results.save(invocation, folder)
+        : results.rotate(invocation, folder, parseCount(keep, '--keep', 1, KEEP_MAX)));
+      await recordSuccess(invocation, 'snapshot');
+      return result;
+    }),
+  );
   const verify = snapshot
     .command('verify')
     .description('Verify every byte of a snapshot, and report the first corruption.')
     .argument(...FOLDER);
-  outputOption(verify)
-    .addHelpText('after', examples(['railkv snapshot verify backup-2026-12-01']))
-    .action((folder) => cli.run(verify, 'reads', (invocation) => results.verify(invocation, folder)));
+  addExamples(verify, ['railkv snapshot verify backup-2026-12-01']);
+  outputOption(verify).action((folder) =>
+    cli.run(verify, 'reads', (invocation) => results.verify(invocation, folder)),
+  );
   const restore = snapshot
     .command('restore')
     .description('Create the node directories of a new cluster from a snapshot. Starts no node.')
@@ -56,15 +54,12 @@ export function addSnapshot(parent: Command, cli: Cli): void {
       '--data <directory>',
       "where to create the nodes' directories (default: dataDirectory in the cluster file)",
     );
-  outputOption(restore)
-    .addHelpText(
-      'after',
-      examples(
-        ['railkv snapshot restore backup-2026-12-01 --config new.yaml'],
-        'The new cluster gets its own cluster id, recovery epoch and replica ids. It may have more or fewer nodes than the original.',
-      ),
-    )
-    .action((folder, values) =>
-      cli.run(restore, 'changes', (invocation) => results.restore(invocation, folder, values)),
-    );
+  addExamples(
+    restore,
+    ['railkv snapshot restore backup-2026-12-01 --config new.yaml'],
+    'The new cluster gets its own cluster id, recovery epoch and replica ids. It may have more or fewer nodes than the original.',
+  );
+  outputOption(restore).action((folder, values) =>
+    cli.run(restore, 'changes', (invocation) => results.restore(invocation, folder, values)),
+  );
 }

@@ -22,7 +22,7 @@ import { parseDate } from '../../../text/dates.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { checkDate, SERVICE_DATE_HELP } from '../../dates.js';
 import { findRun } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
@@ -92,10 +92,8 @@ export function addCheck(parent: Command, cli: Cli) {
     'railkv check --upload G1.list',
     "railkv check --undo jinghu/G1/2026-12-01/k3 --reason 'Scanned on the wrong day'",
   ];
-  const command = clusterOptions(timezoneOption(requestIdOption(undoOptions(own)))).addHelpText(
-    'after',
-    examples(lines, NOTES),
-  );
+  const command = clusterOptions(timezoneOption(requestIdOption(undoOptions(own))));
+  addExamples(command, lines, NOTES);
   command.action((code, values) =>
     cli.run(command, (values.save ?? values.list) === undefined ? 'changes' : 'reads', (invocation) =>
       check(code, values, invocation),

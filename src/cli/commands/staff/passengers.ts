@@ -12,7 +12,7 @@ import { plural } from '../../../text/format.js';
 import { isoIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { isArchivedDate } from '../../archived-date.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { checkDate, SERVICE_DATE_HELP } from '../../dates.js';
 import { documentOption, passengerIdsOf } from '../../documents.js';
 import { selectRun } from '../../find-run.js';
@@ -59,10 +59,8 @@ export function addPassengers(parent: Command, cli: Cli) {
     'railkv passengers --passenger alice --date tomorrow',
     'railkv passengers --document E12345678 --date tomorrow',
   ];
-  const command = csvOutputOption(connectionOptions(timezoneOption(own))).addHelpText(
-    'after',
-    examples(lines, NOTES),
-  );
+  const command = csvOutputOption(connectionOptions(timezoneOption(own)));
+  addExamples(command, lines, NOTES);
   command.action((given) =>
     cli.run(command, 'reads', async (invocation) => {
       checkDate(given.date);

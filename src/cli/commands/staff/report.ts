@@ -11,7 +11,7 @@ import {
 import { DAY_MS } from '../../../rules/dates.js';
 import { plural } from '../../../text/format.js';
 import { dateIn } from '../../../text/time-zones.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { checkDate } from '../../dates.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { connectionOptions, csvOutputOption, type OptionsOf, timezoneOption } from '../../options.js';
@@ -45,10 +45,8 @@ export function addReport(parent: Command, cli: Cli) {
     'railkv report --by cash',
     'railkv report --date 2026-12-01 -o csv > 2026-12-01.csv',
   ];
-  const command = csvOutputOption(connectionOptions(timezoneOption(own))).addHelpText(
-    'after',
-    examples(lines, NOTES),
-  );
+  const command = csvOutputOption(connectionOptions(timezoneOption(own)));
+  addExamples(command, lines, NOTES);
   command.action((values) => cli.run(command, 'reads', (invocation) => report(values, invocation)));
   return command;
 }

@@ -19,7 +19,7 @@ import { requireNodePlatform } from '../../../ops/local-cluster/platform.js';
 import { checkPortsFree, freePort, isFree } from '../../../ops/local-cluster/ports.js';
 import { Sidecars } from '../../../ops/local-cluster/sidecars.js';
 import { WebSidecar } from '../../../ops/local-cluster/web-sidecar.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { parseDurationFlag } from '../../dates.js';
 import type { CliHost } from '../../host.js';
 import { securityOptions, timezoneOption } from '../../options.js';
@@ -63,75 +63,70 @@ export function addStart(parent: Command, cli: Cli): void {
       ).implies({ secure: true, services: false }),
     )
     .option('--wait <duration>', 'how long to wait for the cluster to become ready', '2m');
-  timezoneOption(securityOptions(timetableOptions(command)))
-    .addHelpText(
-      'after',
-      examples(
-        [
-          'railkv start',
-          'railkv start --single',
-          'railkv start --feed gtfs.zip',
-          'railkv start --feed gtfs.zip --trial-fares',
-          'railkv start --secure',
-          'railkv start --single --host n1',
-          'railkv start --config big.yaml --no-sample',
-        ],
-        NOTES,
-      ),
-    )
-    .action((values) =>
-      cli.run(command, 'changes', async ({ terminal, colours, today, caller, host }) => {
-        requireNodePlatform();
-        const template = join(packageRoot(host.main), DEFAULT_CONFIG);
-        const given = clusterFileToStart(values, template, (text) => terminal.out(text));
-        const file = values.secure === true ? secureCluster(given, terminal.now(), values.host) : given;
-        const security = operatorSecurity(file, values, terminal.env);
-        const samples = join(packageRoot(host.main), 'examples');
-        if (values.feed !== undefined) terminal.out(`reading ${values.feed}\n`);
-        const timetable = await startTimetable(values, file, samples, terminal);
-        const signals = listenForStop();
-        try {
-          const exitCode = await startCluster(
-            {
-              file,
-              restart: values.restart === true,
-              sample: values.sample,
-              timetable,
-              readyTimeoutMs: parseDurationFlag(values.wait),
-            },
-            {
+  addExamples(
+    command,
+    [
+      'railkv start',
+      'railkv start --single',
+      'railkv start --feed gtfs.zip',
+      'railkv start --feed gtfs.zip --trial-fares',
+      'railkv start --secure',
+      'railkv start --single --host n1',
+      'railkv start --config big.yaml --no-sample',
+    ],
+    NOTES,
+  );
+  timezoneOption(securityOptions(timetableOptions(command))).action((values) =>
+    cli.run(command, 'changes', async ({ terminal, colours, today, caller, host }) => {
+      requireNodePlatform();
+      const template = join(packageRoot(host.main), DEFAULT_CONFIG);
+      const given = clusterFileToStart(values, template, (text) => terminal.out(text));
+      const file = values.secure === true ? secureCluster(given, terminal.now(), values.host) : given;
+      const security = operatorSecurity(file, values, terminal.env);
+      const samples = join(packageRoot(host.main), 'examples');
+      if (values.feed !== undefined) terminal.out(`reading ${values.feed}\n`);
+      const timetable = await startTimetable(values, file, samples, terminal);
+      const signals = listenForStop();
+      try {
+        const exitCode = await startCluster(
+          {
+            file,
+            restart: values.restart === true,
+            sample: values.sample,
+            timetable,
+            readyTimeoutMs: parseDurationFlag(values.wait),
+          },
+          {
+            terminal,
+            colours,
+            version: host.version,
+            today,
+            command: commandName(host),
+            prelude: [...clusterExport(values.config, given.config.nodes), ...preludeOf(file)],
+            spawn: spawnServe({ main: host.main, file }),
+            checkPorts: checkPortsFree,
+            createNodes: (file, beforeLast) => createNodes(file, host.version, beforeLast),
+            connect: (seeds) => host.connect({ seeds, caller, readTimeoutMs: 2_000, ...security }),
+            publishSample: (client, firstDate) =>
+              publishSample({ client, feed: sampleFeedPath(host.main), firstDate, terminal }),
+            window: new RollingWindow({
+              data: file.places.data,
+              sample: values.sample ? sampleFeedPath(host.main) : undefined,
               terminal,
-              colours,
-              version: host.version,
-              today,
-              command: commandName(host),
-              prelude: [...clusterExport(values.config, given.config.nodes), ...preludeOf(file)],
-              spawn: spawnServe({ main: host.main, file }),
-              checkPorts: checkPortsFree,
-              createNodes: (file, beforeLast) => createNodes(file, host.version, beforeLast),
-              connect: (seeds) => host.connect({ seeds, caller, readTimeoutMs: 2_000, ...security }),
-              publishSample: (client, firstDate) =>
-                publishSample({ client, feed: sampleFeedPath(host.main), firstDate, terminal }),
-              window: new RollingWindow({
-                data: file.places.data,
-                sample: values.sample ? sampleFeedPath(host.main) : undefined,
-                terminal,
-              }),
-              nowMs: () => performance.now(),
-              wait,
-              signals,
-              sidecars: values.services
-                ? sidecarsOf(file, timetable.fareArguments, host, terminal)
-                : undefined,
-              web: values.services && values.web ? webOf(file, host, terminal) : undefined,
-            },
-          );
-          return { human: '', json: {}, exitCode };
-        } finally {
-          signals.release();
-        }
-      }),
-    );
+            }),
+            nowMs: () => performance.now(),
+            wait,
+            signals,
+            sidecars: values.services ? sidecarsOf(file, timetable.fareArguments, host, terminal) : undefined,
+            web: values.services && values.web ? webOf(file, host, terminal) : undefined,
+          },
+        );
+        return { human: '', json: {}, exitCode };
+      } finally {
+        signals.release();
+      }
+    }),
+  );
 }
 
 function sidecarsOf(

@@ -14,7 +14,7 @@ import {
 import { storeDirectories, storeDirectory } from '../../../ops/recovery/store-directories.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { plural } from '../../../text/format.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { outputOption, parseCount } from '../../options.js';
 import type { Colours } from '../../output/colour.js';
@@ -35,22 +35,18 @@ function addAudit(store: Command, cli: Cli): void {
       'Verify every checksum, log chain and digest. With several directories, also check that their replicas agree. Exit code 5 if there is a problem.',
     )
     .argument('<directory...>', "nodes' directories; the NODE.cluster.json files beside them are skipped");
-  outputOption(command)
-    .addHelpText(
-      'after',
-      examples(['railkv store audit .railkv/data/n1', 'railkv store audit .railkv/data/n*'], IN_USE),
-    )
-    .action((paths) =>
-      cli.run(command, 'reads', async (invocation) => {
-        const directories = storeDirectories(paths);
-        const nodes: AuditedNode[] = [];
-        for (const directory of directories) {
-          invocation.note(directories.length > 1 ? `auditing ${directory}\n` : '');
-          nodes.push(await auditNode(directory));
-        }
-        return present(nodes, compareReplicas(nodes), invocation);
-      }),
-    );
+  addExamples(command, ['railkv store audit .railkv/data/n1', 'railkv store audit .railkv/data/n*'], IN_USE);
+  outputOption(command).action((paths) =>
+    cli.run(command, 'reads', async (invocation) => {
+      const directories = storeDirectories(paths);
+      const nodes: AuditedNode[] = [];
+      for (const directory of directories) {
+        invocation.note(directories.length > 1 ? `auditing ${directory}\n` : '');
+        nodes.push(await auditNode(directory));
+      }
+      return present(nodes, compareReplicas(nodes), invocation);
+    }),
+  );
 }
 
 const IN_USE = 'A directory that a running node has open is rejected: stop the node first.';
@@ -163,27 +159,24 @@ function addDump(store: Command, cli: Cli): void {
       'only the orders with their buyers and seats, and the purchases that are not applied yet',
     )
     .option('--group <n>', 'only this group');
-  outputOption(command)
-    .addHelpText(
-      'after',
-      examples(
-        [
-          'railkv store dump .railkv/data/n1 --log --group 2',
-          'railkv store dump .railkv/data/n1 -o json | head',
-          'railkv store dump .railkv/data/n1 --orders | sort > n1.orders',
-        ],
-        IN_USE,
-      ),
-    )
-    .action((path, values) =>
-      cli.run(command, 'reads', async (invocation) => {
-        const group =
-          values.group === undefined
-            ? undefined
-            : parseCount(values.group, '--group', 0, Number.MAX_SAFE_INTEGER);
-        return await dump(dumpNode(storeDirectory(path), values, group), invocation);
-      }),
-    );
+  addExamples(
+    command,
+    [
+      'railkv store dump .railkv/data/n1 --log --group 2',
+      'railkv store dump .railkv/data/n1 -o json | head',
+      'railkv store dump .railkv/data/n1 --orders | sort > n1.orders',
+    ],
+    IN_USE,
+  );
+  outputOption(command).action((path, values) =>
+    cli.run(command, 'reads', async (invocation) => {
+      const group =
+        values.group === undefined
+          ? undefined
+          : parseCount(values.group, '--group', 0, Number.MAX_SAFE_INTEGER);
+      return await dump(dumpNode(storeDirectory(path), values, group), invocation);
+    }),
+  );
 }
 
 /** Prints each row as soon as it is read, because the data may be larger than memory. */

@@ -13,7 +13,7 @@ import { loadBindings } from '../../../railway/timetable/realtime/trip-updates.j
 import { escapeForTerminal } from '../../../text/escape.js';
 import { formatDuration } from '../../../text/quantities.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { parseDurationFlag } from '../../dates.js';
 import { recordSuccess, reportFailure, reportState } from '../../deployed-job.js';
 import type { Invocation, Result } from '../../invocation.js';
@@ -69,17 +69,16 @@ export function addFollow(timetable: Command, cli: Cli) {
       '--cancel-early',
       'refund a train once the realtime feed has cancelled it for 30 minutes, without suspending it first',
     );
-  const command = clusterOptions(publishOptions(feedOptions(own)), '--caller <caller>').addHelpText(
-    'after',
-    examples(
-      [
-        'railkv timetable follow gtfs.zip --days 15',
-        'railkv timetable follow gtfs.zip --days 15 --opens-at 08:00 --closes-before 5m --amend',
-        'railkv timetable follow gtfs.zip --days 15 --realtime https://example.com/trip-updates.pb',
-        'railkv timetable follow gtfs.zip --days 15 --realtime https://example.com/rt --realtime-header x-api-key=env:FEED_KEY',
-      ],
-      NOTES,
-    ),
+  const command = clusterOptions(publishOptions(feedOptions(own)), '--caller <caller>');
+  addExamples(
+    command,
+    [
+      'railkv timetable follow gtfs.zip --days 15',
+      'railkv timetable follow gtfs.zip --days 15 --opens-at 08:00 --closes-before 5m --amend',
+      'railkv timetable follow gtfs.zip --days 15 --realtime https://example.com/trip-updates.pb',
+      'railkv timetable follow gtfs.zip --days 15 --realtime https://example.com/rt --realtime-header x-api-key=env:FEED_KEY',
+    ],
+    NOTES,
   );
   command.action((path, values) =>
     cli.run(command, 'changes', (invocation) => follow(path, values, invocation)),

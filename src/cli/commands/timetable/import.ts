@@ -24,7 +24,7 @@ import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { soldFareArguments, soldFareOptions } from '../../fare-options.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, type OptionsOf, parseCount } from '../../options.js';
@@ -102,17 +102,16 @@ export function addImport(timetable: Command, cli: Cli) {
       '--dry-run',
       'read and check everything, publish nothing; with --cluster or --config, also check against the cluster',
     );
-  const command = clusterOptions(own, '--caller <caller>').addHelpText(
-    'after',
-    examples(
-      [
-        'railkv timetable import gtfs.zip --from 2016-03-10 --as +28d',
-        'railkv timetable import feed/ --from 2016-03-10 --days 14 --as tomorrow --line jinghu',
-        'railkv timetable import feed/ --from 2016-03-10 --dry-run',
-        'railkv timetable import gtfs.zip --from today --days 16 --amend',
-      ],
-      NOTES,
-    ),
+  const command = clusterOptions(own, '--caller <caller>');
+  addExamples(
+    command,
+    [
+      'railkv timetable import gtfs.zip --from 2016-03-10 --as +28d',
+      'railkv timetable import feed/ --from 2016-03-10 --days 14 --as tomorrow --line jinghu',
+      'railkv timetable import feed/ --from 2016-03-10 --dry-run',
+      'railkv timetable import gtfs.zip --from today --days 16 --amend',
+    ],
+    NOTES,
   );
   command.action((path, values) =>
     cli.run(command, 'changes', (invocation) => importFeed(path, values, invocation)),

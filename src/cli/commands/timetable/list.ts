@@ -4,7 +4,7 @@ import type { RailkvClient, ReadLevel, RunSummary } from '../../../client/index.
 import { trainLabelOf } from '../../../rules/trains/train-names.js';
 import { formatJourney, plural } from '../../../text/format.js';
 import { isoIn } from '../../../text/time-zones.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { checkDate, SERVICE_DATE_HELP } from '../../dates.js';
 import { NO_LINES } from '../../empty-store.js';
 import type { Invocation, Result } from '../../invocation.js';
@@ -22,25 +22,21 @@ export function addList(timetable: Command, cli: Cli): void {
     .argument('[line]', 'key of a line, such as jinghu')
     .option('--date <date>', `only trains of this ${SERVICE_DATE_HELP}`)
     .option('--limit <n>', 'maximum number of trains', '200');
-  clusterOptions(timezoneOption(readOption(command, 'stale')))
-    .addHelpText(
-      'after',
-      examples([
-        'railkv timetable list',
-        'railkv timetable list jinghu --date +14d',
-        'railkv timetable list -o json',
-      ]),
-    )
-    .action((line, values) =>
-      cli.run(command, 'reads', async (invocation) => {
-        const { date } = values;
-        if (date !== undefined) checkDate(date);
-        const limit = parseCount(values.limit, '--limit', 1, 1_000_000);
-        const client = await invocation.client();
-        if (line === undefined) return await listLines(client, invocation);
-        return await listRuns(client, { line, date, limit, read: values.read }, invocation);
-      }),
-    );
+  addExamples(command, [
+    'railkv timetable list',
+    'railkv timetable list jinghu --date +14d',
+    'railkv timetable list -o json',
+  ]);
+  clusterOptions(timezoneOption(readOption(command, 'stale'))).action((line, values) =>
+    cli.run(command, 'reads', async (invocation) => {
+      const { date } = values;
+      if (date !== undefined) checkDate(date);
+      const limit = parseCount(values.limit, '--limit', 1, 1_000_000);
+      const client = await invocation.client();
+      if (line === undefined) return await listLines(client, invocation);
+      return await listRuns(client, { line, date, limit, read: values.read }, invocation);
+    }),
+  );
 }
 
 async function listLines(client: RailkvClient, invocation: Invocation): Promise<Result> {

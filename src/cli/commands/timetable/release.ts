@@ -1,7 +1,7 @@
 /** `railkv timetable release`: lets the followers of a restored cluster cancel and amend runs again. */
 import type { Command } from '@commander-js/extra-typings';
 import { releaseFollowers } from '../../../railway/timetable/follow/restore-hold.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { clusterOptions } from '../../options.js';
 
 const NOTES = `Until then, a follower only publishes, suspends and resumes runs and records delays, because a refund cannot be undone.
@@ -11,17 +11,16 @@ export function addRelease(parent: Command, cli: Cli): void {
   const command = parent
     .command('release')
     .description('After a restore, let the timetable followers cancel and amend runs again.');
-  clusterOptions(command)
-    .addHelpText('after', examples(['railkv timetable release'], NOTES))
-    .action(() =>
-      cli.run(command, 'changes', async ({ client }) => {
-        const released = await releaseFollowers((await client()).kv);
-        return {
-          human: released
-            ? 'the timetable followers may cancel and amend runs again\n'
-            : 'no restore holds the timetable followers: nothing was changed\n',
-          json: { released },
-        };
-      }),
-    );
+  addExamples(command, ['railkv timetable release'], NOTES);
+  clusterOptions(command).action(() =>
+    cli.run(command, 'changes', async ({ client }) => {
+      const released = await releaseFollowers((await client()).kv);
+      return {
+        human: released
+          ? 'the timetable followers may cancel and amend runs again\n'
+          : 'no restore holds the timetable followers: nothing was changed\n',
+        json: { released },
+      };
+    }),
+  );
 }

@@ -3,7 +3,7 @@ import type { Command } from '@commander-js/extra-typings';
 import type { RunDetail, StopTime } from '../../../client/index.js';
 import { trainLabelOf } from '../../../rules/trains/train-names.js';
 import { isoIn } from '../../../text/time-zones.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { checkDate, SERVICE_DATE_HELP } from '../../dates.js';
 import { type FoundRun, findRun } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
@@ -21,18 +21,17 @@ export function addShow(timetable: Command, cli: Cli): void {
     .argument('<train>', 'train number, id or display name')
     .requiredOption('--date <date>', SERVICE_DATE_HELP)
     .option('--line <line>', "the train's line (default: search all lines)");
-  clusterOptions(timezoneOption(readOption(command, 'session')))
-    .addHelpText('after', examples(['railkv timetable show G1 --date +14d']))
-    .action((train, values) =>
-      cli.run(command, 'reads', async (invocation) => {
-        checkDate(values.date);
-        const client = await invocation.client();
-        const found = await findRun(client, { train, date: values.date, line: values.line }, invocation);
-        const read = values.read === undefined ? {} : { read: values.read };
-        const detail = await client.tickets.run(found.run, { ...invocation.call, ...read });
-        return present(found, detail, await translator(detail.stops, invocation), invocation);
-      }),
-    );
+  addExamples(command, ['railkv timetable show G1 --date +14d']);
+  clusterOptions(timezoneOption(readOption(command, 'session'))).action((train, values) =>
+    cli.run(command, 'reads', async (invocation) => {
+      checkDate(values.date);
+      const client = await invocation.client();
+      const found = await findRun(client, { train, date: values.date, line: values.line }, invocation);
+      const read = values.read === undefined ? {} : { read: values.read };
+      const detail = await client.tickets.run(found.run, { ...invocation.call, ...read });
+      return present(found, detail, await translator(detail.stops, invocation), invocation);
+    }),
+  );
 }
 
 function present(

@@ -7,7 +7,7 @@ import { type Rates, ratesBetween, sampleNodes } from '../../../health/rates.js'
 import { EXIT } from '../../../proto/exit-codes.js';
 import { isoIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { type Cli, examples } from '../../cli.js';
+import { addExamples, type Cli } from '../../cli.js';
 import { parseDurationFlag } from '../../dates.js';
 import type { Invocation } from '../../invocation.js';
 import { clusterOptions, type OptionsOf, parseCount, timezoneOption } from '../../options.js';
@@ -31,9 +31,11 @@ export function addTop(parent: Command, cli: Cli) {
     )
     .option('--every <duration>', 'the interval between samples', '2s')
     .option('--count <n>', 'exit after this many samples');
-  const command = timezoneOption(clusterOptions(own)).addHelpText(
-    'after',
-    examples(['railkv top', 'railkv top --every 5s --count 1', 'railkv top -o json | head -3'], NOTES),
+  const command = timezoneOption(clusterOptions(own));
+  addExamples(
+    command,
+    ['railkv top', 'railkv top --every 5s --count 1', 'railkv top -o json | head -3'],
+    NOTES,
   );
   command.action((values) => cli.run(command, 'reads', (invocation) => watch(invocation, values)));
   return command;
