@@ -2,7 +2,7 @@
 import { type Command, Option } from '@commander-js/extra-typings';
 import { DEFAULT_DIRECTORY, fingerprint, type Validity } from '../../../ops/deploy/pki/authority.js';
 import { type NewFile, writeNewFiles } from '../../../ops/deploy/pki/secret-files.js';
-import { type CallerRole, NAME_SHAPE, ROLES } from '../../../proto/principal.js';
+import { NAME_SHAPE, ROLES } from '../../../proto/principal.js';
 import { DAY_MS } from '../../../rules/dates.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { parseDurationFlag } from '../../dates.js';
@@ -39,8 +39,6 @@ export function validityOf({ days }: { readonly days: string }, nowMs: number): 
 export function durationValidity(span: string, nowMs: number): Validity {
   return { nowMs, lengthMs: parseDurationFlag(span) };
 }
-
-export type { CallerRole };
 
 export const REPLACES_KEYS = 'replace the existing files, and keep them as FILE.replaced-N';
 
