@@ -1,8 +1,8 @@
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import iconv from 'iconv-lite';
 import { describe, expect, it } from 'vitest';
+import { temporaryFolder } from '../env/testing/temporary-folder.js';
 import { findSecurity } from '../ops/launch/security.js';
 import { findSeeds } from '../ops/launch/seeds.js';
 import { readClusterFile } from '../ops/local-cluster/cluster-file.js';
@@ -10,7 +10,7 @@ import { readLayouts } from '../railway/timetable/layout/layout-file.js';
 import { readTextFile, TextFileError } from '../text/text-file.js';
 
 function written(content: string | Buffer): string {
-  const path = join(mkdtempSync(join(tmpdir(), 'railkv-text-')), 'file.yaml');
+  const path = join(temporaryFolder(), 'file.yaml');
   writeFileSync(path, content);
   return path;
 }

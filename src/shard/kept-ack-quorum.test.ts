@@ -5,15 +5,9 @@ import { FIRST_LINE_GROUP, groupFromWire, groupToWire, type PlacedGroup } from '
 import { ackQuorumToKeep } from './kept-ack-quorum.js';
 import { encodePlacementEntry } from './placement-entry.js';
 import type { PlacementMachine } from './placement-machine.js';
-import { apply, bootstrapped, ENVELOPE, line } from './testing/machine.js';
+import { apply, ENVELOPE, registered } from './testing/machine.js';
 
 const GROUP = FIRST_LINE_GROUP;
-
-function registered(): PlacementMachine {
-  const machine = bootstrapped();
-  apply(machine, { registerLines: { lines: [line('jinghu')] } });
-  return machine;
-}
 
 const held = (machine: PlacementMachine): PlacedGroup => {
   const group = machine.view.group(GROUP);

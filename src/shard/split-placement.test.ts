@@ -3,12 +3,14 @@ import type { pb } from '../proto/index.js';
 import { lineRange } from '../rules/cluster/line-ranges.js';
 import { FIRST_LINE_GROUP } from './descriptor.js';
 import type { PlacementMachine } from './placement-machine.js';
-import { apply, bootstrapped, ENVELOPE, line } from './testing/machine.js';
+import { apply, ENVELOPE, registered } from './testing/machine.js';
 
 const PARENT = FIRST_LINE_GROUP;
 const CHILD = PARENT + 1;
 const { start, end } = lineRange('jinghu');
 const key = Buffer.concat([start, Buffer.from('m')]);
+
+const DRAIN = { group: PARENT, kind: 5, reason: 'n3 is decommissioned', deadlineMs: ENVELOPE.timeMs + 1 };
 
 type Replicas = pb.Replica.$Properties[];
 
@@ -40,23 +42,11 @@ function split(machine: PlacementMachine, members: Replicas, confVersion: number
   });
 }
 
-function registered(): PlacementMachine {
-  const machine = bootstrapped();
-  apply(machine, { registerLines: { lines: [line('jinghu')] } });
-  return machine;
-}
-
 describe('a group that is split while the driver moves one of its replicas', () => {
   it('passes the driver’s learner to the child as the driver’s own', () => {
     const machine = registered();
     const steps = [{ addLearner: { nodeId: 'n4' } }, { catchUp: { nodeId: 'n4' } }];
-    const plan = {
-      group: PARENT,
-      kind: 5,
-      reason: 'n3 is decommissioned',
-      deadlineMs: ENVELOPE.timeMs + 1,
-      steps,
-    };
+    const plan = { ...DRAIN, steps };
     expect(apply(machine, { startOperators: { plans: [plan] } })).toMatchObject({ results: [{ id: 1 }] });
     split(machine, withLearner(4), 2);
     expect(machine.view.group(CHILD)?.replicas.filter(({ learner }) => learner)).toHaveLength(1);
@@ -66,13 +56,7 @@ describe('a group that is split while the driver moves one of its replicas', () 
 
   it('passes nothing to the child for a learner that was not added yet', () => {
     const machine = registered();
-    const plan = {
-      group: PARENT,
-      kind: 5,
-      reason: 'n3 is decommissioned',
-      deadlineMs: ENVELOPE.timeMs + 1,
-      steps: [{ addLearner: { nodeId: 'n4' } }],
-    };
+    const plan = { ...DRAIN, steps: [{ addLearner: { nodeId: 'n4' } }] };
     apply(machine, { startOperators: { plans: [plan] } });
     split(machine, VOTERS, 1);
     expect(machine.view.group(CHILD)?.placementLearners).toEqual([]);

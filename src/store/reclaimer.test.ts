@@ -1,9 +1,9 @@
 /** Disk space of deleted rows comes back, on the real database: the one in memory has none to give. */
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { temporaryFolder } from '../env/testing/temporary-folder.js';
 import type { BoundedRange, Engine } from './engine.js';
 import { LevelDisk } from './level/level-disk.js';
 import { piecesOf } from './range-pieces.js';
@@ -16,13 +16,10 @@ let directory: string;
 let engine: Engine;
 
 beforeEach(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'railkv-reclaim-'));
+  directory = temporaryFolder();
   engine = await new LevelDisk(directory).openEngine('state', { create: true });
 });
-afterEach(async () => {
-  await engine.close();
-  rmSync(directory, { recursive: true, force: true });
-});
+afterEach(() => engine.close());
 
 const all = (line: string): BoundedRange => ({ gte: Buffer.from(line), lt: Buffer.from(`${line}~`) });
 

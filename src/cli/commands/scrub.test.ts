@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { RailkvError, type Route, type ScrubProgress } from '../../client/index.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { type FakeApis, runWith } from '../testing/fakes.js';
-import { sampleCluster } from '../testing/samples.js';
+import { sampleCluster, sampleRoute } from '../testing/samples.js';
 
 const done = (group: number, over: Partial<ScrubProgress> = {}): ScrubProgress => ({
   group,
@@ -16,14 +16,7 @@ const done = (group: number, over: Partial<ScrubProgress> = {}): ScrubProgress =
   ...over,
 });
 
-const route = (group: number): Route => ({
-  group,
-  range: { start: new Uint8Array(), end: new Uint8Array() },
-  epoch: { confVersion: 1, rangeVersion: 1 },
-  replicas: ['n1', 'n2', 'n3'].map((nodeId, at) => ({ replicaId: at + 1, nodeId, learner: false })),
-  leaderReplicaId: 1,
-  ackQuorum: 2,
-});
+const route = (group: number): Route => sampleRoute(group, 3, 2);
 
 type Reads = (node: string) => readonly ScrubProgress[] | RailkvError;
 

@@ -1,11 +1,11 @@
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { RailkvError } from '../../client/index.js';
+import { temporaryFolder } from '../../env/testing/temporary-folder.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { runWith } from '../testing/fakes.js';
 import { sampleCluster, sampleGroup, sampleNode, sampleTimetable } from '../testing/samples.js';
@@ -32,7 +32,7 @@ async function scene() {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void server.close().closeAllConnections());
   const http = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const folder = mkdtempSync(join(tmpdir(), 'bundle-'));
+  const folder = temporaryFolder();
   const config = join(folder, 'cluster.yaml');
   writeFileSync(
     config,

@@ -5,6 +5,7 @@ import type {
   NodeStatus,
   Offer,
   Order,
+  Route,
   RunDetail,
   RunPlan,
   TicketsApi,
@@ -93,6 +94,20 @@ export const sampleCluster: Cluster = {
   sales: 'open',
   services: [],
 };
+
+/** Returns the route of a group whose replicas are on n1, n2 and so on. */
+export const sampleRoute = (group: number, voters = 1, ackQuorum = 1): Route => ({
+  group,
+  range: { start: new Uint8Array(), end: new Uint8Array() },
+  epoch: { confVersion: 1, rangeVersion: 1 },
+  replicas: Array.from({ length: voters }, (_, at) => ({
+    replicaId: at + 1,
+    nodeId: `n${at + 1}`,
+    learner: false,
+  })),
+  leaderReplicaId: 1,
+  ackQuorum,
+});
 
 export function sampleNode(
   nodeId: string,

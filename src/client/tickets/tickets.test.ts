@@ -166,17 +166,12 @@ describe('a search', () => {
 });
 
 describe('buying', () => {
+  const RIDE = { date: DAY, from: '北京南', to: '上海虹桥', class: 'second' };
+
   test('by train number looks the run up first', async () => {
     const { cluster, railkv, run } = await onLines();
     const order = await run(
-      railkv.tickets.buy({
-        train: 'G3',
-        date: DAY,
-        from: '北京南',
-        to: '上海虹桥',
-        class: 'second',
-        passengers: [{ id: 'p1', preference: 'window' }, 'p2'],
-      }),
+      railkv.tickets.buy({ ...RIDE, train: 'G3', passengers: [{ id: 'p1', preference: 'window' }, 'p2'] }),
     );
     expect(order.state).toBe('sold');
     expect(cluster.commands[0]?.command.purchase).toMatchObject({
@@ -193,14 +188,7 @@ describe('buying', () => {
     cluster.answer(TICKETS.queryLine, (query) => ({
       offers: [offer('jinghu', 'Star/1', 30, query), offer('jinghu', 'Star/2', 10, query)],
     }));
-    const bought = railkv.tickets.buy({
-      train: 'Star',
-      date: DAY,
-      from: '北京南',
-      to: '上海虹桥',
-      class: 'second',
-      passengers: ['p1'],
-    });
+    const bought = railkv.tickets.buy({ ...RIDE, train: 'Star', passengers: ['p1'] });
     await expect(run(bought)).rejects.toMatchObject({
       reason: 'INVALID_REQUEST',
       message: expect.stringContaining('2 trains are called Star: Star/2 of line jinghu, Star/1') as string,
@@ -211,14 +199,7 @@ describe('buying', () => {
   test('reports a train that does not run', async () => {
     const { cluster, railkv, run } = await onLines();
     cluster.answer(TICKETS.queryLine, () => ({ offers: [] }));
-    const bought = railkv.tickets.buy({
-      train: 'G9',
-      date: DAY,
-      from: '北京南',
-      to: '上海虹桥',
-      class: 'second',
-      passengers: ['p1'],
-    });
+    const bought = railkv.tickets.buy({ ...RIDE, train: 'G9', passengers: ['p1'] });
     await expect(run(bought)).rejects.toMatchObject({ reason: 'RUN_NOT_FOUND' });
   });
 

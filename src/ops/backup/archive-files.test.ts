@@ -1,8 +1,6 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
+import { temporaryFolder } from '../../env/testing/temporary-folder.js';
 import { ArchiveFolder, findArchivedShares } from './archive-files.js';
 
 const DAY = { line: 'coast', date: '2026-12-02' };
@@ -19,8 +17,7 @@ const orderOf = (
 });
 
 it('finds the amount that each secondary has kept once, even if two clusters have archived it', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'railkv-archive-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryFolder();
   const others = [
     orderOf('primary', { role: 'primary' }),
     orderOf('old', { soldMs: SINCE_MS - 1 }),

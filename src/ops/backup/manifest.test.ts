@@ -1,12 +1,12 @@
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { temporaryFolder } from '../../env/testing/temporary-folder.js';
 import { MANIFEST_FORMAT } from '../../proto/versions.js';
 import { readManifest, writeManifest } from './manifest.js';
 
 it('a manifest of an older format is read, one of a newer format is refused', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'railkv-manifest-'));
+  const folder = temporaryFolder();
   const saved = {
     clusterId: 'c',
     savedAt: '2026-12-01',

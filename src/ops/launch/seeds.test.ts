@@ -1,7 +1,7 @@
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { temporaryFolder } from '../../env/testing/temporary-folder.js';
 import { writeKnownCluster } from '../../server/main/known-cluster.js';
 import { UsageError } from '../../text/usage-error.js';
 import { findSeeds } from './seeds.js';
@@ -9,7 +9,7 @@ import { findSeeds } from './seeds.js';
 const nothing = { cluster: undefined, config: undefined, env: {} };
 
 function file(text: string): string {
-  const path = join(mkdtempSync(join(tmpdir(), 'railkv-seeds-')), 'cluster.yaml');
+  const path = join(temporaryFolder(), 'cluster.yaml');
   writeFileSync(path, text);
   return path;
 }

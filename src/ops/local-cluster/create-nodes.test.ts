@@ -1,8 +1,8 @@
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { silentLogger } from '../../env/env.js';
+import { temporaryFolder } from '../../env/testing/temporary-folder.js';
 import { writeKnownCluster } from '../../server/main/known-cluster.js';
 import { realEnv } from '../../server/main/real-env.js';
 import { LevelDisk } from '../../store/level/level-disk.js';
@@ -14,9 +14,8 @@ import { markInitialising, unfinishedIn } from './init-marker.js';
 let folder: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'railkv-create-'));
+  folder = temporaryFolder();
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 /** Clusters of one node each, which keep their data in the same place. */
 function fileOf(node: string) {

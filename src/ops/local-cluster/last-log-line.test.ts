@@ -1,11 +1,11 @@
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { temporaryFolder } from '../../env/testing/temporary-folder.js';
 import { lastLogLine } from './last-log-line.js';
 
 function log(...lines: string[]): string {
-  const path = join(mkdtempSync(join(tmpdir(), 'railkv-log-')), 'n1.log');
+  const path = join(temporaryFolder(), 'n1.log');
   writeFileSync(path, lines.join('\n'));
   return path;
 }

@@ -1,7 +1,7 @@
-import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { temporaryFolder } from '../../env/testing/temporary-folder.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { holdsAnything, inspectDirectories } from './node-directories.js';
 
@@ -37,7 +37,7 @@ describe('what start finds', () => {
   });
 
   it('treats an empty directory, such as an unused mount, as missing', () => {
-    const directory = mkdtempSync(join(tmpdir(), 'railkv-node-'));
+    const directory = temporaryFolder();
     expect(holdsAnything(join(directory, 'missing'))).toBe(false);
     expect(holdsAnything(directory)).toBe(false);
     mkdirSync(join(directory, 'lost+found'));

@@ -1,10 +1,10 @@
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { fakeClient } from '../../cli/testing/fakes.js';
 import { sampleCluster } from '../../cli/testing/samples.js';
 import type { RailkvClient } from '../../client/index.js';
+import { temporaryFolder } from '../../env/testing/temporary-folder.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { ClusterFile } from './cluster-file.js';
 import { markRestored } from './data-directory.js';
@@ -12,9 +12,8 @@ import { Sidecars } from './sidecars.js';
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'railkv-around-'));
+  directory = temporaryFolder();
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 function aroundOf(config: object): Sidecars {
   return new Sidecars({

@@ -1,9 +1,9 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { until } from '../../../test/until.js';
+import { temporaryFolder } from '../../env/testing/temporary-folder.js';
 import type { ClusterFile } from './cluster-file.js';
 import { addressOptions, WebSidecar } from './web-sidecar.js';
 
@@ -36,7 +36,7 @@ describe("the gateway's addresses", () => {
 
 /** @param program Runs in place of `railkv web`. */
 function sidecarOf(program: string) {
-  const directory = mkdtempSync(join(tmpdir(), 'railkv-web-sidecar-'));
+  const directory = temporaryFolder();
   const main = join(directory, 'main.js');
   writeFileSync(main, program);
   const said: string[] = [];
@@ -52,10 +52,7 @@ function sidecarOf(program: string) {
     wait: (ms) => sleep(ms > 1_000 ? 300_000 : 1, undefined, { ref: false }),
     say: (text) => said.push(text),
   });
-  onTestFinished(async () => {
-    await sidecar.stop();
-    rmSync(directory, { recursive: true });
-  });
+  onTestFinished(() => sidecar.stop());
   return { sidecar, said };
 }
 

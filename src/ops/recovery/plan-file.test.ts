@@ -1,12 +1,11 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
+import { temporaryFolder } from '../../env/testing/temporary-folder.js';
 import { writePlan } from './plan-file.js';
 
 it('replaces an earlier plan, but no other file', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'railkv-plan-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder();
   const path = join(folder, 'file');
   const plan = {} as Parameters<typeof writePlan>[1];
   writePlan(path, plan, 0);

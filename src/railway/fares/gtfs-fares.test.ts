@@ -1,7 +1,7 @@
-import { copyFileSync, mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { temporaryFolder } from '../../env/testing/temporary-folder.js';
 import { writeArchive, writeFeed, writeZip } from '../timetable/testing/feeds.js';
 import { fareFilesIn, loadFares } from './fare-folder.js';
 import { Fares } from './fares.js';
@@ -34,7 +34,7 @@ async function quotes(path: string): Promise<unknown[]> {
 const amounts = (...each: number[]) => each.map((amount) => ({ kind: 'fare', amount }));
 
 function folderWith(archives: Record<string, string>, table?: string): string {
-  const folder = mkdtempSync(join(tmpdir(), 'railkv-fares-'));
+  const folder = temporaryFolder();
   for (const [name, path] of Object.entries(archives)) copyFileSync(path, join(folder, name));
   if (table !== undefined) writeFileSync(join(folder, 'first.csv'), table);
   return folder;

@@ -1,7 +1,7 @@
-import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { temporaryFolder } from '../../env/testing/temporary-folder.js';
 import { readTimetable } from './read-timetable.js';
 import { DEFAULTS, GOOD_FEED, namesOf, planOf, writeArchive, writeFeed, writeZip } from './testing/feeds.js';
 
@@ -14,7 +14,7 @@ const trainsAt = async (path: string) => namesOf(await readTimetable(path, DEFAU
 
 /** Writes the files to a folder, whatever their paths. */
 function writeFolder(files: Readonly<Record<string, string | Uint8Array | undefined>>): string {
-  const folder = mkdtempSync(join(tmpdir(), 'railkv-feeds-'));
+  const folder = temporaryFolder();
   for (const [path, text] of Object.entries(files)) {
     mkdirSync(join(folder, path, '..'), { recursive: true });
     writeFileSync(join(folder, path), text ?? '');
@@ -115,7 +115,7 @@ describe('a zip file', () => {
 
   it('that is corrupt is rejected, wherever the corruption is', async () => {
     const whole = readFileSync(writeZip({}));
-    const path = join(mkdtempSync(join(tmpdir(), 'railkv-zip-')), 'feed.zip');
+    const path = join(temporaryFolder(), 'feed.zip');
     const refusal = async (bytes: Buffer): Promise<unknown> => {
       writeFileSync(path, bytes);
       return await readTimetable(path, DEFAULTS).catch((error: unknown) => error);

@@ -1,7 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
+import { temporaryFolder } from '../../env/testing/temporary-folder.js';
 import { clusterKnownAt, readKnownCluster } from './known-cluster.js';
 
 const NODE = {
@@ -14,8 +14,7 @@ const NODE = {
 const KNOWN = { clusterId: 'main', revision: 3, removed: '', nodes: [NODE] };
 
 function storeWith(content: unknown): string {
-  const folder = mkdtempSync(join(tmpdir(), 'railkv-known-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder();
   writeFileSync(join(folder, 'n1.cluster.json'), JSON.stringify(content));
   return join(folder, 'n1');
 }

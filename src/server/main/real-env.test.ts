@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { closeSync, constants, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { temporaryFolder } from '../../env/testing/temporary-folder.js';
 import { cryptoRandom, EXIT_FATAL, fatalEnd, jsonLogger, type ProcessEnd, realClock } from './real-env.js';
 
 class Ended extends Error {}
@@ -49,7 +49,7 @@ describe('a fatal error', () => {
 
 describe('a log whose output is blocked', () => {
   it('does not block the node, and resumes when the output is read', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'railkv-log-'));
+    const folder = temporaryFolder();
     const path = join(folder, 'pipe');
     execFileSync('mkfifo', [path]);
     const pipe = openSync(path, constants.O_RDWR | constants.O_NONBLOCK);
@@ -67,7 +67,6 @@ describe('a log whose output is blocked', () => {
       text += read();
     }
     closeSync(pipe);
-    rmSync(folder, { recursive: true });
     const told = text.trimEnd().split('\n');
     expect(told.map((each) => (JSON.parse(each) as { line: number }).line)).toEqual(
       Array.from({ length: line }, (_, at) => at),

@@ -1,6 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Client, credentials } from '@grpc/grpc-js';
 import { afterEach, describe, expect, it } from 'vitest';
@@ -8,6 +6,7 @@ import { freePorts } from '../../../test/cluster/node-processes.js';
 import { until } from '../../../test/until.js';
 import { call } from '../../edge/grpc/testing.js';
 import { silentLogger } from '../../env/env.js';
+import { temporaryFolder } from '../../env/testing/temporary-folder.js';
 import type { pb } from '../../proto/index.js';
 import { KV, PLACEMENT } from '../../proto/services.js';
 import { LevelDisk } from '../../store/level/level-disk.js';
@@ -37,8 +36,7 @@ async function oneNode(http = '127.0.0.1:0'): Promise<StoreConfig> {
 }
 
 async function prepared(config: StoreConfig): Promise<RunOptions> {
-  const directory = mkdtempSync(join(tmpdir(), 'railkv-node-'));
-  CLEANUP.push(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryFolder();
   const options: RunOptions = {
     config,
     nodeId: 'n1',

@@ -1,14 +1,13 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { until } from '../../../test/until.js';
 import { silentLogger } from '../../env/env.js';
+import { temporaryFolder } from '../../env/testing/temporary-folder.js';
 import { ScrubNote } from './scrub-note.js';
 
 it('names the group that the scrubber was reading after a crash, and leaves nothing after a clean stop', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'railkv-scrub-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryFolder();
   const log = { ...silentLogger, info: vi.fn() };
   const [crashed, next] = [new ScrubNote(directory), new ScrubNote(directory)];
   await crashed.open(log);

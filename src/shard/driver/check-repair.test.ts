@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { clusterOf, counts, crowd, voters } from '../testing/cluster-views.js';
-import { simGroup, simNode } from '../testing/sim-cluster.js';
+import { simGroup, simMember, simNode } from '../testing/sim-cluster.js';
 import { checkRepair } from './check-repair.js';
 
 describe('repair', () => {
@@ -40,14 +40,7 @@ describe('repair', () => {
       const sim = clusterOf(five.slice(0, 4), []);
       sim.putNode(simNode('n3', { health: 'down' }));
       const { members, ...group } = simGroup(1, on, { wanted: 3, placementLearners: ['n4'] });
-      const broken = {
-        node: 'n4',
-        replica: 4,
-        learner: true,
-        damaged: true,
-        caughtUp: false,
-        unreachable: false,
-      };
+      const broken = simMember('n4', 4, { learner: true, damaged: true, caughtUp: false });
       sim.putGroup({ ...group, members: [...members, broken] });
       expect(sim.decide()).toMatchObject([{ kind: 'repair', steps: [{ kind: 'remove', node: 'n4' }] }]);
       sim.settle(20);
@@ -100,14 +93,7 @@ describe('repair', () => {
 
   it('reuses or removes a learner that a finished operator left behind', () => {
     const group = simGroup(1, ['n1', 'n2', 'n3']);
-    const learner = {
-      node: 'n4',
-      replica: 9,
-      learner: true,
-      damaged: false,
-      caughtUp: false,
-      unreachable: false,
-    };
+    const learner = simMember('n4', 9, { learner: true, caughtUp: false });
     const left = { ...group, members: [...group.members, learner], placementLearners: ['n4'] };
     const sim = clusterOf(five, [left]);
     expect(sim.decide()).toMatchObject([{ steps: [{ kind: 'remove', node: 'n4' }] }]);
@@ -125,28 +111,14 @@ describe('repair', () => {
 
   it('leaves an administrator’s learners alone', () => {
     const group = simGroup(1, ['n1', 'n2', 'n3']);
-    const learner = {
-      node: 'n4',
-      replica: 9,
-      learner: true,
-      damaged: false,
-      caughtUp: true,
-      unreachable: false,
-    };
+    const learner = simMember('n4', 9, { learner: true, caughtUp: true });
     const sim = clusterOf(five, [{ ...group, members: [...group.members, learner] }]);
     expect(sim.decide()).toEqual([]);
   });
 
   it('removes any learner on a removed node', () => {
     const group = simGroup(1, ['n1', 'n2', 'n3']);
-    const learner = {
-      node: 'n4',
-      replica: 9,
-      learner: true,
-      damaged: false,
-      caughtUp: false,
-      unreachable: false,
-    };
+    const learner = simMember('n4', 9, { learner: true, caughtUp: false });
     const sim = clusterOf(five, [{ ...group, members: [...group.members, learner] }]);
     sim.putNode(simNode('n4', { state: 'removed' }));
     expect(sim.decide()).toMatchObject([{ kind: 'repair', steps: [{ kind: 'remove', node: 'n4' }] }]);
@@ -154,14 +126,7 @@ describe('repair', () => {
 
   it('points out an administrator’s learner that occupies the only possible target', () => {
     const group = simGroup(1, ['n1', 'n2', 'n3']);
-    const learner = {
-      node: 'n4',
-      replica: 9,
-      learner: true,
-      damaged: false,
-      caughtUp: true,
-      unreachable: false,
-    };
+    const learner = simMember('n4', 9, { learner: true, caughtUp: true });
     const nodes = ['n2', 'n3', 'n4'].map((name) => simNode(name));
     const sim = clusterOf(
       [simNode('n1', { state: 'decommissioning' }), ...nodes],

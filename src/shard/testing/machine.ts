@@ -79,3 +79,10 @@ export function bootstrapped(store: BucketStore = new MemoryBucket()): Placement
   if (apply(machine, { bootstrap: BOOTSTRAP }).kind !== 'bootstrapped') fail('the bootstrap is taken');
   return machine;
 }
+
+/** Returns a bootstrapped machine on which the line jinghu is registered. */
+export function registered(): PlacementMachine {
+  const machine = bootstrapped();
+  apply(machine, { registerLines: { lines: [line('jinghu')] } });
+  return machine;
+}

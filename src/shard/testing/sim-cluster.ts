@@ -19,16 +19,21 @@ export const simNode = (node: string, rest: Partial<ViewNode> = {}): ViewNode =>
   ...rest,
 });
 
+type Member = ViewGroup['members'][number];
+
+export const simMember = (node: string, replica: number, rest: Partial<Member> = {}): Member => ({
+  node,
+  replica,
+  learner: false,
+  damaged: false,
+  caughtUp: true,
+  unreachable: false,
+  ...rest,
+});
+
 /** Returns a healthy group whose leader is on the first node. */
 export function simGroup(group: GroupId, nodes: readonly string[], rest: Partial<ViewGroup> = {}): ViewGroup {
-  const members = nodes.map((node, at) => ({
-    node,
-    replica: at + 1,
-    learner: false,
-    damaged: false,
-    caughtUp: true,
-    unreachable: false,
-  }));
+  const members = nodes.map((node, at) => simMember(node, at + 1));
   const [leader = ''] = nodes;
   return {
     group,
@@ -62,14 +67,7 @@ function afterStep(group: ViewGroup, step: OperatorStep): ViewGroup {
   switch (step.kind) {
     case 'addLearner': {
       const replica = Math.max(0, ...group.members.map((member) => member.replica)) + 1;
-      const learner = {
-        node: step.node,
-        replica,
-        learner: true,
-        damaged: false,
-        caughtUp: false,
-        unreachable: false,
-      };
+      const learner = simMember(step.node, replica, { learner: true, caughtUp: false });
       return {
         ...group,
         confVersion,

@@ -1,9 +1,9 @@
 /** A directory of which a part cannot be used for a while: the start says which, changes nothing, and the next one finds all. */
 import { execFileSync } from 'node:child_process';
-import { chmodSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
+import { temporaryFolder } from '../../env/testing/temporary-folder.js';
 import { LevelDisk } from './level-disk.js';
 
 const bytes = (text: string) => Buffer.from(text, 'latin1');
@@ -11,14 +11,13 @@ let directory: string;
 let folder: string;
 
 beforeEach(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'railkv-files-'));
+  directory = temporaryFolder();
   folder = join(directory, 'log');
   const engine = await new LevelDisk(directory).openEngine('log', { create: true });
   await engine.write([{ type: 'put', key: bytes('seat'), value: bytes('23B') }], { sync: true });
   await engine.close();
   await (await open()).close(); // what its log had is in a table
 });
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const open = () => new LevelDisk(directory).openEngine('log', { create: false });
 const fileLike = (name: RegExp): string => join(folder, readdirSync(folder).find((each) => name.test(each))!);

@@ -1,21 +1,18 @@
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { AbstractIterator } from 'abstract-level';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { temporaryFolder } from '../../env/testing/temporary-folder.js';
 import { scanAll } from '../scan-all.js';
 import { openLevelEngine } from './level-engine.js';
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 
 it('keeps the newest value of a key that is overwritten and compacted while a snapshot is open', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'railkv-level-'));
+  const directory = temporaryFolder();
   const engine = await openLevelEngine(join(directory, 'state'), { create: true, compress: false });
-  onTestFinished(async () => {
-    await engine.close();
-    rmSync(directory, { recursive: true });
-  });
+  onTestFinished(() => engine.close());
   const put = (key: string, value: Uint8Array) =>
     engine.write([{ type: 'put', key: bytes(key), value }], { sync: false });
   // Compacting an empty range only writes the memtable to a table.
@@ -43,7 +40,7 @@ it('keeps the newest value of a key that is overwritten and compacted while a sn
 
 /** Writes the keys a0 to a9, b0 to b9 and c0 to c9 into three tables, and opens the database again so that no table is open. */
 async function threeTables() {
-  const directory = mkdtempSync(join(tmpdir(), 'railkv-level-'));
+  const directory = temporaryFolder();
   const writer = await openLevelEngine(directory, { create: true, compress: false });
   for (const table of 'abc') {
     const keys = Array.from({ length: 10 }, (_, at) => bytes(`${table}${at}`));
@@ -55,10 +52,7 @@ async function threeTables() {
   }
   await writer.close();
   const engine = await openLevelEngine(directory, { create: false, compress: false });
-  onTestFinished(async () => {
-    await engine.close();
-    rmSync(directory, { recursive: true });
-  });
+  onTestFinished(() => engine.close());
   const tables = readdirSync(directory)
     .filter((name) => name.endsWith('.ldb'))
     .sort();

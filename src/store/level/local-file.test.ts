@@ -1,8 +1,7 @@
-import { mkdtempSync, rmSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { temporaryFolder } from '../../env/testing/temporary-folder.js';
 import { openLocalFile } from './local-file.js';
 
 let folder: string;
@@ -10,7 +9,7 @@ let calls: { readonly file: FileHandle; readonly name: string; readonly bytes: u
 
 /** Notes what every file of this process is asked for. */
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'railkv-file-'));
+  folder = temporaryFolder();
   calls = [];
   const any = await open(folder);
   const handles = Object.getPrototypeOf(any) as FileHandle;
@@ -25,7 +24,6 @@ beforeEach(async () => {
 });
 afterEach(() => {
   vi.restoreAllMocks();
-  rmSync(folder, { recursive: true });
 });
 
 describe('a small file whose writes are synced', () => {

@@ -1,8 +1,8 @@
 /** The system lets a process go on in files that have no name any more: the disk has to say so. */
-import { cpSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { temporaryFolder } from '../../env/testing/temporary-folder.js';
 import type { Engine, Op, SyncedFile } from '../engine.js';
 import { LevelDisk } from './level-disk.js';
 
@@ -21,7 +21,7 @@ const rows = (count: number): Op[] =>
   }));
 
 beforeEach(async () => {
-  parent = mkdtempSync(join(tmpdir(), 'railkv-lost-'));
+  parent = temporaryFolder();
   directory = join(parent, 'n1');
   aside = join(parent, 'aside');
   disk = new LevelDisk(directory);
@@ -34,7 +34,6 @@ beforeEach(async () => {
 afterEach(async () => {
   await engine.close();
   await file.close();
-  rmSync(parent, { recursive: true, force: true });
 });
 
 describe('a directory in use', () => {

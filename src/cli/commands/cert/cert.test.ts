@@ -1,16 +1,15 @@
 import { execFileSync } from 'node:child_process';
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
-import { cpSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { lacksProgram } from '../../../../test/prerequisites.js';
+import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { principalOfNames } from '../../../proto/principal.js';
 import { FakeTerminal, type Ran, runWith } from '../../testing/fakes.js';
 
-const dir = mkdtempSync(join(tmpdir(), 'railkv-cert-'));
-afterAll(() => rmSync(dir, { recursive: true }));
+const dir = temporaryFolder();
 
 const at = (name: string): string => join(dir, name);
 const cert = (name: string): X509Certificate => new X509Certificate(readFileSync(at(name)));

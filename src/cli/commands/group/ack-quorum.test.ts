@@ -2,24 +2,14 @@ import { describe, expect, it } from 'vitest';
 import { type GroupChangeProgress, RailkvError, type Route } from '../../../client/index.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { type FakeApis, type Ran, runWith } from '../../testing/fakes.js';
+import { sampleRoute } from '../../testing/samples.js';
 
 interface Held {
   readonly voters: number;
   ackQuorum: number;
 }
 
-const routeOf = (group: number, { voters, ackQuorum }: Held): Route => ({
-  group,
-  range: { start: new Uint8Array(0), end: new Uint8Array(0) },
-  epoch: { confVersion: 1, rangeVersion: 1 },
-  replicas: Array.from({ length: voters }, (_, at) => ({
-    replicaId: at + 1,
-    nodeId: `n${at + 1}`,
-    learner: false,
-  })),
-  leaderReplicaId: 1,
-  ackQuorum,
-});
+const routeOf = (group: number, { voters, ackQuorum }: Held): Route => sampleRoute(group, voters, ackQuorum);
 
 /** Groups whose leaders do what they are asked; one that is away says so. */
 class Cluster {

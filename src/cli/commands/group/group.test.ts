@@ -5,17 +5,10 @@ import { EXIT } from '../../../proto/exit-codes.js';
 import { lineKey, plainKey, prefixEnd, trainKey } from '../../../proto/keys.js';
 import { boundaryKey } from '../../../rules/cluster/boundary.js';
 import { FakeTerminal, runWith } from '../../testing/fakes.js';
-import { sampleCluster, sampleGroup, sampleNode } from '../../testing/samples.js';
+import { sampleCluster, sampleGroup, sampleNode, sampleRoute } from '../../testing/samples.js';
 import { describeVotes, losses, survivalOf } from './fault-tolerance.js';
 
-const ROUTE = {
-  group: 2,
-  range: { start: new Uint8Array(0), end: new Uint8Array(0) },
-  epoch: { confVersion: 3, rangeVersion: 1 },
-  replicas: [{ replicaId: 1, nodeId: 'n1', learner: false }],
-  leaderReplicaId: 1,
-  ackQuorum: 2,
-};
+const ROUTE = { ...sampleRoute(2, 1, 2), epoch: { confVersion: 3, rangeVersion: 1 } };
 
 function progress(fields: Partial<GroupChangeProgress>): GroupChangeProgress {
   const votes = { voters: 3, ackQuorum: 2 };

@@ -1,8 +1,8 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { type GroupStatus, type NodeStatus, RailkvError } from '../../../client/index.js';
+import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { each, type FakeApis, FakeTerminal, type Ran, runWith } from '../../testing/fakes.js';
 import { sampleCluster, sampleGroup, sampleNode } from '../../testing/samples.js';
@@ -11,10 +11,9 @@ let folder: string;
 let file: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'recover-'));
+  folder = temporaryFolder();
   file = join(folder, 'plan.json');
 });
-afterEach(() => rmSync(folder, { recursive: true }));
 
 const own: Partial<GroupStatus> = { lastTerm: 4, lastIndex: 9 };
 

@@ -1,30 +1,17 @@
-import { existsSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, describe, expect, it } from 'vitest';
-import { RailkvError, type Route } from '../../../client/index.js';
+import { describe, expect, it } from 'vitest';
+import { RailkvError } from '../../../client/index.js';
+import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { runWith } from '../../testing/fakes.js';
-import { sampleCluster } from '../../testing/samples.js';
+import { sampleCluster, sampleRoute } from '../../testing/samples.js';
 
-const directories: string[] = [];
-afterEach(() => {
-  for (const directory of directories.splice(0)) rmSync(directory, { recursive: true, force: true });
-});
-
-const placement: Route = {
-  group: 0,
-  range: { start: new Uint8Array(), end: new Uint8Array() },
-  epoch: { confVersion: 1, rangeVersion: 1 },
-  replicas: [{ replicaId: 1, nodeId: 'n1', learner: false }],
-  leaderReplicaId: 1,
-  ackQuorum: 1,
-};
+const placement = sampleRoute(0);
 
 describe('railkv snapshot save', () => {
   it('removes the files of a failed save, so that the next attempt can use the folder', async () => {
-    const parent = mkdtempSync(join(tmpdir(), 'railkv-save-'));
-    directories.push(parent);
+    const parent = temporaryFolder();
     const directory = join(parent, 'new');
     let begun = false;
     const ran = await runWith(['snapshot', 'save', directory], {

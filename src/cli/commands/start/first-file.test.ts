@@ -1,13 +1,12 @@
-import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
+import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
 import { readClusterFile } from '../../../ops/local-cluster/cluster-file.js';
 import { clusterFileToStart } from './first-file.js';
 
 it('--single creates one node with its own data once, and leaves a larger cluster alone', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'railkv-single-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder();
   const three = join(folder, 'cluster.yaml');
   copyFileSync('cluster.yaml', three);
   const printed: string[] = [];

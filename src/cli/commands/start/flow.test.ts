@@ -1,10 +1,10 @@
-import { existsSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { until } from '../../../../test/until.js';
 import { type NodeStatus, RailkvError } from '../../../client/index.js';
 import type { StopSignal } from '../../../env/stop-signals.js';
+import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
 import { readClusterFile } from '../../../ops/local-cluster/cluster-file.js';
 import { pendingSample } from '../../../ops/local-cluster/data-directory.js';
 import { markInitialising } from '../../../ops/local-cluster/init-marker.js';
@@ -48,7 +48,7 @@ class Machine {
   publishFails = false;
   portsFail = false;
   time = 0;
-  readonly folder = mkdtempSync(join(tmpdir(), 'railkv-start-'));
+  readonly folder = temporaryFolder();
   readonly data = join(this.folder, 'data');
   readonly config = join(this.folder, 'cluster.yaml');
   stop: () => void = () => {};

@@ -1,7 +1,5 @@
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
 import { writeFeed } from '../../../railway/timetable/testing/feeds.js';
 import { DAY_MS } from '../../../rules/dates.js';
 import { each, FakeTerminal, fakeClient } from '../../testing/fakes.js';
@@ -11,7 +9,7 @@ import { RollingWindow } from './rolling-window.js';
 /** The fake terminal's date is 2026-11-22. */
 function setUp() {
   const options = {
-    data: mkdtempSync(join(tmpdir(), 'railkv-start-')),
+    data: temporaryFolder(),
     sample: 'examples/sample-feed',
     terminal: new FakeTerminal(),
   };

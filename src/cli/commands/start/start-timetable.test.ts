@@ -1,8 +1,8 @@
-import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { RunPlan } from '../../../client/index.js';
+import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
 import { readClusterFile } from '../../../ops/local-cluster/cluster-file.js';
 import { routeForEachTrain, writeFeed } from '../../../railway/timetable/testing/feeds.js';
 import { each, FakeTerminal, fakeClient } from '../../testing/fakes.js';
@@ -18,7 +18,7 @@ const SAMPLE_FARES = resolve('examples/sample-fares');
 
 /** Returns a function that prepares starts of one cluster. The fake terminal's date is 2026-11-22. */
 function starter(services = '') {
-  const folder = mkdtempSync(join(tmpdir(), 'railkv-start-'));
+  const folder = temporaryFolder();
   mkdirSync(join(folder, 'data'));
   const node = "{ id: n1, peer: '127.0.0.1:7101', client: '127.0.0.1:7201', http: '127.0.0.1:7301' }";
   const yaml = `cluster: { name: test, replicas: 1, ackQuorum: 1 }\ninsecure: true\ndataDirectory: data\nnodes: [${node}]\n${services}`;

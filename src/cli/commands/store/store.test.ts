@@ -1,13 +1,13 @@
-import { chmodSync, chownSync, cpSync, mkdtempSync, readdirSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, chownSync, cpSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { lacksRoot } from '../../../../test/prerequisites.js';
+import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
 import { writeJoinedNode } from '../../../ops/local-cluster/joined-node.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { runWith } from '../../testing/fakes.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'railkv-store-'));
+const folder = temporaryFolder();
 const config = join(folder, 'cluster.yaml');
 const directory = (id: string) => join(folder, 'data', id);
 

@@ -1,8 +1,8 @@
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { RailkvError, type RunPlan } from '../../../client/index.js';
+import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { routeForEachTrain, writeFeed } from '../../../railway/timetable/testing/feeds.js';
 import { each, runWith } from '../../testing/fakes.js';
@@ -25,7 +25,7 @@ const FEED = {
 };
 
 function feed(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'railkv-feed-'));
+  const folder = temporaryFolder();
   for (const [name, text] of Object.entries(FEED)) writeFileSync(join(folder, name), text);
   return folder;
 }

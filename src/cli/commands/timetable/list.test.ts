@@ -1,14 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { lineKey, prefixEnd, trainKey } from '../../../proto/keys.js';
 import { each, runWith } from '../../testing/fakes.js';
+import { sampleRoute } from '../../testing/samples.js';
 
 const route = (group: number, start: Uint8Array, end: Uint8Array) => ({
-  group,
+  ...sampleRoute(group),
   range: { start, end },
-  epoch: { confVersion: 1, rangeVersion: 1 },
-  replicas: [{ replicaId: 1, nodeId: 'n1', learner: false }],
-  leaderReplicaId: 1,
-  ackQuorum: 1,
 });
 
 describe('railkv timetable list', () => {

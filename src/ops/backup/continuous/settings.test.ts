@@ -1,8 +1,8 @@
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { VirtualClock } from '../../../client/testing/virtual-clock.js';
+import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
 import { decrypt, encrypt, newBackupKey, parseKeys, SALT_BYTES } from './encryption.js';
 import { parseCredentials, renewedCredentials } from './s3-credentials.js';
 import { type BackupValues, backupSettings } from './settings.js';
@@ -43,7 +43,7 @@ it.each(['backups', './nas.local:/export', '/mnt/12:00'])('accepts the directory
 });
 
 it("refuses a target that would drop the cluster file's endpoint, even if the file is invalid", () => {
-  const config = join(mkdtempSync(join(tmpdir(), 'railkv-settings-')), 'cluster.yaml');
+  const config = join(temporaryFolder(), 'cluster.yaml');
   const values = { config, target: S3.target, credentialsFrom: S3.credentialsFrom };
   expect(() => placeOf(values)).toThrow('may name another server');
   writeFileSync(config, `backup: { endpoint: '${endpoint}' }`);

@@ -1,13 +1,12 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
+import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
 import { AuthorityFolder } from '../plan/authority-folder.js';
 import { writeFirstAuthorities } from './first-authorities.js';
 
 it('completes the CAs after an interrupted attempt, and never replaces complete ones', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'railkv-authority-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryFolder();
   const validity = { nowMs: Date.now(), lengthMs: 86_400_000 };
   const open = () =>
     new AuthorityFolder({ directory, validity, renewsAll: false, isDryRun: false }).open('main', undefined);

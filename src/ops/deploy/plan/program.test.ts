@@ -1,9 +1,9 @@
 /** Packs a small imitation of an installed railkv, and unpacks it with the install script. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
+import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
 import { filesIn } from '../folder-files.js';
 import { installScript } from './machine-folder.js';
 import { describeProgram, packProgram } from './program.js';
@@ -25,8 +25,7 @@ const FILES = {
 };
 
 it('the install script runs the packed program, which has its dependencies and nothing else', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'railkv-program-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder();
   const at = (path: string): string => join(folder, path);
   for (const [path, text] of Object.entries(FILES)) {
     mkdirSync(dirname(at(path)), { recursive: true });

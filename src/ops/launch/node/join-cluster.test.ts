@@ -1,15 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { type CallOptions, type RailkvClient, RailkvError } from '../../../client/index.js';
+import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { type JoinParts, joinCluster } from './join-cluster.js';
-
-const directories: string[] = [];
-afterEach(() => {
-  for (const directory of directories.splice(0)) rmSync(directory, { recursive: true, force: true });
-});
 
 /** A busy cluster that responds after a delay. A caller with a shorter timeout gets no response. */
 function clusterThatTakes(answerMs: number): RailkvClient {
@@ -30,8 +23,7 @@ function clusterThatTakes(answerMs: number): RailkvClient {
 }
 
 function partsOf(client: RailkvClient): JoinParts {
-  const data = mkdtempSync(join(tmpdir(), 'railkv-join-'));
-  directories.push(data);
+  const data = temporaryFolder();
   return {
     data,
     settings: {

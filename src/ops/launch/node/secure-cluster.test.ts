@@ -1,14 +1,13 @@
 import { X509Certificate } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
+import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
 import { readClusterFile } from '../../local-cluster/cluster-file.js';
 import { secureCluster } from './secure-cluster.js';
 
 it('keeps the meaning of relative paths in the derived cluster file', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'railkv-secure-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryFolder();
   const path = join(directory, 'cluster.yaml');
   const lines = [
     'cluster: { name: test, replicas: 1 }',
@@ -37,8 +36,7 @@ it('keeps the meaning of relative paths in the derived cluster file', () => {
 });
 
 it('announces the nodes under a host name, with a certificate for it', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'railkv-secure-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryFolder();
   const path = join(directory, 'cluster.yaml');
   const node = '{ id: n1, peer: 127.0.0.1:1, client: 127.0.0.1:2, http: 127.0.0.1:3 }';
   writeFileSync(

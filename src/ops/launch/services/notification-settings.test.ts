@@ -1,13 +1,12 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { projectRoot } from '../../../../test/cluster/project-root.js';
+import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
 import { parseClusterConfig } from '../../config/cluster-config.js';
 import { type ServicesValues, settingsOf } from './settings.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'railkv-passwords-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 writeFileSync(join(folder, 'mail.password'), '\ufeffs3/cr#t\r\n');
 writeFileSync(join(folder, 'empty'), '\n');
 

@@ -1,14 +1,13 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { projectRoot } from '../../../../test/cluster/project-root.js';
+import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
 import type { ConfiguredServices } from '../../../railway/config/services-section.js';
 import { parseClusterConfig } from '../../config/cluster-config.js';
 import { type ServicesValues, settingsOf } from './settings.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'railkv-services-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 writeFileSync(join(folder, 'bank.secret'), 'whsec_c2VjcmV0c2VjcmV0\n');
 const path = join(folder, 'cluster.yaml');
 

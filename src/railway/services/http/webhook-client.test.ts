@@ -1,12 +1,12 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { Resolver } from 'node:dns/promises';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { createServer, type RequestListener, type Server } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Webhook } from 'standardwebhooks';
-import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
+import { afterEach, describe, expect, it } from 'vitest';
 import { nodeEnv } from '../../../client/grpc/node-env.js';
+import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
 import type { Contact } from '../contacts.js';
 import { messagesOf } from '../notifications/message.js';
 import { orderOf } from '../notifications/testing/fake-ledger.js';
@@ -160,8 +160,7 @@ describe('a webhook', () => {
   });
 
   it('is found in the hosts file, and checked by that address', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'railkv-hosts-'));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const folder = temporaryFolder();
     const hostsFile = join(folder, 'hosts');
     writeFileSync(hostsFile, '# 127.0.0.2 shop.example\n127.0.0.1\tother Shop.example # the shop\n');
     const named = (await answering(204)).replace('127.0.0.1', 'shop.example');

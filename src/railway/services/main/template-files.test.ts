@@ -1,9 +1,9 @@
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import iconv from 'iconv-lite';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
+import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
 import { MESSAGE_KINDS, messagesOf } from '../notifications/message.js';
 import { TEMPLATE_NAMES } from '../notifications/templates.js';
 import { orderOf } from '../notifications/testing/fake-ledger.js';
@@ -12,9 +12,8 @@ import { readTemplates } from './template-files.js';
 const SHIPPED = fileURLToPath(new URL('../../../../examples/messages', import.meta.url));
 let own: string;
 beforeEach(() => {
-  own = mkdtempSync(join(tmpdir(), 'railkv-messages-'));
+  own = temporaryFolder();
 });
-afterEach(() => rmSync(own, { recursive: true }));
 
 it('custom templates override some built-in ones, and the others remain', () => {
   mkdirSync(join(own, 'en'));

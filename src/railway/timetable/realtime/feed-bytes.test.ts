@@ -1,15 +1,15 @@
 /** Tests reading a realtime feed from files, and from a server that the test runs on the loopback interface. */
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
 import { readFeedBytes } from './feed-bytes.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'railkv-realtime-'));
+const folder = temporaryFolder();
 const respond: RequestListener = ({ url = '', headers }, response) => {
   if (url === '/feed') response.end(headers['x-key'] ?? headers.authorization ?? 'feed');
   else if (url === '/loop') response.writeHead(302, { location: url }).end();
@@ -29,7 +29,6 @@ beforeAll(async () => {
 });
 afterAll(() => {
   for (const server of servers) server.close().closeAllConnections();
-  rmSync(folder, { recursive: true });
 });
 
 const read = (location: string, timeoutMs = 60_000, headers = {}): Promise<string> =>

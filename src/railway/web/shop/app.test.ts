@@ -1,7 +1,6 @@
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { runOf } from '../../../../test/sim/split-world.js';
-import { headerIdentity, JOURNEY, type SimGateway, simGateway } from '../../../../test/web/sim-gateway.js';
-import { RailkvError, type Reason } from '../../../client/index.js';
+import { headerIdentity } from '../../../../test/web/sim-gateway.js';
 import { VirtualClock } from '../../../client/testing/virtual-clock.js';
 import type { Identity } from '../gateway.js';
 import { BUSY } from '../http/request-guard.js';
@@ -9,39 +8,25 @@ import { ChangeLimits } from '../identity/change-limits.js';
 import { localIdentity } from '../identity/local-identity.js';
 import { shopApp } from './app.js';
 import { refusalPage } from './pages/errors.js';
+import {
+  ALICE,
+  alice,
+  bob,
+  buy,
+  failure,
+  newBrowser,
+  openForm,
+  ordersOfAlice,
+  RESERVE,
+  reserve,
+  sim,
+  TRAINS,
+  useShop,
+  visitor,
+} from './testing/shop-fixture.js';
 import { Visitor } from './testing/visitor.js';
 
-const TRAINS = `/en/trains?${new URLSearchParams(JOURNEY)}`;
-const RESERVE = 'Reserve and continue';
-const ALICE = { name: 'alice' };
-
-let sim: SimGateway;
-let alice: Visitor;
-beforeEach(async () => {
-  sim = await simGateway();
-  alice = visitor();
-});
-afterEach(() => sim.cluster.shutDown());
-
-const visitor = (headers = {}, identity: Identity = headerIdentity): Visitor =>
-  new Visitor(shopApp(sim.gateway, sim.sales, identity), headers);
-const bob = (): Visitor => visitor({ 'x-railkv-caller': 'bob' });
-const openForm = async (who = alice): Promise<Visitor> => (await who.open(TRAINS)).follow('G1 Second class');
-const ordersOfAlice = async () => (await sim.sales.orders(ALICE)).orders.map(({ order }) => order);
-
-async function reserve(...documents: string[]): Promise<string> {
-  await openForm();
-  for (const _ of documents.slice(1)) await alice.press('Add a passenger');
-  return (await alice.press(RESERVE, { document: documents })).url;
-}
-
-async function buy(...documents: string[]): Promise<string> {
-  const order = await reserve(...documents);
-  await sim.payAtBank((await alice.follow('Pay ¥')).url);
-  return (await alice.open(order)).url;
-}
-
-const failure = (reason: Reason): RailkvError => new RailkvError(reason, 'node n1 at 10.0.0.7:7201 failed');
+useShop();
 
 describe('the link to the payment page', () => {
   it('tells the payment service whether the buyer is on a phone', async () => {
@@ -115,7 +100,7 @@ describe('the first page', () => {
 it('labels trial fares on every page with prices, in both languages', async () => {
   expect((await alice.open(TRAINS)).text).not.toContain('Trial fares');
   sim.services.fares = { ...sim.services.fares, isTrial: true };
-  alice = visitor();
+  newBrowser();
   const order = await buy('A1234567');
   for (const page of ['/en/', TRAINS, (await openForm()).url, order, `${order}/refund`, '/en/orders']) {
     expect((await alice.open(page)).text).toContain('Trial fares');

@@ -1,66 +1,34 @@
 /** Tests the checkout as a browser without script uses it, on a simulated cluster. */
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { flatFares } from '../../../../../test/sim/order-services.js';
 import { runOf } from '../../../../../test/sim/split-world.js';
-import {
-  FARE,
-  headerIdentity,
-  JOURNEY,
-  type SimGateway,
-  simGateway,
-} from '../../../../../test/web/sim-gateway.js';
-import { RailkvError, type Reason } from '../../../../client/index.js';
+import { FARE, headerIdentity, JOURNEY } from '../../../../../test/web/sim-gateway.js';
 import { pb } from '../../../../proto/index.js';
 import { readRules } from '../../../sales/rules/rules.js';
 import { FORMAT_IN } from '../../../sales/texts/format.js';
 import { apiApp } from '../../api/app.js';
-import type { Buyer, Identity } from '../../gateway.js';
-import type { SessionKeys } from '../../identity/signed-cookie.js';
-import { shopApp } from '../app.js';
-import { Visitor } from '../testing/visitor.js';
+import {
+  alice,
+  bob,
+  buy,
+  failure,
+  openForm,
+  ordersOfAlice,
+  RESERVE,
+  reserve,
+  signedIn,
+  sim,
+  TRAINS,
+  typedIn,
+  useShop,
+  visitor,
+} from '../testing/shop-fixture.js';
+import type { Visitor } from '../testing/visitor.js';
 import { placeDelayMs } from './wait-status.js';
 
-const TRAINS = `/en/trains?${new URLSearchParams(JOURNEY)}`;
-const RESERVE = 'Reserve and continue';
-const ALICE = { name: 'alice' };
+useShop();
 
-let sim: SimGateway;
-let alice: Visitor;
-beforeEach(async () => {
-  sim = await simGateway();
-  alice = visitor();
-});
-afterEach(() => sim.cluster.shutDown());
-
-const visitor = (headers = {}, identity: Identity = headerIdentity, keys?: SessionKeys): Visitor =>
-  new Visitor(shopApp(sim.gateway, sim.sales, identity, keys), headers);
-const bob = (): Visitor => visitor({ 'x-railkv-caller': 'bob' });
-const openForm = async (who = alice, train = 'G1'): Promise<Visitor> =>
-  (await who.open(TRAINS)).follow(`${train} Second class`);
-const ordersOfAlice = async () => (await sim.sales.orders(ALICE)).orders.map(({ order }) => order);
 const keyOf = (who: Visitor, button = RESERVE) => who.form(button)[1]?.get('key');
-const typedIn = (who: Visitor) => who.form('Update the summary')[1]?.getAll('document');
-const failure = (reason: Reason): RailkvError => new RailkvError(reason, 'node n1 at 10.0.0.7:7201 failed');
-
-/** A browser on a shop with a sign-in, whose session the test changes. */
-function signedIn(buyer: Buyer = ALICE) {
-  const session: { buyer: Buyer | undefined } = { buyer };
-  const buyerOfSession = vi.fn(async () => session.buyer);
-  const identity = { ...headerIdentity, buyerOfSession, signInUrl: (returnTo: string) => returnTo };
-  return { browser: visitor({}, identity), session, buyerOfSession };
-}
-
-async function reserve(...documents: string[]): Promise<string> {
-  await openForm();
-  for (const _ of documents.slice(1)) await alice.press('Add a passenger');
-  return (await alice.press(RESERVE, { document: documents })).url;
-}
-
-async function buy(...documents: string[]): Promise<string> {
-  const order = await reserve(...documents);
-  await sim.payAtBank((await alice.follow('Pay ¥')).url);
-  return (await alice.open(order)).url;
-}
 
 describe('the passenger form', () => {
   it('keeps its input while passengers are added and removed, up to five', async () => {

@@ -1,52 +1,25 @@
 /** Tests that the checkout keeps what a buyer has entered: drafts, reserved orders, saved passengers and the e-mail address. */
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { flatFares } from '../../../../../test/sim/order-services.js';
-import {
-  FARE,
-  headerIdentity,
-  JOURNEY,
-  type SimGateway,
-  simGateway,
-} from '../../../../../test/web/sim-gateway.js';
-import { RailkvError, type Reason } from '../../../../client/index.js';
-import type { Buyer, Identity } from '../../gateway.js';
-import type { SessionKeys } from '../../identity/signed-cookie.js';
+import { FARE, headerIdentity, JOURNEY } from '../../../../../test/web/sim-gateway.js';
 import { shopApp } from '../app.js';
-import { Visitor } from '../testing/visitor.js';
+import {
+  ALICE,
+  alice,
+  failure,
+  openForm,
+  ordersOfAlice,
+  RESERVE,
+  reserve,
+  signedIn,
+  sim,
+  typedIn,
+  useShop,
+  visitor,
+} from '../testing/shop-fixture.js';
+import type { Visitor } from '../testing/visitor.js';
 
-const TRAINS = `/en/trains?${new URLSearchParams(JOURNEY)}`;
-const RESERVE = 'Reserve and continue';
-const ALICE = { name: 'alice' };
-
-let sim: SimGateway;
-let alice: Visitor;
-beforeEach(async () => {
-  sim = await simGateway();
-  alice = visitor();
-});
-afterEach(() => sim.cluster.shutDown());
-
-const visitor = (headers = {}, identity: Identity = headerIdentity, keys?: SessionKeys): Visitor =>
-  new Visitor(shopApp(sim.gateway, sim.sales, identity, keys), headers);
-const openForm = async (who = alice, train = 'G1'): Promise<Visitor> =>
-  (await who.open(TRAINS)).follow(`${train} Second class`);
-const ordersOfAlice = async () => (await sim.sales.orders(ALICE)).orders.map(({ order }) => order);
-const typedIn = (who: Visitor) => who.form('Update the summary')[1]?.getAll('document');
-const failure = (reason: Reason): RailkvError => new RailkvError(reason, 'node n1 at 10.0.0.7:7201 failed');
-
-/** A browser on a shop with a sign-in, whose session the test changes. */
-function signedIn(buyer: Buyer = ALICE) {
-  const session: { buyer: Buyer | undefined } = { buyer };
-  const buyerOfSession = vi.fn(async () => session.buyer);
-  const identity = { ...headerIdentity, buyerOfSession, signInUrl: (returnTo: string) => returnTo };
-  return { browser: visitor({}, identity), session, buyerOfSession };
-}
-
-async function reserve(...documents: string[]): Promise<string> {
-  await openForm();
-  for (const _ of documents.slice(1)) await alice.press('Add a passenger');
-  return (await alice.press(RESERVE, { document: documents })).url;
-}
+useShop();
 
 describe('typed input', () => {
   const TYPED = ['AAAAA1', ''];

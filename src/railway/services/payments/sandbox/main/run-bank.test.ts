@@ -1,8 +1,8 @@
-import { appendFile, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { appendFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { nodeEnv } from '../../../../../client/grpc/node-env.js';
+import { temporaryFolder } from '../../../../../env/testing/temporary-folder.js';
 import { httpSend } from '../../../http/http-client.js';
 import { SECRET } from '../../testing/bank-in-memory.js';
 import { termsOf } from '../../testing/terms.js';
@@ -18,13 +18,12 @@ const env = {
 };
 let directory: string;
 let bank: RunningBank | undefined;
-beforeEach(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'railkv-bank-'));
+beforeEach(() => {
+  directory = temporaryFolder();
 });
 afterEach(async () => {
   await bank?.stop();
   bank = undefined;
-  await rm(directory, { recursive: true });
 });
 
 async function start(): Promise<SandboxProvider> {
