@@ -1,17 +1,15 @@
 /** Reports that an operator holds the cluster level. */
-import { type CallOptions, type RailkvClient, RailkvError } from '../client/index.js';
+import type { CallOptions, RailkvClient } from '../client/index.js';
 import { LEVEL_HOLD_KEY } from '../rules/cluster/level-hold.js';
 import { clusterLevel, type NodeView } from './cluster-view.js';
+import { unlessFailed } from './optional-check.js';
 import type { Problem } from './problem.js';
 
 /** Returns undefined if the hold cannot be read, because that fault is reported elsewhere. */
 export async function isLevelHeld({ kv }: RailkvClient, call: CallOptions): Promise<boolean | undefined> {
-  try {
-    return (await kv.get(LEVEL_HOLD_KEY, { ...call, read: 'session' })) !== undefined;
-  } catch (error) {
-    if (!(error instanceof RailkvError)) throw error;
-    return undefined;
-  }
+  return await unlessFailed(
+    async () => (await kv.get(LEVEL_HOLD_KEY, { ...call, read: 'session' })) !== undefined,
+  );
 }
 
 /** Returns the level to which the cluster rises without a hold. It is undefined unless all nodes respond and support a higher level. */

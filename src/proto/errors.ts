@@ -210,3 +210,8 @@ export class RailkvError extends Error {
     return ERRORS[this.reason].retry;
   }
 }
+
+/** A `catch` handler for a call that the caller can do without. It rethrows every error that is not a RailkvError. */
+export function ignoreRefusal(error: unknown): undefined {
+  if (!(error instanceof RailkvError)) throw error;
+}

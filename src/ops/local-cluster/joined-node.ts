@@ -5,6 +5,7 @@
 import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { parseJson } from '../../env/json.js';
 import { DEFAULT_LIMITS } from '../../server/config/limits.js';
 import type { ConfiguredSecurity } from '../../server/config/store-config.js';
 import { LOG_LEVELS } from '../../server/config/store-config.js';
@@ -60,7 +61,7 @@ export function readJoinedNode(data: string): JoinedNode | undefined {
       'a new node needs an empty directory: pass another one with --data',
     );
   }
-  const read = shape.safeParse(parse(text));
+  const read = shape.safeParse(parseJson(text));
   if (read.success) return read.data;
   throw new UsageError(
     `${path} is corrupt or was edited`,
@@ -118,13 +119,5 @@ function entriesOf(directory: string): string[] {
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return [];
     throw error;
-  }
-}
-
-function parse(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
   }
 }

@@ -8,6 +8,7 @@ import { z } from 'zod';
 import type { KvApi } from '../../client/api.js';
 import { updateJson } from '../../client/kv/stored-records.js';
 import type { Clock, Random } from '../../env/env.js';
+import { parseJson } from '../../env/json.js';
 import { RailkvError } from '../../proto/errors.js';
 import { serviceKey } from '../../rules/cluster/service-records.js';
 import { DAY_MS } from '../../rules/dates.js';
@@ -205,12 +206,8 @@ export const contactKey = (buyer: string): string => serviceKey('contact/', buye
 
 /** Parses a stored contact, or returns undefined if the value is invalid. */
 function read(value: Uint8Array): Contact | undefined {
-  try {
-    const contact = contactSchema.parse(JSON.parse(new TextDecoder().decode(value)));
-    return contact.webhook !== undefined && contact.secret === undefined ? undefined : contact;
-  } catch {
-    return undefined;
-  }
+  const contact = contactSchema.safeParse(parseJson(value)).data;
+  return contact?.webhook !== undefined && contact.secret === undefined ? undefined : contact;
 }
 
 function refused({ issues }: z.ZodError, update: ContactUpdate): RailkvError {

@@ -6,6 +6,7 @@
  * key. That key is not under `railkv/`, because the role `railway` may not write there.
  */
 import { z } from 'zod';
+import { parseJson } from '../../env/json.js';
 
 export const DEPLOYED_FILE = 'deployed.json';
 
@@ -25,9 +26,5 @@ export type JobSuccess = z.output<typeof successSchema>;
 
 /** Returns undefined for a value that another program wrote. */
 export function parseSuccess(value: Uint8Array): JobSuccess | undefined {
-  try {
-    return successSchema.parse(JSON.parse(new TextDecoder().decode(value)));
-  } catch {
-    return undefined;
-  }
+  return successSchema.safeParse(parseJson(value)).data;
 }

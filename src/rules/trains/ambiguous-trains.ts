@@ -3,6 +3,7 @@
  * date and line. The keys are not under `railkv/`, because the role `railway` may not write there.
  */
 import { z } from 'zod';
+import { parseJson } from '../../env/json.js';
 
 export const AMBIGUOUS_KEYS = {
   from: 'railkv-timetable/ambiguous/',
@@ -29,16 +30,8 @@ export async function readAmbiguous(
 ): Promise<ReadonlyMap<string, AmbiguousTrains>> {
   const records = new Map<string, AmbiguousTrains>();
   for await (const { key, value } of pairs) {
-    const record = schema.safeParse(parseJson(new TextDecoder().decode(value))).data;
+    const record = schema.safeParse(parseJson(value)).data;
     if (record !== undefined) records.set(key, record);
   }
   return records;
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

@@ -29,8 +29,8 @@ import { readWithdrawals, summarise, withdrawalsBeside } from './withdrawal-file
 /** The paths of a server's credential files. */
 export interface CredentialPaths {
   /** Absent for a process that has no peers. */
-  readonly peer?: TlsPaths & { readonly holder: { readonly cluster: string; readonly node: string } };
-  readonly client: TlsPaths;
+  readonly peer?: ConfiguredTls & { readonly holder: { readonly cluster: string; readonly node: string } };
+  readonly client: ConfiguredTls;
   /** The name of that credential in the log and in the report. The default is `client`. */
   readonly use?: string;
   /** What its certificate authenticates. The default is a server. */
@@ -47,12 +47,6 @@ export interface CredentialPaths {
   readonly renewal: string;
 }
 
-interface TlsPaths {
-  readonly ca: string;
-  readonly cert: string;
-  readonly key: string;
-}
-
 export function credentialsOfNode(
   {
     file,
@@ -63,7 +57,7 @@ export function credentialsOfNode(
   node: string,
 ): CredentialPaths {
   const place = (path: string): string => resolve(dirname(file), path.replaceAll('{node}', node));
-  const placed = ({ ca, cert, key }: ConfiguredTls): TlsPaths => ({
+  const placed = ({ ca, cert, key }: ConfiguredTls): ConfiguredTls => ({
     ca: place(ca),
     cert: place(cert),
     key: place(key),
@@ -88,7 +82,7 @@ export class CredentialFiles extends CredentialWatch {
   constructor(env: Env, paths: CredentialPaths) {
     super(env, paths.renewal);
     const { peer, client, use = 'client', usages = ['server'], caller, address, tokens, namedIn } = paths;
-    const tls = ({ ca, cert, key }: TlsPaths, checks: Partial<TlsFileOptions>): TlsFiles => {
+    const tls = ({ ca, cert, key }: ConfiguredTls, checks: Partial<TlsFileOptions>): TlsFiles => {
       const files = new TlsFiles({
         ca,
         own: { cert, key },

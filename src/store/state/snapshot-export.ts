@@ -4,7 +4,7 @@ import type { pb } from '../../proto/index.js';
 import type { GroupId } from '../../raft/ids.js';
 import type { SnapshotMetadata } from '../../raft/message.js';
 import { verifyChecksum } from '../checksum.js';
-import type { Engine, EngineSnapshot } from '../engine.js';
+import type { Engine, EngineSnapshot, Pair } from '../engine.js';
 import type { StoreLimits } from '../limits.js';
 import { scanAll } from '../scan-all.js';
 import { StoreError } from '../store-error.js';
@@ -21,11 +21,6 @@ export interface PinnedSnapshot {
   release(): Promise<void>;
 }
 
-interface VerifiedRow {
-  readonly key: Uint8Array;
-  readonly value: Uint8Array;
-}
-
 export const metadataOf = (meta: GroupMeta): SnapshotMetadata => ({
   index: meta.applied.index,
   term: meta.applied.term,
@@ -40,7 +35,7 @@ export async function* verifiedRows(
   source: Pick<EngineSnapshot, 'scan'>,
   meta: GroupMeta,
   chunkBytes: number,
-): AsyncGenerator<readonly VerifiedRow[], StateVerifier> {
+): AsyncGenerator<readonly Pair[], StateVerifier> {
   const spans = ownedSpans(meta.group, meta.range);
   const verifier = new StateVerifier(`group ${meta.group}`, spans);
   for (const table of [TABLE_DIGESTS, TABLE_ROWS]) {

@@ -1,13 +1,9 @@
 /** Reads and formats a group's wanted state and its latest requests, which the placement driver stores. */
 
-import {
-  type OperationsApi,
-  type RailkvClient,
-  RailkvError,
-  type VoteCounts,
-} from '../../../client/index.js';
+import type { OperationsApi, RailkvClient, VoteCounts } from '../../../client/index.js';
 import { type ClusterView, clusterTimeMs, NODE_TIMEOUT_MS } from '../../../health/cluster-view.js';
 import { resultOf } from '../../../health/operators.js';
+import { ignoreRefusal } from '../../../proto/errors.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
 import { REQUEST_KINDS } from '../../../proto/placement-names.js';
 import { majorityOf } from '../../../rules/quorums.js';
@@ -36,13 +32,10 @@ export async function askIntent(
   { call, timezone }: Invocation,
 ): Promise<Intent | undefined> {
   if (!view.groups.some((each) => each.group === PLACEMENT_GROUP && each.leader)) return undefined;
-  try {
-    const explained = await client.operations.explainGroup(group, { timeoutMs: NODE_TIMEOUT_MS, ...call });
-    return intentOf(group, explained, clusterTimeMs(view), timezone);
-  } catch (error) {
-    if (error instanceof RailkvError) return undefined;
-    throw error;
-  }
+  const explained = await client.operations
+    .explainGroup(group, { timeoutMs: NODE_TIMEOUT_MS, ...call })
+    .catch(ignoreRefusal);
+  return explained && intentOf(group, explained, clusterTimeMs(view), timezone);
 }
 
 type Intent = ReturnType<typeof intentOf>;

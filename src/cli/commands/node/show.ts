@@ -1,12 +1,13 @@
 /** Implements `railkv node list` and `railkv node show`. */
 
 import type { Command } from '@commander-js/extra-typings';
-import { type NodeInfo, type RailkvClient, RailkvError } from '../../../client/index.js';
+import type { NodeInfo, RailkvClient } from '../../../client/index.js';
 import { certificateDaysLeft, NODE_TIMEOUT_MS } from '../../../health/cluster-view.js';
 import { formatLabels, healthOf, labelsOf, stateOf } from '../../../health/node-state.js';
 import { describeProgress, subjectOf } from '../../../health/operators.js';
 import { OPERATORS_COUNTED } from '../../../health/placement.js';
 import { labelOf } from '../../../ops/launch/node/join-request.js';
+import { ignoreRefusal } from '../../../proto/errors.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { formatBytes, formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
@@ -149,14 +150,10 @@ async function certificateDaysOf(
   call: { readonly timeoutMs?: number },
 ): Promise<number | undefined> {
   if (info.heard !== true || stateOf(info.node) === 'removed') return undefined;
-  try {
-    return certificateDaysLeft(
-      await client.cluster.nodeStatus(nodeIdOf(info), { timeoutMs: call.timeoutMs ?? NODE_TIMEOUT_MS }),
-    );
-  } catch (error) {
-    if (error instanceof RailkvError) return undefined;
-    throw error;
-  }
+  const timeoutMs = call.timeoutMs ?? NODE_TIMEOUT_MS;
+  return await client.cluster
+    .nodeStatus(nodeIdOf(info), { timeoutMs })
+    .then(certificateDaysLeft, ignoreRefusal);
 }
 
 export async function showNode(invocation: Invocation, id: string): Promise<Result> {

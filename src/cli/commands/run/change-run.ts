@@ -8,6 +8,7 @@ import {
   RailkvError,
   type RunDetail,
 } from '../../../client/index.js';
+import { ignoreRefusal } from '../../../proto/errors.js';
 import { firstDepartureOf } from '../../../railway/sales/run-days.js';
 import { progressAt } from '../../../rules/trains/expected-times.js';
 import { CommandFailed } from '../../../text/command-failed.js';
@@ -224,10 +225,7 @@ async function followPass(
   const meter = json || orders === 0 ? noProgress : startProgress(terminal, 'adjusting orders', orders);
   try {
     for (let checked = 0, movedMs = terminal.now(); terminal.now() - movedMs < STALL_MS_MAX; ) {
-      const detail = await tickets.run(run, { ...call, read: 'linearizable' }).catch((error: unknown) => {
-        if (error instanceof RailkvError) return undefined;
-        throw error;
-      });
+      const detail = await tickets.run(run, { ...call, read: 'linearizable' }).catch(ignoreRefusal);
       if (detail !== undefined && detail.planVersion !== planVersion) return undefined;
       const reached = detail?.effects?.checked.orders ?? checked;
       if (reached > checked) [checked, movedMs] = [reached, terminal.now()];

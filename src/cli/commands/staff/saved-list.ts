@@ -5,6 +5,7 @@
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { z } from 'zod';
 import type { ListedOrder, RunKey, SignedTicket } from '../../../client/index.js';
+import { parseJson } from '../../../env/json.js';
 import { writeNewFiles } from '../../../ops/deploy/pki/secret-files.js';
 import { TICKET_LIST_FORMAT } from '../../../proto/versions.js';
 import { CommandFailed } from '../../../text/command-failed.js';
@@ -77,7 +78,7 @@ export function saveList(path: string, header: ListHeader, orders: readonly List
       if (facts !== undefined && !order.waiting && ['held', 'sold', 'refunded'].includes(facts.state))
         tickets[idOf(order, position)] = facts;
     }
-  if (existsSync(path) && parsed(listSchema, read(path)) === undefined)
+  if (existsSync(path) && listSchema.safeParse(parseJson(read(path))).data === undefined)
     throw new CommandFailed(
       'ALREADY_EXISTS',
       `${path} exists and is not a ticket list, so it was not replaced`,
@@ -92,7 +93,7 @@ export function saveList(path: string, header: ListHeader, orders: readonly List
 
 /** @throws UsageError if the file cannot be read or is not a list */
 export function readList(path: string): SavedList {
-  const list = parsed(listSchema, read(path));
+  const list = listSchema.safeParse(parseJson(read(path))).data;
   if (list !== undefined) return list;
   throw new UsageError(
     `${path} is not a ticket list, or is corrupt`,
@@ -106,7 +107,7 @@ const checksPath = (listPath: string): string => `${listPath}.checks`;
 export function readChecks(listPath: string): OfflineCheck[] {
   const path = checksPath(listPath);
   const lines = existsSync(path) ? read(path).split('\n') : [];
-  return lines.flatMap((line) => parsed(checkSchema, line) ?? []);
+  return lines.flatMap((line) => checkSchema.safeParse(parseJson(line)).data ?? []);
 }
 
 /**
@@ -166,13 +167,5 @@ function writing(path: string, write: () => void): void {
     throw new CommandFailed('WRITE_FAILED', `cannot write ${shellWord(path)} (${code})`, {
       next: 'keep the list in a directory that you can write to and that has free space',
     });
-  }
-}
-
-function parsed<T>(schema: z.ZodType<T>, text: string): T | undefined {
-  try {
-    return schema.safeParse(JSON.parse(text)).data;
-  } catch {
-    return undefined;
   }
 }

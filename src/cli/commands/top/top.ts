@@ -1,9 +1,10 @@
 /** `railkv top`: samples the cluster's traffic at a fixed interval and displays it until it is stopped. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from '@commander-js/extra-typings';
-import { type RailkvClient, RailkvError } from '../../../client/index.js';
+import type { RailkvClient } from '../../../client/index.js';
 import { NODE_TIMEOUT_MS } from '../../../health/cluster-view.js';
 import { type Rates, ratesBetween, sampleNodes } from '../../../health/rates.js';
+import { ignoreRefusal } from '../../../proto/errors.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { isoIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
@@ -72,12 +73,8 @@ async function watch(invocation: Invocation, values: OptionsOf<typeof addTop>) {
 
 /** Returns the number of groups in the routing table, or undefined if no node serves it. */
 async function countGroups(client: RailkvClient): Promise<number | undefined> {
-  try {
-    return (await client.cluster.routes(undefined, { timeoutMs: NODE_TIMEOUT_MS })).length;
-  } catch (error) {
-    if (!(error instanceof RailkvError)) throw error;
-    return undefined;
-  }
+  return (await client.cluster.routes(undefined, { timeoutMs: NODE_TIMEOUT_MS }).catch(ignoreRefusal))
+    ?.length;
 }
 
 const toJson = (rates: Rates, clusterId: string, at: string): Json => ({

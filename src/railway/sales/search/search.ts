@@ -12,6 +12,7 @@ import {
   type SearchResult,
   type TripFares,
 } from '../../../client/index.js';
+import { ignoreRefusal } from '../../../proto/errors.js';
 import { offerIdOf } from '../ids.js';
 import { type CancelledTrain, cancelledTrains } from './cancelled-trains.js';
 import { type EmptySearch, explainNoTrains, lineDates, type NoTrains } from './no-trains.js';
@@ -88,11 +89,6 @@ export interface SearchSources {
   readonly call: { readonly timeoutMs?: number };
   /** By default, the dates of a line are read from the nodes. */
   readonly datesOf?: OtherDates['datesOf'];
-}
-
-/** Rethrows an error that is not the cluster's. */
-export function ignoreRefusal(error: unknown): undefined {
-  if (!(error instanceof RailkvError)) throw error;
 }
 
 /** @param found The result of a `wider` search for `query`. The caller reads it, because the caller chooses the read level. */

@@ -4,8 +4,9 @@
  * The first leg's confirmation has the tickets of the whole itinerary, and the other legs send none. The legs may be notified by
  * different processes, which agree without a shared record because both sides compare the stored times of the sales.
  */
-import { type Order, RailkvError, type TicketsApi } from '../../../client/index.js';
+import type { Order, TicketsApi } from '../../../client/index.js';
 import type { Clock } from '../../../env/env.js';
+import { ignoreRefusal } from '../../../proto/errors.js';
 import { findOrder, ifPresent } from '../../sales/booking/read.js';
 import { type AnyMessage, type Message, messagesOf } from './message.js';
 import { withTrainNames } from './train-names.js';
@@ -84,7 +85,3 @@ const linked = ({ links = [] }: Order, kind: 'leg' | 'choice'): string[] =>
 
 const saleOf = (order: Order | undefined, { buyer }: Message): Message | undefined =>
   order && messagesOf(order, buyer).find(({ kind }) => kind === 'sold');
-
-function ignoreRefusal(error: unknown): undefined {
-  if (!(error instanceof RailkvError)) throw error;
-}

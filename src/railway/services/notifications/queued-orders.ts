@@ -16,6 +16,7 @@ import type {
   Subscription,
 } from '../../../client/ledger/ledger-api.js';
 import type { Env } from '../../../env/env.js';
+import { parseJson } from '../../../env/json.js';
 import type { Fault, HasFaults, HasMetrics, MetricSample } from '../services.js';
 import { eventKind, eventOf } from './event.js';
 import type { EventQueue, QueuedEvent, TakenEvent } from './event-queue.js';
@@ -113,7 +114,7 @@ export class QueuedOrders
   }
 
   async #take({ body, again }: TakenEvent, take: Take): Promise<void> {
-    const pointer = pointerIn(body);
+    const pointer = pointerSchema.safeParse(parseJson(body)).data;
     if (pointer === undefined) {
       this.parts.env.log.warn(
         { body: body.slice(0, 200) },
@@ -188,11 +189,3 @@ export class QueuedOrders
 const nameOf = (reference: string, buyer = ''): string => `${buyer} ${reference}`;
 
 const isTold = ({ told = 0 }: Order, revision: number): boolean => told >= revision;
-
-function pointerIn(body: string): Pointer | undefined {
-  try {
-    return pointerSchema.safeParse(JSON.parse(body)).data;
-  } catch {
-    return undefined;
-  }
-}

@@ -1,7 +1,7 @@
 /** Reads a booking for the order and notification services, which have the transfer rules. */
 import type { LedgerApi, Order, TicketsApi } from '../../../client/index.js';
 import { messageOf } from '../../../client/tickets/ticket-results.js';
-import { RailkvError } from '../../../proto/errors.js';
+import { ignoreRefusal, RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import type { ItineraryBreaks } from '../../sales/booking/itinerary-breaks.js';
 import type { BuyerCall } from '../../sales/booking/read.js';
@@ -25,10 +25,7 @@ export function bookingReader(
 
 /** Returns undefined if the stations cannot be read, because a page or a message must not wait for them. */
 export const shownBreaks = (reader: BookingReader, order: Order): Promise<ItineraryBreaks | undefined> =>
-  reader.itineraryBreaks(order).catch((error: unknown) => {
-    if (error instanceof RailkvError) return undefined;
-    throw error;
-  });
+  reader.itineraryBreaks(order).catch(ignoreRefusal);
 
 /** Call it before a leg ends, because that may hide a break which the outbox has not reviewed yet. */
 export const keepWaivers = (

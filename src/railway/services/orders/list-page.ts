@@ -10,6 +10,7 @@
  */
 
 import { z } from 'zod';
+import { parseJson } from '../../../env/json.js';
 import { serviceKey } from '../../../rules/cluster/service-records.js';
 
 export const PAGE_ORDERS = 50;
@@ -68,7 +69,7 @@ export const EMPTY_PAGE: PageContent = { full: 0, deleted: 0, orders: [], open: 
 
 /** Returns undefined if the value is not a valid page. */
 export function decodePage(value: Uint8Array): PageContent | undefined {
-  const parsed = pageSchema.safeParse(json(value));
+  const parsed = pageSchema.safeParse(parseJson(value));
   if (!parsed.success) return undefined;
   const { droppedCounts, freeCounts, ...page } = parsed.data;
   return {
@@ -111,14 +112,6 @@ function countsOf(timesMs: readonly number[]): [number, number][] {
 
 const timesOf = (pairs: readonly (readonly [number, number])[]): number[] =>
   pairs.flatMap(([quarter, count]) => Array<number>(count).fill(quarter * QUARTER_MS));
-
-function json(value: Uint8Array): unknown {
-  try {
-    return JSON.parse(new TextDecoder().decode(value));
-  } catch {
-    return undefined;
-  }
-}
 
 const PREFIX = serviceKey('orders/');
 

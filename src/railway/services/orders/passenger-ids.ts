@@ -7,6 +7,7 @@
 import { z } from 'zod';
 import type { CallOptions, KvApi } from '../../../client/index.js';
 import type { Random } from '../../../env/env.js';
+import { parseJson } from '../../../env/json.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { serviceKey } from '../../../rules/cluster/service-records.js';
 import { PASSENGERS_MAX } from '../../../rules/orders/passenger-choices.js';
@@ -82,11 +83,7 @@ export class PassengerIds {
 }
 
 function parse(value: Uint8Array | undefined): z.output<typeof storedSchema> | undefined {
-  try {
-    return storedSchema.parse(JSON.parse(new TextDecoder().decode(value)));
-  } catch {
-    return undefined;
-  }
+  return storedSchema.safeParse(parseJson(value)).data;
 }
 
 function rejectDocument(index: number): never {

@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import type { CallOptions, KvApi, SavedPassenger } from '../../../client/index.js';
 import { updateJson } from '../../../client/kv/stored-records.js';
+import { parseJson } from '../../../env/json.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import { serviceKey } from '../../../rules/cluster/service-records.js';
@@ -26,11 +27,7 @@ export const savedPassengersKey = (buyer: string): string => serviceKey('passeng
 
 /** A value that is not a list counts as an empty list, so that the buyer's next change replaces it. */
 export function decodeSavedPassengers(value: Uint8Array | undefined): readonly SavedPassenger[] {
-  try {
-    return storedSchema.parse(JSON.parse(new TextDecoder().decode(value)));
-  } catch {
-    return [];
-  }
+  return storedSchema.safeParse(parseJson(value)).data ?? [];
 }
 
 export class SavedPassengers {

@@ -6,7 +6,7 @@
  * that was freed before then is never missed.
  */
 import type { RailkvClient, RunDetail, RunKey } from '../../../client/index.js';
-import { RailkvError } from '../../../proto/errors.js';
+import { ignoreRefusal } from '../../../proto/errors.js';
 import { SharedCall } from '../shared-call.js';
 
 /** Beyond this many journeys the oldest is forgotten, and its next order goes to the nodes. */
@@ -71,12 +71,7 @@ export class SoldOutJourneys {
   }
 
   async #read(run: RunKey): Read {
-    try {
-      return await this.tickets.run(run, { timeoutMs: READ_MS, read: 'linearizable' });
-    } catch (error) {
-      if (error instanceof RailkvError) return undefined;
-      throw error;
-    }
+    return await this.tickets.run(run, { timeoutMs: READ_MS, read: 'linearizable' }).catch(ignoreRefusal);
   }
 }
 

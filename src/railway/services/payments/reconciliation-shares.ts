@@ -16,6 +16,7 @@ import type { KvApi } from '../../../client/api.js';
 import { makeRandomId } from '../../../client/delivery/request-id.js';
 import { updateJson } from '../../../client/kv/stored-records.js';
 import type { Env } from '../../../env/env.js';
+import { parseJson } from '../../../env/json.js';
 import { serviceKey } from '../../../rules/cluster/service-records.js';
 import type { PaymentClusters } from './payments.js';
 
@@ -151,9 +152,5 @@ function currentState(stored: Uint8Array | undefined, nowMs: number): State {
 
 /** @returns undefined if the stored value is not a valid state. The next write then replaces it. */
 function parsed(stored: Uint8Array): State | undefined {
-  try {
-    return stateSchema.parse(JSON.parse(new TextDecoder().decode(stored)));
-  } catch {
-    return undefined;
-  }
+  return stateSchema.safeParse(parseJson(stored)).data;
 }

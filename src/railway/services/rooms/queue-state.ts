@@ -6,6 +6,7 @@
  * does not stall the queue. The rate rises steadily while buyers wait and is halved on overload, as in TCP congestion control.
  */
 import { z } from 'zod';
+import { parseJson } from '../../../env/json.js';
 import { RATE_GROWTH } from '../../../rules/orders/room-pass.js';
 
 /** The rates are in buyers per second. */
@@ -98,9 +99,5 @@ export function slowed(state: QueueState, overload: Overload): QueueState {
 
 /** Returns undefined if the value is not a valid state. */
 export function decodeQueue(value: Uint8Array): QueueState | undefined {
-  try {
-    return schema.parse(JSON.parse(Buffer.from(value).toString()));
-  } catch {
-    return undefined;
-  }
+  return schema.safeParse(parseJson(Buffer.from(value).toString())).data;
 }

@@ -8,6 +8,7 @@ import {
   type TicketsApi,
 } from '../../../client/index.js';
 import { inParallel } from '../../../env/in-parallel.js';
+import { ignoreRefusal } from '../../../proto/errors.js';
 import { foldedSpellings, foldName } from '../../../rules/stations/station-names.js';
 import { beginsTrainName } from '../../../rules/trains/train-names.js';
 import { runsOfDay } from '../../sales/run-days.js';
@@ -118,10 +119,7 @@ export async function readDetails(
 ): Promise<readonly (RunDetail | undefined)[]> {
   const details: (RunDetail | undefined)[] = [];
   await inParallel([...runs.entries()], READS_IN_FLIGHT, async ([at, run]) => {
-    details[at] = await tickets.run(run, call).catch((error: unknown) => {
-      if (error instanceof RailkvError) return undefined;
-      throw error;
-    });
+    details[at] = await tickets.run(run, call).catch(ignoreRefusal);
   });
   return details;
 }

@@ -10,11 +10,12 @@ import {
   type Trip,
 } from '../../../client/index.js';
 import { matchStations } from '../../../client/tickets/search.js';
+import { ignoreRefusal } from '../../../proto/errors.js';
 import { tripOfOfferId } from '../../sales/ids.js';
 import { transferMs } from '../../sales/rules/transfer-rules.js';
 import type { NoTrains } from '../../sales/search/no-trains.js';
 import { type Place, placeOf } from '../../sales/search/places.js';
-import { explainNoConnections, ignoreRefusal, type OtherDates } from '../../sales/search/search.js';
+import { explainNoConnections, type OtherDates } from '../../sales/search/search.js';
 import type { KnownStations } from '../../sales/texts/names.js';
 import type { Gateway } from '../gateway.js';
 import { ConnectionSearch } from '../search/connection-search.js';

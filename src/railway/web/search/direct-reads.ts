@@ -12,6 +12,7 @@ import {
   type Trip,
   type TripFares,
 } from '../../../client/index.js';
+import { ignoreRefusal } from '../../../proto/errors.js';
 import { pairAt } from '../../../rules/trains/stop-pairs.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { offerIdOf } from '../../sales/ids.js';
@@ -19,7 +20,6 @@ import { type LineDates, lineDates } from '../../sales/search/no-trains.js';
 import {
   type ItineraryList,
   type ItineraryQuery,
-  ignoreRefusal,
   listOffers,
   type OfferList,
   type OfferQuery,

@@ -1,7 +1,8 @@
 /** What the shop's handlers and templates know about one request: its language, its visitor, and how to link to other pages. */
 import type { Context } from 'hono';
 import type { html } from 'hono/html';
-import { RailkvError, type SavedPassenger, type Station } from '../../../client/index.js';
+import type { SavedPassenger, Station } from '../../../client/index.js';
+import { ignoreRefusal } from '../../../proto/errors.js';
 import { FORMAT_IN, type Format } from '../../sales/texts/format.js';
 import { acceptedLanguage, isLanguage, type Language } from '../../sales/texts/language.js';
 import { type NamedStop, Names, type Signed } from '../../sales/texts/names.js';
@@ -27,12 +28,7 @@ export class SignInRequired extends Error {}
 
 /** Awaits a read that a page can do without. Returns undefined if the cluster refuses it or does not respond. */
 export async function optional<Value>(read: Promise<Value>): Promise<Value | undefined> {
-  try {
-    return await read;
-  } catch (error) {
-    if (error instanceof RailkvError) return undefined;
-    throw error;
-  }
+  return await read.catch(ignoreRefusal);
 }
 
 /**
