@@ -8,3 +8,8 @@ export function parseJson(source: string | Uint8Array | undefined): unknown {
     return undefined;
   }
 }
+
+/** Returns a field of a parsed value that has not been validated, or undefined if the value is not an object. */
+export function field(value: unknown, name: string): unknown {
+  return typeof value === 'object' && value !== null ? (value as Record<string, unknown>)[name] : undefined;
+}

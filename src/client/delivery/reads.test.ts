@@ -27,6 +27,20 @@ function readOptions({ cluster }: TestClient): pb.ReadOptions.$Properties[] {
     .map(({ request }) => (request as pb.KvGetRequest).read ?? {});
 }
 
+/** Moves the keys from 'm' on to group 9, and returns the route that group 1 had before. */
+function splitAtM(cluster: TestClient['cluster']) {
+  const whole = cluster.group(1).route;
+  const cut = { confVersion: 1, rangeVersion: 2 };
+  cluster.addGroup(9, plainKey('m'), Uint8Array.of(SPACE_PLAIN + 1), 'n1');
+  cluster.group(9).route.epoch = cut;
+  cluster.group(1).route = {
+    ...whole,
+    range: { start: whole.range?.start ?? null, end: plainKey('m') },
+    epoch: cut,
+  };
+  return whole;
+}
+
 describe('a stale read', () => {
   test('uses the replicas round-robin and reports its age', async () => {
     const client = await withKeys();
@@ -105,15 +119,7 @@ describe('a session read', () => {
   test('becomes linearizable when only a route from before a split is available', async () => {
     const client = await withKeys();
     const { cluster, railkv, run } = client;
-    const whole = cluster.group(1).route;
-    const cut = { confVersion: 1, rangeVersion: 2 };
-    cluster.addGroup(9, plainKey('m'), Uint8Array.of(SPACE_PLAIN + 1), 'n1');
-    cluster.group(9).route.epoch = cut;
-    cluster.group(1).route = {
-      ...whole,
-      range: { start: whole.range?.start ?? null, end: plainKey('m') },
-      epoch: cut,
-    };
+    const whole = splitAtM(cluster);
     await run(Promise.all([railkv.kv.put('a', 'v'), railkv.kv.put('m', 'w')]));
     // Both ranges have moved off the node that the client asks, and the node that it asks for routes does not know of the split.
     cluster.groups.delete(9);
@@ -137,15 +143,7 @@ describe('a session read', () => {
 
   test('becomes linearizable when a scan on an old route covers keys written after a split', async () => {
     const { cluster, railkv, run } = await withKeys();
-    const whole = cluster.group(1).route;
-    const cut = { confVersion: 1, rangeVersion: 2 };
-    cluster.addGroup(9, plainKey('m'), Uint8Array.of(SPACE_PLAIN + 1), 'n1');
-    cluster.group(9).route.epoch = cut;
-    cluster.group(1).route = {
-      ...whole,
-      range: { start: whole.range?.start ?? null, end: plainKey('m') },
-      epoch: cut,
-    };
+    const whole = splitAtM(cluster);
     await run(railkv.kv.put('m', 'w'));
     cluster.groups.delete(9);
     cluster.group(1).route = whole;

@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { describe } from '../../env/describe.js';
 import { FILES_POLL_MS, FileSet, type ReloadResult } from '../../env/file-set.js';
+import { field, parseJson } from '../../env/json.js';
 import { TlsFiles } from '../../env/tls-files.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { CredentialPaths, SecurityOptions, TlsOptions } from '../options.js';
@@ -157,10 +158,6 @@ function readToken(path: string, current: string | undefined): string {
 
 function expiryOf(token: string): number | undefined {
   const [, claims = ''] = WHOLE_TOKEN.exec(token) ?? [];
-  try {
-    const { exp } = JSON.parse(Buffer.from(claims, 'base64url').toString()) as { readonly exp?: unknown };
-    return typeof exp === 'number' ? exp * 1_000 : undefined;
-  } catch {
-    return undefined;
-  }
+  const exp = field(parseJson(Buffer.from(claims, 'base64url').toString()), 'exp');
+  return typeof exp === 'number' ? exp * 1_000 : undefined;
 }

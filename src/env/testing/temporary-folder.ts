@@ -1,3 +1,4 @@
+/** Folders for the files that unit tests write. */
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

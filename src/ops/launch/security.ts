@@ -7,6 +7,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type * as Yaml from 'yaml';
 import type { SecurityOptions } from '../../client/index.js';
+import { field } from '../../env/json.js';
 import { onDemand } from '../../text/on-demand.js';
 import { readTextFile } from '../../text/text-file.js';
 import { UsageError } from '../../text/usage-error.js';
@@ -80,8 +81,4 @@ export function readablePath(path: string, option: string): string {
       'pass a file that railkv cert created',
     );
   }
-}
-
-function field(value: unknown, name: string): unknown {
-  return typeof value === 'object' && value !== null ? (value as Record<string, unknown>)[name] : undefined;
 }

@@ -4,6 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import type * as Yaml from 'yaml';
+import { field } from '../../env/json.js';
 import { onDemand } from '../../text/on-demand.js';
 import { readTextFile, TextFileError } from '../../text/text-file.js';
 import { UsageError } from '../../text/usage-error.js';
@@ -81,8 +82,4 @@ function seedsOfFile(path: string): string[] {
   const data = field(document, 'dataDirectory');
   const joined = typeof data === 'string' ? unlistedNodes(clusterPathsOf(path, data), listed) : [];
   return [...new Set([...listed, ...joined].map(({ client }) => client))];
-}
-
-function field(value: unknown, name: string): unknown {
-  return typeof value === 'object' && value !== null ? (value as Record<string, unknown>)[name] : undefined;
 }

@@ -1,5 +1,6 @@
 /** Computes the fare of a ticket: the fixed fare for the pair of stations, or else the fare by distance, or else the feed's fare. */
 import { LRUCache } from 'lru-cache';
+import { append } from '../../env/lists.js';
 import { contentHash } from '../../rules/trains/plan-hash.js';
 import { classKey } from './class-names.js';
 import type { FareStop, FareTable, FareTrip, PairFare, Position, Rate } from './fare-table.js';
@@ -200,12 +201,6 @@ export class Fares {
 const key = (...parts: readonly string[]): string => JSON.stringify(parts);
 
 const conflict = (why: string): Quote => ({ kind: 'conflict', why });
-
-function append<T>(lists: Map<string, T[]>, name: string, item: T): void {
-  const list = lists.get(name);
-  if (list === undefined) lists.set(name, [item]);
-  else list.push(item);
-}
 
 /** Charges each kilometre at the price of its band, and rounds the sum. The minimum fare is one `step`. */
 function byRate({ bands, step }: Rate, km: number): number {

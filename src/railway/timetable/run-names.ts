@@ -8,6 +8,7 @@
  * Only the first trip is kept, because publishing both would sell each seat twice. Trips that take different branches are two trains.
  */
 
+import { append } from '../../env/lists.js';
 import { NAME_LENGTH_MAX } from '../../rules/trains/run-limits.js';
 import { numbersOf } from '../../rules/trains/train-names.js';
 import { diverge, sharedCalls } from './shared-sections.js';
@@ -41,11 +42,7 @@ export function nameRuns<T extends OfTrip>(planned: readonly T[]): RunNames<T> {
       twice.push({ trip, as });
       return false;
     }
-    for (const number of numbers) {
-      const same = byNumber.get(number);
-      if (same === undefined) byNumber.set(number, [trip]);
-      else same.push(trip);
-    }
+    for (const number of numbers) append(byNumber, number, trip);
     for (const key of keysOf(trip)) onLine.set(key, 1 + (onLine.get(key) ?? 0));
     return true;
   });

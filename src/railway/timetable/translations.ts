@@ -4,6 +4,7 @@
  * errors in it are only warnings.
  */
 
+import { append } from '../../env/lists.js';
 import type { Translation } from '../../rules/stations/translations.js';
 import { NAME_LENGTH_MAX } from '../../rules/trains/run-limits.js';
 import { readAdvisoryTable } from './csv-table.js';
@@ -31,9 +32,7 @@ export class Translations {
 
   /** @param field Empty for a row of the older format, which applies to every field. */
   add(field: Field | '', by: 'record' | 'value', key: string, row: Translation): void {
-    const rows = this.#rows.get(`${field} ${by} ${key}`);
-    if (rows === undefined) this.#rows.set(`${field} ${by} ${key}`, [row]);
-    else rows.push(row);
+    append(this.#rows, `${field} ${by} ${key}`, row);
     this.hasSigns ||= field !== 'stops.stop_name';
   }
 

@@ -4,6 +4,7 @@
  */
 
 import { fail } from '../../env/invariant.js';
+import { append } from '../../env/lists.js';
 import { compareText } from '../../env/sorted.js';
 import { pb } from '../../proto/index.js';
 import { inRange, PLACEMENT_GROUP, plainKey } from '../../proto/keys.js';
@@ -246,9 +247,7 @@ function firstEntries(
     const command = pb.Command.encode({ requestId, notAfterMs: timeMs + NOT_AFTER_AHEAD_MS_MAX, kvPut });
     const entry = new CommandEntry(format === SPLIT_ENTRY_FORMAT ? ENTRY_FORMAT : format, epoch.rangeVersion);
     entry.add({ caller: 'restore', seller: '' }, command.finish(), false, undefined);
-    const ofGroup = entries.get(group) ?? [];
-    ofGroup.push(entry.encode({ timeMs, latestMs: 0, nameDigest: false }));
-    entries.set(group, ofGroup);
+    append(entries, group, entry.encode({ timeMs, latestMs: 0, nameDigest: false }));
   }
   return entries;
 }

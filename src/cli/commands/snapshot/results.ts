@@ -1,6 +1,7 @@
 /** Runs the work of the `railkv snapshot` commands with progress bars, and presents its results. */
 
 import type { Clock } from '../../../env/env.js';
+import { append } from '../../../env/lists.js';
 import type { SaveJob } from '../../../ops/backup/backup-job.js';
 import { type Restored, type RestoreValues, restoreSnapshot } from '../../../ops/backup/restore.js';
 import { type Saved, saveAndRotate, saveSnapshot } from '../../../ops/backup/save.js';
@@ -161,9 +162,7 @@ function describeWeakened(weakened: Restored['weakened']): string[] {
   const groupsByChange = new Map<string, number[]>();
   for (const { group, saved, restored } of weakened) {
     const change = `from ${describeNumbers(saved)} to ${describeNumbers(restored)}`;
-    const groups = groupsByChange.get(change) ?? [];
-    groups.push(group);
-    groupsByChange.set(change, groups);
+    append(groupsByChange, change, group);
   }
   return [...groupsByChange].map(([change, groups]) => {
     const more = groups.length - GROUPS_NAMED_MAX;

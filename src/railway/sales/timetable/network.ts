@@ -1,6 +1,7 @@
 /** The trains and stations of all lines, with the changes that the rules allow. Stations are numbered, so that a search uses only arrays. */
 
 import type { TrainSchedule } from '../../../client/index.js';
+import { append } from '../../../env/lists.js';
 import {
   nameKey,
   namesOf,
@@ -88,10 +89,4 @@ export class Network {
         if (departureS - arrivalS >= withinS[number]!) this.dependsOnTrain[number] = 1;
       }
   }
-}
-
-function append<Key, Value>(lists: Map<Key, Value[]>, key: Key, value: Value): void {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [value]);
-  else list.push(value);
 }

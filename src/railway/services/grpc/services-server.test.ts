@@ -13,28 +13,7 @@ import { RailkvError } from '../../../proto/errors.js';
 import { CALLS, MONITORING, ORDERS, PAYMENTS, PLACEMENT } from '../../../proto/services.js';
 import type { Fault, OrdersService, PaymentsService } from '../services.js';
 import { type ServedHere, ServicesServer } from './services-server.js';
-
-const LIMITS = {
-  clientConnections: 16,
-  clientStreams: 16,
-  clientMessage: 2 ** 20,
-  clientIdle: 60_000,
-  clientPing: 30_000,
-  requestRead: 10_000,
-  deadlineDefault: 10_000,
-  deadlineMax: 10_000,
-  drain: 10_000,
-  batchCommands: 512,
-  streamCommands: 1_024,
-  streamReplies: 2 ** 20,
-  streamStall: 20_000,
-  queriesPerSecond: 1_000,
-  queriesBurst: 1_000,
-  callers: 16,
-  inFlightMin: 1_024,
-  inFlightMax: 1_024,
-  eventLoopDelay: 150,
-};
+import { LIMITS } from './testing.js';
 
 const ends: (() => Promise<void>)[] = [];
 afterEach(async () => {

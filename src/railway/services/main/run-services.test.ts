@@ -8,6 +8,7 @@ import type { RailkvClient, SubscribeOptions } from '../../../client/index.js';
 import { call, callerMetadata, testEnv } from '../../../edge/grpc/testing.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { CLUSTER_METADATA, NOTIFICATIONS, ORDERS, PAYMENTS } from '../../../proto/services.js';
+import { LIMITS as LISTENER_LIMITS } from '../grpc/testing.js';
 import type { Webhook } from '../services.js';
 import {
   type Notifications,
@@ -20,25 +21,13 @@ import {
 } from './run-services.js';
 
 const LIMITS: ServicesOptions['limits'] = {
-  clientConnections: 16,
-  clientStreams: 16,
-  clientMessage: 2 ** 20,
-  clientIdle: 60_000,
-  clientPing: 30_000,
+  ...LISTENER_LIMITS,
   requestRead: 1_000,
   deadlineDefault: 1_000,
   deadlineMax: 5_000,
   drain: 100,
-  batchCommands: 512,
-  streamCommands: 1_024,
-  streamReplies: 2 ** 20,
-  streamStall: 20_000,
-  queriesPerSecond: 1_000,
-  queriesBurst: 1_000,
-  callers: 16,
   inFlightMin: 16,
   inFlightMax: 64,
-  eventLoopDelay: 150,
 };
 
 /** Addresses that nodes tell to buyers. */

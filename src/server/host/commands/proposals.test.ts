@@ -12,6 +12,18 @@ import { Proposals, type TicketReplica } from './proposals.js';
 
 const RUN = { line: 'jinghu', train: 'G1', date: '2026-12-01' };
 
+const META = {
+  range: { start: new Uint8Array(0), end: new Uint8Array(0) },
+  epoch: { confVersion: 1, rangeVersion: 1 },
+};
+const NO_BLOCKERS = {
+  blocker: () => undefined,
+  spaceBlocker: () => undefined,
+  outcomeBlocker: () => undefined,
+  levelBlocker: () => undefined,
+  paymentBlocker: () => undefined,
+};
+
 const buy = (sequence: number, maybeDone = false, notAfterMs = 1_000): pb.SequencedCommand.$Properties => ({
   sequence,
   routed: { maybeDone },
@@ -38,10 +50,7 @@ function soldOut(queuedCommandsMax: number) {
     isLeader: true,
     isCurrentLeader: true,
     applied: { index: 9, term: 2 },
-    meta: {
-      range: { start: new Uint8Array(0), end: new Uint8Array(0) },
-      epoch: { confVersion: 1, rangeVersion: 1 },
-    },
+    meta: { ...META },
     machine: {
       refusalWithoutLog: () => ({ refusal: { reason: 'SOLD_OUT' }, unrecorded: true }),
       state: { timeMs: 0, forgottenMs: 0 },
@@ -50,13 +59,9 @@ function soldOut(queuedCommandsMax: number) {
     activate: () => {},
   };
   const checks = {
-    blocker: () => undefined,
-    spaceBlocker: () => undefined,
+    ...NO_BLOCKERS,
     notLeader: () => new RailkvError('NOT_LEADER', 'another leads'),
     epochStale: () => new RailkvError('EPOCH_STALE', 'it is elsewhere'),
-    outcomeBlocker: () => undefined,
-    levelBlocker: () => undefined,
-    paymentBlocker: () => undefined,
     recordsOrderChanges: false,
     commandFormat: () => 1,
     latestMs: () => 0,
@@ -154,20 +159,11 @@ describe('a GetOutcome command', () => {
     const replica = {
       group: 2,
       isLeader: true,
-      meta: {
-        range: { start: new Uint8Array(0), end: new Uint8Array(0) },
-        epoch: { confVersion: 1, rangeVersion: 1 },
-      },
+      meta: { ...META },
       machine: { state: { timeMs: 9_000_000_000_000 } },
       activate: () => {},
     };
-    const checks = {
-      blocker: () => undefined,
-      spaceBlocker: () => undefined,
-      outcomeBlocker: () => blocker,
-      levelBlocker: () => undefined,
-      paymentBlocker: () => undefined,
-    } as unknown as CommandChecks;
+    const checks = { ...NO_BLOCKERS, outcomeBlocker: () => blocker } as unknown as CommandChecks;
     const proposals = new Proposals(replica as unknown as TicketReplica, testEnv(), HOST_LIMITS, checks);
     const ask = async (askedNotAfterMs: number): Promise<string> => {
       const outcomes: pb.Outcome.$Properties[] = [];
@@ -223,10 +219,7 @@ describe('an entry', () => {
       isLeader: true,
       isCurrentLeader: true,
       inFlight: { unapplied: 0 },
-      meta: {
-        range: { start: new Uint8Array(0), end: new Uint8Array(0) },
-        epoch: { confVersion: 1, rangeVersion: 1 },
-      },
+      meta: { ...META },
       machine: { refusalWithoutLog: () => undefined, state: { notes: false } },
       activate: () => {},
       digestTurn,
@@ -238,11 +231,7 @@ describe('an entry', () => {
       },
     };
     const checks = {
-      blocker: () => undefined,
-      spaceBlocker: () => undefined,
-      outcomeBlocker: () => undefined,
-      levelBlocker: () => undefined,
-      paymentBlocker: () => undefined,
+      ...NO_BLOCKERS,
       commandFormat: () => format,
       latestMs: () => 10_000,
     } as unknown as CommandChecks;

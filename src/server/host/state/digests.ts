@@ -8,6 +8,8 @@
  * If digests differ and there is no majority, any of the replicas may be the corrupt one. A replica in such a dispute serves no
  * sales, linearizable reads or snapshots until a majority forms, because it could otherwise spread corrupt data.
  */
+
+import { append } from '../../../env/lists.js';
 import type { pb } from '../../../proto/index.js';
 import { ROWS_FORMAT } from '../../../proto/versions.js';
 import type { LogIndex, ReplicaId } from '../../../raft/ids.js';
@@ -145,9 +147,7 @@ export class Digests {
     if (last === undefined) return;
     for (const { replica: member, node } of replica.members.values()) {
       if (member === replica.id) continue;
-      const reports = this.#unsentReports.get(node) ?? [];
-      reports.push(last);
-      this.#unsentReports.set(node, reports);
+      append(this.#unsentReports, node, last);
     }
   }
 

@@ -5,6 +5,7 @@
  */
 
 import { fail } from '../../../env/invariant.js';
+import { append } from '../../../env/lists.js';
 import { pb } from '../../../proto/index.js';
 import { decodeKey } from '../../../proto/keys.js';
 import { isCalled } from '../../../rules/trains/train-names.js';
@@ -142,9 +143,7 @@ export class LineIndex {
     this.trains.set(name, train);
     this.#sorted = undefined;
     for (const number of new Set([name, ...numbersOf(name)])) {
-      const same = this.#byNumber.get(number);
-      if (same === undefined) this.#byNumber.set(number, [train]);
-      else same.push(train);
+      append(this.#byNumber, number, train);
       this.#byNumber.get(number)?.sort(byName); // by name, because the order of publication is lost in a restart
     }
     return train;

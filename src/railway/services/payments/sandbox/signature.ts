@@ -1,5 +1,6 @@
 /** Signs and verifies the sandbox bank's webhooks according to the Standard Webhooks specification. */
 import { Webhook } from 'standardwebhooks';
+import { field, parseJson } from '../../../../env/json.js';
 import { RailkvError } from '../../../../proto/errors.js';
 import type { HttpRequest } from '../../http-exchange.js';
 import type { ProviderWebhook } from '../provider.js';
@@ -52,12 +53,8 @@ export function checkWebhook(secret: string, nowMs: number, { headers, body }: P
 const refused = (why: string): RailkvError => new RailkvError('UNAUTHENTICATED', why);
 
 function paymentIn(body: Uint8Array): string | undefined {
-  try {
-    const { payment } = JSON.parse(new TextDecoder().decode(body)) as { payment?: unknown };
-    return typeof payment === 'string' ? payment : undefined;
-  } catch {
-    return undefined;
-  }
+  const payment = field(parseJson(body), 'payment');
+  return typeof payment === 'string' ? payment : undefined;
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Shows problems with their remedies. The console changes nothing itself, so a remedy offers commands to copy. */
 import { html } from 'hono/html';
+import { append } from '../../../../env/lists.js';
 import type { Finding } from '../../../../health/doctor/finding.js';
 import { needsAttention } from '../../../../health/problems.js';
 import { type Passage, splitCommands } from '../../../../text/suggested-commands.js';
@@ -40,9 +41,7 @@ export function groupAlike(problems: readonly Finding[]): Alike[] {
   const found = new Map<string, [Finding, ...Finding[]]>();
   for (const problem of problems) {
     const key = `${problem.kind} ${problem.next}`;
-    const alike = found.get(key);
-    if (alike === undefined) found.set(key, [problem]);
-    else alike.push(problem);
+    append(found, key, problem);
   }
   return [...found.values()];
 }

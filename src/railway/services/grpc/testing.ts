@@ -1,0 +1,22 @@
+/** The limits of the listener in tests of the services. */
+export const LIMITS = {
+  clientConnections: 16,
+  clientStreams: 16,
+  clientMessage: 2 ** 20,
+  clientIdle: 60_000,
+  clientPing: 30_000,
+  requestRead: 10_000,
+  deadlineDefault: 10_000,
+  deadlineMax: 10_000,
+  drain: 10_000,
+  batchCommands: 512,
+  streamCommands: 1_024,
+  streamReplies: 2 ** 20,
+  streamStall: 20_000,
+  queriesPerSecond: 1_000,
+  queriesBurst: 1_000,
+  callers: 16,
+  inFlightMin: 1_024,
+  inFlightMax: 1_024,
+  eventLoopDelay: 150,
+};
