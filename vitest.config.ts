@@ -37,7 +37,7 @@ const LONGEST = [
   'test/cluster/installed-package.test.ts',
   'test/cluster/client-package.test.ts',
   'bench/peers.test.ts',
-  'test/cluster/demonstration.test.ts',
+  'test/rig/scenes.test.ts',
   'test/web/branded-railway.test.ts',
   'test/sim/railway/railway.test.ts',
   'test/sim/sim.test.ts',

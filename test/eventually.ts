@@ -9,9 +9,10 @@ export async function eventually<T>(
   what: string,
   read: () => Promise<T | false | undefined> | T | false | undefined,
   pauseMs = 250,
+  withinMs = TIMEOUT_MS,
 ): Promise<T> {
   let last = '';
-  for (const endMs = Date.now() + TIMEOUT_MS; Date.now() < endMs; await sleep(pauseMs)) {
+  for (const endMs = Date.now() + withinMs; Date.now() < endMs; await sleep(pauseMs)) {
     try {
       const found = await read();
       if (found !== false && found !== undefined) return found;
@@ -19,5 +20,5 @@ export async function eventually<T>(
       last = `: ${String(error)}`;
     }
   }
-  throw new Error(`waited ${TIMEOUT_MS / 1_000} s in vain for ${what}${last}`);
+  throw new Error(`waited ${withinMs / 1_000} s in vain for ${what}${last}`);
 }

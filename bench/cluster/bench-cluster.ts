@@ -10,7 +10,7 @@ import {
   type TlsOptions,
 } from '../../src/client/index.js';
 import { type ClusterOptions, NodeProcesses } from '../../test/cluster/node-processes.js';
-import { certificatesFor } from '../../test/cluster/operations/certificates.js';
+import { certificatesFor } from '../../test/rig/cluster/certificates.js';
 import { type Driven, dismissLoadOf, drive, type Loop } from '../load/drive.js';
 import { memoryMbOf } from '../load/process-usage.js';
 import { type SdkOptions, sdkRequests } from '../load/sdk-requests.js';

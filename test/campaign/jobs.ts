@@ -1,8 +1,8 @@
 /** The jobs of the release campaign, in their order. */
 import { shellWord } from '../../src/text/shell-word.js';
-import { ALL_SCENARIOS } from '../cluster/operations/scenarios/all.js';
 import { BASE_IMAGE, missingForContainers } from '../containers/requirements.js';
 import { missingForGoAndJava } from '../history/go-java-requirements.js';
+import { OPERATIONS as ALL_SCENARIOS } from '../rig/scenes/all.js';
 
 export interface Job {
   readonly name: string;
@@ -22,7 +22,7 @@ export interface JobOptions {
 }
 
 const SIM = 'node dist/test/sim/main.js';
-const DEMO = 'node dist/test/cluster/demo.js';
+const DEMO = 'node dist/test/rig/main.js';
 const HISTORY = 'node dist/test/history/main.js';
 const BENCH = 'node dist/bench/main.js';
 

@@ -3,17 +3,20 @@
  * docs/operations.md. It needs root to mount the file systems, or `unshare -rm npx vitest run ...`.
  */
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { RailkvError } from '../../src/client/index.js';
 import { lacks } from '../prerequisites.js';
+import { auditOrders } from '../rig/checks/orders.js';
+import { ALL_SERVICES, Cluster } from '../rig/cluster/cluster.js';
+import { paidOrders } from '../rig/load/paid-orders.js';
+import { Stage } from '../rig/stage.js';
+import { settle } from '../rig/steps/settle.js';
 import { until } from '../until.js';
 import { railkvInProcess } from './faults/in-process.js';
 import { mountSmallDisk, resizeDisk, unmountDisk } from './faults/small-disk.js';
-import { Sale } from './orders/sale.js';
-import { Stage } from './orders/stage.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 const DISK_MIB = 128;
@@ -36,7 +39,7 @@ class Filler {
       while (this.#next < keys) {
         const at = this.#next++;
         try {
-          await this.stage.railkv.kv.put(`blob/${at % 10}/${at}`, randomBytes(VALUE_BYTES), {
+          await this.stage.cluster.railkv.kv.put(`blob/${at % 10}/${at}`, randomBytes(VALUE_BYTES), {
             timeoutMs: 12_000,
           });
           this.stored += 1;
@@ -54,43 +57,44 @@ class Filler {
 }
 
 async function play(stage: Stage): Promise<void> {
-  const { nodes, options } = stage;
+  const { nodes, options } = stage.cluster;
   const cli = (...args: string[]) =>
     railkvInProcess(args, { cwd: options.directory, env: { RAILKV_CLUSTER: nodes.seeds.join(',') } });
   const status = async (): Promise<string> => (await cli('status')).out.replaceAll(/\s+/g, ' ');
-  const sale = new Sale(stage, { orders: 30, atOnce: 4, kills: false, fates: 'quick', say: console.log });
+  const sale = await stage.startLoad(await paidOrders(stage, { fates: 'quick', buyersMin: 30, atOnce: 4 }));
   const filler = new Filler(stage);
 
-  await sale.during(async () => {
-    await filler.fill(LAG_FROM);
-    await nodes.end('n3', 'SIGTERM');
-    await filler.fill(LAG_FROM + 200);
-    nodes.start('n3');
-    await nodes.ready(['n3']);
-    await filler.fill();
-    const full = await status();
-    console.log(`${filler.stored} values are stored, and ${sale.done} passengers were served: ${full}`);
-    expect(sale.done).toBeGreaterThan(0);
-    expect(full).toMatch(/passengers (cannot buy|can buy only in part).*\(disks are full\)/i);
-    expect(full).toMatch(/the disk of n1 is full: it has no space for new data/);
+  await filler.fill(LAG_FROM);
+  await nodes.end('n3', 'SIGTERM');
+  await filler.fill(LAG_FROM + 200);
+  nodes.start('n3');
+  await nodes.ready(['n3']);
+  await filler.fill();
+  const full = await status();
+  console.log(`${filler.stored} values are stored, and ${sale.served} passengers were served: ${full}`);
+  expect(sale.served).toBeGreaterThan(0);
+  expect(full).toMatch(/passengers (cannot buy|can buy only in part).*\(disks are full\)/i);
+  expect(full).toMatch(/the disk of n1 is full: it has no space for new data/);
 
-    expect(await cli('kv', 'del', 'blob/0/', '--prefix')).toMatchObject({ code: 0 });
-    await until(async () => !(await status()).includes('disks are full'));
-    const served = sale.done;
-    await until(() => sale.done > served + 10);
-    console.log(`a tenth is deleted: ${await status()}`);
-  });
-  await stage.railkv.kv.put('blob/again', randomBytes(VALUE_BYTES));
+  expect(await cli('kv', 'del', 'blob/0/', '--prefix')).toMatchObject({ code: 0 });
+  await until(async () => !(await status()).includes('disks are full'));
+  const served = sale.served;
+  await until(() => sale.served > served + 10);
+  console.log(`a tenth is deleted: ${await status()}`);
+  await stage.endLoads();
+  await stage.cluster.railkv.kv.put('blob/again', randomBytes(VALUE_BYTES));
 
   // The lagging node needs a snapshot, and twice the group's size for it.
   resizeDisk(nodes.dataDirectory('n3'), 8 * DISK_MIB);
   const applied = async (node: string): Promise<number> =>
-    (await stage.railkv.cluster.nodeStatus(node, { groups: true })).groups.find(({ group }) => group === 1)
-      ?.applied ?? 0;
+    (await stage.cluster.railkv.cluster.nodeStatus(node, { groups: true })).groups.find(
+      ({ group }) => group === 1,
+    )?.applied ?? 0;
   const target = await applied('n1');
   await until(async () => (await applied('n3')) >= target);
-  expect(await sale.settle()).toBeUndefined();
-  expect(await sale.audit()).toBe(true);
+  await settle(stage);
+  await auditOrders(stage);
+  expect(stage.failures).toEqual([]);
   expect([...nodes.running.keys()].sort()).toEqual(NODES);
   await nodes.endAll('SIGTERM');
   for (const node of NODES)
@@ -103,14 +107,12 @@ it('ends no node when all disks fill up during paid sales, and sells again after
 }, async (context) => {
   const directory = mkdtempSync(join(tmpdir(), 'railkv-full-'));
   const mounted: string[] = [];
-  let stage: Stage | undefined;
+  let cluster: Cluster | undefined;
   let problem: string | undefined;
   try {
-    stage = await Stage.start({
+    cluster = await Cluster.start({
       directory,
-      services: ['orders,payments,notifications'],
-      trouble: 0,
-      queue: false,
+      services: [ALL_SERVICES],
       days: 2,
       beforeInit(directoryOf) {
         for (const disk of NODES.map(directoryOf)) {
@@ -124,10 +126,9 @@ it('ends no node when all disks fill up during paid sales, and sells again after
       problem,
     );
     expect(problem).toBeUndefined();
-    await play(stage);
+    await play(new Stage(cluster));
   } finally {
-    await stage?.end();
+    await cluster?.end();
     for (const disk of mounted) unmountDisk(disk);
-    rmSync(directory, { recursive: true });
   }
 });

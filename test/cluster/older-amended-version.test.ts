@@ -5,6 +5,7 @@ import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { VERSIONS } from '../../src/proto/versions.js';
 import { balanceOf } from '../../src/railway/services/payments/sandbox/book.js';
 import { readLedgerFile } from '../../src/railway/services/payments/sandbox/main/ledger-file.js';
+import { Cluster } from '../rig/cluster/cluster.js';
 import {
   OlderFixture,
   PASSING,
@@ -14,7 +15,6 @@ import {
   start,
   useRealClock,
 } from './older-fixture.js';
-import { Stage } from './orders/stage.js';
 import { START_MS_MAX } from './server-process.js';
 
 const COMMIT = '892d2f25';
@@ -32,22 +32,22 @@ const POLL = { timeout: START_MS_MAX, interval: 250 };
 afterEach(useRealClock);
 
 /** Starts the node, the bank with its old ledger, and the services. */
-async function open(old: OlderFixture, servicesYaml = ''): Promise<Stage> {
+async function open(old: OlderFixture, servicesYaml = ''): Promise<Cluster> {
   const { directory, cluster } = old;
   await old.serve();
   const services = ['orders,payments'];
-  const stage = await Stage.around(cluster, { directory, services, trouble: 0, queue: false });
-  onTestFinished(() => stage.end());
+  const railway = await Cluster.around(cluster, { directory, services, trouble: 0, queue: false });
+  onTestFinished(() => railway.end());
   renameSync(join(directory, 'ledger'), join(directory, 'bank', 'ledger'));
   const barcodeKey = `  barcodeKeyFrom: ${join(directory, 'keys', 'barcode.key')}\n`;
   appendFileSync(join(directory, 'services.yaml'), barcodeKey + servicesYaml);
-  await start(stage.bank, ...stage.services);
+  await start(railway.bank, ...railway.services);
   // The service may register late, because the node lists its former address until group 0 has recorded the new one.
-  await expect.poll(() => stage.railkv.orders.available(), POLL).toBe(true);
+  await expect.poll(() => railway.railkv.orders.available(), POLL).toBe(true);
   await expect
     .poll(async () => (await old.run('status')).json, POLL)
     .toMatchObject({ level: VERSIONS.level });
-  return stage;
+  return railway;
 }
 
 /** The money that the bank keeps for each order, in fen. */
@@ -76,7 +76,7 @@ async function expectChecksGoOn(old: OlderFixture): Promise<void> {
     });
 }
 
-async function expectRoomGoesOn(old: OlderFixture, { railkv }: Stage): Promise<void> {
+async function expectRoomGoesOn(old: OlderFixture, { railkv }: Cluster): Promise<void> {
   const order = {
     train: 'G1',
     date: '2090-05-12',
@@ -99,7 +99,7 @@ async function expectRoomGoesOn(old: OlderFixture, { railkv }: Stage): Promise<v
 }
 
 /** Each order keeps the waiver that its old amendment or delay gave it, and a run that was amended before can be cancelled. */
-async function expectRefundsGoOn(old: OlderFixture, { railkv }: Stage): Promise<void> {
+async function expectRefundsGoOn(old: OlderFixture, { railkv }: Cluster): Promise<void> {
   const before = await keptAtBank(old);
   expect(before).toMatchObject({ archived: 110_600, retimed: 55_300, reseated: 110_600, displaced: 0 });
   expect(await railkv.orders.quoteRefund(`jinghu/G1/${DATE}/retimed`, { buyer: 'alice' })).toMatchObject({
@@ -112,13 +112,17 @@ async function expectRefundsGoOn(old: OlderFixture, { railkv }: Stage): Promise<
 }
 
 /** @param moving Further fields of the output that change with time. */
-async function expectWhole(old: OlderFixture, stage: Stage, moving: readonly string[] = []): Promise<void> {
+async function expectWhole(
+  old: OlderFixture,
+  railway: Cluster,
+  moving: readonly string[] = [],
+): Promise<void> {
   await old.replay(script.reads, [...PASSING, 'serving', 'rate', ...moving]);
   await expectRecognised(old);
   await expectChecksGoOn(old);
-  await expectRoomGoesOn(old, stage);
-  await expectRefundsGoOn(old, stage);
-  for (const each of stage.services) await each.end();
+  await expectRoomGoesOn(old, railway);
+  await expectRefundsGoOn(old, railway);
+  for (const each of railway.services) await each.end();
   await old.stopAndAudit();
 }
 
@@ -133,11 +137,11 @@ describe('of commit 892d2f25', () => {
     setClock(script.endedMs);
     const old = await OlderFixture.unpack(COMMIT, 'snapshot', ...FILES);
     await old.restoreSnapshot();
-    const stage = await open(old, `  formerly: [${script.clusterId}]\n`);
+    const railway = await open(old, `  formerly: [${script.clusterId}]\n`);
     const before = await keptAtBank(old);
     await old.run(`payments reconcile --former-gone ${script.clusterId}`);
     expect(await keptAtBank(old)).toEqual(before);
     // A restored room skips places, because it may have lost passes.
-    await expectWhole(old, stage, ['joined', 'waiting']);
+    await expectWhole(old, railway, ['joined', 'waiting']);
   });
 });

@@ -2,9 +2,9 @@
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { connect } from '../../src/client/index.js';
 import { VERSIONS } from '../../src/proto/versions.js';
+import { checkShapes, type GroupShapes, LEAVING } from '../rig/scenes/upgrade/group-shapes.js';
 import { OlderFixture, PASSING, type Step, scriptOf, setClock, useRealClock } from './older-fixture.js';
 import { START_MS_MAX } from './server-process.js';
-import { checkShapes, type GroupShapes, LEAVING } from './upgrade/group-shapes.js';
 
 const COMMIT = '43056916';
 const script = scriptOf(COMMIT) as Record<'writes' | 'reads', readonly Step[]> & {

@@ -1,9 +1,9 @@
 /** Opens what commit 1eea501 wrote: paid orders, pending messages, holds, buyers' lists and contacts, and plain keys in hash buckets. */
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { VERSIONS } from '../../src/proto/versions.js';
+import { Cluster } from '../rig/cluster/cluster.js';
+import { readReceived } from '../rig/cluster/received.js';
 import { OlderFixture, type Step, scriptOf, setClock, start, useRealClock } from './older-fixture.js';
-import { readReceived } from './orders/received.js';
-import { Stage } from './orders/stage.js';
 import { START_MS_MAX } from './server-process.js';
 
 const COMMIT = '1eea501';
@@ -16,7 +16,7 @@ const POLL = { timeout: START_MS_MAX, interval: 250 };
 afterEach(useRealClock);
 
 /** Repeats the key commands that had a request id. Each must get its first answer and change nothing. */
-async function expectKeys(old: OlderFixture, { railkv }: Stage): Promise<void> {
+async function expectKeys(old: OlderFixture, { railkv }: Cluster): Promise<void> {
   const repeated = script.writes.filter(({ command }) => /^kv .* --request-id /.test(command));
   await old.replay(repeated, ['message', 'next']);
   await old.replay(script.reads.filter(({ command }) => command.startsWith('kv ')));
@@ -41,7 +41,7 @@ async function expectOrdersGoOn(old: OlderFixture): Promise<void> {
 }
 
 /** A message is named by its order's revision: 3 is the sale, 4 the refund, and 5 the arrival of the refunded money. */
-async function expectMessages({ receiving, railkv }: Stage): Promise<void> {
+async function expectMessages({ receiving, railkv }: Cluster): Promise<void> {
   const received = () => new Set(readReceived(receiving.ledger).map(({ id }) => /(\w+#\d+)/.exec(id)?.[1]));
   await expect.poll(async () => (await railkv.ledger.owed()).waiting, POLL).toBe(0);
   expect(received()).toEqual(
@@ -52,30 +52,30 @@ async function expectMessages({ receiving, railkv }: Stage): Promise<void> {
 async function expectWhole(old: OlderFixture): Promise<void> {
   await old.serve();
   const services = ['orders,payments', 'notifications'];
-  const stage = await Stage.around(old.cluster, {
+  const railway = await Cluster.around(old.cluster, {
     directory: old.directory,
     services,
     trouble: 0,
     queue: false,
   });
-  onTestFinished(() => stage.end());
-  await expectKeys(old, stage);
+  onTestFinished(() => railway.end());
+  await expectKeys(old, railway);
   await expect
     .poll(async () => (await old.run('status')).json, POLL)
     .toMatchObject({ level: VERSIONS.level, migratingGroups: [] });
-  await expectKeys(old, stage);
+  await expectKeys(old, railway);
   await old.cluster.end('n1', 'SIGKILL');
   await old.serve();
-  await expectKeys(old, stage);
+  await expectKeys(old, railway);
 
-  await start(stage.bank, stage.receivers, stage.services[0]!);
-  await expect.poll(() => stage.railkv.orders.available(), POLL).toBe(true);
+  await start(railway.bank, railway.receivers, railway.services[0]!);
+  await expect.poll(() => railway.railkv.orders.available(), POLL).toBe(true);
   await old.replay(script.reads);
   await expectOrdersGoOn(old);
-  await start(stage.services[1]!);
-  await expectMessages(stage);
+  await start(railway.services[1]!);
+  await expectMessages(railway);
 
-  for (const each of stage.services) await each.end();
+  for (const each of railway.services) await each.end();
   await old.stopAndAudit();
   setClock(script.endedMs + 3_600_000);
   await old.serve();

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterEach, expect, it, onTestFinished } from 'vitest';
 import { balanceOf } from '../../src/railway/services/payments/sandbox/book.js';
 import { readLedgerFile } from '../../src/railway/services/payments/sandbox/main/ledger-file.js';
+import { Cluster } from '../rig/cluster/cluster.js';
 import { OlderFixture, scriptOf, setClock, start, useRealClock } from './older-fixture.js';
-import { Stage } from './orders/stage.js';
 import { START_MS_MAX } from './server-process.js';
 
 interface Sold {
@@ -48,16 +48,16 @@ it('saves and refunds the paid order of the group that gives way, and leaves eac
     buyer: 'dave',
   });
 
-  const stage = await Stage.around(cluster, {
+  const railway = await Cluster.around(cluster, {
     directory,
     services: ['orders,payments'],
     trouble: 0,
     queue: false,
   });
-  onTestFinished(() => stage.end());
+  onTestFinished(() => railway.end());
   renameSync(join(directory, 'ledger'), join(directory, 'bank', 'ledger'));
-  await start(stage.bank, ...stage.services);
-  await expect.poll(() => stage.railkv.orders.available(), POLL).toBe(true);
+  await start(railway.bank, ...railway.services);
+  await expect.poll(() => railway.railkv.orders.available(), POLL).toBe(true);
   await old.done('payments reconcile');
   const paidFor = async (): Promise<string[]> =>
     [...(await readLedgerFile(join(directory, 'bank'))).accounts.values()]

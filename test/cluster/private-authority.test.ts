@@ -10,8 +10,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SMTPServer } from 'smtp-server';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { Receivers } from '../rig/cluster/send-messages.js';
 import { RAILKV, watch } from './faults/command-line.js';
-import type { Receivers } from './orders/send-messages.js';
 import { projectRoot } from './project-root.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'railkv-private-'));
@@ -69,7 +69,7 @@ afterAll(() => {
 });
 
 async function send(env: Readonly<Record<string, string>>): Promise<string[]> {
-  const sender = join(projectRoot, 'dist/test/cluster/orders/send-messages.js');
+  const sender = join(projectRoot, 'dist/test/rig/cluster/send-messages.js');
   const { out, err } = await watch(process.execPath, [sender, JSON.stringify(receivers)], {
     cwd: folder,
     env,

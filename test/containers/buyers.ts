@@ -7,6 +7,8 @@ import { addDays } from '../../src/rules/dates.js';
 import { eventually } from '../eventually.js';
 import { booksOf } from '../hosts/books.js';
 import { faultsOf } from '../hosts/checker.js';
+import type { Entry } from '../rig/history.js';
+import { seenOf } from '../rig/load/buyer.js';
 import { launchBrowser } from '../web/browser.js';
 import type { Reader } from './reader.js';
 
@@ -41,11 +43,7 @@ export async function payInBrowser(links: string): Promise<void> {
   }
 }
 
-interface Purchase {
-  readonly buyer: string;
-  seat?: string;
-  isSold?: true;
-}
+type Purchase = Pick<Entry, 'id' | 'outcome' | 'order'>;
 
 export class Buyers {
   readonly #seen: Purchase[] = [];
@@ -59,15 +57,15 @@ export class Buyers {
       let isWorking = true;
       const buying = async (): Promise<void> => {
         do {
-          const entry: Purchase = { buyer: `buyer-${this.#seen.length}` };
-          const { buyer } = entry;
+          const entry: Purchase = { id: `buyer-${this.#seen.length}`, outcome: 'ok' };
+          const buyer = entry.id;
           const offer = offers[this.#seen.push(entry) % offers.length]!;
           const { order } = await client.orders.place({ offer, class: 'second', passengers: [buyer], buyer });
-          entry.seat = order.tickets.map(({ coach, seat }) => `${coach}-${seat}`).join();
+          entry.order = seenOf(order);
           const { url } = await client.orders.pay(order.reference, { buyer });
           await (await fetch(url, { method: 'POST', body: new URLSearchParams({ card: 'good' }) })).text();
           assert.equal((await client.orders.get(order.reference, { buyer })).order.state, 'sold', buyer);
-          entry.isSold = true;
+          entry.order = { ...entry.order, state: 'sold' };
         } while (isWorking);
       };
       const working = work().finally(() => (isWorking = false));

@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { sampleOrder } from '../../src/cli/testing/samples.js';
 import type { ListedOrder } from '../../src/client/index.js';
+import type { Entry } from '../rig/history.js';
 import { type Books, faultsOf, isLinearizable } from './checker.js';
-import type { KeyEntry } from './load.js';
 
 function sold(buyer: string, fromStop: number, toStop: number): ListedOrder {
   const order = sampleOrder({
@@ -21,9 +21,15 @@ const paidFor = (buyer: string): Books['payments'][number] => ({
   refunds: [],
 });
 
+const seenBy = (id: string, seat = '1A'): Books['seen'][number] => ({
+  id,
+  outcome: 'ok',
+  order: { reference: `order-${id}`, state: 'sold', seats: [{ passenger: id, coach: 1, seat }] },
+});
+
 const [ANN, BO] = [sold('ann', 0, 1), sold('bo', 1, 2)];
 const BOOKS: Books = {
-  seen: ['ann', 'bo'].map((buyer) => ({ buyer, seat: '1-1A', isSold: true })),
+  seen: ['ann', 'bo'].map((buyer) => seenBy(buyer)),
   orders: [ANN, BO],
   payments: ['ann', 'bo'].map(paidFor),
   listed: new Set(['ann', 'bo']),
@@ -39,7 +45,7 @@ describe('the checker of orders', () => {
     ['seat twice', { orders: [ANN, sold('bo', 0, 2)] }],
     ['order lost', { orders: [ANN] }],
     ['order twice', { orders: [ANN, BO, sold('bo', 2, 3)] }],
-    ['seat changed', { seen: [{ buyer: 'ann', seat: '1-1B' }] }],
+    ['seat changed', { seen: [seenBy('ann', '1B')] }],
     ['sale undone', { orders: [ANN, { ...BO, state: 'held' }] }],
     ['order not listed', { listed: new Set(['ann']) }],
     ['money differs', { payments: ['ann', 'bo', 'bo'].map(paidFor) }],
@@ -50,16 +56,21 @@ describe('the checker of orders', () => {
 });
 
 describe('the checker of keys', () => {
-  const inTurn = (...entries: Partial<KeyEntry>[]): KeyEntry[] =>
+  const inTurn = (...entries: Partial<Entry>[]): Entry[] =>
     entries.map((entry, at) => ({
       kind: 'key',
+      id: '',
+      caller: '',
+      line: '',
+      outcome: 'ok',
+      dueMs: 0,
       startMs: 2 * at,
       endMs: 2 * at + 1,
       slowestCallMs: 1,
       ...entry,
     }));
   const swap = { expected: null, value: 'a' };
-  const failed = (reason: string): Partial<KeyEntry> => ({ swap, error: { reason, message: '' } });
+  const failed = (reason: string): Partial<Entry> => ({ swap, outcome: reason });
 
   it('rejects a stale read', () => {
     expect(isLinearizable(inTurn({ swap, swapped: true }, { seen: 'a' }))).toBe(true);

@@ -3,8 +3,8 @@
  * no code with the store, and uses none of railkv's own audits.
  */
 import type { ListedOrder } from '../../src/client/index.js';
+import { type Entry, hasFailed, isSold } from '../rig/history.js';
 import { linearizable, type Model } from '../sim/checkers/wgl.js';
-import type { KeyEntry, OrderEntry } from './load.js';
 
 interface BankPayment {
   readonly order: { readonly reference: string };
@@ -14,7 +14,7 @@ interface BankPayment {
 
 export interface Books {
   /** The orders as their buyers saw them. */
-  readonly seen: readonly Pick<OrderEntry, 'buyer' | 'seat' | 'isSold'>[];
+  readonly seen: readonly Pick<Entry, 'id' | 'outcome' | 'order'>[];
   readonly orders: readonly ListedOrder[];
   readonly payments: readonly BankPayment[];
   /** The buyers who have a list of orders. */
@@ -22,6 +22,9 @@ export interface Books {
 }
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, each) => total + each, 0);
+
+const seatsOf = (tickets: readonly { readonly coach: number; readonly seat: string }[]): string =>
+  tickets.map(({ coach, seat }) => `${coach}-${seat}`).join();
 
 export const faultsOf = (books: Books): string[] => [
   ...seatFaults(books),
@@ -47,14 +50,15 @@ function* orderFaults({ seen, orders, listed }: Books): Generator<string> {
     byBuyer.set(buyer, [...(byBuyer.get(buyer) ?? []), order]);
     if (state === 'sold' && money && !listed.has(buyer)) yield `order not listed: ${reference} of ${buyer}`;
   }
-  for (const { buyer, seat, isSold } of seen) {
+  for (const entry of seen) {
+    const buyer = entry.id;
     const [order, second] = byBuyer.get(buyer) ?? [];
     if (second !== undefined) yield `order twice: ${buyer}`;
-    if (seat === undefined) continue;
+    if (entry.order === undefined) continue;
     if (order === undefined) yield `order lost: ${buyer}`;
-    else if (order.tickets.map((each) => `${each.coach}-${each.seat}`).join() !== seat)
-      yield `seat changed: ${buyer}`;
-    else if (isSold && order.state !== 'sold') yield `sale undone: the order of ${buyer} is ${order.state}`;
+    else if (seatsOf(order.tickets) !== seatsOf(entry.order.seats)) yield `seat changed: ${buyer}`;
+    else if (isSold(entry) && order.state !== 'sold')
+      yield `sale undone: the order of ${buyer} is ${order.state}`;
   }
 }
 
@@ -73,20 +77,24 @@ function* moneyFaults({ orders, payments }: Books): Generator<string> {
     if (amount !== 0) yield `money without an order: ${amount} for ${reference}`;
 }
 
-const REGISTER: Model<string | null, KeyEntry> = {
+const REGISTER: Model<string | null, Entry> = {
   initial: null,
   key: String,
-  step(state, { swap, swapped, seen, error }) {
+  step(state, { swap, swapped, seen, outcome }) {
     if (swap === undefined) return seen === state ? state : undefined;
-    if (swapped || error) return swap.expected === state ? swap.value : undefined;
+    if (swapped || hasFailed({ outcome })) return swap.expected === state ? swap.value : undefined;
     return swap.expected !== state && seen === state ? state : undefined;
   },
 };
 
 /** Checks the history of one key. A write that failed with UNKNOWN may take effect at any later time, and any other failed write never. */
-export function isLinearizable(history: readonly KeyEntry[]): boolean {
+export function isLinearizable(history: readonly Entry[]): boolean {
   const intervals = history
-    .filter(({ error, swap }) => error === undefined || (swap !== undefined && error.reason === 'UNKNOWN'))
-    .map((op) => ({ op, calledMs: op.startMs, returnedMs: op.error ? Number.POSITIVE_INFINITY : op.endMs }));
+    .filter(({ outcome, swap }) => outcome === 'ok' || (swap !== undefined && outcome === 'UNKNOWN'))
+    .map((op) => ({
+      op,
+      calledMs: op.startMs,
+      returnedMs: hasFailed(op) ? Number.POSITIVE_INFINITY : op.endMs,
+    }));
   return linearizable(intervals, REGISTER) === 'linearizable';
 }

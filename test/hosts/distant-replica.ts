@@ -121,5 +121,5 @@ async function run(trial: Trial): Promise<void> {
 export const DISTANT_REPLICA: Case = {
   name: 'distant-replica',
   summary: `a large replica moves to a node with a round trip of ${2 * ONE_WAY_MS} ms`,
-  run,
+  steps: [run],
 };

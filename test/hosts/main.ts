@@ -136,25 +136,22 @@ async function runCase(each: Case, session: Session): Promise<Trial> {
   const trial = new Trial(each.name, session);
   const startMs = Date.now();
   let checked = 'not checked';
-  const record = (error: unknown): void =>
-    trial.expect(false, error instanceof Error ? error.message : String(error));
-  await each.run(trial).catch(record);
+  await trial.perform(each);
   await heal();
-  await trial.stopLoad();
-  try {
-    if (each !== DEPLOY || trial.faults.length === 0) {
+  await trial.run([
+    () => trial.stopLoad(),
+    async () => {
+      if (each === DEPLOY && trial.failures.length > 0) return;
       await awaitHealth();
-      checked = await trial.check();
-    }
-  } catch (error) {
-    record(error);
-  }
+      checked = await trial.checkGuarantees();
+    },
+  ]);
   const duration = `${Math.round((Date.now() - startMs) / 1_000)} s, load average ${loadavg()[0]?.toFixed(1)}`;
   console.log(`${verdictOf(trial)}: ${each.name} (${checked}; ${duration})`);
   return trial;
 }
 
-const verdictOf = ({ faults }: Trial): string => (faults.length === 0 ? 'HOLDS' : 'FAULT');
+const verdictOf = ({ failures }: Trial): string => (failures.length === 0 ? 'HOLDS' : 'FAULT');
 
 async function runCases(cases: readonly Case[], folder: string): Promise<number> {
   await createHosts(folder, older);
@@ -167,14 +164,14 @@ async function runCases(cases: readonly Case[], folder: string): Promise<number>
     console.log(`[${at + 1}/${cases.length}] ${each.name}: ${each.summary}`);
     const trial = await runCase(each, session);
     trials.push(trial);
-    if (each === DEPLOY && trial.faults.length > 0) break;
+    if (each === DEPLOY && trial.failures.length > 0) break;
   }
   console.log(`\n${'CASE'.padEnd(NAME_WIDTH)}  VERDICT  FIGURES`);
   for (const trial of trials)
     console.log(
       `${trial.name.padEnd(NAME_WIDTH)}  ${verdictOf(trial)}    ${trial.figures.join('; ')}`.trimEnd(),
     );
-  const held = trials.filter(({ faults }) => faults.length === 0).length;
+  const held = trials.filter(({ failures }) => failures.length === 0).length;
   console.log(
     `\n${held} of ${cases.length} cases hold, on ${cpus().length} cores${options.targets ? '' : '; the targets were not judged'}`,
   );

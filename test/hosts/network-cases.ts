@@ -2,8 +2,9 @@
 import { RailkvError } from '../../src/proto/errors.js';
 import { EXIT, exitCodeOfReason } from '../../src/proto/exit-codes.js';
 import { eventually } from '../eventually.js';
+import { hasFailed, isSold } from '../rig/history.js';
 import { drop, forgetConnections, type Host, heal, losePackets, pidOf, sever, vanish } from './hosts.js';
-import { LINES, type Load } from './load.js';
+import { LINES } from './load.js';
 import {
   awaitHealth,
   groupOf,
@@ -17,7 +18,7 @@ import {
   tryRailkv,
   withClient,
 } from './site.js';
-import { type Case, seconds, type Trial } from './trial.js';
+import { type Case, mixed, seconds, type Trial } from './trial.js';
 
 const [LINE] = LINES;
 const SERVICES: readonly Host[] = ['s1', 's2'];
@@ -47,7 +48,7 @@ interface Fault {
   readonly settlesMs?: number | 'never';
   /** Whether callers are cut from the leader only. Every write must then succeed within WRITE_MS. */
   readonly isForwarded?: true;
-  meanwhile?(trial: Trial, load: Load, leader: Node): Promise<void>;
+  meanwhile?(trial: Trial, leader: Node): Promise<void>;
 }
 
 function underFault(name: string, summary: string, fault: Fault): Case {
@@ -64,8 +65,8 @@ function underFault(name: string, summary: string, fault: Fault): Case {
       const appliedMs = Date.now();
       await Promise.all([
         observe(trial, fault, fromMs),
-        settlesMs === 'never' || load.awaitSales(appliedMs),
-        fault.meanwhile?.(trial, load, leader),
+        settlesMs === 'never' || trial.awaitSales(appliedMs),
+        fault.meanwhile?.(trial, leader),
         trial.measureUntil(fromMs + durationMs),
       ]);
     } finally {
@@ -74,7 +75,7 @@ function underFault(name: string, summary: string, fault: Fault): Case {
       if (isForwarded) await eventually('maintenance to end', () => railkv('maintenance off'));
     }
     const healedMs = Date.now();
-    await load.awaitSales(healedMs);
+    await trial.awaitSales(healedMs);
     await awaitHealth();
     if (settlesMs === 'never') await trial.measureUntil(healedMs + 2 * RESUME_MS);
     await trial.stopLoad();
@@ -83,8 +84,8 @@ function underFault(name: string, summary: string, fault: Fault): Case {
     if (settlesMs === 'never') {
       const firstSales = LINES.map((line) =>
         Math.min(
-          ...load.orders
-            .filter((each) => each.line === line && each.isSold && each.endMs > healedMs)
+          ...load.history
+            .filter((each) => each.line === line && isSold(each) && each.endMs > healedMs)
             .map(({ endMs }) => endMs),
         ),
       );
@@ -92,7 +93,7 @@ function underFault(name: string, summary: string, fault: Fault): Case {
       trial.noFailure(since(healedMs + RESUME_MS), `that began ${seconds(RESUME_MS)} after the healing`);
       return;
     }
-    const lastFailed = since(fromMs).findLast(({ error }) => error);
+    const lastFailed = since(fromMs).findLast(hasFailed);
     if (lastFailed)
       trial.note(`the last failed operation began after ${seconds(lastFailed.startMs - fromMs)}`);
     trial.noFailure(since(fromMs + settlesMs), `that began ${seconds(settlesMs)} after the fault or later`);
@@ -103,7 +104,7 @@ function underFault(name: string, summary: string, fault: Fault): Case {
         WRITE_MS,
       );
   }
-  return { name, summary, run };
+  return { name, summary, steps: [run] };
 }
 
 /** Waits until `railkv status` and /readyz report the fault. */
@@ -145,9 +146,9 @@ const cutFromBank = (hosts: readonly Host[]): Promise<unknown> =>
   Promise.all([drop(hosts, ['s1'], 7600), drop(['s1'], hosts, 7402)]);
 
 /** A forwarded command must run under its caller's name and role, and not under those of the node that forwards it. */
-async function checkIdentity(trial: Trial, load: Load): Promise<void> {
+async function checkIdentity(trial: Trial): Promise<void> {
   const wish = {
-    offer: load.offerOn(LINE),
+    offer: trial.offerOn(LINE),
     class: 'second',
     passengers: [trial.name],
     noPrice: true,
@@ -172,7 +173,7 @@ async function checkIdentity(trial: Trial, load: Load): Promise<void> {
 }
 
 /** Runs the administration commands, each with new connections and its default timeout. */
-async function administer(trial: Trial, _load: Load, vanished: Node): Promise<void> {
+async function administer(trial: Trial, vanished: Node): Promise<void> {
   const { group, members } = await groupOf(LINE);
   const [one, other] = members.filter((id) => id !== vanished.id);
   const reads = [
@@ -220,7 +221,7 @@ async function administer(trial: Trial, _load: Load, vanished: Node): Promise<vo
 
 /** A client that reaches only an isolated leader must get neither a seat nor the result of a linearizable read. */
 async function callBehindTheCut(trial: Trial): Promise<void> {
-  const offer = (await trial.startLoad()).offerOn(LINE);
+  const offer = trial.offerOn(LINE);
   await trial.stopLoad();
   const { host } = await leaderOf(LINE);
   const mustFail = async (name: string, call: Promise<unknown>): Promise<void> => {
@@ -279,7 +280,8 @@ export const NETWORK_CASES: readonly Case[] = [
   {
     name: 'client-behind-the-cut',
     summary: 'a client reaches only an isolated leader',
-    run: callBehindTheCut,
+    load: mixed,
+    steps: [callBehindTheCut],
   },
   underFault('partial-partition', 'the leader is cut from one follower', {
     apply: ({ host }, followers) => sever([host], followers.slice(0, 1)),

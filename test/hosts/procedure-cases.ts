@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { readFileSync, readlinkSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from 'node:tls';
-import { sdkOf } from '../cluster/sdk-of-build.js';
 import { eventually } from '../eventually.js';
+import { type Entry, isSold } from '../rig/history.js';
 import {
   bind,
   CHECKOUT,
@@ -21,7 +21,7 @@ import {
   vanish,
   wipe,
 } from './hosts.js';
-import { type Entry, LINES } from './load.js';
+import { LINES } from './load.js';
 import {
   AUTHORITY,
   adminFile,
@@ -37,7 +37,7 @@ import {
   stepsOf,
   withClient,
 } from './site.js';
-import { type Case, readBooks, seconds, type Trial } from './trial.js';
+import { type Case, mixed, nothingHasFailed, readBooks, seconds, type Trial } from './trial.js';
 
 /** The page replaces a node once it has been unresponsive for 20 s. */
 const UNRESPONSIVE_MS = 22_000;
@@ -77,19 +77,20 @@ export async function renewing(change: () => Promise<void>): Promise<void> {
 export const DEPLOY: Case = {
   name: 'deploy',
   summary: 'from empty machines to a paid ticket',
-  async run(trial) {
-    let output = '';
-    await follow(stepsOf('From empty machines to a paid ticket'), async (run) => {
-      output = String(await run());
-    });
-    trial.expect(/^sold .*CNY 553\.00/m.test(output), `the last step printed no paid ticket: ${output}`);
-    for (const host of ['s1', 's2', 'w1'] as const)
-      await eventually(`${host} to be ready`, async () => (await readiness(host)).isReady);
-  },
+  steps: [
+    async (trial) => {
+      let output = '';
+      await follow(stepsOf('From empty machines to a paid ticket'), async (run) => {
+        output = String(await run());
+      });
+      trial.expect(/^sold .*CNY 553\.00/m.test(output), `the last step printed no paid ticket: ${output}`);
+      for (const host of ['s1', 's2', 'w1'] as const)
+        await eventually(`${host} to be ready`, async () => (await readiness(host)).isReady);
+    },
+  ],
 };
 
 async function renew(trial: Trial): Promise<void> {
-  const load = await trial.startLoad();
   await railkv(`cert node n1 --dir ${AUTHORITY} --force`);
   const renewed = new X509Certificate(adminFile(`${AUTHORITY}/n1.client.crt`));
   trial.expect(
@@ -97,13 +98,9 @@ async function renew(trial: Trial): Promise<void> {
     'railkv cert node --force has dropped the address of n1',
   );
   await renewing(() => follow(stepsOf('Changing and renewing')));
-  await load.awaitSales(Date.now());
-  await trial.stopLoad();
-  trial.noFailure(load.history, 'during the renewal');
 }
 
-async function join(trial: Trial): Promise<void> {
-  const load = await trial.startLoad();
+async function join(): Promise<void> {
   await follow(stepsOf('Adding a node'));
   await awaitHealth();
   // Clients must reach the new node, which only shows once it leads a line.
@@ -113,13 +110,9 @@ async function join(trial: Trial): Promise<void> {
     1_000,
   );
   await eventually('n4 to lead a line', () => railkv(`group transfer-leader ${group} --to n4`), 1_000);
-  await load.awaitSales(Date.now());
-  await trial.stopLoad();
-  trial.noFailure(load.history, 'during the join');
 }
 
 async function replaceHost(trial: Trial): Promise<void> {
-  const load = await trial.startLoad();
   const lostMs = Date.now();
   await vanish('m3');
   process.kill(pidOf('m3', 'railkv@n3'), 'SIGKILL');
@@ -147,9 +140,6 @@ async function replaceHost(trial: Trial): Promise<void> {
   trial.note(`healthy ${seconds(Date.now() - lostMs)} after the loss`);
   const ids = (await nodes()).map(({ id }) => id);
   trial.expect(ids.includes('n5') && !ids.includes('n3'), `the nodes are ${ids.join(', ')}`);
-  await load.awaitSales(Date.now());
-  await trial.stopLoad();
-  trial.noFailure(load.history, 'during the replacement');
 }
 
 /** Upgrades the machines to the version on `admin` during a sale. */
@@ -159,20 +149,21 @@ export async function followUpgrade(trial: Trial): Promise<void> {
     throw new Error('the upgrade in docs/deploy.md does not have three blocks');
   await follow([prepare]);
   const load = await trial.startLoad();
-  const excused = new Set<Entry>();
+  const excuses: ((entry: Entry) => boolean)[] = [];
   await follow([restart], async (run, host) => {
     const startMs = Date.now();
     await run();
     await follow([wait]);
-    await load.awaitSales(Date.now());
+    await trial.awaitSales(Date.now());
     // The page has only one sandbox bank, on s1, and one gateway. Orders that need them fail while they restart.
-    for (const order of load.orders)
-      if (order.endMs >= startMs && (host === 's1' || (host === 'w1' && order.via === 'gateway')))
-        excused.add(order);
+    const endMs = Date.now();
+    const needsHost = ({ kind, via }: Entry): boolean =>
+      kind === 'order' && (host === 's1' || (host === 'w1' && via === 'gateway'));
+    excuses.push((entry) => needsHost(entry) && entry.endMs >= startMs && entry.startMs <= endMs);
   });
   await trial.stopLoad();
   trial.noFailure(
-    load.history.filter((entry) => !excused.has(entry)),
+    load.history.filter((entry) => !excuses.some((excuse) => excuse(entry))),
     'that needed neither the restarting bank nor the restarting gateway',
   );
 }
@@ -191,11 +182,10 @@ async function upgrade(trial: Trial): Promise<void> {
 }
 
 async function restore(trial: Trial): Promise<void> {
-  const { session } = trial;
-  const load = await trial.startLoad();
+  const { session, load } = trial;
   const savedMs = Date.now();
   await railkv('snapshot save backup');
-  await load.awaitSales(Date.now());
+  await trial.awaitSales(Date.now());
   await trial.stopLoad();
   // The restore may lose any order that was not complete when the save began. The bank must then keep none of its money.
   session.orders = session.orders.filter(({ endMs }) => endMs < savedMs);
@@ -220,8 +210,8 @@ async function restore(trial: Trial): Promise<void> {
   await trial.startLoad();
   await trial.stopLoad();
   const { orders } = await withClient((client) => readBooks(client, []));
-  const lost = load.orders.filter(
-    ({ isSold, buyer }) => isSold && !orders.some((order) => order.buyer === buyer),
+  const lost = load.history.filter(
+    (entry) => isSold(entry) && !orders.some(({ buyer }) => buyer === entry.id),
   );
   trial.expect(lost.length > 0, 'the restore lost no paid order, so no refund was tested');
   trial.note(`${lost.length} paid orders lost and refunded`);
@@ -254,11 +244,11 @@ async function olderClients(trial: Trial): Promise<void> {
         readFileSync(`/proc/${pidOf(host, unit)}/cmdline`, 'utf8').includes(OLDER_CHECKOUT),
         `${host} does not run the older build`,
       );
-    const load = await trial.startLoad({ connectWith: (await sdkOf(`${OLDER_CHECKOUT}/dist`)).connect });
+    const load = await trial.startLoad(await trial.planLoad({ dist: `${OLDER_CHECKOUT}/dist` }));
     const { group, members } = await groupOf(LINES[0]);
     for (const id of members) {
       await railkv(`group transfer-leader ${group} --to ${id}`);
-      await load.awaitSales(Date.now());
+      await trial.awaitSales(Date.now());
     }
     await trial.measureUntil(Date.now() + 5_000);
     await trial.stopLoad();
@@ -272,18 +262,29 @@ async function olderClients(trial: Trial): Promise<void> {
 export const OLDER_CLIENTS: Case = {
   name: 'older-clients',
   summary: 'the services, the gateway and the SDK of --older sell, while each node leads in turn',
-  run: olderClients,
+  steps: [olderClients],
 };
 
 /** These cases change the cluster permanently, so they run last and in this order. */
 export const PROCEDURE_CASES: readonly Case[] = [
-  { name: 'renew', summary: 'all certificates are renewed', run: renew },
-  { name: 'join', summary: 'a fourth node joins and leads a line', run: join },
-  { name: 'replace-host', summary: 'a host loses its disk, and its node is replaced', run: replaceHost },
-  { name: 'upgrade', summary: 'one machine after another restarts with a new version', run: upgrade },
+  { name: 'renew', summary: 'all certificates are renewed', load: mixed, steps: [renew, nothingHasFailed] },
+  {
+    name: 'join',
+    summary: 'a fourth node joins and leads a line',
+    load: mixed,
+    steps: [join, nothingHasFailed],
+  },
+  {
+    name: 'replace-host',
+    summary: 'a host loses its disk, and its node is replaced',
+    load: mixed,
+    steps: [replaceHost, nothingHasFailed],
+  },
+  { name: 'upgrade', summary: 'one machine after another restarts with a new version', steps: [upgrade] },
   {
     name: 'restore',
     summary: 'a snapshot is restored, and the services and the gateway meet another cluster',
-    run: restore,
+    load: mixed,
+    steps: [restore],
   },
 ];

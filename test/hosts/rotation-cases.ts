@@ -3,8 +3,10 @@ import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '../eventually.js';
+import { isSold } from '../rig/history.js';
+import { askGateway } from '../rig/load/gateway.js';
 import { HOSTS, type Host, ipOf, pathOn, runOn } from './hosts.js';
-import { askGateway, type OrderEntry } from './load.js';
+import { gatewayOn } from './load.js';
 import { renewing } from './procedure-cases.js';
 import {
   AUTHORITY,
@@ -17,7 +19,7 @@ import {
   tryRailkv,
   withClient,
 } from './site.js';
-import type { Case, Trial } from './trial.js';
+import { type Case, mixed, nothingHasFailed, type Trial } from './trial.js';
 
 /** A process reloads its credentials within this time. */
 const RELOAD_MS = 4_000;
@@ -39,13 +41,11 @@ async function replaceAuthorities(trial: Trial): Promise<void> {
   };
   await trust(['old', 'fresh']);
   const oldToken = await tokenOf('reader');
-  const load = await trial.startLoad({ authority: 'new-ca' });
+  await trial.startLoad(await trial.planLoad({ authority: 'new-ca' }));
   await runOn('admin', `cp new-ca/*.key ${AUTHORITY}`);
   await renewing(() => trust(['fresh', 'old'], '--renew'));
   await trust(['fresh']);
-  await load.awaitSales(Date.now());
-  await trial.stopLoad();
-  trial.noFailure(load.history, 'during the replacement');
+  await nothingHasFailed(trial);
   const isAccepted = await withClient(({ cluster }) => cluster.describe(), oldToken).then(
     () => true,
     () => false,
@@ -54,11 +54,11 @@ async function replaceAuthorities(trial: Trial): Promise<void> {
 }
 
 async function rotateBarcodeKey(trial: Trial): Promise<void> {
-  const load = await trial.startLoad();
+  const { load } = trial;
   /** Returns the arguments of `railkv check` for a ticket that was sold after `sinceMs`. */
   const ticketAfter = async (sinceMs: number): Promise<string> => {
-    const { buyer }: OrderEntry = await eventually('a sale', () =>
-      load.orders.find(({ startMs, isSold }) => isSold && startMs > sinceMs),
+    const { id: buyer } = await eventually('a sale', () =>
+      load.history.find((entry) => isSold(entry) && entry.startMs > sinceMs),
     );
     return await withClient(async ({ orders }) => {
       const { reference = '', run } = (await orders.list({ buyer })).orders[0]?.order ?? {};
@@ -103,7 +103,7 @@ async function rotateCookieKey(trial: Trial): Promise<void> {
       'content-type': 'application/x-www-form-urlencoded',
     };
     const response = await askGateway(
-      host,
+      gatewayOn(host),
       '/auth/sign-in',
       { method: 'POST', headers, agent: false },
       `token=${token}`,
@@ -112,7 +112,7 @@ async function rotateCookieKey(trial: Trial): Promise<void> {
   };
   const expectSession = async (cookie: string, isValid: boolean): Promise<void> => {
     for (const host of gateways) {
-      const { body } = await askGateway(host, '/en/orders', { headers: { cookie }, agent: false });
+      const { body } = await askGateway(gatewayOn(host), '/en/orders', { headers: { cookie }, agent: false });
       const isRight = body.includes('<main') && body.includes('Please sign in') !== isValid;
       trial.expect(
         isRight,
@@ -123,7 +123,7 @@ async function rotateCookieKey(trial: Trial): Promise<void> {
   const awaitShop = (host: Host): Promise<boolean> =>
     eventually(
       `the shop on ${host}`,
-      async () => (await askGateway(host, '/en/', { agent: false })).status === 200,
+      async () => (await askGateway(gatewayOn(host), '/en/', { agent: false })).status === 200,
     );
   const useKeys = async (
     keys: readonly string[],
@@ -171,12 +171,17 @@ export const ROTATION_CASES: readonly Case[] = [
   {
     name: 'replace-authorities',
     summary: 'both CAs and the token key are replaced',
-    run: replaceAuthorities,
+    steps: [replaceAuthorities],
   },
-  { name: 'rotate-barcode-key', summary: 'the key that signs barcodes is replaced', run: rotateBarcodeKey },
+  {
+    name: 'rotate-barcode-key',
+    summary: 'the key that signs barcodes is replaced',
+    load: mixed,
+    steps: [rotateBarcodeKey],
+  },
   {
     name: 'rotate-cookie-key',
     summary: 'a second gateway is added, and the session key is replaced',
-    run: rotateCookieKey,
+    steps: [rotateCookieKey],
   },
 ];

@@ -87,20 +87,20 @@ export async function railkv(line: string): Promise<string> {
 export const tokenOf = (role: string, authority = AUTHORITY): Promise<string> =>
   railkv(`cert token a-${role} --role ${role} --dir ${authority}`);
 
-/** Connects with the SDK's default settings: with a token, or else with the operator's certificate. */
-export function connectAs(token?: string, connectWith = connect): Promise<RailkvClient> {
+/** The SDK's default settings, with a token, or else with the operator's certificate. */
+export function accessAs(token?: string): Parameters<typeof connect>[0] {
   const seeds = operatorEnv()['RAILKV_CLUSTER']?.split(',') ?? [];
   const ca = clientCa();
-  if (token !== undefined) return connectWith({ seeds, caller: 'load', tls: { ca }, token });
+  if (token !== undefined) return { seeds, caller: 'load', tls: { ca }, token };
   const [certificate, key] = [
     adminFile('site/operator/certs/operator.crt'),
     adminFile('site/operator/certs/operator.key'),
   ];
-  return connectWith({ seeds, caller: 'operator', tls: { ca, certificate, key } });
+  return { seeds, caller: 'operator', tls: { ca, certificate, key } };
 }
 
 export async function withClient<T>(use: (client: RailkvClient) => Promise<T>, token?: string): Promise<T> {
-  const client = await connectAs(token);
+  const client = await connect(accessAs(token));
   try {
     return await use(client);
   } finally {

@@ -21,24 +21,26 @@ export const UPGRADE_OLDER: Case = {
   name: 'upgrade-older',
   summary:
     'with --systemd, in place of deploy: --older is deployed by its own manual, and upgraded during a sale',
-  async run(trial) {
-    const heading = 'From empty machines to a paid ticket';
-    const steps = stepsOf(heading, readFileSync(`${OLDER_CHECKOUT}/docs/deploy.md`, 'utf8'));
-    await follow(
-      steps.map(({ hosts, script }) => ({
-        hosts,
-        script: `export LAB_CHECKOUT=${OLDER_CHECKOUT}\n${script}`,
-      })),
-    );
-    const version = async (): Promise<string> =>
-      /level \d+, version \S+/.exec(await awaitHealth())?.[0] ?? 'mixed versions';
-    const before = await version();
-    await follow(stepsOf(heading).slice(0, 1));
-    await followUpgrade(trial);
-    const after = await version();
-    trial.expect(after !== before && after.startsWith('level'), `the cluster has ${after}`);
-    trial.note(`from ${before} to ${after}`);
-  },
+  steps: [
+    async (trial) => {
+      const heading = 'From empty machines to a paid ticket';
+      const steps = stepsOf(heading, readFileSync(`${OLDER_CHECKOUT}/docs/deploy.md`, 'utf8'));
+      await follow(
+        steps.map(({ hosts, script }) => ({
+          hosts,
+          script: `export LAB_CHECKOUT=${OLDER_CHECKOUT}\n${script}`,
+        })),
+      );
+      const version = async (): Promise<string> =>
+        /level \d+, version \S+/.exec(await awaitHealth())?.[0] ?? 'mixed versions';
+      const before = await version();
+      await follow(stepsOf(heading).slice(0, 1));
+      await followUpgrade(trial);
+      const after = await version();
+      trial.expect(after !== before && after.startsWith('level'), `the cluster has ${after}`);
+      trial.note(`from ${before} to ${after}`);
+    },
+  ],
 };
 
 async function awaitProblem(kind: string, subject: string): Promise<void> {
@@ -118,15 +120,17 @@ export const SYSTEMD: Case = {
   name: 'systemd',
   summary:
     'with --systemd: a unit that cannot start is reported, the jobs retry and report, and a killed node returns',
-  async run(trial) {
-    await changeFile(trial);
-    await runJobs();
-    await addBackup();
-    await runOn('m1', 'systemctl kill --signal=KILL railkv@n1');
-    await eventually('a warning in the journal', () =>
-      runOn('m2', `journalctl -p warning -o cat -u railkv@n2 | grep '^{"level":"warn"'`),
-    );
-    await awaitHealth();
-    await trial.startLoad();
-  },
+  steps: [
+    async (trial) => {
+      await changeFile(trial);
+      await runJobs();
+      await addBackup();
+      await runOn('m1', 'systemctl kill --signal=KILL railkv@n1');
+      await eventually('a warning in the journal', () =>
+        runOn('m2', `journalctl -p warning -o cat -u railkv@n2 | grep '^{"level":"warn"'`),
+      );
+      await awaitHealth();
+      await trial.startLoad();
+    },
+  ],
 };

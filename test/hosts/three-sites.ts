@@ -6,10 +6,11 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { connect } from 'node:net';
-import type { Offer, RailkvClient } from '../../src/client/index.js';
+import type { RailkvClient, Trip } from '../../src/client/index.js';
 import { eventually } from '../eventually.js';
+import { submitCard } from '../rig/load/passengers.js';
 import { type Host, heal, ip, ipOf, vanish } from './hosts.js';
-import { LINES, payAtBank } from './load.js';
+import { LINES } from './load.js';
 import { railkv, tokenOf, tryRailkv, withClient } from './site.js';
 import type { Case, Trial } from './trial.js';
 
@@ -82,7 +83,7 @@ async function checkDistance(trial: Trial, { zone, hosts, roundTripMs }: Site): 
   trial.expect(ms >= 0.9 * roundTripMs, `the link to zone ${zone} is not delayed`);
 }
 
-async function measure(trial: Trial, { tickets, orders }: RailkvClient, offer: Offer): Promise<void> {
+async function measure(trial: Trial, { tickets, orders }: RailkvClient, offer: Trip): Promise<void> {
   const judge = (what: string, ms: number, targetMs: number): void => {
     trial.note(`${what} takes ${ms} ms`);
     trial.expect(!trial.session.isTimed || ms <= targetMs, `the target for ${what} is ${targetMs} ms`);
@@ -94,7 +95,7 @@ async function measure(trial: Trial, { tickets, orders }: RailkvClient, offer: O
       await steps.time('place', () => orders.place({ offer, class: 'second', passengers: [buyer], buyer }))
     ).order;
     const { url } = await steps.time('pay', () => orders.pay(reference, { buyer }));
-    await steps.time('bank', () => payAtBank(url));
+    await steps.time('bank', () => submitCard(url));
     const { state } = (await steps.time('get', () => orders.get(reference, { buyer }))).order;
     trial.expect(state === 'sold', `a paid order is ${state}`);
   };
@@ -125,12 +126,12 @@ async function run(trial: Trial): Promise<void> {
   try {
     for (const site of DISTANT) await separate(site, started);
     for (const site of DISTANT) await checkDistance(trial, site);
-    const load = await trial.startLoad();
+    await trial.startLoad();
     await railkv('leaders prefer a');
     await awaitLeaders();
 
     await vanish('m1');
-    await load.awaitSales(Date.now());
+    await trial.awaitSales(Date.now());
     await eventually('status to report the zone', async () =>
       (await tryRailkv('status -o json')).out.includes('leaders-outside-zone'),
     );
@@ -138,10 +139,10 @@ async function run(trial: Trial): Promise<void> {
     const healedMs = Date.now();
     await awaitLeaders();
     trial.within('the leaders returned after', Date.now() - healedMs, RETURN_MS);
-    await load.awaitSales(Date.now());
+    await trial.awaitSales(Date.now());
     await trial.stopLoad();
 
-    await withClient((client) => measure(trial, client, load.offerOn(LINES[0])), await tokenOf('seller'));
+    await withClient((client) => measure(trial, client, trial.offerOn(LINES[0])), await tokenOf('seller'));
   } finally {
     await heal();
     for (const host of DISTANT.flatMap(({ hosts }) => hosts)) ip([], `link set to-${host} master switch`);
@@ -154,5 +155,5 @@ export const THREE_SITES: Case = {
   name: 'three-sites',
   summary:
     "with sites 30 and 80 ms away, leaders return to the buyers' site, and orders and searches stay there",
-  run,
+  steps: [run],
 };

@@ -1,19 +1,19 @@
-/** The context of one case: its loads, its figures, the targets that it has missed, and the check of the guarantees at its end. */
-import { writeFileSync } from 'node:fs';
+/** The rig for one scene on the hosts: its figures, the targets that it has missed, and the check of the guarantees at its end. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { RailkvClient } from '../../src/client/index.js';
+import type { RailkvClient, Trip } from '../../src/client/index.js';
 import { eventually } from '../eventually.js';
+import { describeFailure, type Entry, hasFailed, isSold, ordersIn } from '../rig/history.js';
+import type { Load } from '../rig/load/load.js';
+import type { LoadPlan } from '../rig/load/plan.js';
+import { Rig, type Script, type Step } from '../rig/rig.js';
 import { booksOf } from './books.js';
 import { type Books, faultsOf, isLinearizable } from './checker.js';
 import { pathOn } from './hosts.js';
-import { type Entry, LINES, Load, type LoadOptions, type OrderEntry } from './load.js';
+import { LINES, type LoadOptions, mixedLoad } from './load.js';
 import { AUTHORITY, adminFile, BANK, withClient } from './site.js';
 
-export interface Case {
-  readonly name: string;
-  readonly summary: string;
-  run(trial: Trial): Promise<void>;
-}
+/** A scene on the hosts. All of them share one deployment, and end with `Trial.checkGuarantees`. */
+export type Case = Omit<Script<Trial>, 'checks'>;
 
 /** What the cases on one deployment share. */
 export interface Session {
@@ -23,32 +23,35 @@ export interface Session {
   /** The date for which the loads order. */
   readonly date: string;
   /** The orders of all loads so far, which the cluster must keep. */
-  orders: OrderEntry[];
+  orders: Entry[];
 }
 
 export const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;
 
-export class Trial {
+/** The `load` of a scene in which the buyers begin before the first step. */
+export const mixed = (trial: Trial): Promise<LoadPlan> => trial.planLoad();
+
+/** The last step of a procedure that buyers must not notice. */
+export const nothingHasFailed: Step<Trial> = async (trial) => {
+  await trial.awaitSales(Date.now());
+  await trial.stopLoad();
+  trial.noFailure(trial.load.history, `during ${trial.name}`);
+};
+
+export class Trial extends Rig {
   readonly figures: string[] = [];
-  readonly faults: string[] = [];
-  readonly #loads: Load[] = [];
-  #running: Load | undefined;
+  readonly #stopped = new Set<Load>();
 
   constructor(
     readonly name: string,
     readonly session: Session,
-  ) {}
+  ) {
+    super(pathOn('admin', '..'));
+  }
 
   note(figure: string): void {
     this.figures.push(figure);
-    console.log(`    ${figure}`);
-  }
-
-  /** Judges an outcome that must hold on any machine. */
-  expect(holds: boolean, fault: string): void {
-    if (holds) return;
-    this.faults.push(fault);
-    console.log(`    fault: ${fault}`);
+    this.say(`    ${figure}`);
   }
 
   /** Records a duration, and judges it against its target. */
@@ -62,12 +65,11 @@ export class Trial {
 
   /** Judges that none of the operations has failed. */
   noFailure(entries: readonly Entry[], when: string): void {
-    const failed = entries.filter(({ error }) => error);
-    const [first] = failed;
-    this.expect(
-      !this.session.isTimed || first === undefined,
-      `${failed.length} of ${entries.length} operations failed ${when}, the first (${first?.kind}) with ${first?.error?.reason}: ${first?.error?.message}`,
-    );
+    const failed = entries.filter(hasFailed);
+    if (this.session.isTimed && failed[0] !== undefined)
+      this.report([
+        `${failed.length} of ${entries.length} operations failed ${when}: ${describeFailure(failed[0])}`,
+      ]);
   }
 
   /** Lets time pass for a measurement. */
@@ -75,48 +77,65 @@ export class Trial {
     if (this.session.isTimed) await sleep(Math.max(0, ms - Date.now()));
   }
 
-  async startLoad(options: LoadOptions = {}): Promise<Load> {
-    const load = await Load.connect(`${this.name}-${this.#loads.length}`, options);
-    this.#loads.push(load);
-    this.#running = load;
-    await load.start(this.session.date);
+  planLoad(options: LoadOptions = {}): Promise<LoadPlan> {
+    return mixedLoad(`${this.name}-${this.loads.length}`, this.session.date, options);
+  }
+
+  /** Resolves once every kind of operation has succeeded. */
+  override async startLoad(plan?: LoadPlan): Promise<Load> {
+    const load = await super.startLoad(plan ?? (await this.planLoad()));
+    await this.awaitSales(0);
     return load;
+  }
+
+  /** Returns a journey on which the load has found seats. */
+  offerOn(line: string): Trip {
+    const trips = this.load.plan.wishes.flatMap((wish) => (wish.kind === 'order' ? wish.journey.trip : []));
+    return trips.find(({ run }) => run.line === line)!;
+  }
+
+  /** Waits until orders that began after `sinceMs` were sold on each line and by each channel, and a key was written. */
+  async awaitSales(sinceMs: number): Promise<void> {
+    const kinds = (entry: Entry): string[] =>
+      isSold(entry) ? [entry.line, entry.via ?? 'sdk'] : entry.swapped ? ['key'] : [];
+    await eventually('sales on every line and by every channel', () => {
+      const later = this.load.history.filter(({ startMs }) => startMs >= sinceMs);
+      const done = later.flatMap(kinds);
+      const missing = [...LINES, 'sdk', 'gateway', 'key'].filter((kind) => !done.includes(kind));
+      if (missing.length === 0) return true;
+      throw new Error(`nothing succeeded for ${missing.join()}: ${later.findLast(hasFailed)?.message}`);
+    });
   }
 
   /** Ends the load, and records how many of its orders failed and the longest time without a sale on either line. */
   async stopLoad(): Promise<void> {
-    const load = this.#running;
-    if (load === undefined) return;
-    this.#running = undefined;
-    await load.stop();
-    const { orders, history } = load;
+    const load = this.loads.at(-1);
+    if (load === undefined || this.#stopped.has(load)) return;
+    this.#stopped.add(load);
+    await load.end('stop');
+    const orders = ordersIn(load.history);
     this.session.orders.push(...orders);
-    writeFileSync(
-      pathOn('admin', `../${this.name}.jsonl`),
-      history.map((entry) => `${JSON.stringify(entry)}\n`).join(''),
-      { flag: 'a' },
-    );
     const pauses = LINES.flatMap((line) => {
-      const ends = orders.filter((order) => order.line === line && order.isSold).map(({ endMs }) => endMs);
+      const ends = orders.filter((order) => order.line === line && isSold(order)).map(({ endMs }) => endMs);
       return ends.sort((a, b) => a - b).map((ms, at) => ms - (ends[at - 1] ?? ms));
     });
-    const failed = orders.filter(({ error }) => error).length;
+    const failed = orders.filter(hasFailed).length;
     this.note(
       `${failed} of ${orders.length} orders failed, longest pause ${seconds(Math.max(0, ...pauses))}`,
     );
   }
 
   /** Checks the guarantees, and returns how much was checked. */
-  async check(): Promise<string> {
-    for (const { history } of this.#loads)
+  async checkGuarantees(): Promise<string> {
+    for (const { history } of this.loads)
       this.expect(
         isLinearizable(history.filter((entry) => entry.kind === 'key')),
         'the history of the plain key is not linearizable',
       );
     // A buyer whose order failed after the payment opens it again, which completes it. The bank repeats its webhook only after minutes.
     await withClient(async ({ orders }) => {
-      for (const { buyer, seat, error } of this.#loads.flatMap((load) => load.orders))
-        if (error && seat !== undefined)
+      for (const { id: buyer, order: seen } of this.history.filter(hasFailed))
+        if (seen !== undefined)
           for (const { order } of (await orders.list({ buyer })).orders)
             await orders.get(order.reference, { buyer });
     });

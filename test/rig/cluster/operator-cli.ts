@@ -1,0 +1,69 @@
+/** Runs the `railkv` command of one build against a cluster, as its operator does. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type Said, watch } from '../../cluster/faults/command-line.js';
+import { mainOf, type NodeProcesses } from '../../cluster/node-processes.js';
+import { START_MS_MAX } from '../../cluster/server-process.js';
+
+/** The fields that the scenes read from the output of `railkv status -o json`. */
+export interface Status {
+  readonly level: number;
+  readonly levelHeld: boolean | null;
+  readonly nodes: readonly { readonly nodeId: string; readonly up: boolean }[];
+  readonly problems: readonly { readonly kind: string; readonly subject?: string }[];
+  readonly migratingGroups: readonly number[];
+}
+
+export class OperatorCli {
+  /** @param dist The build. Absent: the project's own. */
+  constructor(
+    private readonly nodes: NodeProcesses,
+    private readonly dist?: string,
+  ) {}
+
+  run(...args: string[]): Promise<Said> {
+    const { nodes } = this;
+    const where = { cwd: nodes.options.directory, env: { RAILKV_CLUSTER: nodes.seeds.join() } };
+    return watch(process.execPath, [mainOf(this.dist), ...args], where).ended;
+  }
+
+  /** Runs a command that must succeed, and returns its output. */
+  async done(...args: string[]): Promise<string> {
+    const { code, out, err } = await this.run(...args);
+    if (code !== 0) throw new Error(`railkv ${args.join(' ')} exited with code ${code}: ${out}${err}`);
+    return out;
+  }
+
+  async status(): Promise<Status> {
+    const { code, out, err } = await this.run('status', '-o', 'json');
+    if (code !== 0 && code !== 5) throw new Error(`railkv status exited with code ${code}: ${out}${err}`);
+    return JSON.parse(out) as Status;
+  }
+
+  /** Replaces nodes that a recovery has declared lost with nodes of the project's own build, and waits until the cluster is healthy. */
+  async replace(lost: readonly string[], joining: readonly string[]): Promise<void> {
+    const { nodes } = this;
+    for (const id of joining) {
+      nodes.upgraded.add(id);
+      await nodes.join(id, { zone: id });
+      await nodes.ready([id]);
+    }
+    for (const id of lost) await this.done('node', 'decommission', id, '--yes');
+    await this.until('the cluster is healthy', ({ problems }) => problems.length === 0);
+  }
+
+  /** Waits until a node responds, which it does even if none of its groups has a leader. */
+  async untilUp(id: string): Promise<void> {
+    await this.nodes.running
+      .get(id)
+      ?.until(async () => (await this.status()).nodes.some(({ nodeId, up }) => nodeId === id && up));
+  }
+
+  async until(what: string, holds: (status: Status) => boolean | Promise<boolean>): Promise<void> {
+    const deadlineMs = Date.now() + START_MS_MAX;
+    for (let status = await this.status(); !(await holds(status)); status = await this.status()) {
+      if (Date.now() > deadlineMs)
+        throw new Error(`timed out waiting until ${what}: ${JSON.stringify(status)}`);
+      await sleep(250);
+    }
+  }
+}

@@ -1,0 +1,203 @@
+/**
+ * Upgrades a cluster of an older build node by node while it sells, splits its plain keys, and then upgrades the services. The bank and
+ * the SDK of all clients stay those of the older build.
+ */
+import type { RailkvClient } from '../../../../src/client/index.js';
+import { inRange, plainKey } from '../../../../src/proto/keys.js';
+import { LEVEL_OF, VERSIONS } from '../../../../src/proto/versions.js';
+import { mainOf } from '../../../cluster/node-processes.js';
+import { auditBuyers } from '../../checks/buyer-lists.js';
+import { auditOrders } from '../../checks/orders.js';
+import type { OperatorCli } from '../../cluster/operator-cli.js';
+import { paidOrders } from '../../load/paid-orders.js';
+import type { Journey } from '../../load/plan.js';
+import type { Scene, Stage } from '../../stage.js';
+import { settle } from '../../steps/settle.js';
+import { ARRIVING, checkShapes, type GroupShapes, LEAVING, writeShapes } from './group-shapes.js';
+import { KeyWriters, keyAt } from './key-writers.js';
+import { connectOld, noProcessHasExited, olderCluster } from './older-cluster.js';
+import { RunHistory } from './run-history.js';
+
+const KEYS_MIN = 100;
+
+const secondsSince = (startMs: number): string => `${((Date.now() - startMs) / 1_000).toFixed(1)} s`;
+
+export const UPGRADE: Scene = {
+  name: 'upgrade',
+  summary: 'the nodes and services of --from (0.2 or later) are upgraded one by one during paid sales',
+  cluster: olderCluster({ days: 2 }),
+  steps: [
+    async (stage) => new Upgrade(stage, await connectOld(stage), await stage.cluster.journeys()).play(),
+  ],
+  checks: [noProcessHasExited],
+};
+
+class Upgrade {
+  readonly #cli: OperatorCli;
+  readonly #keyCount: number;
+  readonly #keys: KeyWriters;
+  /** Undefined if the older build has no amendments, archive and waiting rooms. */
+  #history: RunHistory | undefined;
+  /** Undefined if the older build is from before release 0.4. */
+  #shapes: GroupShapes | undefined;
+  #oldLevel = 0;
+
+  /**
+   * @param old a client of the older SDK
+   * @param journeys the journeys that the passengers of the sale choose from
+   */
+  constructor(
+    private readonly stage: Stage,
+    private readonly old: RailkvClient,
+    private readonly journeys: readonly Journey[],
+  ) {
+    this.#cli = stage.cluster.cli;
+    this.#keyCount = Math.max(KEYS_MIN, stage.options.keys ?? 20_000);
+    this.#keys = new KeyWriters(old.kv, this.#keyCount);
+  }
+
+  async play(): Promise<void> {
+    const { stage } = this;
+    const { level } = await this.#cli.status();
+    this.#oldLevel = level;
+    stage.say(`3 nodes and 2 service processes of ${stage.options.from}, at level ${level}`);
+    await Promise.all([this.#keys.seed(), stage.serve(await this.#sale('before'))]);
+    if (level >= LEVEL_OF.rooms)
+      this.#history = await RunHistory.write(stage.cluster, this.old, this.journeys);
+    await this.#check('before the upgrade');
+    if (level >= LEVEL_OF.leaderZones) {
+      this.#shapes = await writeShapes(stage.cluster.nodes, this.old, this.journeys[0]!.trip.run.line);
+      stage.say(
+        `group ${this.#shapes.learning} has a learner, group 1 has 4 voters and an ack quorum of 3, and ${this.#shapes.moves.length} moves wait for ${ARRIVING}`,
+      );
+    }
+    await this.#whileSelling('during', () => this.#upgradeNodes());
+    await this.#check('after the upgrade of the nodes');
+    await this.#whileSelling('split', () => this.#splitKeys());
+    await this.#check('after the splits');
+    await this.#whileSelling('services', () => this.#upgradeServices());
+    await this.#whileSelling('then', async () => {});
+    await settle(stage);
+    await this.#check('after the upgrade of the services');
+    await auditOrders(stage, { archived: this.#history === undefined ? [] : [this.#history.archived] });
+  }
+
+  #sale(name: string) {
+    const { stage, journeys } = this;
+    return paidOrders(stage, {
+      name,
+      fates: 'quick',
+      journeys,
+      buyersMin: stage.options.orders ?? 200,
+      atOnce: 16,
+    });
+  }
+
+  async #whileSelling(name: string, work: () => Promise<void>): Promise<void> {
+    const load = await this.stage.startLoad(await this.#sale(name));
+    await this.#keys.during(() => work().then(() => load.end('stop')));
+  }
+
+  /** Follows "Rolling restart and upgrade" in docs/upgrading.md. */
+  async #upgradeNodes(): Promise<void> {
+    const { nodes } = this.stage.cluster;
+    for (const { id } of nodes.nodes) {
+      const inFlight = await this.stage.load.untilInFlight();
+      const startMs = Date.now();
+      const code = await nodes.end(id, 'SIGTERM');
+      if (code !== 0 && id !== ARRIVING)
+        throw new Error(`${id} exited with code ${code}:\n${nodes.logTail(id)}`);
+      nodes.upgraded.add(id);
+      await this.stage.cluster.startNodes(id);
+      await this.#cli.until(`${id} is healthy`, ({ problems }) =>
+        problems.every(
+          ({ kind, subject }) =>
+            ['versions-differ', 'cache-too-small'].includes(kind) || subject === ARRIVING,
+        ),
+      );
+      this.stage.say(`upgraded ${id} in ${secondsSince(startMs)}, with ${inFlight} passengers in flight`);
+      await this.#history?.changeTrain();
+    }
+    const startMs = Date.now();
+    await this.#cli.until(
+      'the level has risen and the plain keys are migrated',
+      ({ level, migratingGroups }) => level === VERSIONS.level && migratingGroups.length === 0,
+    );
+    this.stage.say(`level ${VERSIONS.level}, and the plain keys migrated, ${secondsSince(startMs)} later`);
+    if (this.#shapes !== undefined) await this.#checkShapes(this.#shapes);
+  }
+
+  async #checkShapes(shapes: GroupShapes): Promise<void> {
+    const { nodes, railkv: client } = this.stage.cluster;
+    await this.#cli.until(`${LEAVING} is removed`, () => !nodes.running.has(LEAVING));
+    const hasRecordedPurpose = this.#oldLevel >= LEVEL_OF.intents;
+    const wrong = await checkShapes(client, shapes, hasRecordedPurpose);
+    const { out } = await this.#cli.run('status');
+    const note = out.split('\n').find((line) => line.includes('learner'));
+    if ((note === undefined) !== hasRecordedPurpose)
+      wrong.push(`railkv status must note exactly the learners without a recorded purpose:\n${out}`);
+    if (note !== undefined) this.stage.say(`railkv status: ${note.trim()}`);
+    this.stage.say(
+      `the learner, the ack quorum and the moves: ${wrong.length === 0 ? 'all are kept' : wrong.join('; ')}`,
+    );
+    this.stage.report(wrong);
+  }
+
+  async #upgradeServices(): Promise<void> {
+    for (const service of this.stage.cluster.services) {
+      const inFlight = await this.stage.load.untilInFlight();
+      await service.end('SIGTERM');
+      service.install(mainOf());
+      service.start();
+      await service.untilReady();
+      this.stage.say(`upgraded ${service.name}, with ${inFlight} passengers in flight`);
+    }
+  }
+
+  /** Splits the plain keys. The split keys inside `railkv/` have existing buyers on both sides, and lie among the active buyers. */
+  async #splitKeys(): Promise<void> {
+    const cuts = [
+      keyAt(Math.floor(this.#keyCount / 2)),
+      'railkv/contact/during-5',
+      'railkv/orders/before-5',
+      'railkv/orders/split-5',
+    ];
+    for (const cut of cuts) {
+      const parent = await this.#groupOf(cut);
+      const inFlight = await this.stage.load.untilInFlight();
+      const { code, err } = await this.#cli.run(
+        'group',
+        'split',
+        String(parent),
+        '--plain-key',
+        cut,
+        '--yes',
+      );
+      if (code !== 0) throw new Error(`the split at ${cut} exited with code ${code}: ${err}`);
+      // Routes show a split only some time after it is done.
+      await this.#cli.until(
+        `routes show the split at ${cut}`,
+        async () => (await this.#groupOf(cut)) !== parent,
+      );
+      this.stage.say(`split group ${parent} at ${cut}, with ${inFlight} passengers in flight`);
+    }
+  }
+
+  async #groupOf(name: string): Promise<number | undefined> {
+    const key = plainKey(name);
+    const routes = await this.stage.cluster.railkv.cluster.routes({ keys: [key] }, { timeoutMs: 30_000 });
+    return routes.find(({ range }) => inRange(key, range.start, range.end))?.group;
+  }
+
+  async #check(when: string): Promise<void> {
+    const { stage } = this;
+    const [keys] = await Promise.all([this.#keys.check(), auditBuyers(stage, this.old)]);
+    const checks = [keys, ...(this.#history === undefined ? [] : [await this.#history.check()])];
+    stage.report(checks.flatMap(({ wrong }) => wrong));
+    const summary = checks.map((each) => each.summary).join('; ');
+    stage.check(
+      `${when}: the order, list and contact of ${stage.history.length} buyers are kept, ${summary}`,
+      stage.failures.length === 0,
+    );
+  }
+}
