@@ -1,6 +1,6 @@
 /** One suite for every kind of backup target. */
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -22,7 +22,6 @@ beforeAll(() => {
 });
 afterAll(async () => {
   await s3?.server.end();
-  rmSync(directory, { recursive: true });
 });
 
 function conforms(open: () => Promise<Target>, openBroken: () => Promise<Target>): void {

@@ -1,5 +1,5 @@
 /** The cache size as a real process chooses it from its heap limit. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -16,7 +16,6 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await cluster.endAll('SIGKILL');
-  rmSync(directory, { recursive: true, force: true });
 });
 
 it('a node lowers a setting that its heap cannot hold, as `config cache` predicts', async () => {

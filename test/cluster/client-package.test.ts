@@ -1,5 +1,5 @@
 /** Packs railkv-client and railkv, installs them outside the checkout, and uses them as different kinds of project would. */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
@@ -50,7 +50,6 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await cluster?.stop();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 it('railkv-client sells a ticket alone, in under 25 MB and without native code', async () => {

@@ -1,5 +1,5 @@
 /** Installs railkv from its git address into an empty folder, as a user would, and starts a cluster with one command. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -17,7 +17,6 @@ beforeEach(() => {
 afterEach(async () => {
   if (running?.isOver === false) process.kill(-(running.child.pid ?? 0), 'SIGKILL');
   await running?.ended;
-  rmSync(folder, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 });
 });
 
 it('is installed from a git address with its command, which starts a cluster in an empty folder and sells a ticket', async () => {

@@ -1,5 +1,5 @@
 /** Takes one run through its life on real processes: seats and blocks, a realtime feed, the reports, and the archive 40 days later. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -51,7 +51,6 @@ it('sells a chosen seat, follows a delay, and finds the order in the archive', a
   onTestFinished(async () => {
     server.close();
     for (const each of started) await stop(each);
-    rmSync(cwd, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 });
   });
 
   const options = { cwd, env: { RAILKV_CALLER: 'ann' } };

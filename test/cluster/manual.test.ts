@@ -1,5 +1,5 @@
 /** Runs the snippets of the README, the tutorial and the SDK guide against a real cluster, from a packed and installed package. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -33,7 +33,6 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await reader?.close();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 it('the README and then the tutorial work on one cluster, which loses a node and gains one', async () => {

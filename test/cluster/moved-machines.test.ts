@@ -31,7 +31,6 @@ afterEach(async () => {
 });
 afterAll(async () => {
   await cluster.endAll('SIGKILL');
-  rmSync(directory, { recursive: true, force: true });
 });
 
 const cli = (...args: string[]): Promise<Said> =>

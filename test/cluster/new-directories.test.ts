@@ -1,9 +1,9 @@
 /** Tests that newly created directories survive a power cut. A name is durable only once its parent directory has been synced. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { buildRecorder, isDirectorySynced } from './power-cut/power-cut.js';
 import { projectRoot } from './project-root.js';
 
@@ -12,7 +12,6 @@ let directory: string;
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'railkv-new-directories-'));
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 it('init syncs every directory on the path to the files that it wrote', () => {
   const config = join(directory, 'cluster.yaml');

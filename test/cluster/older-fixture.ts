@@ -1,6 +1,6 @@
 /** Opens the files that a released commit wrote, and replays the commands that it answered. See the README in each `written-by-*` folder. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, vi } from 'vitest';
@@ -90,7 +90,6 @@ export class OlderFixture {
     });
     onTestFinished(async () => {
       await cluster.endAll('SIGKILL');
-      rmSync(directory, { recursive: true, force: true });
     });
     const fixture = new OlderFixture(directory, cluster);
     fixture.add(commit, ...names);

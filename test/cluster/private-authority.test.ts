@@ -3,7 +3,7 @@
  * creates the certificates.
  */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import type { AddressInfo, Server } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -65,7 +65,6 @@ beforeAll(async () => {
 });
 afterAll(() => {
   for (const end of ends) end();
-  rmSync(folder, { recursive: true });
 });
 
 async function send(env: Readonly<Record<string, string>>): Promise<string[]> {

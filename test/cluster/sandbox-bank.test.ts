@@ -2,7 +2,7 @@
  * Tests the sandbox bank as a process. It takes payments as from real buyers, is killed with kill -9, and its directory is
  * audited.
  */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -21,7 +21,6 @@ beforeEach(() => {
 afterEach(async () => {
   bank.child.kill('SIGKILL');
   await bank.ended;
-  rmSync(folder, { recursive: true, force: true });
 });
 
 async function start(): Promise<SandboxProvider> {

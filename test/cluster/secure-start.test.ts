@@ -1,7 +1,7 @@
 /**
  * Tests `railkv start --secure` as a new user runs it: certificate creation, the ready line, authentication and order ownership.
  */
-import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -37,7 +37,6 @@ afterEach(async () => {
   if (started !== undefined && !started.isOver) started.child.kill('SIGKILL'); // its nodes notice and stop
   await started?.ended;
   started = undefined;
-  rmSync(directory, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 });
 });
 
 const run = (...args: string[]): Promise<Said> => railkvInProcess(args, { cwd: directory });

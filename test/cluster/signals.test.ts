@@ -2,7 +2,7 @@
  * Tests the signals that a terminal, a shell and a service manager send to `railkv serve`, which re-executes itself with a thread
  * pool.
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -31,7 +31,6 @@ nodes:
 afterEach(async () => {
   if (!node.isOver) process.kill(-(node.child.pid ?? 0), 'SIGKILL');
   await node.ended;
-  rmSync(folder, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 });
 });
 
 it('one Ctrl-C, which every process of the terminal gets, stops the node gracefully', async () => {

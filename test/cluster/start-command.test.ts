@@ -1,5 +1,5 @@
 /** `railkv start` as a new user meets it: in a folder of its own, from the first screen to the second start. */
-import { existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -36,7 +36,6 @@ afterEach(async () => {
     await each.ended;
   }
   started.length = 0;
-  rmSync(directory, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 });
 });
 
 function start(): Watched {

@@ -1,5 +1,5 @@
 /** `railkv/testing` starts a cluster in one call, and leaves nothing behind. */
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
@@ -70,7 +70,6 @@ it('keeps its own time when node:test fakes the timers of a CommonJS test', asyn
 
 it('accepts a cluster that became ready while this process was blocked beyond the timeout', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'railkv-blocked-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
   const marker = join(folder, 'reported');
   const report = `import { writeFileSync } from 'node:fs';
     process.send(['127.0.0.1:1']);

@@ -1,5 +1,5 @@
 /** The warm-up of a real node with default settings. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -14,7 +14,6 @@ it('railkv serve loads only the schemas of railway/, even when it rehearses paid
   const cluster = await NodeProcesses.create({ directory, nodes: 1, replicas: 1, ackQuorum: 1, environment });
   onTestFinished(async () => {
     await cluster.endAll('SIGKILL');
-    rmSync(directory, { recursive: true, force: true });
   });
   environment['NODE_DEBUG'] = 'esm'; // logs the URL of every module that is loaded
   cluster.startAll();

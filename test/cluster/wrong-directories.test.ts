@@ -5,7 +5,7 @@
 import { cpSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { IDENTITY_FILE } from '../../src/store/directory/identity.js';
 import { LevelDisk } from '../../src/store/level/level-disk.js';
 import { SlotFile } from '../../src/store/log/slot-file.js';
@@ -29,7 +29,6 @@ beforeAll(async () => {
   cluster = await make('mine');
   aside = join(parent, 'aside');
 });
-afterAll(() => rmSync(parent, { recursive: true, force: true }));
 
 const serve = (node: string, ...more: string[]): Promise<Said> =>
   railkv(['serve', '--node', node, ...more], {

@@ -1,8 +1,8 @@
 /** Runs suites on an insecure cluster with a brand and the default rate limits. Tickets come first, because they count the e-mails. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe } from 'vitest';
+import { describe } from 'vitest';
 import { freePorts } from '../cluster/node-processes.js';
 import { shareCluster } from './shared-cluster.js';
 
@@ -10,7 +10,6 @@ const LOGO =
   '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 48 32"><path fill="#00704a" d="M2 22 14 6h32l-6 7H18l-7 9zm14 4 6-8h14l-6 8z"/></svg>';
 
 let folder: string;
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 shareCluster(async () => {
   folder = mkdtempSync(join(tmpdir(), 'railkv-brand-'));

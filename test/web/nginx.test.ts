@@ -1,7 +1,7 @@
 /** Runs the shop behind a real nginx with deploy/nginx.conf, in which only the addresses and the certificate are changed. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
 import { request } from 'node:https';
 import { tmpdir } from 'node:os';
@@ -95,7 +95,6 @@ async function startWithFakeGateways(
   edit = (config: string): string => config,
 ) {
   const folder = mkdtempSync(join(tmpdir(), 'railkv-nginx-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const ports = await freePorts(2 + count);
   const servers = ports
     .slice(2)
@@ -279,7 +278,6 @@ describe.skipIf(lacksNginx)('behind nginx, the shop', () => {
     tags: ['campaign'],
   }, async () => {
     const folder = mkdtempSync(join(tmpdir(), 'railkv-nginx-'));
-    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
     const cluster = await startWebCluster();
     onTestFinished(() => cluster.stop());
     const ports = await freePorts(6);
@@ -322,7 +320,6 @@ describe.skipIf(lacksNginx)('behind nginx, the shop', () => {
 
   it('signs a visitor in and out, survives long addresses and many cookies, and outlives a gateway', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'railkv-nginx-'));
-    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
     const ports = await freePorts(4);
     const publicUrl = `https://127.0.0.1:${ports[1]}`;
     const gateways = ports.slice(2).map((port) => `127.0.0.1:${port}`);

@@ -1,5 +1,5 @@
 /** Runs `railkv start` in a temporary folder: a cluster with the sample timetable, the services, the sandbox bank and one gateway. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect, type RailkvClient } from '../../src/client/index.js';
@@ -79,7 +79,6 @@ export async function startWebCluster(options: WebClusterOptions = {}): Promise<
     await Promise.all(clients.map((client) => client.close()));
     for (const { child } of [...gateways, start]) child.kill('SIGTERM');
     await Promise.all([...gateways, start].map(({ ended }) => ended));
-    rmSync(directory, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 });
   };
   const shown = (pattern: RegExp): string => {
     const found = pattern.exec(start.out)?.[1];

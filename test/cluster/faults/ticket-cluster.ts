@@ -1,5 +1,5 @@
 /** The fixture of most cluster tests: three nodes with a few trains on sale, in a temporary directory. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
@@ -88,7 +88,6 @@ export class TicketCluster {
   async end(): Promise<void> {
     await this.client.close();
     await this.nodes.endAll('SIGKILL');
-    rmSync(this.directory, { recursive: true, force: true });
   }
 
   /** Connects an additional client to the cluster. */
