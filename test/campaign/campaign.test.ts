@@ -1,12 +1,12 @@
 /** Runs the campaign's command with small jobs in a repository of its own. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
 import { projectRoot } from '../cluster/project-root.js';
 import { historyOf, runJobs } from './campaign.js';
-import type { Job } from './jobs.js';
+import { type Job, jobsFor, jobsOf } from './jobs.js';
 import { Records } from './records.js';
 import { rowsOf } from './table.js';
 
@@ -104,4 +104,27 @@ it('does not start beside another campaign', async () => {
   mkdirSync(records().folder);
   writeFileSync(join(records().folder, 'running.pid'), String(process.ppid));
   await expect(resultsOf([{ name: 'any', command: 'true' }])).rejects.toThrow('is still running');
+});
+
+it('selects the jobs that concern the changed folders', () => {
+  const jobs = jobsOf('1234567', {});
+  const namesFor = (file: string): string[] => jobsFor(jobs, [file]).map(({ name }) => name);
+  expect(namesFor('src/raft/step.ts')).toEqual(expect.arrayContaining(['sim/core', 'demo/power-cut']));
+  expect(namesFor('src/raft/step.ts')).not.toContain('tests/web');
+  expect(namesFor('docs/deploy.md')).toEqual(['tests/cluster', 'hosts']);
+  const folders = readdirSync(join(projectRoot, 'src')).map((folder) => `src/${folder}/`);
+  const paths = jobs.filter(({ name }) => name !== 'sim/planted').flatMap((job) => job.paths ?? []);
+  expect(folders.filter((folder) => !paths.some((path) => path.startsWith(folder)))).toEqual([]);
+});
+
+it('has a job for every long test', () => {
+  const listed = execFileSync('npx', ['vitest', 'list', '--project', 'long', '--filesOnly'], {
+    cwd: projectRoot,
+  });
+  const files = String(listed).match(/\S+\.test\.ts/g) ?? [];
+  const filters = jobsOf('1234567', {}).flatMap(
+    ({ command }) => /--project long (.*)/.exec(command)?.[1]?.split(' ') ?? [],
+  );
+  expect(files.length).toBeGreaterThan(50);
+  expect(files.filter((file) => !filters.some((filter) => file.startsWith(filter)))).toEqual([]);
 });

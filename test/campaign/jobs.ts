@@ -1,13 +1,15 @@
-/** The jobs of the release campaign, in their order. */
+/** The jobs of the release campaign and of the benchmarks, in their order, each with the folders that it concerns. */
 import { shellWord } from '../../src/text/shell-word.js';
 import { BASE_IMAGE, missingForContainers } from '../containers/requirements.js';
 import { missingForGoAndJava } from '../history/go-java-requirements.js';
-import { OPERATIONS as ALL_SCENARIOS } from '../rig/scenes/all.js';
+import { OPERATIONS } from '../rig/scenes/all.js';
 
 export interface Job {
   readonly name: string;
   /** A bash command, which runs in the root of the checkout. */
   readonly command: string;
+  /** `--changed` selects the job if the path of a changed file begins with one of these. Absent: always. */
+  readonly paths?: readonly string[];
   /** A control run passes only if it exits with 1 and prints this, because a crash would prove nothing about the checker. */
   readonly mustReport?: RegExp;
   /** The option or program without which the job cannot run, if that is missing. */
@@ -19,115 +21,198 @@ export interface JobOptions {
   readonly feed?: string;
   readonly from?: string;
   readonly baseImage?: string;
+  /** Only the planted bugs that have changed since this commit are run. Absent: all. */
+  readonly plantedSince?: string | undefined;
 }
 
 const SIM = 'node dist/test/sim/main.js';
 const DEMO = 'node dist/test/rig/main.js';
 const HISTORY = 'node dist/test/history/main.js';
 const BENCH = 'node dist/bench/main.js';
+const VITEST = 'RAILKV_CI=1 npx vitest run';
 
-/** The 1,000 seeds are several jobs, so that an interruption loses little. */
-const SEED_JOBS = 4;
-const SEEDS_PER_JOB = 250;
+const src = (...folders: string[]): string[] => folders.map((folder) => `src/${folder}`);
 
-const DEMOS: Readonly<Record<string, string>> = {
-  sale: '',
-  'lose-disks': '--ack-quorum 3 --lose-disks',
-  'five-nodes': '--nodes 5 --ack-quorum 2',
-  'kill-all': '--scenario kill-all',
-  'power-cut': '--scenario power-cut',
-  'change-quorum': '--scenario change-quorum',
-  move: '--scenario move',
-  split: '--scenario split',
-  'small-cache': '--cache 16KiB',
-  orders: 'orders',
-  stripe: 'orders --provider stripe',
-  alipay: 'orders --provider alipay',
-  nats: 'orders --nats',
-  apart: 'orders --orders 10000 --apart',
-  'orders-small-cache': 'orders --cache 16KiB',
-  bookings: 'orders --scene bookings',
-  disaster: 'orders --scene disaster',
-  images: 'orders --scene images',
-  recovery: 'orders --scene recovery',
-  storm: 'storm',
-  rush: 'rush',
-};
+/** Every job depends on the node. A change selects the jobs that are most likely to notice it, so that the selection stays short. */
+const CONSENSUS = src('raft/', 'rules/quorums', 'store/log/', 'server/host/replica/');
+const STORAGE = src('store/', 'server/host/state/');
+const PLACEMENT = src('shard/', 'rules/cluster/', 'server/host/membership/', 'server/host/placement/');
+const NODE = [
+  ...src('raft/', 'store/', 'shard/', 'server/', 'client/', 'edge/', 'env/', 'proto/', 'rules/'),
+  'proto/',
+];
+const MONEY = src(
+  'railway/services/',
+  'railway/sales/',
+  'railway/fares/',
+  'store/tickets/',
+  'server/host/outbox/',
+  'rules/orders/',
+);
+const RECOVERY = src('ops/recovery/', 'ops/backup/', 'server/recovery/');
+const WEB = src('railway/web/', 'railway/sales/');
+const DEPLOYMENT = [
+  ...src('ops/deploy/', 'ops/launch/', 'ops/config/', 'edge/', 'server/transport/'),
+  'deploy/',
+  'package',
+];
+const FORMATS = [...src('proto/versions', 'store/', 'shard/'), 'proto/'];
+const GRPC = [
+  ...src('server/typed/', 'server/grpc/'),
+  'proto/',
+  'examples/grpc/',
+  'docs/grpc',
+  'test/history/',
+];
 
-const job = (name: string, command: string, more: Partial<Job> = {}): Job => ({
-  name,
-  command: command.trim(),
-  ...more,
-});
+/** The simulations with their minutes, 40 in all. The general one is two jobs, so that an interruption loses little. */
+const SIMULATIONS: readonly (readonly [
+  name: string,
+  flag: string,
+  minutes: number,
+  paths: readonly string[],
+])[] = [
+  ['nodes/1', '', 9, [...NODE, ...MONEY]],
+  ['nodes/2', '', 9, []],
+  ['core', '--core', 3, src('raft/', 'rules/quorums')],
+  ['railway', '--railway', 5, [...MONEY, ...src('railway/timetable/', 'rules/', 'ops/backup/')]],
+  ['reverts', '--reverts', 3, [...RECOVERY, ...src('server/host/peers/')]],
+  ['lasting', '--lasting', 2, src('health/', 'server/host/node/')],
+  ['advice', '--advice', 2, src('health/', 'shard/driver/')],
+  ['disasters', '--disasters', 6, [...RECOVERY, ...PLACEMENT, ...src('health/')]],
+  ['overload', '--overload', 1, src('edge/admission/')],
+];
+
+/** The scenes other than the operations. One job combines the options that do not interfere. */
+const DEMOS: readonly (readonly [name: string, args: string, paths: readonly string[]])[] = [
+  ['kill-leaders', 'kill-leaders', [...CONSENSUS, ...src('client/')]],
+  ['lose-disks', 'kill-leaders --ack-quorum 3 --lose-disks --cache 16KiB', STORAGE],
+  ['five-nodes', 'kill-leaders --nodes 5 --ack-quorum 2', CONSENSUS],
+  ['power-cut', 'power-cut', [...CONSENSUS, ...STORAGE]],
+  ['orders', 'orders', MONEY],
+  ['stripe', 'paid-sale --provider stripe --nats', src('railway/services/')],
+  ['alipay', 'paid-sale --provider alipay --cache 16KiB', src('railway/services/')],
+  ['apart', 'paid-sale --orders 10000 --apart', src('server/host/outbox/')],
+  ['bookings', 'bookings', MONEY],
+  ['disaster', 'disaster', RECOVERY],
+  ['images', 'images', RECOVERY],
+  ['recovery', 'recovery', RECOVERY],
+  ['storm', 'storm', src('store/tickets/', 'railway/timetable/')],
+  ['rush', 'rush', [...WEB, ...src('railway/services/')]],
+];
+
+/** The long tests, in jobs that together have all of them. */
+const LONG_TESTS: readonly (readonly [name: string, filters: string, paths: readonly string[]])[] = [
+  [
+    'node',
+    'test/node/ test/sim/ test/security/ src/',
+    [...NODE, ...MONEY, ...RECOVERY, ...WEB, ...src('cli/', 'health/', 'text/')],
+  ],
+  [
+    'cluster',
+    'test/cluster/ test/campaign/ test/portability examples/',
+    [
+      ...src('cli/', 'ops/', 'client/', 'server/main/'),
+      'docs/',
+      'README',
+      'scripts/',
+      'package',
+      'examples/',
+    ],
+  ],
+  ['web', 'test/web/', WEB],
+  ['bench', 'bench/', []],
+];
+
+function job(name: string, command: string, paths: readonly string[], more: Partial<Job> = {}): Job {
+  return { name, command: command.trim(), paths, ...more };
+}
+
+const lacking = (what: string | undefined): Partial<Job> => (what === undefined ? {} : { lacks: what });
 
 /** The seeds follow from the commit, so that each commit gets new ones and a repeated job gets the same. */
-export function jobsOf(commit: string, { older, feed, from, baseImage = BASE_IMAGE }: JobOptions): Job[] {
+export function jobsOf(commit: string, { older, plantedSince, baseImage = BASE_IMAGE }: JobOptions): Job[] {
   const first = Number.parseInt(commit.slice(0, 7), 16);
-  const seeds = (count: number, offset = 0): string =>
-    `--keep-going --first ${first + offset} --seeds ${count}`;
-  const needsOlder = older === undefined ? { lacks: '--older' } : {};
+  const needsOlder = lacking(older === undefined ? '--older' : undefined);
   const olderPath = shellWord(older ?? '');
-  const timetable = `${feed ? `--feed ${shellWord(feed)}` : ''}${from ? ` --from ${shellWord(from)}` : ''}`;
-  const lacksEngine = missingForContainers(baseImage);
-  const lacksCompilers = missingForGoAndJava();
+  const scene = (name: string, args: string, paths: readonly string[], more?: Partial<Job>): Job =>
+    job(name, `${DEMO} ${args}`, [...paths, 'test/rig/'], more);
   return [
-    // The folder is readable for all, because the deployed nodes run as their own user.
+    ...LONG_TESTS.map(([name, filters, paths]) =>
+      job(`tests/${name}`, `${VITEST} --project long ${filters}`, [
+        ...paths,
+        ...filters.split(' ').filter((each) => each !== 'src/'),
+      ]),
+    ),
+    job('tests/tagged', `${VITEST} --project slow --tags-filter campaign`, [...WEB, 'test/web/']),
+    ...SIMULATIONS.map(([name, flag, minutes, paths], at) =>
+      job(`sim/${name}`, `${SIM} ${flag} --keep-going --first ${first + 100_000 * at} --minutes ${minutes}`, [
+        ...paths,
+        'test/sim/',
+      ]),
+    ),
+    job('sim/target', `SIM_SEED=${first} SIM_SEEDS=20 ${VITEST} test/sim/target`, src('ops/backup/')),
+    job('sim/planted', `${SIM} --planted ${plantedSince ? `--since ${shellWord(plantedSince)}` : ''}`, [
+      'src/',
+      'test/sim/',
+    ]),
+    ...OPERATIONS.map(({ name }) =>
+      scene(`operations/${name}`, name, /recover|snapshot/.test(name) ? RECOVERY : PLACEMENT),
+    ),
+    ...DEMOS.map(([name, args, paths]) => scene(`demo/${name}`, args, paths)),
+    scene('upgrade', `upgrade --from ${olderPath}`, FORMATS, needsOlder),
+    scene('downgrade', `downgrade --from ${olderPath}`, FORMATS, needsOlder),
     job(
-      'ci',
-      `clone=$(mktemp -d) && trap 'rm -rf "$clone"' EXIT && chmod 755 "$clone" && git clone -q . "$clone" && "$clone/.ci/run"`,
+      'hosts',
+      `node dist/test/hosts/main.js --older ${olderPath}`,
+      [...DEPLOYMENT, 'docs/deploy', 'test/hosts/'],
+      needsOlder,
     ),
-    job('tagged-tests', 'RAILKV_CI=1 npx vitest run --project slow --tags-filter campaign'),
-    ...Array.from({ length: SEED_JOBS }, (_, at) =>
-      job(`sim/nodes/${at + 1}`, `${SIM} ${seeds(SEEDS_PER_JOB, at * SEEDS_PER_JOB)}`),
-    ),
-    job('sim/railway', `${SIM} --railway ${seeds(50)}`),
-    job('sim/reverts', `${SIM} --reverts ${seeds(300)}`),
-    job('sim/lasting', `${SIM} --lasting ${seeds(300)}`),
-    job('sim/advice', `${SIM} --advice ${seeds(300)}`),
-    job('sim/disasters', `${SIM} --disasters ${seeds(500)}`),
-    job('sim/overload', `${SIM} --overload ${seeds(50)}`),
-    job('sim/target', `SIM_SEED=${first} SIM_SEEDS=20 npx vitest run test/sim/target`),
-    job('sim/planted', `${SIM} --planted`),
-    ...ALL_SCENARIOS.map(({ name }) =>
-      job(`operations/${name}`, `node dist/test/cluster/operations/main.js --scenario ${name}`),
-    ),
-    ...Object.entries(DEMOS).map(([name, args]) => job(`demo/${name}`, `${DEMO} ${args}`)),
-    job('demo/unsynced-control', `${DEMO} --scenario power-cut --unsynced`, {
-      mustReport: /but batch \d+ was durable/,
-    }),
-    job('upgrade', `${DEMO} upgrade --from ${olderPath}`, needsOlder),
-    job('downgrade', `${DEMO} downgrade --from ${olderPath}`, needsOlder),
-    job('hosts', `node dist/test/hosts/main.js --older ${olderPath}`, needsOlder),
     job(
       'containers',
       `node dist/test/containers/main.js --base-image ${shellWord(baseImage)}`,
-      lacksEngine === undefined ? {} : { lacks: lacksEngine },
+      ['deploy/', 'compose', 'docs/containers', 'test/containers/'],
+      lacking(missingForContainers(baseImage)),
     ),
-    job('history/keys', HISTORY),
-    job('history/stale-control', `${HISTORY} --stale-read --operations 5000`, {
+    job('history/keys', HISTORY, [...CONSENSUS, ...src('store/tickets/keys/'), 'test/history/']),
+    job('history/stale-control', `${HISTORY} --stale-read --operations 5000`, ['test/history/'], {
       mustReport: /keys are not linearizable/,
     }),
-    job('python-failover', 'node dist/test/history/python-failover.js'),
+    job('python-failover', 'node dist/test/history/python-failover.js', GRPC),
     job(
       'go-java-failover',
       'node dist/test/history/go-java-failover.js',
-      lacksCompilers === undefined ? {} : { lacks: lacksCompilers },
+      GRPC,
+      lacking(missingForGoAndJava()),
     ),
-    job('bench/builds', `${BENCH} --against ${olderPath} ${timetable}`, needsOlder),
-    job('bench/day', `${BENCH} --day ${timetable}`),
-    job(
-      'bench/searches',
-      `${BENCH} --peers --systems PostgreSQL --works search --days 1 --seconds 5 ${timetable}`,
-    ),
-    job(
-      'bench/sales',
-      `${BENCH} --peers --systems PostgreSQL,etcd --works hot-1000,lines-400,alone --at-once 1000 --cold 60 --warm 1`,
-    ),
-    job(
-      'bench/paid',
-      `${BENCH} --peers --systems PostgreSQL --works store-paid,store-paid-400 --cold 60 --warm 1 --seconds 4`,
-    ),
-    job('bench/failover', `${BENCH} --failover --kills 4`),
-    job('bench/backup-size', `${BENCH} --backup-size`),
   ];
 }
+
+export function benchmarksOf({ older, feed, from }: JobOptions): Job[] {
+  const timetable = `${feed ? `--feed ${shellWord(feed)}` : ''}${from ? ` --from ${shellWord(from)}` : ''}`;
+  const bench = (name: string, args: string, more?: Partial<Job>): Job =>
+    job(`bench/${name}`, `${BENCH} ${args}`, ['src/', 'bench/'], more);
+  return [
+    bench(
+      'builds',
+      `--against ${shellWord(older ?? '')} ${timetable}`,
+      lacking(older === undefined ? '--older' : undefined),
+    ),
+    bench('day', `--day ${timetable}`),
+    bench('searches', `--peers --systems PostgreSQL --works search --days 1 --seconds 5 ${timetable}`),
+    bench(
+      'sales',
+      '--peers --systems PostgreSQL,etcd --works hot-1000,lines-400,alone --at-once 1000 --cold 60 --warm 1',
+    ),
+    bench(
+      'paid',
+      '--peers --systems PostgreSQL --works store-paid,store-paid-400 --cold 60 --warm 1 --seconds 4',
+    ),
+    bench('failover', '--failover --kills 4'),
+    bench('backup-size', '--backup-size'),
+  ];
+}
+
+/** Returns the jobs that a change of these files concerns. */
+export const jobsFor = (jobs: readonly Job[], files: readonly string[]): Job[] =>
+  jobs.filter(({ paths }) => paths?.some((path) => files.some((file) => file.startsWith(path))) ?? true);

@@ -5,14 +5,18 @@ import { InvalidArgumentError, Option } from 'commander';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import { developmentCommand, positive } from '../command-line.js';
-import { historyOf, runJobs } from './campaign.js';
+import { changedFiles, historyOf, runJobs } from './campaign.js';
 import { CampaignError } from './campaign-error.js';
-import { type Job, type JobOptions, jobsOf } from './jobs.js';
+import { benchmarksOf, type Job, type JobOptions, jobsFor, jobsOf } from './jobs.js';
 import { Records } from './records.js';
 import { type Row, renderTable, rowsOf } from './table.js';
 
 interface Flags extends JobOptions {
   readonly status?: string;
+  readonly benchmarks?: true;
+  readonly changed?: string;
+  readonly since: string;
+  readonly allPlanted?: true;
   readonly again?: true;
   readonly acceptEarlier?: true;
   readonly extra?: readonly Job[];
@@ -21,6 +25,7 @@ interface Flags extends JobOptions {
   readonly output: 'human' | 'json';
 }
 
+const PREVIOUS_RELEASE = '193552e1';
 /** A timer cannot be longer than 24 days. */
 const MINUTES_MAX = 30_000;
 const EXTRA_JOBS = z.record(z.string().regex(/^\w[\w/-]{0,99}$/), z.string().min(1));
@@ -50,6 +55,14 @@ const program = developmentCommand('npm run campaign --')
   .addOption(
     new Option('--status [commit]', 'only print the table of a commit').preset('HEAD').conflicts('again'),
   )
+  .option('--changed <commit>', 'only the jobs that concern the folders that have changed since this commit')
+  .option(
+    '--since <commit>',
+    'run the planted bugs whose file or checker has changed since then, unless --changed names a commit',
+    PREVIOUS_RELEASE,
+  )
+  .option('--all-planted', 'run every planted bug')
+  .option('--benchmarks', 'run the benchmarks instead of the checks, as npm run benchmarks does')
   .option(
     '--older <checkout>',
     'the built previous release, which upgrade, downgrade and hosts need',
@@ -75,6 +88,7 @@ const program = developmentCommand('npm run campaign --')
     `
 Examples:
   npm run campaign -- --older ../railkv-0.8
+  npm run campaign -- --changed main --status
   npm run campaign -- operations demo/rush
   npm run campaign -- --status HEAD~3
   npm run campaign -- sim --status
@@ -103,9 +117,12 @@ async function main(): Promise<number> {
   const root = process.cwd();
   const history = historyOf(root, flags.status ?? 'HEAD');
   const commit = history[0]!;
-  const all = [...jobsOf(commit, flags), ...(flags.extra ?? [])];
-  const jobs =
+  const plantedSince = flags.allPlanted ? undefined : (flags.changed ?? flags.since);
+  const own = flags.benchmarks ? benchmarksOf(flags) : jobsOf(commit, { ...flags, plantedSince });
+  const all = [...own, ...(flags.extra ?? [])];
+  const named =
     program.args.length === 0 ? all : [...new Set(program.args.flatMap((name) => select(all, name)))];
+  const jobs = flags.changed === undefined ? named : jobsFor(named, changedFiles(root, flags.changed));
   const records = new Records(flags.records);
   const before = rowsOf(jobs, records, history);
   const due = jobs.filter(

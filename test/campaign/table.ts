@@ -45,9 +45,10 @@ export function renderTable(rows: readonly Row[], commit: string): string {
   const totals = (['passed', 'failed', 'not run'] as const).map(
     (wanted) => `${rows.filter(({ result }) => result === wanted).length} ${wanted}`,
   );
+  const minutes = Math.round(rows.reduce((sum, { last }) => sum + (last?.seconds ?? 0), 0) / 60);
   return [
     line('JOB', 'RESULT', 'SECONDS', 'REMARKS'),
     ...rows.map((row) => line(row.job, row.result, String(row.last?.seconds ?? ''), remarksOf(row))),
-    `\non ${shortHash(commit)}: ${totals.join(', ')}`,
+    `\non ${shortHash(commit)}: ${totals.join(', ')}; the recorded durations add up to ${minutes} minutes`,
   ].join('\n');
 }

@@ -46,6 +46,7 @@ interface Flags {
   readonly diary?: true;
   /** The names of the planted bugs to look for, or parts of their names. `true` selects all of them. */
   readonly planted?: true | readonly string[];
+  readonly since?: string;
 }
 
 function kinds(text: string): FaultKind[] {
@@ -115,6 +116,7 @@ const program = developmentCommand('sim')
     'plants bugs on purpose and looks for each: all, or those with these in their names',
     (text) => text.split(','),
   )
+  .option('--since <commit>', 'with --planted, only the bugs whose file or checker has changed since then')
   .addHelpText('after', `\nFaults, by class:\n${classes}`);
 
 if (process.argv[2] === '--worker') work();
@@ -182,6 +184,7 @@ async function lookForPlanted(flags: Flags): Promise<number> {
   const found = await runPlanted({
     ...(flags.planted !== true && flags.planted !== undefined && { only: flags.planted }),
     ...(flags.first !== undefined && { firstSeed: flags.first }),
+    since: flags.since,
     jobs: flags.jobs,
     write: (line) => process.stdout.write(`${line}\n`),
   });

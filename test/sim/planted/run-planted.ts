@@ -5,6 +5,7 @@
 import { loadavg } from 'node:os';
 import { argumentsOf, baselineTasks } from './baseline.js';
 import { type PlantedBug, readCatalogue, type Stage } from './catalogue.js';
+import { changedSince } from './changed.js';
 import { PatchError } from './patch.js';
 import { projectRoot } from './project-root.js';
 import type { Tried } from './try-seeds.js';
@@ -13,6 +14,8 @@ import { Workshop } from './workshop.js';
 export interface PlantedOptions {
   /** Only bugs whose name contains one of these; absent: all. */
   readonly only?: readonly string[];
+  /** Only the bugs whose patch, file or checker has changed since this commit. */
+  readonly since?: string | undefined;
   readonly firstSeed?: number;
   /** How many simulation processes run in parallel. */
   readonly jobs: number;
@@ -52,12 +55,17 @@ export const FIRST_SEED_DEFAULT = 1;
 export async function runPlanted(options: PlantedOptions): Promise<boolean> {
   const { write, only = [], firstSeed = FIRST_SEED_DEFAULT, jobs } = options;
   const { project = projectRoot() } = options;
-  const bugs = readCatalogue(project).filter(
+  const named = readCatalogue(project).filter(
     ({ name }) => only.length === 0 || only.some((part) => name.includes(part)),
   );
-  if (bugs.length === 0) {
+  if (named.length === 0) {
     write(`no planted bug has ${only.join(' or ')} in its name`);
     return false;
+  }
+  const bugs = options.since === undefined ? named : changedSince(project, options.since, named);
+  if (bugs.length === 0) {
+    write(`no planted bug has changed since ${options.since}`);
+    return true;
   }
   const startedMs = performance.now();
   const workshop = new Workshop(project);
