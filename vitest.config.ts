@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, ForksPoolWorker, type PoolOptions, type TestSpecification } from 'vitest/node';
 
@@ -24,73 +25,54 @@ class TestProcess extends ForksPoolWorker {
 
 const ALL = ['src', 'test', 'bench', 'examples'].map((folder) => `${folder}/**/*.test.ts`);
 
-/** The slow files that take longest, in the order in which they start. */
-const LONGEST = [
-  'test/hosts/hosts.test.ts',
-  'test/cluster/manual.test.ts',
-  'test/web/shop.test.ts',
-  'src/cli/commands/deploy/deploy.test.ts',
-  'test/cluster/demonstration-orders.test.ts',
-  'test/cluster/operations/operations.test.ts',
-  'test/web/three-nodes.test.ts',
-  'test/web/secure-node.test.ts',
-  'test/cluster/installed-package.test.ts',
-  'test/cluster/client-package.test.ts',
-  'bench/peers.test.ts',
-  'test/rig/scenes.test.ts',
-  'test/web/branded-railway.test.ts',
-  'test/sim/railway/railway.test.ts',
-  'test/sim/sim.test.ts',
-  'test/cluster/older-paid-version.test.ts',
-  'test/cluster/flipped-bytes.test.ts',
-  'bench/sustained.test.ts',
-  'bench/web.test.ts',
-  'bench/day.test.ts',
-  'bench/overload.test.ts',
-];
-
-/** The suites that start clusters, run the fault simulator or sync thousands of files. `npm run test:slow` runs them. */
-const SLOW = [
-  ...LONGEST,
+/** The files that `npm test` leaves out, because they start clusters, run the fault simulator or sync thousands of files. */
+const NOT_FAST = [
   // These three stay fast, so that `npm test` elects a leader, sells a seat, pays for it, loses a node and adds one.
   'test/node/!(three-nodes|orders|members).test.ts',
-  'src/cli/commands/deploy/{install,secrets}.test.ts',
+  'src/cli/commands/deploy/{deploy,install,secrets}.test.ts',
   'src/railway/web/search/view.test.ts',
   'src/railway/web/shop/checkout/{booking,draft}.test.ts',
   'src/raft/random-schedules.test.ts',
   'src/store/{power-cut,log/log-model,tickets/reference-model}.test.ts',
   'src/store/tickets/commands/links/random-{histories,exchanges}.test.ts',
-  'test/{campaign,compatibility,suggested}/*.test.ts',
+  'test/{campaign,cluster,compatibility,suggested}/*.test.ts',
+  'test/{security,web}/**/*.test.ts',
   'test/portability.test.ts',
-  'test/cluster/*.test.ts',
-  'test/security/**/*.test.ts',
-  'test/web/**/*.test.ts',
-  'test/sim/regressions.test.ts',
-  'test/sim/reverts/reverts.test.ts',
+  'test/rig/scenes.test.ts',
+  'test/sim/{sim,regressions,railway/railway,reverts/reverts,disasters/disasters,interruptions/interruptions}.test.ts',
   'test/sim/lasting/*.test.ts',
-  'test/sim/disasters/disasters.test.ts',
-  'test/sim/interruptions/interruptions.test.ts',
-  'bench/{builds,failover}.test.ts',
+  'bench/{builds,day,failover,overload,peers,sustained,web}.test.ts',
   'examples/**/*.test.ts',
 ];
 
-/**
- * Starts the longest files first, so that no worker runs one of them alone at the end. Without the durations of an earlier run, vitest
- * orders files by size, and a short file can start a long demonstration.
- */
-class LongestFirst extends BaseSequencer {
+/** The files that guard against the bugs that the simulators have found. Those outside test/node are fast. */
+const REGRESSIONS =
+  readFileSync(new URL('test/sim/regressions.md', import.meta.url), 'utf8').match(
+    /test\/node\/(?!(three-nodes|orders|members)\.)[\w-]+\.test\.ts/g,
+  ) ?? [];
+
+/** The files that CI runs after the fast ones. The campaign runs the rest of NOT_FAST. */
+const SLOW = [
+  'test/rig/scenes.test.ts',
+  'test/cluster/older-*.test.ts',
+  'test/sim/{sim,regressions,disasters/disasters}.test.ts',
+  'test/web/shop.test.ts',
+  'test/{compatibility,suggested}/*.test.ts',
+  ...new Set(REGRESSIONS),
+];
+
+/** Starts the scenes first, so that no worker runs them alone at the end. vitest would order the files by size. */
+class ScenesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const rank = ({ moduleId }: TestSpecification): number => {
-      const at = LONGEST.findIndex((path) => moduleId.endsWith(path));
-      return at < 0 ? LONGEST.length : at;
-    };
+    const rank = ({ moduleId }: TestSpecification): number =>
+      moduleId.endsWith('rig/scenes.test.ts') ? 0 : 1;
     return (await super.sort(files)).sort((a, b) => rank(a) - rank(b));
   }
 }
 
 const CAMPAIGN = {
   name: 'campaign',
-  description: 'A repetition or a long scene, which only `npm run campaign` runs.',
+  description: 'A test in one of the files of CI that only `npm run campaign` runs.',
 };
 
 /** Tests wait for events, never for a time. A busy machine can be many times slower, so a timeout ends only a test that hangs. */
@@ -110,12 +92,22 @@ const shared = {
 export default defineConfig({
   test: {
     globalSetup: ['test/temporary-folder.ts'],
-    sequence: { sequencer: LongestFirst },
+    sequence: { sequencer: ScenesFirst },
     projects: [
       // The longest fast test takes about 30 s on a busy machine.
-      { test: { ...shared, ...endingAfter(180_000), name: 'fast', include: ALL, exclude: SLOW } },
-      // The test hosts take up to seven minutes, and the orders demo may wait four minutes for redelivered tasks.
-      { test: { ...shared, ...endingAfter(900_000), name: 'slow', include: SLOW, tags: [CAMPAIGN] } },
+      { test: { ...shared, ...endingAfter(180_000), name: 'fast', include: ALL, exclude: NOT_FAST } },
+      // A scene with paid orders may wait four minutes for redelivered tasks.
+      { test: { ...shared, ...endingAfter(600_000), name: 'slow', include: SLOW, tags: [CAMPAIGN] } },
+      {
+        test: {
+          ...shared,
+          ...endingAfter(900_000),
+          name: 'long',
+          include: NOT_FAST,
+          exclude: SLOW,
+          tags: [CAMPAIGN],
+        },
+      },
     ],
   },
 });

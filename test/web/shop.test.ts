@@ -1,5 +1,5 @@
 /** Uses the shop in Chromium, against a real cluster and the sandbox bank. */
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -76,6 +76,9 @@ async function scan(code: Locator): Promise<string> {
   }`);
 }
 
+/** CI buys one ticket in each language, and the campaign runs the other tests. */
+const CAMPAIGN = { tags: ['campaign'] };
+
 describe.skipIf(lacksBrowser)('the shop in Chromium', () => {
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'railkv-shop-'));
@@ -92,10 +95,9 @@ describe.skipIf(lacksBrowser)('the shop in Chromium', () => {
   afterAll(async () => {
     await browser?.close();
     await cluster?.stop();
-    rmSync(folder, { recursive: true, force: true });
   });
 
-  it('sells a return trip with a connection, changes a leg, and serves a waiter', async () => {
+  it('sells a return trip with a connection, changes a leg, and serves a waiter', CAMPAIGN, async () => {
     const { page, document, arrive } = await newBuyer({ width: 320 });
     const [out, back] = [addDays(date, -2), addDays(date, -1)];
     await page.goto(cluster.shop);
@@ -163,24 +165,28 @@ describe.skipIf(lacksBrowser)('the shop in Chromium', () => {
     await arrive(en.myOrders);
   });
 
-  it("shows three trains with prices on a phone's first screen, and keeps the form's total and button in sight", async () => {
-    const { page, arrive } = await newBuyer({ width: 390, height: 844 });
-    const expectInSight = async (element: Locator): Promise<void> => {
-      const { y, height } = (await element.boundingBox())!;
-      expect(y).toBeGreaterThanOrEqual(0);
-      expect(y + height).toBeLessThanOrEqual(844);
-    };
-    await page.goto(`${cluster.shop}/en/trains?from=VNP&to=AOH&date=${date}`);
-    await expectInSight(page.locator('.train .fares').nth(2));
-    await openForm(page);
-    await arrive(en.whoTravels);
-    await page.locator('#seats > summary').click();
-    for (const share of [0, 0.5, 1]) {
-      await page.evaluate(`scrollTo(0, ${share} * document.documentElement.scrollHeight)`);
-      await expectInSight(page.locator('[data-total]'));
-      await expectInSight(button(page, en.reserve));
-    }
-  });
+  it(
+    "shows three trains with prices on a phone's first screen, and keeps the form's total and button in sight",
+    CAMPAIGN,
+    async () => {
+      const { page, arrive } = await newBuyer({ width: 390, height: 844 });
+      const expectInSight = async (element: Locator): Promise<void> => {
+        const { y, height } = (await element.boundingBox())!;
+        expect(y).toBeGreaterThanOrEqual(0);
+        expect(y + height).toBeLessThanOrEqual(844);
+      };
+      await page.goto(`${cluster.shop}/en/trains?from=VNP&to=AOH&date=${date}`);
+      await expectInSight(page.locator('.train .fares').nth(2));
+      await openForm(page);
+      await arrive(en.whoTravels);
+      await page.locator('#seats > summary').click();
+      for (const share of [0, 0.5, 1]) {
+        await page.evaluate(`scrollTo(0, ${share} * document.documentElement.scrollHeight)`);
+        await expectInSight(page.locator('[data-total]'));
+        await expectInSight(button(page, en.reserve));
+      }
+    },
+  );
 
   const SETTINGS = LANGUAGES.flatMap((language) =>
     [320, 1_280].flatMap((width) => [true, false].map((script) => ({ language, width, script }))),
@@ -245,7 +251,7 @@ describe.skipIf(lacksBrowser)('the shop in Chromium', () => {
     });
   }
 
-  it('sells a ticket by keyboard alone, which staff can find and check', async () => {
+  it('sells a ticket by keyboard alone, which staff can find and check', CAMPAIGN, async () => {
     const { page, document } = await newBuyer();
     const { keyboard } = page;
     const tabTo = async (selector: string): Promise<void> => {
@@ -302,83 +308,91 @@ describe.skipIf(lacksBrowser)('the shop in Chromium', () => {
     ]);
   });
 
-  it("keeps a family's input and seats through a reload, the other language, a failure and Back", async () => {
-    const { page, name, document, arrive } = await newBuyer({ width: 390 });
-    const press = (control: Locator) => Promise.all([page.waitForEvent('load'), control.click()]);
-    const typed = () => Promise.all([0, 1].map((at) => page.locator(`#document-${at}`).inputValue()));
-    await openForm(page, addDays(date, 2));
-    const entries = await page.evaluate('history.length');
-    await page.locator('#document-0').fill(document);
-    await page.getByText(en.preferenceAndSaving).click();
-    await page.locator('#label-0').fill('Mei');
-    await press(button(page, en.addPassenger));
-    expect(await page.evaluate('document.activeElement.id')).toBe('document-1');
-    await page.locator('#seats > summary').click();
-    await press(page.locator('[value="coach:6"]'));
-    for (const seat of ['6-5F', '6-4D']) await page.locator(`[name=seat][value="${seat}"]`).check();
-    const seated = /Mei\s+Coach\s6, seat\s5F\s+2\s+Passenger 2\s+Coach\s6, seat\s4D/;
-    expect(await page.locator('.places').innerText()).toMatch(seated);
-    await press(page.locator('[value="coach:7"]'));
-    await Promise.all([
-      page.waitForResponse((response) => response.request().postData()?.includes('TYPO11') === true),
-      page.locator('#document-1').fill('TYPO11'),
-    ]);
-    await page.reload();
-    expect(await typed()).toEqual([document, 'TYPO11']);
-    await page.locator('#document-1').fill('TYPO22');
-    await press(button(page, '中文'));
-    await arrive(TEXTS_IN.zh.whoTravels);
-    await press(button(page, 'English'));
-    expect([await typed(), await page.evaluate('history.length')]).toEqual([[document, 'TYPO22'], entries]);
-    expect(await page.locator('.places').innerText()).toMatch(seated);
+  it(
+    "keeps a family's input and seats through a reload, the other language, a failure and Back",
+    CAMPAIGN,
+    async () => {
+      const { page, name, document, arrive } = await newBuyer({ width: 390 });
+      const press = (control: Locator) => Promise.all([page.waitForEvent('load'), control.click()]);
+      const typed = () => Promise.all([0, 1].map((at) => page.locator(`#document-${at}`).inputValue()));
+      await openForm(page, addDays(date, 2));
+      const entries = await page.evaluate('history.length');
+      await page.locator('#document-0').fill(document);
+      await page.getByText(en.preferenceAndSaving).click();
+      await page.locator('#label-0').fill('Mei');
+      await press(button(page, en.addPassenger));
+      expect(await page.evaluate('document.activeElement.id')).toBe('document-1');
+      await page.locator('#seats > summary').click();
+      await press(page.locator('[value="coach:6"]'));
+      for (const seat of ['6-5F', '6-4D']) await page.locator(`[name=seat][value="${seat}"]`).check();
+      const seated = /Mei\s+Coach\s6, seat\s5F\s+2\s+Passenger 2\s+Coach\s6, seat\s4D/;
+      expect(await page.locator('.places').innerText()).toMatch(seated);
+      await press(page.locator('[value="coach:7"]'));
+      await Promise.all([
+        page.waitForResponse((response) => response.request().postData()?.includes('TYPO11') === true),
+        page.locator('#document-1').fill('TYPO11'),
+      ]);
+      await page.reload();
+      expect(await typed()).toEqual([document, 'TYPO11']);
+      await page.locator('#document-1').fill('TYPO22');
+      await press(button(page, '中文'));
+      await arrive(TEXTS_IN.zh.whoTravels);
+      await press(button(page, 'English'));
+      expect([await typed(), await page.evaluate('history.length')]).toEqual([[document, 'TYPO22'], entries]);
+      expect(await page.locator('.places').innerText()).toMatch(seated);
 
-    await page.route('**/book/**', (route) => route.fulfill({ status: 429 }), { times: 1 });
-    await button(page, en.reserve).click();
-    await page.getByRole('heading', { name: en.titleHeld }).waitFor();
-    await page.goBack();
-    expect(await typed()).toEqual([document, 'TYPO22']);
-    await page.locator('#document-1').fill(`${document}C`);
-    await button(page, en.updateReservation).click();
-    await page.getByRole('heading', { name: en.titleHeld }).waitFor();
-    expect((await railway.orders.list({ buyer: name })).orders.map(({ order }) => order)).toMatchObject([
-      { state: 'held', tickets: [{ seat: '5F' }, { seat: '4D' }] },
-      { state: 'cancelled' },
-    ]);
-  });
+      await page.route('**/book/**', (route) => route.fulfill({ status: 429 }), { times: 1 });
+      await button(page, en.reserve).click();
+      await page.getByRole('heading', { name: en.titleHeld }).waitFor();
+      await page.goBack();
+      expect(await typed()).toEqual([document, 'TYPO22']);
+      await page.locator('#document-1').fill(`${document}C`);
+      await button(page, en.updateReservation).click();
+      await page.getByRole('heading', { name: en.titleHeld }).waitFor();
+      expect((await railway.orders.list({ buyer: name })).orders.map(({ order }) => order)).toMatchObject([
+        { state: 'held', tickets: [{ seat: '5F' }, { seat: '4D' }] },
+        { state: 'cancelled' },
+      ]);
+    },
+  );
 
-  it("submits the order at the buyer's turn despite failed requests, or by a button without script", async () => {
-    const day = addDays(date, 1);
-    await railway.rooms.create({
-      id: 'spring',
-      date: day,
-      opensMs: Date.now() + 2_000,
-      endsMs: Date.now() + 3_600_000,
-    });
-    await railway.rooms.pause('spring');
-    await until(async () => (await railway.rooms.get('spring', { fresh: true })).paused);
-    const [scripted, manual] = [await newBuyer({ width: 320 }), await newBuyer({ script: false })];
-    for (const { page, document, arrive } of [scripted, manual]) {
-      await openForm(page, day);
-      await page.getByLabel(en.document).fill(document);
-      await page.keyboard.press('Enter');
-      await arrive(en.waitingRoom);
-    }
-    await scripted.page.getByText(en.roomPaused).waitFor();
-    expect(await scripted.faults()).toEqual([]);
-    await link(scripted.page, '中文').click();
-    await scripted.arrive(TEXTS_IN.zh.waitingRoom);
-    const failures = [(route: Route) => route.abort(), (route: Route) => route.fulfill({ status: 429 })];
-    await scripted.page.route(/\/book\/[^/]+$/, (route) => failures.shift()?.(route) ?? route.fallback());
-    await railway.rooms.resume('spring');
-    await scripted.page.getByRole('heading', { name: TEXTS_IN.zh.titleHeld }).waitFor();
-    expect(failures).toEqual([]);
-    await until(async () => (await railway.rooms.get('spring')).waiting === 0);
-    expect((await railway.orders.list({ buyer: manual.name })).orders).toEqual([]);
-    await button(manual.page, en.checkAgain).click();
-    await manual.arrive(en.titleHeld);
-  });
+  it(
+    "submits the order at the buyer's turn despite failed requests, or by a button without script",
+    CAMPAIGN,
+    async () => {
+      const day = addDays(date, 1);
+      await railway.rooms.create({
+        id: 'spring',
+        date: day,
+        opensMs: Date.now() + 2_000,
+        endsMs: Date.now() + 3_600_000,
+      });
+      await railway.rooms.pause('spring');
+      await until(async () => (await railway.rooms.get('spring', { fresh: true })).paused);
+      const [scripted, manual] = [await newBuyer({ width: 320 }), await newBuyer({ script: false })];
+      for (const { page, document, arrive } of [scripted, manual]) {
+        await openForm(page, day);
+        await page.getByLabel(en.document).fill(document);
+        await page.keyboard.press('Enter');
+        await arrive(en.waitingRoom);
+      }
+      await scripted.page.getByText(en.roomPaused).waitFor();
+      expect(await scripted.faults()).toEqual([]);
+      await link(scripted.page, '中文').click();
+      await scripted.arrive(TEXTS_IN.zh.waitingRoom);
+      const failures = [(route: Route) => route.abort(), (route: Route) => route.fulfill({ status: 429 })];
+      await scripted.page.route(/\/book\/[^/]+$/, (route) => failures.shift()?.(route) ?? route.fallback());
+      await railway.rooms.resume('spring');
+      await scripted.page.getByRole('heading', { name: TEXTS_IN.zh.titleHeld }).waitFor();
+      expect(failures).toEqual([]);
+      await until(async () => (await railway.rooms.get('spring')).waiting === 0);
+      expect((await railway.orders.list({ buyer: manual.name })).orders).toEqual([]);
+      await button(manual.page, en.checkAgain).click();
+      await manual.arrive(en.titleHeld);
+    },
+  );
 
-  it('shows markup in names and reasons as text', async () => {
+  it('shows markup in names and reasons as text', CAMPAIGN, async () => {
     const hostile = (label: string): string => `${label}"'><img src=x>&lt;`;
     const [origin, train, passenger, reason] = ['A', 'T', 'P', 'R'].map(hostile) as [
       string,
@@ -460,7 +474,7 @@ describe.skipIf(lacksBrowser)('the shop in Chromium', () => {
     await expectText(hostile('C'));
   });
 
-  it("shows no buyer another's order", async () => {
+  it("shows no buyer another's order", CAMPAIGN, async () => {
     const [owner, other] = [await newBuyer(), await newBuyer({ width: 320 })];
     await openForm(owner.page);
     await owner.page.getByLabel(en.document).fill(owner.document);
