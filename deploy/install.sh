@@ -11,7 +11,7 @@ esac
 [ -f package-lock.json ] || { echo "$PWD has no package-lock.json: run this script in a checkout of railkv" >&2; exit 2; }
 [ ! -e "$target" ] || { echo "$target exists: name a new directory, because a running railkv loads files from its own" >&2; exit 2; }
 
-[ -d node_modules ] || npm ci --ignore-scripts --no-audit --no-fund
+[ -d node_modules/typescript-native ] || npm ci --include=dev --ignore-scripts --no-audit --no-fund
 mkdir -p "$target"
 npm pack --silent --pack-destination "$target" > /dev/null
 cp package-lock.json "$target"

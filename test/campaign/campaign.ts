@@ -31,8 +31,10 @@ export const historyOf = (root: string, revision: string): string[] =>
   git(root, 'rev-list', '--topo-order', '--end-of-options', revision, '--').split('\n');
 
 /** Lists the files of the checkout that differ from a commit. */
-export const changedFiles = (root: string, commit: string): string[] =>
-  git(root, 'diff', '--name-only', '--no-renames', '--end-of-options', commit, '--').split('\n');
+export const changedFiles = (root: string, commit: string): string[] => [
+  ...git(root, 'diff', '--name-only', '--no-renames', '--end-of-options', commit, '--').split('\n'),
+  ...git(root, 'ls-files', '--others', '--exclude-standard').split('\n'),
+];
 
 function checkUnchanged({ root, commit }: Campaign): void {
   const changes = git(root, 'status', '--porcelain');

@@ -55,7 +55,9 @@ const DEPLOYMENT = [
   ...src('ops/deploy/', 'ops/launch/', 'ops/config/', 'edge/', 'server/transport/'),
   'deploy/',
   'package',
+  'scripts/',
 ];
+const RIG = ['test/rig/', 'test/cluster/', 'test/eventually'];
 const FORMATS = [...src('proto/versions', 'store/', 'shard/'), 'proto/'];
 const GRPC = [
   ...src('server/typed/', 'server/grpc/'),
@@ -116,6 +118,7 @@ const LONG_TESTS: readonly (readonly [name: string, filters: string, paths: read
       'docs/',
       'README',
       'scripts/',
+      'test/rig/cluster/',
       'package',
       'examples/',
     ],
@@ -136,11 +139,13 @@ export function jobsOf(commit: string, { older, plantedSince, baseImage = BASE_I
   const needsOlder = lacking(older === undefined ? '--older' : undefined);
   const olderPath = shellWord(older ?? '');
   const scene = (name: string, args: string, paths: readonly string[], more?: Partial<Job>): Job =>
-    job(name, `${DEMO} ${args}`, [...paths, 'test/rig/'], more);
+    job(name, `${DEMO} ${args}`, [...paths, ...RIG], more);
   return [
     ...LONG_TESTS.map(([name, filters, paths]) =>
       job(`tests/${name}`, `${VITEST} --project long ${filters}`, [
         ...paths,
+        'vitest.config',
+        'tsconfig',
         ...filters.split(' ').filter((each) => each !== 'src/'),
       ]),
     ),
@@ -165,13 +170,13 @@ export function jobsOf(commit: string, { older, plantedSince, baseImage = BASE_I
     job(
       'hosts',
       `node dist/test/hosts/main.js --older ${olderPath}`,
-      [...DEPLOYMENT, 'docs/deploy', 'test/hosts/'],
+      [...DEPLOYMENT, 'docs/deploy', 'test/hosts/', ...RIG],
       needsOlder,
     ),
     job(
       'containers',
       `node dist/test/containers/main.js --base-image ${shellWord(baseImage)}`,
-      ['deploy/', 'compose', 'docs/containers', 'test/containers/'],
+      ['deploy/', 'compose', '.dockerignore', 'docs/containers', 'test/containers/', 'test/hosts/'],
       lacking(missingForContainers(baseImage)),
     ),
     job('history/keys', HISTORY, [...CONSENSUS, ...src('store/tickets/keys/'), 'test/history/']),

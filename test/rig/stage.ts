@@ -94,6 +94,11 @@ export const railkv =
 /** A step that prints `railkv status`, whatever it finds. */
 export const showStatus: Step = (stage) => stage.operate('status');
 
+const noServiceHasExited: Step = (stage) => {
+  for (const { name, hasFailed } of stage.cluster.services)
+    stage.expect(!hasFailed, `${name} has exited by itself`);
+};
+
 function planOf({ cluster }: Scene, options: Options): ClusterPlan {
   const { nodes, ackQuorum, cache, unsynced, provider, trouble, nats: queue } = options;
   const changes = Object.entries({ nodes, ackQuorum, cache, unsynced, provider, trouble, queue });
@@ -111,7 +116,8 @@ export async function play(scene: Scene, options: Options): Promise<Rig> {
       const stage = new Stage(await Cluster.start({ ...planOf(scene, options), directory }), options);
       rig = stage;
       const caches: Step = async () => options.cache && stage.say(await describeCaches(stage.cluster.nodes));
-      if (await stage.perform(scene)) await stage.run([() => stage.endLoads(), caches, ...scene.checks]);
+      if (await stage.perform(scene))
+        await stage.run([() => stage.endLoads(), noServiceHasExited, caches, ...scene.checks]);
       await stage.run([() => stage.endLoads('abort').finally(() => stage.cluster.end())]);
     },
   ]);

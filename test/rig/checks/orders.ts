@@ -97,6 +97,7 @@ export async function auditOrders(
     stage.say(
       `audit: ${counts.messages} messages received; ${counts.again} of them came again, under the same id`,
     );
+  if (!live.some(({ paid }) => paid)) wrong.push('nothing was paid, so the audit proves nothing');
   stage.report(wrong);
   if (stage.failures.length === before)
     stage.say('audit: nothing sold without money, nothing paid without a ticket or a refund, nothing owed');

@@ -305,14 +305,8 @@ export class Cluster {
   /** Advances the bank's clock, which triggers the bank's events that are due by then. */
   async forwardBank(forwardMs: number): Promise<void> {
     const headers = { authorization: `Bearer ${this.receiving.secret}`, 'content-type': 'application/json' };
-    for (;;) {
-      const answer = await fetch(`${this.bankAddress}/clock`, {
-        method: 'POST',
-        headers,
-        body: JSON.stringify({ forwardMs }),
-      }).catch(() => undefined);
-      if (answer?.ok) return;
-    }
+    const request = { method: 'POST', headers, body: JSON.stringify({ forwardMs }) };
+    await eventually("the bank's clock", async () => (await fetch(`${this.bankAddress}/clock`, request)).ok);
   }
 
   async end(): Promise<void> {

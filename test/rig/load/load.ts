@@ -1,6 +1,5 @@
 /** A running load. It starts the process of buyers, and collects their history. */
 import { type ChildProcess, fork } from 'node:child_process';
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -16,12 +15,16 @@ export interface Report {
   readonly served: number;
 }
 
+/** This is longer than the patience of a buyer for all its calls. */
+const STALL_MS = 10 * 60_000;
+
 export class Load {
   readonly history: Entry[] = [];
   inFlight = 0;
   served = 0;
   readonly #child: ChildProcess;
-  readonly #closed: Promise<unknown[]>;
+  /** The exit code or signal of the process, once all its reports have arrived. */
+  #code: number | string | undefined;
   #hasReported = false;
 
   private constructor(
@@ -30,7 +33,9 @@ export class Load {
     record: (entries: readonly Entry[]) => void,
   ) {
     this.#child = fork(join(projectRoot, 'dist/test/rig/load/buyer-process.js'), [path]);
-    this.#closed = once(this.#child, 'close');
+    this.#child.once('close', (code, signal) => {
+      this.#code = code ?? signal ?? '';
+    });
     this.#child.on('message', ({ entries, inFlight, served }: Report) => {
       for (const entry of entries) this.history.push(entry);
       record(entries);
@@ -51,14 +56,15 @@ export class Load {
     return load;
   }
 
-  get isRunning(): boolean {
-    return this.#child.exitCode === null && this.#child.signalCode === null;
-  }
-
-  /** @throws if the process of buyers ends first */
+  /** @throws if the process of buyers ends first, or if no buyer has been served for STALL_MS */
   async until(holds: () => boolean): Promise<void> {
-    for (; !holds(); await sleep(5))
-      if (!this.isRunning) throw new Error(`the load ${this.plan.name} has ended too early`);
+    for (let [served, sinceMs] = [this.served, Date.now()]; !holds(); await sleep(5)) {
+      if (this.served > served) [served, sinceMs] = [this.served, Date.now()];
+      if (this.#code !== undefined) throw new Error(`the load ${this.plan.name} has ended too early`);
+      if (Date.now() < sinceMs + STALL_MS) continue;
+      this.#child.kill('SIGKILL');
+      throw new Error(`the load ${this.plan.name} has stalled, with ${this.inFlight} buyers in flight`);
+    }
   }
 
   /** Waits for a moment with buyers in flight, so that a fault proves something. @returns their number */
@@ -83,7 +89,8 @@ export class Load {
   /** `stop` waits for the buyers in flight, and `abort` records their outcome as unknown. */
   async end(how: 'stop' | 'abort'): Promise<void> {
     if (this.#child.connected) this.#child.send(how satisfies Instruction, () => {});
-    const [code] = await this.#closed;
-    if (code !== 0) throw new Error(`the process of the load ${this.plan.name} has exited with ${code}`);
+    await this.until(() => this.#code !== undefined);
+    if (this.#code !== 0)
+      throw new Error(`the process of the load ${this.plan.name} has exited with ${this.#code}`);
   }
 }

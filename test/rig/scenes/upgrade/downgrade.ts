@@ -18,7 +18,7 @@ import type { Journey } from '../../load/plan.js';
 import type { Scene, Stage, Step } from '../../stage.js';
 import { settle } from '../../steps/settle.js';
 import { expectRefused } from './no-downgrade.js';
-import { connectOld, noProcessHasExited, olderCluster } from './older-cluster.js';
+import { connectOld, olderCluster } from './older-cluster.js';
 
 type Build = 'old' | 'new';
 
@@ -214,5 +214,5 @@ export const DOWNGRADE: Scene = {
     'a selling cluster of --from holds its level, and is upgraded, recovered, downgraded, upgraded and released',
   cluster: olderCluster({ days: 4 }),
   steps: [tryAndTakeBack],
-  checks: [noProcessHasExited, (stage) => auditOrders(stage)],
+  checks: [(stage) => auditOrders(stage)],
 };

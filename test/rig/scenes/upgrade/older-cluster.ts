@@ -5,7 +5,7 @@ import { fail } from '../../../../src/env/invariant.js';
 import { sdkOf } from '../../../cluster/sdk-of-build.js';
 import { ALL_SERVICES, type ClusterPlan } from '../../cluster/cluster.js';
 import type { Options } from '../../options.js';
-import type { Stage, Step } from '../../stage.js';
+import type { Stage } from '../../stage.js';
 
 export const olderCluster =
   (plan: ClusterPlan) =>
@@ -19,8 +19,3 @@ export const olderCluster =
 export async function connectOld({ cluster }: Stage): Promise<RailkvClient> {
   return (await sdkOf(cluster.options.dist)).connect({ seeds: cluster.nodes.seeds, caller: 'counter' });
 }
-
-export const noProcessHasExited: Step = (stage) =>
-  stage.report(
-    stage.cluster.services.filter(({ hasFailed }) => hasFailed).map(({ name }) => `${name} has exited`),
-  );

@@ -15,7 +15,7 @@ import type { Scene, Stage } from '../../stage.js';
 import { settle } from '../../steps/settle.js';
 import { ARRIVING, checkShapes, type GroupShapes, LEAVING, writeShapes } from './group-shapes.js';
 import { KeyWriters, keyAt } from './key-writers.js';
-import { connectOld, noProcessHasExited, olderCluster } from './older-cluster.js';
+import { connectOld, olderCluster } from './older-cluster.js';
 import { RunHistory } from './run-history.js';
 
 const KEYS_MIN = 100;
@@ -29,7 +29,7 @@ export const UPGRADE: Scene = {
   steps: [
     async (stage) => new Upgrade(stage, await connectOld(stage), await stage.cluster.journeys()).play(),
   ],
-  checks: [noProcessHasExited],
+  checks: [],
 };
 
 class Upgrade {
