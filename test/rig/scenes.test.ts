@@ -8,6 +8,7 @@ import { missingRequirement } from '../hosts/requirements.js';
 import { lacks } from '../prerequisites.js';
 
 const HOT = '--pressure 20 --buyers 400 --seconds 6';
+const CAMPAIGN = { tags: ['campaign'] };
 const STEADY = '--minutes 0.05 --rate 40';
 
 /** The output names the folder in which a failed scene has kept its files. */
@@ -69,6 +70,14 @@ it.skipIf(lacks(() => missingRequirement() === undefined))(
     expect(out).toContain('2 of 2 cases hold');
   },
 );
+
+it('sells out fairly through a waiting room while a gateway and a leader are killed', CAMPAIGN, async () => {
+  const out = await play('rush --short');
+  expect(out).toContain('kill -9 gateway-1');
+  expect(out).toMatch(/kill -9 n\d, the leader/);
+  expect(out).toContain('bypass: purchase at a node: PAYMENT_REQUIRED');
+  expect(out).toContain('audit: 150 of 150 seats sold');
+});
 
 it('refuses an unknown scene', async () => {
   expect(await play('--scenario nonsense', 2)).toContain("there is no scene 'nonsense'");

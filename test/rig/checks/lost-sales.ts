@@ -37,6 +37,7 @@ async function audit(
     if (wrong.length > 0 && Date.now() < endMs) continue;
     const oldestS = Math.max(0, ...lost.map(({ endMs }) => atMs - endMs)) / 1_000;
     if (oldestS > lossSeconds) wrong.push(`a lost sale is older than ${lossSeconds} s`);
+    if (refunded === 0) wrong.push('nothing was refunded, so the scene has lost no sale and proves nothing');
     stage.say(
       `audit: ${lost.length} acknowledged sales are missing, the oldest from ${oldestS.toFixed(1)} s before ${event}`,
     );
