@@ -52,6 +52,7 @@ export const CANCELLATION_PROTOCOL = 5;
  *   Stops store the train's display name, and the index of a line stores the opening times of its runs.
  *   It got no directory format, so release 0.6 opens such a directory, and exits when it reads the cluster level.
  * - 21: a party gets the seats that are closest together, and the fit decides only among those.
+ * - 22: seats on one side of an aisle are closer than seats that it divides, and an order stores its seller.
  */
 export const ENTRY_FORMAT = 1;
 export const SPLIT_ENTRY_FORMAT = 2;
@@ -73,8 +74,9 @@ export const FACTS_ENTRY_FORMAT = 18;
 export const DISRUPTIONS_ENTRY_FORMAT = 19;
 export const TTL_ENTRY_FORMAT = 20;
 export const PARTIES_ENTRY_FORMAT = 21;
+export const AISLES_ENTRY_FORMAT = 22;
 /** The newest entry format that this program can apply. */
-export const ENTRY_FORMAT_MAX = 21;
+export const ENTRY_FORMAT_MAX = 22;
 
 /**
  * The newest entry format of group 0 (PlacementEntry.format).
@@ -246,7 +248,7 @@ const LEVELS: readonly { readonly entry: number; readonly placement: number }[] 
   { entry: 19, placement: 13 },
   { entry: 20, placement: 14 },
   { entry: 21, placement: 15 },
-  { entry: 21, placement: 16 },
+  { entry: 22, placement: 16 },
 ];
 
 /** The cluster level that introduced each feature. A feature may be used once the cluster has reached that level. */
@@ -294,6 +296,7 @@ export const LEVEL_OF = {
   roomRuns: 30,
   translations: 30,
   redrawing: 31,
+  aisles: 31,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

@@ -9,6 +9,7 @@ import {
   LINKS_DIRECTORY_FORMAT,
   LOCKS_DIRECTORY_FORMAT,
   PARTIES_DIRECTORY_FORMAT,
+  REDRAWING_DIRECTORY_FORMAT,
   REVISIONS_DIRECTORY_FORMAT,
   SHARED_GROUPS_DIRECTORY_FORMAT,
   TERMS_DIRECTORY_FORMAT,
@@ -59,6 +60,8 @@ export const ROW_FACTS: RowKey = 'f';
 export const ROW_DISRUPTIONS: RowKey = 'u';
 /** The group seats parties together. */
 export const ROW_PARTIES: RowKey = 'p';
+/** The group keeps parties on one side of an aisle. */
+export const ROW_AISLES: RowKey = 'a';
 
 interface FormatRow {
   /** The oldest format of a data directory that may contain the row. */
@@ -80,4 +83,5 @@ export const FORMAT_ROWS: ReadonlyMap<RowKey, FormatRow> = new Map([
   [ROW_FACTS, { format: FACTS_DIRECTORY_FORMAT, isMarker: true }],
   [ROW_DISRUPTIONS, { format: DISRUPTIONS_DIRECTORY_FORMAT, isMarker: true }],
   [ROW_PARTIES, { format: PARTIES_DIRECTORY_FORMAT, isMarker: true }],
+  [ROW_AISLES, { format: REDRAWING_DIRECTORY_FORMAT, isMarker: true }],
 ]);

@@ -2,6 +2,7 @@
 
 import * as versions from '../../proto/versions.js';
 import {
+  ROW_AISLES,
   ROW_CORRECTIONS,
   ROW_DISRUPTIONS,
   ROW_FACTS,
@@ -41,6 +42,7 @@ const MARKERS = [
   [ROW_FACTS, versions.FACTS_ENTRY_FORMAT],
   [ROW_DISRUPTIONS, versions.DISRUPTIONS_ENTRY_FORMAT],
   [ROW_PARTIES, versions.PARTIES_ENTRY_FORMAT],
+  [ROW_AISLES, versions.AISLES_ENTRY_FORMAT],
 ] as const;
 
 export const rulesOf = versions.byFormat(versions.ENTRY_FORMAT_MAX, (format) => {

@@ -53,6 +53,7 @@ const RECORDED = [
   '60cd512f3786269c', // 19
   '705df69e90833a4b', // 20
   'b0c742b937a07435', // 21
+  '835454cf3541cbb5', // 22
 ];
 
 const LIVES = [randomEntries, livesOfAnOrder, livesOfARun, journeysOfARun].flatMap((lives) =>
