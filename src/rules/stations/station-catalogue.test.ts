@@ -184,3 +184,39 @@ describe('the catalogue', () => {
     expect(catalogue.find('南京南')).toHaveLength(1);
   });
 });
+
+describe('a name that is typed in another usual way', () => {
+  const catalogue = new Catalogue();
+  catalogue.enter('x', '', [
+    { code: 'KGX', name: "London King's Cross" },
+    { code: 'SAA', name: 'St Albans' },
+    { code: 'J1', name: "St John's" },
+    { code: 'J2', name: 'St Johns' },
+    { code: 'TYO', name: '東京', also: ['とうきょう'] },
+    { code: 'GAL', name: 'ガーラ湯沢' },
+    { code: 'SEL', name: '서울' },
+    { code: 'ASW', name: 'أسوان' },
+    { code: 'ALX', name: 'الاسكندريه' },
+  ]);
+
+  it.each([
+    ['Kings Cross', 'KGX'],
+    ['london kings', 'KGX'],
+    ['St Alban’s', 'SAA'],
+    ['トウキョウ', 'TYO'],
+    ['ﾄｳｷｮｳ', 'TYO'],
+    ['がーら', 'GAL'],
+    ['東京駅', 'TYO'],
+    ['서울역', 'SEL'],
+    ['اسوان', 'ASW'],
+    ['الإِسكندرية', 'ALX'],
+  ])('%s finds and suggests %s', (text, code) => {
+    expect(catalogue.find(text, true).map(({ station }) => station.code)).toEqual([code]);
+    expect(catalogue.suggest(text, 1)).toMatchObject([{ code }]);
+  });
+
+  it('still tells two stations apart by an apostrophe', () => {
+    expect(catalogue.find('st johns')).toMatchObject([{ station: { code: 'J2' } }]);
+    expect(catalogue.find('st john’s')).toMatchObject([{ station: { code: 'J1' } }]);
+  });
+});

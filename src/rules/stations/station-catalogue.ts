@@ -16,7 +16,10 @@ import {
   containsWords,
   foldedSpellings,
   foldName,
+  looseName,
   SUGGESTIONS_MAX,
+  searchKeys,
+  typedKeys,
 } from './station-names.js';
 import {
   CITY_PREFIX,
@@ -57,6 +60,8 @@ const NEAR_MAX = 5;
 const INITIALS_MAX = 4;
 const OTHER_PLACES_MAX = 15;
 const NAME_WITH_CODE = /^(.+)[(（]([^(（]+)[)）]\s*$/u;
+/** The words for station and city that Chinese, Japanese and Korean append to a name. */
+const SUFFIX = /(?:火[车車]站|高[铁鐵]站|[车車]?站|[駅驛역市]|えき)$/u;
 
 /** Removes the spaces from a folded name, because pinyin is typed with and without them. */
 const unspaced = (folded: string): string => folded.replaceAll(' ', '');
@@ -119,8 +124,16 @@ export class Catalogue {
     const written = this.#codesByName.get(form(text)) ?? NONE;
     if (this.#stations.has(text)) return new Set([text, ...this.#otherCodes(text), ...written]);
     if (written.size > 0) return written;
-    const folded = this.#codesByFolded.get(foldName(text)) ?? NONE;
-    return folded.size > 0 ? folded : this.#qualified(text);
+    for (const key of typedKeys(text)) {
+      const codes = [...(this.#codesByFolded.get(key) ?? NONE)];
+      // `st johns` means St Johns if there is one, and St John's only otherwise.
+      const strict = codes.filter((code) => {
+        const { name, also = [] } = this.#stations.get(code)!;
+        return [code, name, ...also].some((each) => foldedSpellings(each).includes(key));
+      });
+      if (codes.length > 0) return new Set(strict.length > 0 ? strict : codes);
+    }
+    return this.#qualified(text);
   }
 
   /** Finds the station of a name that is followed by its code in brackets, as tickets show a name that several stations share. */
@@ -138,13 +151,15 @@ export class Catalogue {
     if (this.#stations.has(text) || folded === '' || this.#qualified(text).size > 0) return [this.find(text)];
     const city = text.startsWith(CITY_PREFIX) && this.#codesByCity.get(text.slice(CITY_PREFIX.length));
     if (city) return [this.#found(city, true)];
-    for (const name of new Set([text, text.replace(/(火车站|高铁站|站|市)$/u, '')])) {
+    const loose = looseName(text);
+    for (const name of new Set([text, loose, text.replace(SUFFIX, ''), loose.replace(SUFFIX, '')])) {
       const matches = this.#matches(name);
       if (matches.length > 0) return byPlace(matches);
     }
     const containing = new Set<string>();
     for (const [name, codes] of this.#codesByFolded)
-      if (containsWords(name, folded)) for (const code of codes) containing.add(code);
+      if (containsWords(name, folded) || containsWords(name, loose))
+        for (const code of codes) containing.add(code);
     return containing.size === 1 ? [this.#found(containing, false)] : [];
   }
 
@@ -211,7 +226,12 @@ export class Catalogue {
     const codesOf = (name: string): string[] => [...(this.#codesByFolded.get(name) ?? NONE)];
     const lineCount = (code: string): number => this.#linesAt.get(code)?.size ?? 0;
     const typed = unspaced(folded);
-    const begun = new Set([...this.#qualified(text), ...this.#withPrefix(folded).flatMap(codesOf)]);
+    const begun = new Set([
+      ...this.#qualified(text),
+      ...typedKeys(text)
+        .flatMap((key) => this.#withPrefix(key))
+        .flatMap(codesOf),
+    ]);
     for (const [spelling, codes] of this.#codesBySpelling)
       if (spelling.startsWith(typed)) for (const code of codes) begun.add(code);
     const completed = [...begun]
@@ -227,7 +247,7 @@ export class Catalogue {
       .map(({ code }) => code);
     const codes =
       completed.length > 0
-        ? [...new Set([...codesOf(folded), ...completed])]
+        ? [...new Set([...typedKeys(text).flatMap(codesOf), ...completed])]
         : this.near(text, limit).map(({ code }) => code);
     return codes.slice(0, limit).flatMap((code) => this.#stations.get(code) ?? []);
   }
@@ -238,7 +258,7 @@ export class Catalogue {
       ...this.#codesByFolded,
       ...[...this.#codesBySpelling].filter(([name]) => name.length > INITIALS_MAX),
     ].flatMap(([name, codes]) => [...codes].map((code) => ({ code, name })));
-    return nearNames(foldName(codeOrName), called, limit).flatMap(({ code }) => {
+    return nearNames(looseName(codeOrName), called, limit).flatMap(({ code }) => {
       const station = this.#stations.get(code);
       return station === undefined ? [] : [{ code, name: station.name }];
     });
@@ -332,12 +352,10 @@ export class Catalogue {
   ): void {
     for (const text of [name, ...also]) change(setIn(this.#codesByName, form(text)));
     for (const text of [code, name, ...also])
-      for (const folded of foldedSpellings(text)) change(setIn(this.#codesByFolded, folded));
+      for (const folded of searchKeys(text)) change(setIn(this.#codesByFolded, folded));
     if (city !== undefined) change(setIn(this.#codesByCity, city));
-    for (const text of cityNames.flatMap(foldedSpellings))
-      change(setIn(this.#codesByCityName, unspaced(text)));
-    for (const text of spellings.flatMap(foldedSpellings))
-      change(setIn(this.#codesBySpelling, unspaced(text)));
+    for (const text of cityNames.flatMap(searchKeys)) change(setIn(this.#codesByCityName, unspaced(text)));
+    for (const text of spellings.flatMap(searchKeys)) change(setIn(this.#codesBySpelling, unspaced(text)));
     this.#folded = undefined;
     this.#shown.clear();
   }

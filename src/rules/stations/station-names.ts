@@ -59,6 +59,41 @@ export function foldedSpellings(name: string): readonly string[] {
   return [...new Set([foldName(name), foldName(twoLetters)])].filter((text) => text !== '');
 }
 
+const APOSTROPHES = /['’‘ʼʻ`´＇׳״]/g;
+/** The vowel marks of Hebrew and Arabic, the hamza on a letter, and the stroke that stretches an Arabic word. */
+const OPTIONAL_MARKS = /[\u0591-\u05c7\u0640\u064b-\u065f\u0670]/g;
+const KATAKANA = /[\u30a1-\u30f6]/g;
+const KATAKANA_OFFSET = 0x60;
+/** Arabic letters that are commonly typed for each other, also because Persian keyboards have their own forms. */
+const ARABIC_VARIANTS: Readonly<Record<string, string>> = {
+  '\u0671': '\u0627', // alef wasla
+  '\u0629': '\u0647', // teh marbuta
+  '\u0649': '\u064a', // alef maksura
+  '\u06cc': '\u064a', // Persian yeh
+  '\u06a9': '\u0643', // Persian kaf
+};
+
+/**
+ * Normalises a name further than `foldName`: it drops apostrophes and optional marks, and writes katakana as hiragana. Only searches
+ * use it, because an import identifies stations by `foldName`, and must not merge two that it has kept apart.
+ */
+export function looseName(name: string): string {
+  return foldName(name.replace(APOSTROPHES, ''))
+    .normalize('NFD')
+    .replace(OPTIONAL_MARKS, '')
+    .normalize('NFC')
+    .replace(KATAKANA, (letter) => String.fromCharCode(letter.charCodeAt(0) - KATAKANA_OFFSET))
+    .replace(/\p{Script=Arabic}/gu, (letter) => ARABIC_VARIANTS[letter] ?? letter);
+}
+
+/** Returns every form under which a search finds a name. */
+export const searchKeys = (name: string): readonly string[] =>
+  [...new Set([...foldedSpellings(name), looseName(name)])].filter((text) => text !== '');
+
+/** Returns the forms in which a typed text is looked up, the stricter one first. */
+export const typedKeys = (text: string): readonly string[] =>
+  [...new Set([foldName(text), looseName(text)])].filter((key) => key !== '');
+
 /** Scripts that are written without spaces. */
 const UNSPACED = /^[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\p{Script=Thai}]/u;
 

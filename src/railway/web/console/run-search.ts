@@ -9,7 +9,7 @@ import {
 } from '../../../client/index.js';
 import { inParallel } from '../../../env/in-parallel.js';
 import { ignoreRefusal } from '../../../proto/errors.js';
-import { foldedSpellings, foldName } from '../../../rules/stations/station-names.js';
+import { searchKeys, typedKeys } from '../../../rules/stations/station-names.js';
 import { beginsTrainName } from '../../../rules/trains/train-names.js';
 import { runsOfDay } from '../../sales/run-days.js';
 
@@ -105,8 +105,8 @@ async function stationsCalled(
   const begun = (await tickets.suggestStations(text, { ...call, limit: STATIONS_MAX })).filter(
     ({ code, name, also = [], spellings = [] }) =>
       [code, name, ...also, ...spellings]
-        .flatMap(foldedSpellings)
-        .some((each) => each.startsWith(foldName(text))),
+        .flatMap(searchKeys)
+        .some((each) => typedKeys(text).some((key) => each.startsWith(key))),
   );
   return [...new Set([...whole, ...begun].map(({ code }) => code))].slice(0, STATIONS_MAX);
 }
