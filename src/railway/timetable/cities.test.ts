@@ -57,8 +57,14 @@ it.each([
   ['Bielsko-Biała Główna', 'Bielsko-Biała Lipnik', 'Bielsko-Biała'],
   ['Frankfurt (Main) Hbf', 'Frankfurt (Main) Süd', 'Frankfurt (Main)'],
   ['Paris Gare de Lyon', 'Paris Gare du Nord', 'Paris'],
+  ['Torino Porta Nuova', 'Torino Porta Susa', 'Torino'],
+  ['כפר סבא', 'כפר חבד', 'כפר סבא'],
+  ['קריית חיים', 'קריית מוצקין', 'קריית חיים'],
+  ['كفر الشيخ', 'كفر الدوار', 'كفر الشيخ'],
+  ['Новый Петергоф', 'Новый Иерусалим', 'Новый Петергоф'],
+  ['Άγιος Στέφανος', 'Άγιος Θωμάς', 'Άγιος Στέφανος'],
   ['Köln Süd', 'Köln Südstadt', 'Köln'],
-])('puts %s and %s in %s', async (one, other, town) => {
+])('puts %s, which is near %s, in %s', async (one, other, town) => {
   const { lines } = await planOf({
     ...FEED,
     'stops.txt': FEED['stops.txt'].replace('武汉', one).replace('花山', other),

@@ -6,10 +6,9 @@
 import { compareText } from '../../env/sorted.js';
 import { ALTERNATIVE_NAMES_MAX, beginsWith, foldName } from '../../rules/stations/station-names.js';
 import { distanceKm, NEARBY_KM, ONE_STATION_KM, type SearchFields } from '../../rules/stations/stations.js';
-import type { Translation } from '../../rules/stations/translations.js';
+import { isChinese, type Translation } from '../../rules/stations/translations.js';
 import { NAME_LENGTH_MAX } from '../../rules/trains/run-limits.js';
 import { isGiven, readTable } from './csv-table.js';
-import { isChinese } from './feed-language.js';
 import type { FeedSource } from './feed-source.js';
 import type { Findings } from './finding.js';
 import { groupBy } from './group-by.js';
@@ -25,7 +24,12 @@ const GENERIC =
   new old great little upper lower north south east west [nsew] central grand high long neu alt groß gross klein ober nieder
   fort ft port pt point mount mt mountain monte? glen lake river valley forest spring cape bay park pont villa castle market
   sports? stadium airport terminal university college convention civic medical city town downtown union main avenue
-  club camp lac rivi[eè]re baie cap`
+  club camp lac rivi[eè]re baie cap port[ae] puert[ao] piazza pla[zç]a place via vila nov[aáoéý] nuov[ao] nuev[ao] now[aey] star[aáeéyý]
+  нов(?:ый|ая|ое|ые|ий|а|о|и) стар(?:ый|ая|ое|ые|ий|а|о|и) (?:верх|ниж)н(?:ий|яя|ее) больш(?:ой|ая|ое|ие) мал(?:ый|ая|ое|ые)
+  велик(?:ий|ая|ие|а|о) красн(?:ый|ая|ое) горн[аио] долн[аио] свет[аи] санкт усть станция платформа вокзал
+  [αά]γ[ιί](?:ος|α|οι) ν[εέ](?:ος|α|ο) [αά]νω κ[αά]τω
+  כפר קריי?ת בית תל רמת באר ראש גבעת הר עין נוו?ה מעלה מגדל מרכז תחנת
+  كفر قرية مدينة محطة سيدي عين بئر [أا]بو [أا]م بني دير ر[أا]س تل وادي`
     .split(/\s+/)
     .join('|');
 const IS_GENERIC = new RegExp(`^(?:${GENERIC})$`, 'iu');

@@ -1,13 +1,10 @@
 /** Finds the language of a feed's names. The feed states it in feed_lang or agency_lang, and the script decides only if it is silent. */
-import type { Station } from '../../rules/stations/stations.js';
 import { LANGUAGE_TAG, writingOf } from '../../rules/stations/translations.js';
 import { readAdvisoryTable } from './csv-table.js';
 import type { FeedSource } from './feed-source.js';
 import { Findings } from './finding.js';
 
 const KANA = /[\p{Script=Hiragana}\p{Script=Katakana}]/u;
-/** The scripts that have Han characters, but do not read them as Chinese. */
-const OTHER_READINGS: readonly string[] = ['Jpan', 'Kore'];
 
 /** Returns the canonical form of a language tag, or an empty string if it names no known language, as `mul` does. */
 export function languageTagOf(text: string): string {
@@ -36,6 +33,3 @@ async function only(feed: FeedSource, file: string, column: string): Promise<str
   tags.delete('');
   return tags.size === 1 ? [...tags][0] : undefined;
 }
-
-export const isChinese = ({ name, language = 'zh' }: Pick<Station, 'name' | 'language'>): boolean =>
-  /^\p{Script=Han}/u.test(name) && !OTHER_READINGS.includes(writingOf(language).script);

@@ -77,6 +77,12 @@ export function writingOf(tag: string): Writing {
   return writing;
 }
 
+/** The scripts that have Han characters, but do not read them as Chinese. */
+const OTHER_READINGS: readonly string[] = ['Jpan', 'Kore'];
+
+export const isChinese = ({ name, language = 'zh' }: Pick<Translatable, 'name' | 'language'>): boolean =>
+  /^\p{Script=Han}/u.test(name) && !OTHER_READINGS.includes(writingOf(language).script);
+
 /**
  * Returns the translation of a text that is shown with the station, or undefined if the text is best shown as it is. A reader of Latin
  * letters whose language has none gets the English or romanised form of a text in another script.

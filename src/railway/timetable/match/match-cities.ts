@@ -1,7 +1,7 @@
 /** Keeps the published cities and positions that an import cannot judge, and describes those that it removes. */
 import { type Station, searchFieldsOf } from '../../../rules/stations/stations.js';
+import { isChinese } from '../../../rules/stations/translations.js';
 import type { Termini } from '../cities.js';
-import { isChinese } from '../feed-language.js';
 
 /** The feed's stations as they are to be registered, by their code in the feed. */
 type Registered = ReadonlyMap<string, Station>;
