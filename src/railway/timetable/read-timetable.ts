@@ -66,11 +66,13 @@ export async function readTimetable(path: string, options: TimetableOptions): Pr
     const trainLines = TrainLines.parse(lineBy);
     const columns = { lineBy: trainLines === undefined ? lineBy : 'route', numberBy };
     const routes = await readRoutes(feed, agencies, columns, findings);
+    const routeNames = [...routes.values()].flatMap(({ shortName, longName }) => [shortName, longName]);
+    translations.warnOfUnknown(findings, 'routes', routes, new Set(routeNames));
     const calendar = await readCalendar(feed, from, options.days, findings);
     await checkPeriod(feed, from, addDays(from, options.days - 1), findings);
     const modes = new Set<Mode>(options.modes ?? ['rail']);
     const parts = { feed, findings, stations, routes, calendar, modes, numberBy, trainLines };
-    const trips = await readTrips(parts);
+    const trips = await readTrips(parts, translations);
     const inSeat = await readInSeatTransfers(feed, findings);
     const { timezone } = agencies;
     const lines = new Set(

@@ -78,6 +78,31 @@ describe('a station is found by', () => {
     expect(await names({ 'translations.txt': older })).toEqual([['Colonia'], undefined, undefined]);
   });
 
+  it('the translations of a table that is written as a file, and a warning for each kind of row that is left out', async () => {
+    const files = {
+      'translations.txt': table(
+        'table_name,field_name,language,translation,record_id,field_value',
+        'Stops,Stop_Name,en,Cologne,K,',
+        'stops.txt,stop_name,it,Colonia,K,',
+        'stops,stop_desc,en,a big one,K,',
+        'stations,stop_name,en,Cologne,K,',
+        'stops,name,en,Cologne,K,',
+        'stops,stop_name,en,Cologne,,',
+        'stops,stop_name,en,Nowhere,X,',
+        'stops,stop_name,fr,Nulle part,Y,',
+        'stops,stop_name,en,Nowhere,,Nirgends',
+        'routes,route_long_name,en,Rhine,X,',
+        'trips,trip_headsign,en,Cologne,X,',
+        'stop_times,stop_headsign,en,Cologne,X,',
+        `stops,stop_name,en,${'long'.repeat(99)},D,`,
+      ),
+    };
+    expect((await stationsOf(files))[0]?.also).toEqual(['Cologne', 'Colonia']);
+    const { findings } = await planOf(files);
+    expect(findings.map(({ line }) => line).sort((a, b) => a - b)).toEqual([5, 6, 7, 8, 10, 11, 12, 13, 14]);
+    expect(findings.find(({ line }) => line === 8)?.message).toMatch(/"X" .*stops.txt.* 1 similar row/);
+  });
+
   it('its own name where the translations cannot be read', async () => {
     const plan = await planOf({ 'translations.txt': table('what,is,this', '1,2,3') });
     expect(plan.runCount).toBe(13);

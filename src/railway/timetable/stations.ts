@@ -93,10 +93,9 @@ export async function readStations(
   }
   warnOfCoordinates(misplaced, findings);
   const translations = known ?? (await readTranslations(feed, findings));
-  const language = await readLanguage(
-    feed,
-    Array.from(stops.values(), ({ name }) => name),
-  );
+  const names = Array.from(stops.values(), ({ name }) => name);
+  translations.warnOfUnknown(findings, 'stops', stops, new Set(names));
+  const language = await readLanguage(feed, names);
   const platformsOf = new Map<Stop, Stop[]>();
   for (const stop of stops.values()) {
     const station = parentOf(stop, stops, findings);

@@ -1,4 +1,5 @@
 /** Reads the trips of a feed that run on the requested dates. Each has either its calls or the reason why it cannot be sold. */
+
 import { NAME_LENGTH_MAX, NAME_SHAPE, STOP_TIME_S_MAX } from '../../rules/trains/run-limits.js';
 import { labelsOf, type StopLabels } from '../../rules/trains/stop-labels.js';
 import type { CsvRow } from '../../text/table.js';
@@ -16,6 +17,7 @@ import { effectiveStopUses, readStopUses, type StopUses } from './stop-uses.js';
 import type { RefusalReason } from './timetable-plan.js';
 import type { TrainLines } from './train-lines.js';
 import { isMangledBySpreadsheet, numberOfRoute, numberOfTrip } from './train-number.js';
+import type { Translations } from './translations.js';
 import type { Mode } from './transport-mode.js';
 
 export interface FeedTrip {
@@ -67,11 +69,12 @@ export interface FeedParts {
 }
 
 /** Returns the trips in the order of trips.txt. @throws TimetableError if the `numberBy` column is missing or always empty */
-export async function readTrips(parts: FeedParts): Promise<readonly FeedTrip[]> {
+export async function readTrips(parts: FeedParts, translations?: Translations): Promise<readonly FeedTrip[]> {
   const { feed, findings } = parts;
   const reader = new TripReader(parts);
   const required = ['route_id', 'service_id', 'trip_id'];
   for await (const row of readTable(feed, 'trips.txt', { required }, findings)) reader.trip(row);
+  translations?.warnOfUnknown(findings, 'trips', reader);
   reader.nameTrains();
   if (feed.has('frequencies.txt')) {
     const repeating = ['trip_id', 'start_time', 'end_time', 'headway_secs'];
@@ -96,6 +99,11 @@ class TripReader {
   #hasNamedColumn = false;
 
   constructor(readonly parts: FeedParts) {}
+
+  /** Whether trips.txt has the trip, on any date. */
+  has(id: string): boolean {
+    return this.#trips.has(id) || this.#others.has(id);
+  }
 
   trip(row: CsvRow): void {
     const { findings, routes, calendar, numberBy } = this.parts;
