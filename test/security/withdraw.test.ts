@@ -2,11 +2,13 @@ import { X509Certificate } from 'node:crypto';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { FakeTerminal, runWith } from '../../src/cli/testing/fakes.js';
 import { SecureIdentity, tokenKeysOf } from '../../src/edge/grpc/secure-identity.js';
 import { isWithdrawn } from '../../src/edge/identity/withdrawals.js';
+import { type Env, silentLogger } from '../../src/env/env.js';
 import { EXIT } from '../../src/proto/exit-codes.js';
+import { CredentialFiles } from '../../src/server/main/credential-files.js';
 import { readWithdrawals } from '../../src/server/main/withdrawal-file.js';
 
 let dir = '';
@@ -90,11 +92,44 @@ it('keeps a list that an editor on Windows has saved, and does not overwrite an 
   expect(ran.stderr).toContain('line 1 is not a name and a time');
 });
 
-it('keeps the list in use if its file vanishes, and lifts a withdrawal only with a file that lacks it', async () => {
+it('keeps the list in use if its file vanishes or is empty', async () => {
   await cert('withdraw', 'ana');
   const current = list();
   rmSync(at('withdrawn.txt'));
   expect(() => readWithdrawals(at('withdrawn.txt'), current)).toThrow(/withdrawn\.txt/);
+  for (const text of ['', '\ufeff\r\n']) {
+    writeFileSync(at('withdrawn.txt'), text);
+    expect(() => readWithdrawals(at('withdrawn.txt'), current)).toThrow(/is empty.*1970/);
+  }
+  expect((await cert('withdraw', 'bo')).stderr).toMatch(/warning: .*withdrawn.txt was empty/);
+});
+
+it('lifts the last withdrawal as the manual says, and logs an empty list and each lifted name', async () => {
+  await cert('client', 'gateway', '--role', 'shop', '--host', '127.0.0.1');
+  const token = (await cert('token', 'admin-2', '--role', 'clerk')).stdout.trim();
+  const warn = vi.fn();
+  const env = { clock: { wallMs: () => nowMs }, log: { ...silentLogger, warn } } as unknown as Env;
+  const client = { ca: at('client-ca.crt'), cert: at('gateway.crt'), key: at('gateway.key') };
   writeFileSync(at('withdrawn.txt'), '');
-  expect(readWithdrawals(at('withdrawn.txt'), current).size).toBe(0);
+  const files = new CredentialFiles(env, { client, tokens: at('token.pub'), namedIn: '', renewal: '' });
+  expect(warn).toHaveBeenCalledWith(expect.anything(), 'the list of withdrawn holders is empty');
+  const identity = new SecureIdentity({
+    cluster: 'main',
+    tokenKeys: () => files.tokenKeys(),
+    withdrawals: () => files.withdrawals(),
+    nowMs: () => nowMs,
+  });
+  await cert('withdraw', 'admin-2');
+  files.reload();
+  writeFileSync(at('withdrawn.txt'), '');
+  files.reload();
+  expect(() => identity.claimsOf(token)).toThrow(/was withdrawn/);
+  expect(files.report().findings).toContainEqual(
+    expect.objectContaining({ use: 'withdrawn', state: 'refused' }),
+  );
+  const manual = readFileSync(new URL('../../docs/security.md', import.meta.url), 'utf8');
+  writeFileSync(at('withdrawn.txt'), /To lift the last one.*?`(admin-2 .*?)`/.exec(manual)![1]!);
+  files.reload();
+  expect(identity.claimsOf(token).caller).toBe('admin-2');
+  expect(warn).toHaveBeenLastCalledWith({ holders: ['admin-2'] }, 'withdrawals were lifted');
 });

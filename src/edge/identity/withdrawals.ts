@@ -67,3 +67,11 @@ export function refuseWithdrawn(
     { metadata: { withdrawn: at } },
   );
 }
+
+/** Returns the names whose withdrawn credentials work again if one list replaces another. */
+export const liftedNames = (before: Withdrawals, after: Withdrawals): string[] =>
+  [...before].filter(([name, fromMs]) => (after.get(name) ?? 0) < fromMs).map(([name]) => name);
+
+/** A line with this time refuses nothing. Unlike an empty file, it cannot result from an interrupted copy. */
+export const HOW_TO_LIFT =
+  'to lift the last withdrawal, keep its line and set its time to 1970-01-01T00:00:00Z';

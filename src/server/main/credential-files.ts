@@ -6,7 +6,7 @@ import { isWildcardHost, parseAddress } from '../../edge/address.js';
 import { tokenKeysOf } from '../../edge/grpc/secure-identity.js';
 import { CredentialWatch, type ProcessCredentials } from '../../edge/identity/credential-watch.js';
 import type { TlsSource } from '../../edge/identity/tls-source.js';
-import type { Withdrawals } from '../../edge/identity/withdrawals.js';
+import { liftedNames, type Withdrawals } from '../../edge/identity/withdrawals.js';
 import type { CertificateNeeds } from '../../env/certificate-faults.js';
 import { describe } from '../../env/describe.js';
 import type { Env } from '../../env/env.js';
@@ -24,7 +24,7 @@ import { readKeyFile } from '../../text/text-file.js';
 import type { ConfiguredTls, StoreConfig } from '../config/store-config.js';
 import { warnOfReadableSecrets } from './readable-secrets.js';
 import { NodeStartError } from './start-error.js';
-import { readWithdrawals, summarise, withdrawalsBeside } from './withdrawal-file.js';
+import { isEmptied, readWithdrawals, summarise, withdrawalsBeside } from './withdrawal-file.js';
 
 /** The paths of a server's credential files. */
 export interface CredentialPaths {
@@ -124,6 +124,11 @@ export class CredentialFiles extends CredentialWatch {
       const withdrawn = withdrawalsBeside(client.ca);
       this.#withdrawalFile = new FileSet([withdrawn], (current) => {
         const list = readWithdrawals(withdrawn, current?.list);
+        // A process starts with an empty file, because up to 0.8 that was the way to lift the last withdrawal.
+        if (isEmptied(withdrawn, list))
+          env.log.warn({ file: withdrawn }, 'the list of withdrawn holders is empty');
+        const holders = liftedNames(current?.list ?? list, list);
+        if (holders.length > 0) env.log.warn({ holders }, 'withdrawals were lifted');
         return { list, summary: summarise(list) };
       });
       this.watch('withdrawn', this.#withdrawalFile);

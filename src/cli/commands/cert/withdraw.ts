@@ -35,7 +35,11 @@ export function addCertWithdraw(parent: Command, cli: Cli): void {
         if (yes === true) invocation.note(`warning: ${warning}\n`);
         else await confirm(invocation, warning);
       }
-      const { path, fromMs } = withdraw(dir, caller, terminal.now());
+      const { path, fromMs, wasEmpty } = withdraw(dir, caller, terminal.now());
+      if (wasEmpty)
+        invocation.note(
+          `warning: ${path} was empty, so the new list lifts every earlier withdrawal: if an interrupted copy has emptied it, withdraw those names again\n`,
+        );
       // A credential that is issued after this command must not be older than the withdrawal.
       await terminal.pause(Math.max(0, Math.min(1_000, fromMs - terminal.now())));
       const withdrawn = new Date(fromMs).toISOString();

@@ -4,6 +4,8 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   formatWithdrawals,
+  HOW_TO_LIFT,
+  liftedNames,
   WITHDRAWALS_FILE,
   WITHDRAWALS_MAX,
   type Withdrawals,
@@ -11,7 +13,7 @@ import {
 import { describe } from '../../../env/describe.js';
 import { type CallerRole, principalOfNames } from '../../../proto/principal.js';
 import { readIfThere, writeDurably } from '../../../server/main/durable-file.js';
-import { readWithdrawals } from '../../../server/main/withdrawal-file.js';
+import { isEmptied, readWithdrawals } from '../../../server/main/withdrawal-file.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { readPem } from './secret-files.js';
@@ -29,7 +31,11 @@ export function withdrawalsIn(directory: string): Withdrawals {
  * Withdraws a holder from the next whole second, because certificates and tokens state their times in seconds.
  * @throws UsageError if the directory has no client CA, or an invalid or full list
  */
-export function withdraw(directory: string, caller: string, nowMs: number): { path: string; fromMs: number } {
+export function withdraw(
+  directory: string,
+  caller: string,
+  nowMs: number,
+): { path: string; fromMs: number; wasEmpty: boolean } {
   readPem(
     join(directory, 'client-ca.crt'),
     'the CA certificate',
@@ -40,13 +46,14 @@ export function withdraw(directory: string, caller: string, nowMs: number): { pa
   const latestMs = Math.max(nowMs, certificateOf(directory, caller)?.startsMs ?? 0);
   const fromMs = Math.max(Math.floor(latestMs / 1_000) * 1_000 + 1_000, list.get(caller) ?? 0);
   const path = join(directory, WITHDRAWALS_FILE);
+  const wasEmpty = isEmptied(path, list);
   if (list.set(caller, fromMs).size > WITHDRAWALS_MAX)
     throw new UsageError(
       `${path} already lists ${WITHDRAWALS_MAX} names`,
       'remove those whose old credentials have expired',
     );
   writeDurably(path, formatWithdrawals(list));
-  return { path, fromMs };
+  return { path, fromMs, wasEmpty };
 }
 
 /** Describes the caller's certificate in the directory, if there is a valid one. */
@@ -89,12 +96,14 @@ export function checkWithdrawals(directory: string, distributed: string): string
   const copy = join(distributed, WITHDRAWALS_FILE);
   if (existsSync(copy) && !existsSync(join(directory, WITHDRAWALS_FILE)))
     throw new CommandFailed('NOT_FOUND', `${directory} lacks ${WITHDRAWALS_FILE}, and nothing was written`, {
-      next: `copy it back from ${copy}; to lift all withdrawals, create an empty file instead`,
+      next: `copy it back from ${copy}; ${HOW_TO_LIFT}`,
     });
-  const lifted = [...withdrawalsIn(distributed)]
-    .filter(([name, fromMs]) => (list.get(name) ?? 0) < fromMs)
-    .map(([name]) => name);
+  const lifted = liftedNames(withdrawalsIn(distributed), list);
   if (lifted.length === 0) return [];
+  if (list.size === 0)
+    return [
+      `${WITHDRAWALS_FILE} is empty, so the withdrawn credentials of ${lifted.join(', ')} work again at each process that restarts, and running ones reject the file: run railkv cert withdraw for each name, or, ${HOW_TO_LIFT}; then deploy again`,
+    ];
   return [
     `the withdrawn credentials of ${lifted.join(', ')} work again once these folders are installed: if you did not mean that, run railkv cert withdraw for each name, and deploy again`,
   ];
