@@ -161,3 +161,14 @@ export async function publishSample(sim: SimGateway, date: string): Promise<void
   await Promise.all([...plan.runs()].map((run) => railway.tickets.publish(run)));
   await sim.sleep(2_000);
 }
+
+/** Gives the line and its first station Chinese names with English translations. */
+export async function translateTimetable({ railway }: SimGateway): Promise<void> {
+  const name = '京沪高速铁路';
+  const translations = [
+    { language: 'en', text: 'Beijing South' },
+    { language: 'en', text: 'Beijing-Shanghai railway', of: name },
+  ];
+  const stations = [{ code: JOURNEY.from, name: '北京南', translations }];
+  await railway.tickets.registerLines([{ line: runOf('G1').line, name, stations }]);
+}

@@ -69,6 +69,9 @@ function signTranslations(
           if (!found.has(key)) found.set(key, { ...row, of });
         }
       };
+      // Lists of lines show the long name, and look for its translation at a train's first station.
+      if (at === 0 && route.longName !== '')
+        add(route.longName, translations.of('routes.route_long_name', route.id, route.longName));
       const { lineName, headsign } = labels[at] ?? {};
       if (lineName !== undefined) {
         const field = lineName === route.shortName ? 'routes.route_short_name' : 'routes.route_long_name';

@@ -1,5 +1,6 @@
 /** Shared by the staff's commands that read many runs: the meaning of a relative date, and the progress meter. */
 import type { ManyRunsOptions, RailkvClient } from '../../../client/index.js';
+import { firstRunOf } from '../../../railway/sales/railway-locale.js';
 import { parseDate } from '../../../text/dates.js';
 import { dateIn } from '../../../text/time-zones.js';
 import type { Invocation } from '../../invocation.js';
@@ -21,18 +22,9 @@ export async function dayOf(
   invocation: Invocation,
 ): Promise<Day> {
   const named = invocation.isZoneNamed ? invocation.timezone : undefined;
-  const timezone = named ?? (await zoneOfTrains(client, line, invocation)) ?? invocation.timezone;
+  const timezone =
+    named ?? (await firstRunOf(client.tickets, invocation.call, line))?.fromTimezone ?? invocation.timezone;
   return { date: parseDate(text, dateIn(timezone, invocation.terminal.now())), timezone };
-}
-
-async function zoneOfTrains(
-  { tickets }: RailkvClient,
-  line: string | undefined,
-  { call }: Invocation,
-): Promise<string | undefined> {
-  for (const each of line === undefined ? await tickets.lines(call) : [{ line }])
-    for await (const { fromTimezone } of tickets.runs(each.line, call)) return fromTimezone;
-  return undefined;
 }
 
 /** Calls `read` with the options that limit it to `line` and show its progress. */

@@ -14,8 +14,10 @@ import { inParallel } from '../../../env/in-parallel.js';
 import { type DoctorReport, runChecks } from '../../../health/doctor/diagnosis.js';
 import { examine } from '../../../health/doctor/examination.js';
 import { withoutBuyers } from '../../../health/outbox.js';
+import { lookUpNames } from '../../sales/texts/names.js';
 import type { Gateway } from '../gateway.js';
 import { type GatewayLoad, GatewayLoadReader, type MetricsSource } from './gateway-load.js';
+import { LineNames } from './line-names.js';
 import { CALL } from './poller.js';
 import { type FoundRuns, findRuns, RUNS_MAX, type RunQuery, readDetails } from './run-search.js';
 import { type Reading, SharedRead } from './shared-read.js';
@@ -52,6 +54,7 @@ const STALE = { ...CALL, read: 'stale' } as const;
 
 export class Lookups {
   readonly doctor: SharedRead<DoctorReport>;
+  readonly lineNames: LineNames;
   readonly finishedMoves: () => Promise<Reading<readonly PlacementOperator[]>>;
   readonly explanation: (group: number) => Promise<Reading<Explanation>>;
   /** Returns the date of a run on this rail line that has not arrived yet. Only the line's first RUNS_MAX runs are searched. */
@@ -68,13 +71,16 @@ export class Lookups {
   ) {
     const { railkv, clock } = gateway;
     this.doctor = new SharedRead(clock, () => this.#runDoctor());
+    this.lineNames = new LineNames(railkv.tickets, clock);
     this.finishedMoves = this.#shared(
       async () => (await railkv.operations.operators({ history: true, limit: HISTORY_MAX }, CALL)).operators,
     );
     this.explanation = this.#shared((group) => railkv.operations.explainGroup(group, CALL));
     this.comingDate = this.#shared((line) => this.#findComingDate(line));
     this.runs = this.#shared((query) => findRuns(railkv.tickets, query, STALE), RUN_LISTS_MS);
-    this.runDetails = this.#shared((runs) => readDetails(railkv.tickets, runs, STALE));
+    this.runDetails = this.#shared(async (runs) =>
+      this.#inEnglish(await readDetails(railkv.tickets, runs, STALE)),
+    );
     const readers = shops.map((source) => new GatewayLoadReader(source, clock));
     this.gateways = this.#shared(() => Promise.all(readers.map((reader) => reader.read())));
     this.rooms = this.#shared(() => this.#readRooms());
@@ -133,9 +139,21 @@ export class Lookups {
     }));
   }
 
+  /** Translates the names of the stops, because the console is in English. */
+  async #inEnglish(runs: readonly (RunDetail | undefined)[]): Promise<(RunDetail | undefined)[]> {
+    const names = await lookUpNames(
+      this.gateway.railkv.tickets,
+      runs.flatMap((run) => run?.stops ?? []),
+      'en',
+    );
+    return runs.map(
+      (run) => run && { ...run, stops: run.stops.map((stop) => ({ ...stop, name: names.stop(stop) })) },
+    );
+  }
+
   async #readSeats(run: RunKey): Promise<RunSeats> {
     const { tickets } = this.gateway.railkv;
-    const detail = await tickets.run(run, STALE);
+    const detail = (await this.#inEnglish([await tickets.run(run, STALE)]))[0]!;
     const stops = detail.stops.map(({ station }, stop) => ({ station, stop }));
     const segments =
       stops.length - 1 > SEGMENTS_MAX ? [] : stops.slice(1).map((to, at) => ({ run, from: stops[at]!, to }));

@@ -2,7 +2,12 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runOf } from '../../../../test/sim/split-world.js';
 import { textOf } from '../../../../test/web/fake-console.js';
-import { JOURNEY, type SimGateway, simGateway } from '../../../../test/web/sim-gateway.js';
+import {
+  JOURNEY,
+  type SimGateway,
+  simGateway,
+  translateTimetable,
+} from '../../../../test/web/sim-gateway.js';
 import { consoleApp } from './app.js';
 import { ClusterPoller } from './poller.js';
 
@@ -23,6 +28,7 @@ beforeAll(async () => {
     run: runOf('D5'),
     stops: plan.stops.filter(({ station }) => station !== 'NKH'),
   });
+  await translateTimetable(sim);
   const gateway = { ...sim.gateway, railkv: sim.railway };
   const poller = new ClusterPoller(gateway);
   poller.start();
@@ -39,6 +45,13 @@ describe('the list of runs', () => {
     expect(text).toMatch(/G1 .*75 min late on sale 3 of 25 .*G3 .*sale closed 0 of 25/);
     expect(await page(`/runs/seats?${new URLSearchParams({ ...runOf('G1') })}`)).toMatch(
       /75 min late.*Signal failure/,
+    );
+  });
+
+  it('names stations and lines in English', async () => {
+    expect(await page('/runs')).toMatch(/Beijing-Shanghai railway.* G1 \S+ Beijing South/);
+    expect(await page(`/runs/seats?${new URLSearchParams({ ...runOf('G1') })}`)).toContain(
+      'Beijing South to',
     );
   });
 

@@ -2,7 +2,9 @@
 import { type Line, type Station, stationName } from '../../../client/index.js';
 import { inParallel } from '../../../env/in-parallel.js';
 import { dateIn } from '../../../text/time-zones.js';
+import { firstRunOf } from '../../sales/railway-locale.js';
 import type { Language } from '../../sales/texts/language.js';
+import { LineNames } from '../console/line-names.js';
 import { type FoundRuns, findRuns, type RunQuery } from '../console/run-search.js';
 import type { Gateway } from '../gateway.js';
 import { LoadCache } from '../search/load-cache.js';
@@ -24,9 +26,11 @@ export class Timetable {
   readonly #lines: LoadCache<readonly Line[]>;
   readonly #stations: LoadCache<Station | undefined>;
   readonly #facts: LoadCache<string | undefined>;
+  readonly #lineNames: LineNames;
 
   constructor(private readonly gateway: Gateway) {
     const { clock } = gateway;
+    this.#lineNames = new LineNames(gateway.railkv.tickets, clock);
     this.#runs = new LoadCache(clock, { ...CACHE, bytesOf: ({ runs }) => ITEM_BYTES * runs.length });
     this.#lines = new LoadCache(clock, { ...CACHE, bytesOf: (lines) => ITEM_BYTES * lines.length });
     this.#stations = new LoadCache(clock, { ...CACHE, bytesOf: () => ITEM_BYTES });
@@ -37,18 +41,21 @@ export class Timetable {
     return this.#runs.get(JSON.stringify(query), () => findRuns(this.gateway.railkv.tickets, query, {}));
   }
 
-  lines(): Promise<readonly Line[]> {
-    return this.#lines.get('', () => this.gateway.railkv.tickets.lines());
+  /** Returns the id and the name of each line. */
+  async lines(language: Language): Promise<(readonly [string, string])[]> {
+    return await this.#lineNames.of(
+      await this.#lines.get('', () => this.gateway.railkv.tickets.lines()),
+      language,
+    );
   }
 
   /** Returns the date in the time zone of the first run that can be found. */
   async today(): Promise<string> {
     const { railkv, clock } = this.gateway;
-    const timezone = this.#facts.get('timezone', async () => {
-      for (const { line } of await this.lines())
-        for await (const { fromTimezone } of railkv.tickets.runs(line)) return fromTimezone;
-      return undefined;
-    });
+    const timezone = this.#facts.get(
+      'timezone',
+      async () => (await firstRunOf(railkv.tickets, {}))?.fromTimezone,
+    );
     return dateIn((await optional(timezone)) ?? 'UTC', clock.wallMs());
   }
 

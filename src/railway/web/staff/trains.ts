@@ -64,7 +64,7 @@ ${runs.length >= RUNS_MAX && notice('warn', texts.tooManyTrains)}`,
 
 async function searchForm(page: Page, { line, date, text }: RunQuery): Promise<Html> {
   const { texts } = page;
-  const lines = (await page.timetable.lines()).map((each) => [each.line, each.name] as const);
+  const lines = await page.timetable.lines(page.language);
   return html`<form class="card filter" action="${page.link('/trains')}">
 ${field({ id: 'text', name: 'text', label: texts.trainOrStation, value: text, attributes: html`type="search" maxlength="${SEARCH_LENGTH_MAX}"` })}
 ${field({ id: 'date', name: 'date', label: texts.date, value: date, attributes: html`type="date"`, error: isCalendarDate(date) ? undefined : texts.invalidDate })}

@@ -26,8 +26,8 @@ export async function runsScreen(page: Page): Promise<Screen> {
     return { ...screen, body: empty('No line is registered, or the lines could not be read.') };
   const date =
     page.query['date'] || (await page.lookups.comingDate(firstLine)).value || dateIn('UTC', page.nowMs);
-  const names = lines.map(
-    (each) => [each.line, each.name === each.line ? each.line : `${each.line} (${each.name})`] as const,
+  const names = (await page.lookups.lineNames.of(lines, 'en')).map(
+    ([id, name]) => [id, name === id ? id : `${id} (${name})`] as const,
   );
   const form = html`<form class="filter" action="${page.link('/runs')}" data-keep>
     <label>Train or station<input type="search" name="q" value="${text}" maxlength="${SEARCH_LENGTH_MAX}"></label>
@@ -75,9 +75,9 @@ function runList(
       cell: (row) => html`<a href="${page.link('/runs/seats', { ...row.run })}">${trainLabelOf(row)}</a>`,
     },
     { title: 'Line', cell: ({ run }) => run.line },
-    { title: 'From', cell: ({ fromName }) => fromName },
+    { title: 'From', cell: ({ detail, fromName }) => detail?.stops[0]?.name ?? fromName },
     { title: 'Departs', kind: 'number', cell: (run) => time(run.fromTimezone, run.departureMs) },
-    { title: 'To', cell: ({ toName }) => toName },
+    { title: 'To', cell: ({ detail, toName }) => detail?.stops.at(-1)?.name ?? toName },
     { title: 'Arrives', kind: 'number', cell: (run) => time(run.toTimezone, run.arrivalMs) },
     { title: 'Stops', kind: 'number', cell: ({ stops }) => stops },
     { title: 'Delay', cell: ({ detail }) => detail && delay(detail) },
