@@ -1,6 +1,8 @@
+import { generateKeyPairSync } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { RailkvError, type Settlement } from '../../client/index.js';
 import { EXIT } from '../../proto/exit-codes.js';
+import { BarcodeSigner } from '../../rules/orders/barcode.js';
 import { each, runWith } from '../testing/fakes.js';
 import { sampleOrder } from '../testing/samples.js';
 
@@ -15,6 +17,20 @@ describe('orders', () => {
     const ran = await runWith(['order', REF], { tickets: { order: () => Promise.resolve(sampleOrder()) } });
     expect(ran.code).toBe(EXIT.ok);
     expect(ran.stdout).toContain('23B');
+  });
+
+  it("are found by a barcode, by staff and by the order's own buyer", async () => {
+    const order = sampleOrder();
+    const signer = new BarcodeSigner(generateKeyPairSync('ed25519').privateKey);
+    const code = signer.sign({ ...order, buyer: 'b', ticket: 0, fromStation: 'VNP', toStation: 'AOH' });
+    const staff = { orders: () => each(['a', 'b'].map((buyer) => ({ ...order, buyer }))) };
+    const { stdout } = await runWith(['order', code, '-o', 'json'], { staff });
+    expect(JSON.parse(stdout)).toMatchObject({ buyer: 'b', order: { reference: REF } });
+    const orders = (): never => {
+      throw new RailkvError('PERMISSION_DENIED', 'only staff may list orders');
+    };
+    const own = await runWith(['order', code], { staff: { orders }, tickets: { order: async () => order } });
+    expect(own.stdout).toContain('23B');
   });
 
   it('of other buyers are found by staff, who choose if two buyers have the same reference', async () => {

@@ -11,6 +11,7 @@ import {
   type ReadCallOptions,
   type Settlement,
 } from '../../client/index.js';
+import { scannedOrder } from '../../railway/sales/order-lookup.js';
 import type { ReadOrder } from '../../railway/sales/order-view.js';
 import { currentOrder } from '../../railway/sales/payment.js';
 import { hasReason } from '../../railway/sales/public-error.js';
@@ -37,7 +38,13 @@ import { explainMissingPassenger, orderResult, viewOf } from '../purchase.js';
 import { canonicalReference, checkReference } from '../references.js';
 import { settled } from '../settled.js';
 import { payOrder } from './payments/pay.js';
-import { bookingCodeIn, lookupOptions, orderOfAnyBuyer, orderOfCode } from './staff/find-order.js';
+import {
+  bookingCodeIn,
+  lookupOptions,
+  orderOfAnyBuyer,
+  orderOfBarcode,
+  orderOfCode,
+} from './staff/find-order.js';
 
 const REFERENCE = 'the order reference: LINE/TRAIN/DATE/ID';
 
@@ -45,7 +52,11 @@ export function addOrder(parent: Command, cli: Cli): void {
   const order = parent
     .command('order')
     .description('Show an order and its tickets, or resolve a purchase whose outcome is unknown (--settle).')
-    .argument('<reference>', `${REFERENCE}; or, for staff, the booking code`, canonicalReference);
+    .argument(
+      '<reference>',
+      `${REFERENCE}; or, for staff, the booking code; or the text of a ticket's barcode`,
+      canonicalReference,
+    );
   const command = lookupOptions(order)
     .option(
       '--settle',
@@ -64,18 +75,22 @@ export function addOrder(parent: Command, cli: Cli): void {
       'railkv order jinghu/G1/2026-12-01/4711 --settle',
       'railkv order 7KQ2MX --train G1 --date tomorrow',
     ],
-    'The roles staff, clerk and operator find the order of any buyer. That search is audited.',
+    'The roles staff, clerk and operator find the order of any buyer. That search is audited. A barcode only finds its order: railkv check verifies it and records the check.',
   );
-  clusterOptions(timezoneOption(readOption(buyerOption(command), 'session'))).action((reference, values) =>
+  clusterOptions(timezoneOption(readOption(buyerOption(command), 'session'))).action((text, values) =>
     cli.run(command, values.settle === true ? 'changes' : 'reads', async (invocation) => {
-      const code = bookingCodeIn(reference, values);
+      const scanned = values.settle === true ? undefined : scannedOrder(text);
+      const reference = scanned?.reference ?? text;
+      const code = scanned ? undefined : bookingCodeIn(reference, values);
       if (code !== undefined)
         return await showListed(await orderOfCode(code, values, invocation), invocation);
       checkReference(reference);
       if (values.archive !== undefined) {
         const { showArchived } = await import('./archive/archived-order.js');
-        return await showArchived(invocation, values.archive, reference, values.buyer);
+        return await showArchived(invocation, values.archive, reference, values.buyer ?? scanned?.buyer);
       }
+      const listed = scanned && (await orderOfBarcode(scanned, invocation));
+      if (listed) return await showListed(listed, invocation);
       const client = await invocation.client();
       const read = values.read === undefined ? {} : { read: values.read };
       const call = { ...invocation.call, ...read, ...buyerOf(values) };

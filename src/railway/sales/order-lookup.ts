@@ -3,6 +3,7 @@
  * audited. It returns every match, because two buyers can choose the same order id and two ids can have the same booking code.
  */
 import {
+  formatOrderReference,
   type ListedOrder,
   type ManyRunsOptions,
   parseOrderReference,
@@ -12,12 +13,21 @@ import {
 } from '../../client/index.js';
 import { inParallel } from '../../env/in-parallel.js';
 import { compareText } from '../../env/sorted.js';
+import { claimedTicket } from '../../rules/orders/barcode.js';
 import { mayBeCalled } from '../../rules/trains/train-names.js';
 import { dateIn } from '../../text/time-zones.js';
 import { bookingCode } from './booking-code.js';
 import { runsOfDay } from './run-days.js';
 
 const CONCURRENCY = 8;
+
+/** Returns the order that a scanned barcode names. Like a typed reference, it need not be genuine, so no key is needed. */
+export function scannedOrder(text: string): Pick<ListedOrder, 'reference' | 'buyer'> | undefined {
+  const ticket = claimedTicket(text);
+  if (ticket === undefined) return undefined;
+  const reference = formatOrderReference({ ...ticket.run, orderId: ticket.orderId });
+  return parseOrderReference(reference) && { reference, buyer: ticket.buyer };
+}
 
 /** @throws RailkvError with the reasons of `staff.orders`. */
 export async function ordersOfReference(

@@ -81,26 +81,39 @@ export class BarcodeVerifier {
 
   /** Verifies the text of a barcode. White space around it, which scanners add, is ignored. */
   verify(code: string): VerifiedBarcode {
-    const bytes = Buffer.from(SHAPE.exec(code.trim())?.[1] ?? '', 'base64url');
-    const content = bytes.subarray(0, -SIGNATURE_BYTES);
-    const barcode = content.length === 0 ? undefined : decoded(content);
-    if (!barcode?.run) return { fault: 'malformed' };
-    const keys = this.#keys.filter(({ id }) => id.equals(barcode.keyId));
+    const parts = partsOf(code);
+    if (parts === undefined) return { fault: 'malformed' };
+    const { ticket, keyId, content, signature } = parts;
+    const keys = this.#keys.filter(({ id }) => id.equals(keyId));
     if (keys.length === 0) return { fault: 'unknown-key' };
-    const signature = bytes.subarray(-SIGNATURE_BYTES);
     if (!keys.some(({ key }) => verify(null, signedBytes(content), key, signature)))
       return { fault: 'bad-signature' };
-    const { buyer, orderId, createdMs, ticket, fromStation, toStation } = barcode;
-    const run = {
-      line: barcode.run.line ?? '',
-      train: barcode.run.train ?? '',
-      date: barcode.run.date ?? '',
-    };
-    return {
-      ticket: { run, buyer, orderId, createdMs, ticket, fromStation, toStation, class: barcode.class },
-    };
+    return { ticket };
   }
 }
+
+function partsOf(code: string) {
+  const bytes = Buffer.from(SHAPE.exec(code.trim())?.[1] ?? '', 'base64url');
+  const content = bytes.subarray(0, -SIGNATURE_BYTES);
+  const barcode = content.length === 0 ? undefined : decoded(content);
+  if (!barcode?.run) return undefined;
+  const { keyId, buyer, orderId, createdMs, ticket: at, fromStation, toStation } = barcode;
+  const run = { line: barcode.run.line ?? '', train: barcode.run.train ?? '', date: barcode.run.date ?? '' };
+  const ticket: SignedTicket = {
+    run,
+    buyer,
+    orderId,
+    createdMs,
+    ticket: at,
+    fromStation,
+    toStation,
+    class: barcode.class,
+  };
+  return { ticket, keyId, content, signature: bytes.subarray(-SIGNATURE_BYTES) };
+}
+
+/** Returns the ticket that a barcode claims to stand for. The signature is not verified, so use the result only to look the order up. */
+export const claimedTicket = (code: string): SignedTicket | undefined => partsOf(code)?.ticket;
 
 function publicKeyOf(pem: string): KeyObject {
   let key: KeyObject;

@@ -1,4 +1,4 @@
-/** The part of `railkv order` with which staff find the order of any buyer, by its reference or its booking code. */
+/** The part of `railkv order` with which staff find the order of any buyer, by its reference, its booking code or a barcode. */
 
 import { type Command, Option } from '@commander-js/extra-typings';
 import type { ListedOrder } from '../../../client/index.js';
@@ -71,6 +71,17 @@ export async function orderOfAnyBuyer(
       throw hasReason(error, 'PERMISSION_DENIED') || hasReason(error, 'VERSION_TOO_OLD') ? failure : error;
     },
   );
+}
+
+/** Returns undefined if the caller is not staff, and may therefore read the order only as its own. */
+export function orderOfBarcode(
+  { reference, buyer }: Pick<ListedOrder, 'reference' | 'buyer'>,
+  invocation: Invocation,
+): Promise<ListedOrder | undefined> {
+  return orderOfReference(reference, { buyer }, invocation).catch((error: unknown) => {
+    if (hasReason(error, 'PERMISSION_DENIED')) return undefined;
+    throw error;
+  });
 }
 
 export async function orderOfReference(

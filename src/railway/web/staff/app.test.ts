@@ -1,5 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { FARE, JOURNEY, type SimGateway, simGateway } from '../../../../test/web/sim-gateway.js';
+import {
+  FARE,
+  JOURNEY,
+  type SimGateway,
+  simGateway,
+  translateTimetable,
+} from '../../../../test/web/sim-gateway.js';
 import { type Order, RailkvError } from '../../../client/index.js';
 import { bookingCode } from '../../sales/booking-code.js';
 import { StaffSessions } from '../identity/staff-sessions.js';
@@ -90,6 +96,22 @@ describe('the staff site', () => {
     const found = await find({ by: 'byDocument', text: 'E22222222' });
     expect(found.match(/Record a check/g)).toHaveLength(1);
     expect((await visitor.press('Record a check')).text).toMatch(/Valid .*2222/);
+  });
+
+  it('finds the order of a scanned barcode, and records no check', async () => {
+    const { orders } = sim.gateway.railkv;
+    const { code } = (await orders.get(order.reference, { ...ALICE, barcodes: true })).barcodes![0]!;
+    for (const by of ['byTicket', 'byDocument'])
+      expect(await find({ by, text: `${code}\n`, date: '' })).toContain(order.reference);
+    expect(await find({ text: code.slice(0, 60) })).toContain('scan the barcode');
+    expect((await openTrain('passengers')).text).toContain('0/2 checked');
+  });
+
+  it('names the lines in the language of the page', async () => {
+    await translateTimetable(sim);
+    await sim.sleep(11_000);
+    expect((await visitor.open('/en/trains')).text).toContain('Beijing-Shanghai railway');
+    expect((await visitor.open('/zh/trains')).text).toContain('京沪高速铁路');
   });
 
   it('leads from a corrected order to its successor', async () => {

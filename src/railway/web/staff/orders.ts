@@ -17,7 +17,7 @@ import { dateIn } from '../../../text/time-zones.js';
 import { journeyWithBarcodes, readLinked } from '../../sales/booking/journey.js';
 import { statusOf as orderStatusOf } from '../../sales/booking/status.js';
 import { bookingCode, parseBookingCode } from '../../sales/booking-code.js';
-import { ordersOfReference, searchOrders } from '../../sales/order-lookup.js';
+import { ordersOfReference, scannedOrder, searchOrders } from '../../sales/order-lookup.js';
 import { isChanged, type OrderView, type TicketView, viewOrder } from '../../sales/order-view.js';
 import { lookUpNames } from '../../sales/texts/names.js';
 import { ticketFile, ticketStyle } from '../../sales/ticket/ticket-document.js';
@@ -53,9 +53,13 @@ export function stateBadge({ language }: Page, order: ListedOrder): Html {
 /** The search is a POST, which keeps document numbers out of addresses, and therefore out of logs and the browser's history. */
 export async function findOrders(page: Page, railkv: RailkvClient): Promise<Response> {
   const { texts } = page;
+  const text = page.posted('text') ?? '';
   const search: Search = {
-    by: SEARCH_KINDS.find((kind) => kind === page.posted('by')) ?? 'byTicket',
-    text: page.posted('text') ?? '',
+    // A scanner submits the form at once, whichever kind is selected.
+    by:
+      (scannedOrder(text) ? undefined : SEARCH_KINDS.find((kind) => kind === page.posted('by'))) ??
+      'byTicket',
+    text,
     train: page.posted('train') ?? page.query('train'),
     date: page.posted('date') ?? (page.query('date') || (await page.timetable.today())),
   };
@@ -77,7 +81,7 @@ type Faults = Partial<Record<keyof Search, string>>;
 
 function faultsOf({ texts }: Page, { by, text, train, date }: Search): Faults | undefined {
   if (by === 'byTicket') {
-    if (parseOrderReference(text) !== undefined) return undefined;
+    if (parseOrderReference(text) || scannedOrder(text)) return undefined;
     if (parseBookingCode(text) === undefined) return { text: texts.invalidCode };
     if (train === '') return { train: texts.trainNeeded };
   }
@@ -86,6 +90,11 @@ function faultsOf({ texts }: Page, { by, text, train, date }: Search): Faults | 
 }
 
 async function lookUp(railkv: RailkvClient, { by, text, train, date }: Search): Promise<ListedOrder[]> {
+  const scanned = scannedOrder(text);
+  if (scanned)
+    return (await ordersOfReference(railkv, scanned.reference)).filter(
+      ({ buyer }) => buyer === scanned.buyer,
+    );
   if (by === 'byTicket') {
     const code = parseBookingCode(text);
     return await (code === undefined
@@ -104,7 +113,7 @@ function searchForm({ texts }: Page, search: Search, faults: Faults = {}): Html 
     (kind) =>
       html`<label class="choice"><input type="radio" name="by" value="${kind}" ${kind === search.by && 'checked'}>${texts[kind]}</label>`,
   )}</fieldset>
-<div class="filter">${input('text', texts.codeOrNumber, html`spellcheck="false" autocapitalize="off" required`)}
+<div class="filter">${input('text', texts.codeOrNumber, html`spellcheck="false" autocapitalize="off" required autofocus`)}
 ${input('date', texts.travelDate, html`type="date"`)}${input('train', texts.train, html`maxlength="64"`)}
 <button class="button primary">${texts.find}</button></div>
 <p class="hint">${texts.searchHint}</p>
