@@ -13,6 +13,7 @@ import { dateIn } from '../text/time-zones.js';
 import { UsageError } from '../text/usage-error.js';
 import { addressMapOf } from './address-map.js';
 import { DEFAULT_TIMEZONE } from './dates.js';
+import { defaultZoneWarnings, FixedZoneOption } from './default-zone.js';
 import { withAdviceIfEmpty } from './empty-store.js';
 import type { CliHost } from './host.js';
 import { type CliCommand, type CommonFlags, timeoutMs } from './options.js';
@@ -104,6 +105,12 @@ export async function invoke(
     const timezone = checkTimezone(named ?? DEFAULT_TIMEZONE);
     const timeout = timeoutMs(options.timeout);
     const caller = callerOf(command, host);
+    const warnsOfZone =
+      named === undefined && !json && command.options.some((each) => each instanceof FixedZoneOption);
+    let warned: Promise<void> | undefined;
+    const warnOfZone = async (client: RailkvClient): Promise<void> => {
+      for (const text of await defaultZoneWarnings(client, terminal.now())) note(`warning: ${text}\n`);
+    };
     const result = await work({
       host,
       terminal,
@@ -115,12 +122,15 @@ export async function invoke(
       today: dateIn(timezone, terminal.now()),
       caller,
       call: timeout === undefined ? {} : { timeoutMs: timeout },
-      client() {
+      async client() {
         connected ??= connect(host, options, caller, timeout).catch((error: unknown) => {
           connected = undefined; // A long-running command tries again.
           throw error;
         });
-        return connected;
+        const client = await connected;
+        if (warnsOfZone) warned ??= warnOfZone(client);
+        await warned;
+        return client;
       },
       note,
       pasteable: suggested,

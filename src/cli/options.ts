@@ -1,4 +1,5 @@
 /** Options that many commands have, declared once so that they read and mean the same everywhere. */
+
 import {
   type Command,
   type CommandUnknownOpts,
@@ -7,6 +8,7 @@ import {
 } from '@commander-js/extra-typings';
 import { UsageError } from '../text/usage-error.js';
 import { parseDurationFlag } from './dates.js';
+import { FixedZoneOption } from './default-zone.js';
 
 const COMMON = 'Common options:';
 
@@ -100,6 +102,10 @@ export function aliasOption<C extends CommandUnknownOpts>(command: C, alias: str
     );
   return command;
 }
+
+export const fixedZoneOption = optionGroup((command: Command) =>
+  command.addOption(new FixedZoneOption().helpGroup(COMMON)),
+);
 
 export const timezoneOption = optionGroup((command: Command) =>
   command.addOption(

@@ -38,7 +38,7 @@ function keys() {
   return {
     values,
     clock,
-    contacts: new Contacts(kv, { clock, random: seededRandom(1) }, new WebhookAddresses()),
+    contacts: new Contacts(kv, { clock, random: seededRandom(1) }, new WebhookAddresses(), async () => 'zh'),
   };
 }
 

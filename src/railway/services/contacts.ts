@@ -16,7 +16,7 @@ import type { WebhookAddresses } from './webhook-addresses.js';
 
 export const LANGUAGES = ['zh', 'en'] as const;
 export type Language = (typeof LANGUAGES)[number];
-export const DEFAULT_LANGUAGE: Language = 'zh';
+export const DEFAULT_LANGUAGE: Language = 'en';
 
 /** The length of a generated signing secret. The Standard Webhooks specification allows 24 to 64 bytes. */
 const SECRET_BYTES = 32;
@@ -94,10 +94,12 @@ export interface ContactUpdate {
 type WebhookSettings = Pick<Contact, 'webhook' | 'secret' | 'oldSecret' | 'goneMs'>;
 
 export class Contacts {
+  /** @param railwayLanguage Returns the language of a new contact that names none. */
   constructor(
     private readonly kv: Pick<KvApi, 'get' | 'delete' | 'compareAndSet'>,
     private readonly env: { readonly clock: Pick<Clock, 'wallMs'>; readonly random: Random },
     private readonly webhooks: WebhookAddresses,
+    private readonly railwayLanguage: () => Promise<Language> = async () => DEFAULT_LANGUAGE,
   ) {}
 
   /**
@@ -132,16 +134,17 @@ export class Contacts {
     if (!parsed.success) throw refused(parsed.error, update);
     const named = parsed.data;
     if (named.webhook !== undefined) this.webhooks.check(named.webhook);
+    const fallback = named.language ?? (await this.railwayLanguage());
     if (update.email === '' && update.webhook === '' && named.language === undefined) {
       await this.kv.delete(contactKey(buyer));
-      return { language: DEFAULT_LANGUAGE };
+      return { language: fallback };
     }
     const { before, after } = await this.#change(buyer, (known): Contact => {
       const address = update.email ?? known?.email;
       return {
         ...(address && { email: address }),
         ...this.#webhookAfter(known, update),
-        language: named.language ?? known?.language ?? DEFAULT_LANGUAGE,
+        language: named.language ?? known?.language ?? fallback,
       };
     });
     const { secret: signing, oldSecret: _, ...shown } = after;

@@ -117,9 +117,7 @@ function renderEnded(
   const today = isoIn(timezone, terminal.now());
   const when = (ms: number): string => {
     const iso = isoIn(timezone, ms);
-    return iso.startsWith(today.slice(0, 10))
-      ? iso.slice(11, 19)
-      : `${iso.slice(0, 10)} ${iso.slice(11, 19)}`;
+    return iso.startsWith(today.slice(0, 10)) ? iso.slice(11) : `${iso.slice(0, 10)} ${iso.slice(11)}`;
   };
   return renderTable(
     [

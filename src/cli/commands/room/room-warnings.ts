@@ -12,6 +12,7 @@ import {
 import { hasAddedRun } from '../../../rules/orders/rooms.js';
 import { plural } from '../../../text/format.js';
 import { confirm } from '../../confirm.js';
+import { defaultZoneWarnings } from '../../default-zone.js';
 import type { Invocation } from '../../invocation.js';
 
 /** @throws RailkvError if a read fails. */
@@ -32,6 +33,9 @@ export async function timetableWarnings(room: RoomSettings, invocation: Invocati
     const { runs, comparison } = await compareRoom(room, invocation);
     const problems = await roomProblems(await invocation.client(), room, runs, comparison);
     const warnings = problems.map(({ message, next }) => `${message}; ${next}`);
+    // Without JSON, this warning has been printed before the change.
+    if (invocation.json && !invocation.isZoneNamed)
+      warnings.push(...(await defaultZoneWarnings(await invocation.client(), comparison.nowMs)));
     const others = runs.covered.filter((each) => !leavesOn(room.date, each) && !hasAddedRun(room, each.run));
     if (others.length > 0)
       warnings.push(

@@ -14,10 +14,10 @@ import type { Invocation, Result } from '../../invocation.js';
 import {
   clusterOptions,
   collect,
+  fixedZoneOption,
   type OptionsOf,
   optionGroup,
   parseCount,
-  timezoneOption,
 } from '../../options.js';
 import { withLocalTimes } from '../../output/local-times.js';
 import { roomFacts, roomJson, roomsTable } from './room-output.js';
@@ -27,7 +27,7 @@ const HOW_IT_WORKS = `While a room exists, its trains are sold only to the buyer
 join before the opening get their places by lot, and later ones in order of arrival. The admission rate starts at 25 a second,
 rises to --rate, and falls while the cluster, a gateway or the payment provider is slow. railkv buy and the web shop join by themselves.`;
 
-const roomOptions = optionGroup((command: Command) => clusterOptions(timezoneOption(command)));
+const roomOptions = optionGroup((command: Command) => clusterOptions(fixedZoneOption(command)));
 
 export function addRoom(parent: Command, cli: Cli): void {
   const room = parent

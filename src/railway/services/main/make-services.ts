@@ -6,6 +6,7 @@ import type { RailkvClient } from '../../../client/index.js';
 import { parseAddress } from '../../../edge/address.js';
 import { fail } from '../../../env/invariant.js';
 import type { BarcodeSigner } from '../../../rules/orders/barcode.js';
+import { railwayLanguage } from '../../sales/railway-locale.js';
 import { Contacts } from '../contacts.js';
 import { httpSend } from '../http/http-client.js';
 import { Itineraries } from '../itineraries/itineraries.js';
@@ -97,7 +98,12 @@ export function factoriesOf({
         railkv,
         payments,
         rooms,
-        contacts: new Contacts(railkv.kv, env, new WebhookAddresses(notifications.webhookNetworks)),
+        contacts: new Contacts(
+          railkv.kv,
+          env,
+          new WebhookAddresses(notifications.webhookNetworks),
+          railwayLanguage(railkv.tickets),
+        ),
         passengerIds: new PassengerIds(railkv.kv, env.random, passengerSecret),
         barcodes,
         sendsMail: notifications.mail !== undefined,

@@ -52,17 +52,27 @@ function startWatch(isSample: boolean, dates = ['2030-01-01']) {
       { hash: '', schedules: [{ ...train, line, dayStartsMs: dates.map(Date.parse) }] },
     ],
   });
+  const warn = vi.fn();
   const watch = new FareWatch({
     tickets,
     schedules,
     pricing: new Pricing(tickets),
     tariff,
     clock,
-    log: silentLogger,
+    log: { ...silentLogger, warn },
   });
   watch.start();
-  return { tickets, clock, watch };
+  return { tickets, clock, watch, warn };
 }
+
+it('the periodic check warns once if the daily limits have the default time zone, and the trains another', async () => {
+  const { clock, watch, warn } = startWatch(false);
+  await clock.advance(20_000);
+  expect(warn.mock.calls.filter(([, message]) => message.includes('time zone'))).toMatchObject([
+    [{ timezone: 'Asia/Shanghai', trains: 'UTC' }, expect.anything()],
+  ]);
+  await watch.stop();
+});
 
 it('the periodic check reads one run of a schedule, and none while the timetable is unchanged', async () => {
   const dates = ['2030-01-01', '2030-01-02'];
