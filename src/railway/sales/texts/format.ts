@@ -3,6 +3,7 @@ import { LRUCache } from 'lru-cache';
 import { currencyDigits } from '../../../client/currency.js';
 import { documentEnding, type Offer } from '../../../client/index.js';
 import { trainNameOf } from '../../../rules/trains/train-names.js';
+import { isolate } from '../../../text/isolate.js';
 import { dateIn, repetitionOf, timeIn } from '../../../text/time-zones.js';
 import { type Language, LOCALES, type Translated } from './language.js';
 import { CLASS_NAMES, KIND_NAMES, TICKET_TEXTS_IN } from './ticket-texts.js';
@@ -90,7 +91,7 @@ export class Format {
     const { lineName = '' } = train;
     if (lineName === trainNameOf(train)) return '';
     const isBare = /\p{Ll}/u.test(lineName) && !/\d|line|ligne|linie|branch|express|rail/i.test(lineName);
-    return isBare ? TICKET_TEXTS_IN[this.language].lineNamed(lineName) : lineName;
+    return isBare ? TICKET_TEXTS_IN[this.language].lineNamed(lineName) : isolate(lineName);
   }
 
   /** Returns the text on a train's signs, such as `RE1 towards Cedar`. It is empty if the timetable has neither part. */
@@ -102,20 +103,20 @@ export class Format {
   }
 
   seatClass(name: string): string {
-    return CLASS_NAMES.get(name)?.[this.language] ?? name;
+    return CLASS_NAMES.get(name)?.[this.language] ?? isolate(name);
   }
 
   /** @param kind A kind of passenger, or undefined for the full fare. */
   fareKind(kind: string | undefined): string {
     return kind === undefined
       ? TICKET_TEXTS_IN[this.language].fullFare
-      : (KIND_NAMES.get(kind)?.[this.language] ?? kind);
+      : (KIND_NAMES.get(kind)?.[this.language] ?? isolate(kind));
   }
 
   /** Shows the end of the passenger's document number, or the whole id if a program chose it. */
   passenger(id: string): string {
     const ending = documentEnding(id);
-    return ending === undefined ? id : `•••• ${ending}`;
+    return ending === undefined ? isolate(id) : `••••\u00a0${ending}`;
   }
 }
 

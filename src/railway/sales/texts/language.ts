@@ -1,4 +1,5 @@
 /** The languages of the shop and of tickets, and the type of a table that has every text in each of them. */
+import { isolate } from '../../../text/isolate.js';
 
 export const LANGUAGES = ['en', 'zh'] as const;
 export type Language = (typeof LANGUAGES)[number];
@@ -28,13 +29,20 @@ export type InOneLanguage<Table extends Record<string, Translated<unknown>>> = {
   readonly [Name in keyof Table]: Table[Name][Language];
 };
 
+/** Makes a text isolate the values that are put into it, because any of them may be a name from the timetable. */
+const isolating = (text: unknown): unknown =>
+  typeof text === 'function'
+    ? (...values: unknown[]): unknown =>
+        text(...values.map((value) => (typeof value === 'string' ? isolate(value) : value)))
+    : text;
+
 /** Turns a table of translated texts into one table for each language. */
 export function byLanguage<Table extends Record<string, Translated<unknown>>>(
   table: Table,
 ): Translated<InOneLanguage<Table>> {
   const pick = (language: Language) =>
     Object.fromEntries(
-      Object.entries(table).map(([name, text]) => [name, text[language]]),
+      Object.entries(table).map(([name, text]) => [name, isolating(text[language])]),
     ) as InOneLanguage<Table>;
   return { en: pick('en'), zh: pick('zh') };
 }

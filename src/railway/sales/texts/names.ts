@@ -8,7 +8,8 @@ import {
   stationName,
 } from '../../../client/index.js';
 import { NOT_LATIN, nameIn, translationOf } from '../../../rules/stations/translations.js';
-import { trainNameOf } from '../../../rules/trains/train-names.js';
+import { type NamedTrain, trainLabelOf, trainNameOf } from '../../../rules/trains/train-names.js';
+import { isolate } from '../../../text/isolate.js';
 import { timeIn } from '../../../text/time-zones.js';
 
 export type NamedStop = Pick<OfferStop, 'station' | 'name'>;
@@ -109,10 +110,17 @@ export async function lookUpNames(
 
 type Departure = Pick<Offer, 'run' | 'trainName' | 'from' | 'departureMs'> & { readonly timezone?: string };
 
+/** The name of a train for pages and messages. `trainNameOf` returns the bare name, for data and comparisons. */
+export const shownTrainName = (train: NamedTrain): string => isolate(trainNameOf(train));
+
+/** Like `shownTrainName`, for the label that staff see. */
+export const shownTrainLabel = ({ run, trainName }: NamedTrain): string =>
+  trainLabelOf({ run: { train: isolate(run.train) }, trainName: trainName && isolate(trainName) });
+
 /** Names a train in a text that shows no time. Several trains may share a display name, so its departure follows: `Coast 08:00`. */
 export function timedTrainName({ run, trainName, from, departureMs, timezone }: Departure): string {
-  if (trainName === undefined) return run.train;
-  return `${trainName} ${timeIn(from.timezone || timezone || 'UTC', departureMs)}`;
+  if (trainName === undefined) return isolate(run.train);
+  return `${isolate(trainName)} ${timeIn(from.timezone || timezone || 'UTC', departureMs)}`;
 }
 
 type Listed = Pick<

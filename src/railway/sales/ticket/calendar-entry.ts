@@ -1,9 +1,9 @@
 /** Writes a journey as an iCalendar file (RFC 5545) with one event for each train. */
 import ical, { ICalCalendarMethod, type ICalEventData, ICalEventStatus } from 'ical-generator';
-import { trainNameOf } from '../../../rules/trains/train-names.js';
 import { bookingCode } from '../booking-code.js';
 import { orderIdOf } from '../ids.js';
 import type { OrderView } from '../order-view.js';
+import { shownTrainName } from '../texts/names.js';
 import { TICKET_TEXTS_IN } from '../texts/ticket-texts.js';
 import { fileNameOf, routeOf, type TicketFile, type TicketStyle } from './ticket-document.js';
 
@@ -56,7 +56,7 @@ function eventOf(view: OrderView, style: TicketStyle): ICalEventData {
     start: new Date(order.departureMs),
     end: new Date(order.arrivalMs),
     status: STATUSES[order.state] ?? ICalEventStatus.CANCELLED,
-    summary: `${trainNameOf(order)} ${routeOf(view, style)}`,
+    summary: `${shownTrainName(order)} ${routeOf(view, style)}`,
     location: `${names.stop(order.from)}${order.from.platform ? `, ${texts.platform(order.from.platform)}` : ''}`,
     description: [...seats, `${texts.bookingCode}: ${bookingCode(order.orderId)}`, brand.name[language]].join(
       '\n',

@@ -4,9 +4,8 @@
  */
 import { html } from 'hono/html';
 import type { OfferStop, RailkvClient } from '../../../client/index.js';
-import { printedReference } from '../../../rules/orders/order-reference.js';
 import { expectedMs } from '../../../rules/trains/expected-times.js';
-import { trainNameOf } from '../../../rules/trains/train-names.js';
+import { isolate } from '../../../text/isolate.js';
 import { dateIn, timeIn } from '../../../text/time-zones.js';
 import { bookingCode } from '../booking-code.js';
 import { type Brand, DEFAULT_BRAND, linksOf, paletteOf } from '../brand.js';
@@ -15,10 +14,11 @@ import type { OrderView, TicketView } from '../order-view.js';
 import { PublicError } from '../public-error.js';
 import { FORMAT_IN } from '../texts/format.js';
 import { type Language, LOCALES } from '../texts/language.js';
-import { lookUpNames, type Names, timedTrainName } from '../texts/names.js';
+import { lookUpNames, type Names, shownTrainName, timedTrainName } from '../texts/names.js';
 import { TICKET_TEXTS_IN } from '../texts/ticket-texts.js';
 import { disruptionOf } from './disruption.js';
 import { type Markup, qrCode } from './qr-code.js';
+import { referenceMarkup } from './reference-markup.js';
 
 export interface TicketStyle {
   readonly language: Language;
@@ -113,7 +113,7 @@ export function ticketFile(journey: readonly OrderView[], style: TicketStyle, no
     if (state === 'held') return warning(texts.ticketsMissing(timedTrainName(leg.order)));
     const disruption = disruptionOf(leg, language, nowMs);
     if (state !== 'sold' && disruption === undefined) return undefined;
-    return html`${journey.length > 1 && html`<h2 style="margin:24px 0 8px;font-size:16px;break-after:avoid">${trainNameOf(leg.order)} ${routeOf(leg, style)}</h2>`}
+    return html`${journey.length > 1 && html`<h2 style="margin:24px 0 8px;font-size:16px;break-after:avoid">${shownTrainName(leg.order)} ${routeOf(leg, style)}</h2>`}
 ${disruption && warning(html`<b>${disruption.title}</b><br>${disruption.detail}`)}
 ${ticketCards(leg, style, (barcode) => qrCode(barcode, texts.qrCode))}`;
   });
@@ -122,7 +122,7 @@ ${ticketCards(leg, style, (barcode) => qrCode(barcode, texts.qrCode))}`;
   const title =
     sold.length > 1
       ? texts.ticketsForTrains(sold.map(({ order }) => timedTrainName(order)).join(', '))
-      : `${trainNameOf(view.order)} ${routeOf(view, style)}`;
+      : `${shownTrainName(view.order)} ${routeOf(view, style)}`;
   return {
     name: fileNameOf(view, 'html'),
     contentType: 'text/html; charset=utf-8',
@@ -171,7 +171,7 @@ export function ticketCards(
   const sign = format.sign(names.signs(order));
   const date = dateIn(fromZone, order.departureMs);
   const stop = (at: OfferStop, zone: string, ms: number, delayS: number | undefined, align: string): Markup =>
-    html`<td align="${align}" valign="top" width="38%"><b style="font-size:28px">${timeIn(zone, ms)}</b><br>${format.season(zone, ms) && html`${format.season(zone, ms)}<br>`}<b style="font-size:14px">${names.stop(at)}</b>${at.platform && html`<br><span style="${MUTED}">${texts.platform(at.platform)}</span>`}
+    html`<td align="${align}" valign="top" width="38%"><b style="font-size:28px">${timeIn(zone, ms)}</b><br>${format.season(zone, ms) && html`${format.season(zone, ms)}<br>`}<b style="font-size:14px">${isolate(names.stop(at))}</b>${at.platform && html`<br><span style="${MUTED}">${texts.platform(at.platform)}</span>`}
 ${dateIn(zone, ms) !== date && html`<br><span style="${MUTED}">${format.date(dateIn(zone, ms), 'short')}</span>`}
 ${(delayS ?? 0) >= 60 && html`<br><b style="color:#8a5200;font-size:13px">${texts.expected(format.time(zone, expectedMs(ms, delayS)))}</b>`}</td>`;
   const fact = (name: string, value: Markup | string | number, size = 16): Markup =>
@@ -182,11 +182,11 @@ ${(delayS ?? 0) >= 60 && html`<br><b style="color:#8a5200;font-size:13px">${text
 ${barcode && html`<div style="padding:8px;border-bottom:2px dashed #d9e0e8"><div style="width:240px;height:240px;margin:0 auto">${qrOf(barcode)}</div></div>`}
 <div style="padding:16px">${sign && html`<p style="margin:0 0 4px;${MUTED}">${sign}</p>`}
 <table ${TABLE}><tr>${stop(order.from, fromZone, order.departureMs, order.delay?.departureS, 'left')}
-<td align="center" valign="top" style="padding-top:4px"><b style="display:block;color:${primary};border-bottom:2px solid ${primary}">${trainNameOf(order)}</b><span style="${MUTED}">${format.duration(order.arrivalMs - order.departureMs)}</span></td>
+<td align="center" valign="top" style="padding-top:4px"><b style="display:block;color:${primary};border-bottom:2px solid ${primary}">${shownTrainName(order)}</b><span style="${MUTED}">${format.duration(order.arrivalMs - order.departureMs)}</span></td>
 ${stop(order.to, toZone, order.arrivalMs, order.delay?.arrivalS, 'right')}</tr></table>
 <table ${TABLE} style="margin-top:16px;border-radius:8px;background:${tint};color:${primary}"><tr>${fact(texts.coach, coach, 20)}${fact(texts.seat, seat, 20)}${fact(texts.seatClass, format.seatClass(order.class), 20)}</tr></table>
 <table ${TABLE}><tr>${fact(texts.passenger, style.passengerOf(passengerId), 15)}${fact(format.fareKind(kind), currency === undefined ? '–' : unbroken(format.money(fare, currency)), 15)}${fact(texts.bookingCode, unbroken(bookingCode(order.orderId)), 15)}</tr></table>
-<p style="margin:4px 0 0;${MUTED}">${barcode ? texts.showTicket : texts.showId}<br><span style="font-size:11px;word-break:break-all">${printedReference(order.reference)}</span></p>
+<p style="margin:4px 0 0;${MUTED}">${barcode ? texts.showTicket : texts.showId}<br><span style="font-size:11px;word-break:break-all">${referenceMarkup(order.reference)}</span></p>
 </div></div>`;
   return view.tickets.filter(({ state }) => state === 'sold').map(card);
 }

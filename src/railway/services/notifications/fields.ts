@@ -16,6 +16,7 @@ import type { Language } from '../contacts.js';
 import { ticketsOf } from './event.js';
 import { type AnyMessage, currencyOf, type LossMessage, type Message, successorOf } from './message.js';
 import { confirmsSeats, isLive } from './up-to-date.js';
+import { isolate } from '../../../text/isolate.js';
 
 const CLASSES: Readonly<Record<Language, Readonly<Record<string, string>>>> = {
   zh: { second: '二等座', first: '一等座', business: '商务座' },
@@ -41,7 +42,7 @@ const currentTickets = (message: Message) =>
 /** Names the run of an order, as in `G105 (2026-12-22)`. */
 export function runOf({ trainNames }: AnyMessage, reference = ''): string {
   const run = parseOrderReference(reference);
-  return run === undefined ? '' : `${trainNames?.get(reference) ?? run.train} (${run.date})`;
+  return run === undefined ? '' : `${isolate(trainNames?.get(reference) ?? run.train)} (${run.date})`;
 }
 
 const otherChoices = ({ order: { links = [] }, remainingChoices }: Message): readonly string[] =>
@@ -84,7 +85,7 @@ export const FIELDS = {
   expected_departure: ({ order }, language) => timeAt(language, order.from, expectedDepartureMs(order)),
   free_legs: ({ freeLegs = [] }, language) =>
     freeLegs
-      .map((leg) => `${trainNameOf(leg)} ${timeAt(language, leg.from, leg.departureMs)}`)
+      .map((leg) => `${isolate(trainNameOf(leg))} ${timeAt(language, leg.from, leg.departureMs)}`)
       .join(BETWEEN[language]),
   free_until: ({ order, change }, language) => {
     const untilMs = promisedRefund(order, change.atMs)?.untilMs;

@@ -2,8 +2,10 @@
  * Validates and renders message templates. There is one file per language and message kind, such as `en/sold.txt`, which a
  * railway can replace. The first line is the subject. Fields such as `{train}` are filled in.
  */
+
 import { escapeControls } from '../../../text/escape.js';
 import { FileError } from '../../../text/file-error.js';
+import { escapeAndIsolate } from '../../../text/isolate.js';
 import { LANGUAGES, type Language } from '../contacts.js';
 import { FIELDS, type FieldName, lossFields } from './fields.js';
 import { type AnyMessage, MESSAGE_KINDS } from './message.js';
@@ -31,6 +33,9 @@ export const TEMPLATE_NAMES: readonly string[] = LANGUAGES.flatMap((language) =>
   [...MESSAGE_KINDS, 'lost' as const, 'choice withdrawn' as const].map((kind) => nameOf(language, kind)),
 );
 
+/** These fields are not isolated, because readers copy them and templates put them into links. */
+const IDENTIFIERS: readonly FieldName[] = ['buyer', 'printed_reference', 'reference'];
+
 export class Templates {
   readonly #lines = new Map<string, ParsedTemplate['lines']>();
 
@@ -57,9 +62,10 @@ export class Templates {
       message.kind === 'lost' ? (lossFields(message)[field] ?? '') : FIELDS[field](message, language);
     const kind = message.kind === 'withdrawn' && message.remainingChoices ? 'choice withdrawn' : message.kind;
     const lines = (this.#lines.get(nameOf(language, kind)) ?? []).flatMap((parts, at) => {
-      const texts = parts.map((part) =>
-        typeof part === 'string' ? part : escapeControls(textOf(part.field)),
-      );
+      const texts = parts.map((part) => {
+        if (typeof part === 'string') return part;
+        return (IDENTIFIERS.includes(part.field) ? escapeControls : escapeAndIsolate)(textOf(part.field));
+      });
       const values = texts.filter((_, index) => typeof parts[index] !== 'string');
       const isEmpty = at > 0 && values.length > 0 && values.every((value) => value === '');
       return isEmpty ? [] : [texts.join('')];

@@ -12,6 +12,7 @@ import type { Sales } from '../sales/sales.js';
 import type { OfferList, OfferQuery } from '../sales/types.js';
 import type { DraftStore } from './checkout/draft-store.js';
 import { TEXTS_IN, type Texts } from './texts/texts.js';
+import { isolate } from '../../../text/isolate.js';
 
 /** Markup made by the `html` template tag, which escapes every string that is put into it. */
 export type Html = ReturnType<typeof html>;
@@ -147,11 +148,12 @@ export class View {
   /** Names a passenger by the buyer's label, if there is one, and by the end of the document number. */
   passenger(id: string): string {
     const label = this.#saved.find((saved) => saved.id === id)?.label;
-    return `${label === undefined ? '' : `${label} `}${this.format.passenger(id)}`;
+    return `${label === undefined ? '' : `${isolate(label)} `}${this.format.passenger(id)}`;
   }
 
+  /** The name of a station for reading. A form field takes the bare name from `names`. */
   nameOf(stop: NamedStop): string {
-    return this.names.stop(stop);
+    return isolate(this.names.stop(stop));
   }
 
   /** Returns the text on a train's signs in this language. */

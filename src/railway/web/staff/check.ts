@@ -9,7 +9,6 @@ import {
   type Ticket,
 } from '../../../client/index.js';
 import { expectedAt, hasArrived } from '../../../rules/trains/expected-times.js';
-import { trainLabelOf } from '../../../rules/trains/train-names.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { bookingCode } from '../../sales/booking-code.js';
 import { isChanged } from '../../sales/order-view.js';
@@ -19,6 +18,7 @@ import type { Html } from '../shop/view.js';
 import { orderLink, orderOf } from './orders.js';
 import { attempt, fact, type Page, statusOf } from './page.js';
 import { departureText, readTrain, type Train, trainHeading } from './train.js';
+import { shownTrainLabel } from '../../sales/texts/names.js';
 
 /** Tickets are checked on the platform from this long before the first departure, which may be before midnight. */
 const BOARDING_MS = 2 * 3_600_000;
@@ -118,7 +118,7 @@ async function wrongTrain(page: Page, { tickets }: RailkvClient, { run }: Signed
   const detail = await attempt(tickets.run(run));
   const first = detail instanceof RailkvError ? undefined : firstDepartureOf(detail);
   const when = first === undefined ? format.date(run.date) : departureText(page, first);
-  return verdict('reject', texts.wrongTrain, texts.ticketIsFor(trainLabelOf(first ?? { run }), when));
+  return verdict('reject', texts.wrongTrain, texts.ticketIsFor(shownTrainLabel(first ?? { run }), when));
 }
 
 async function check(page: Page, railkv: RailkvClient, train: Train, signed: SignedTicket): Promise<Html> {

@@ -11,7 +11,6 @@ import {
 import { forwarded } from '../../../rules/orders/order-links.js';
 import { printedReference } from '../../../rules/orders/order-reference.js';
 import { expectedMs } from '../../../rules/trains/expected-times.js';
-import { trainLabelOf } from '../../../rules/trains/train-names.js';
 import { isCalendarDate } from '../../../text/dates.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { journeyWithBarcodes, readLinked } from '../../sales/booking/journey.js';
@@ -19,7 +18,7 @@ import { statusOf as orderStatusOf } from '../../sales/booking/status.js';
 import { bookingCode, parseBookingCode } from '../../sales/booking-code.js';
 import { ordersOfReference, scannedOrder, searchOrders } from '../../sales/order-lookup.js';
 import { isChanged, type OrderView, type TicketView, viewOrder } from '../../sales/order-view.js';
-import { lookUpNames } from '../../sales/texts/names.js';
+import { lookUpNames, shownTrainLabel } from '../../sales/texts/names.js';
 import { ticketFile, ticketStyle } from '../../sales/ticket/ticket-document.js';
 import { downloadResponse } from '../http/download.js';
 import { icon } from '../shop/parts/icons.js';
@@ -162,7 +161,7 @@ ${failure && page.failure(failure)}${view.freeRefund && notice('plain', view.fre
 <div class="split"><div class="stack">
 <section class="card stack"><div class="row"><h2>${texts.journey(names.stop(order.from), names.stop(order.to))}</h2>${order.suspension ? badge('bad', texts.reportedCancelled) : minutes > 0 && badge('warn', texts.late(minutes))}</div>
 ${sign && html`<p class="hint">${sign}</p>`}
-<dl class="facts">${fact(texts.train, html`<a href="${page.link('/trains/run', { ...order.run })}">${trainLabelOf(order)}</a>`)}${fact(texts.seatClass, format.seatClass(order.class))}
+<dl class="facts">${fact(texts.train, html`<a href="${page.link('/trains/run', { ...order.run })}">${shownTrainLabel(order)}</a>`)}${fact(texts.seatClass, format.seatClass(order.class))}
 ${order.waiting && fact(texts.waitsUntil, format.moment(view.fromZone, order.waiting.untilMs))}
 ${fact(texts.departs, format.moment(view.fromZone, order.departureMs))}${fact(texts.arrives, format.moment(view.toZone, order.arrivalMs))}</dl></section>
 ${ticketForm(page, order, view)}${checkForm(page, order, view)}${waitlistForm(page, view)}${undoForm(page, view)}${await linkedOrders(page, railkv, order)}</div>

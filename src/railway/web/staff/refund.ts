@@ -8,7 +8,6 @@ import {
   type RefundQuote,
   type Ticket,
 } from '../../../client/index.js';
-import { trainLabelOf } from '../../../rules/trains/train-names.js';
 import { bookingCode } from '../../sales/booking-code.js';
 import { viewOrder } from '../../sales/order-view.js';
 import { refundOnce } from '../../sales/refund.js';
@@ -18,6 +17,7 @@ import { isUncertain } from '../shop/texts/error-texts.js';
 import type { Html } from '../shop/view.js';
 import { addressOf, orderLink, readOrder, ticketLine } from './orders.js';
 import { attempt, fact, type Page, reasonField, statusOf } from './page.js';
+import { shownTrainLabel } from '../../sales/texts/names.js';
 
 /** The address identifies tickets by their position in the order, which keeps passenger ids out of logs. */
 const chosenOf = <Each extends Ticket>({ context }: Page, tickets: readonly Each[]): Each[] =>
@@ -41,7 +41,7 @@ export async function showRefund(page: Page, railkv: RailkvClient, failure?: Rai
     html`${view.currency === undefined ? html`<p>${texts.noPrice}</p>` : html`<dl class="sums">${fact(texts.paid, money(paid))}${fact(texts.fee, money(fee))}${fact(texts.refundAmount, money(back))}</dl>`}
 ${hidden('back', back)}<button class="button primary">${texts.refundNow(money(back))}</button>`;
   const title = texts.refundOrder(bookingCode(order.orderId));
-  const content = html`<div><h1>${title}</h1><p class="lead">${trainLabelOf(order)} · ${format.moment(view.fromZone, order.departureMs)}</p></div>
+  const content = html`<div><h1>${title}</h1><p class="lead">${shownTrainLabel(order)} · ${format.moment(view.fromZone, order.departureMs)}</p></div>
 ${failure && page.failure(failure)}
 <div class="card">${chosen.map((ticket) => html`<p class="choice">${ticketLine(page, view, ticket)}</p>`)}</div>
 <div class="split even">

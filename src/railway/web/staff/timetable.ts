@@ -9,6 +9,7 @@ import { type FoundRuns, findRuns, type RunQuery } from '../console/run-search.j
 import type { Gateway } from '../gateway.js';
 import { LoadCache } from '../search/load-cache.js';
 import { optional } from '../shop/view.js';
+import { isolate } from '../../../text/isolate.js';
 
 const CACHE = { ttlMs: 10_000, bytesMax: 16 * 2 ** 20 };
 const ITEM_BYTES = 512;
@@ -86,6 +87,6 @@ export class Timetable {
       const station = await optional(this.#stations.get(code, load));
       if (station !== undefined) names.set(code, stationName(station, language));
     });
-    return ({ station, name }) => names.get(station) ?? (name || station);
+    return ({ station, name }) => isolate(names.get(station) ?? (name || station));
   }
 }

@@ -2,8 +2,9 @@
 import { html } from 'hono/html';
 import { RailkvError, type RunDetail } from '../../../client/index.js';
 import { progressAt } from '../../../rules/trains/expected-times.js';
-import { type NamedTrain, trainLabelOf, trainNameOf } from '../../../rules/trains/train-names.js';
+import { type NamedTrain, trainNameOf } from '../../../rules/trains/train-names.js';
 import { isCalendarDate } from '../../../text/dates.js';
+import { isolate } from '../../../text/isolate.js';
 import {
   departureDayOf,
   type FirstDeparture,
@@ -11,6 +12,7 @@ import {
   leavesOnOtherDay,
 } from '../../sales/run-days.js';
 import { delayMinutesOf, seatsOf } from '../../sales/run-state.js';
+import { shownTrainLabel, shownTrainName } from '../../sales/texts/names.js';
 import { badge, CURRENT, notice } from '../shop/parts/layout.js';
 import type { Html } from '../shop/view.js';
 import type { Page, TrainReader } from './page.js';
@@ -31,7 +33,7 @@ export async function readTrain(page: Page, { tickets }: TrainReader): Promise<T
   const detail = await tickets.run(run, { read: 'linearizable' });
   const first = firstDepartureOf(detail);
   const nameOf = await page.timetable.names(detail.stops, page.language);
-  return { ...detail, nameOf, first, label: trainLabelOf(first) };
+  return { ...detail, nameOf, first, label: shownTrainLabel(first) };
 }
 
 export const departureText = (
@@ -53,7 +55,7 @@ export function otherDayNotice(page: Page, { first }: Train): Html | false {
 
 /** The first cell of a row in a list: the name that passengers see, and the id if that differs. */
 export const trainKey = (train: NamedTrain): Html =>
-  html`<span><b class="key">${trainNameOf(train)}</b>${train.trainName && html` <small class="hint">${train.run.train}</small>`}</span>`;
+  html`<span><b class="key">${shownTrainName(train)}</b>${train.trainName && html` <small class="hint">${isolate(train.run.train)}</small>`}</span>`;
 
 export function trainHeading(page: Page, train: Train): Html {
   const { texts } = page;

@@ -1,8 +1,7 @@
 /** What the shop offers when the chosen class cannot be ordered: its waitlist, the train's other classes, and the next trains. */
 
 import { html } from 'hono/html';
-import { trainNameOf } from '../../../../rules/trains/train-names.js';
-import { timedTrainName } from '../../../sales/texts/names.js';
+import { timedTrainName, shownTrainName } from '../../../sales/texts/names.js';
 import type { OfferDetail, PricedOffer, Ride } from '../../sales/sales.js';
 import { obstacleOf } from '../pages/trains.js';
 import { draftLink, hasWaitlist, waitlistLink } from '../parts/booking-link.js';
@@ -38,7 +37,7 @@ export function trainList(
   const { format } = view;
   const rows = trains.map((train, at) => {
     if (refusals[at] !== undefined)
-      return html`<li class="card hint"><b>${format.time(timezoneOf(train), train.departureMs)} – ${format.time(timezoneOf(train, train.to), train.arrivalMs)}</b> · ${view.texts.trainNamed(trainNameOf(train))}<br>${refusals[at]}</li>`;
+      return html`<li class="card hint"><b>${format.time(timezoneOf(train), train.departureMs)} – ${format.time(timezoneOf(train, train.to), train.arrivalMs)}</b> · ${view.texts.trainNamed(shownTrainName(train))}<br>${refusals[at]}</li>`;
     const links = train.classes.map(
       (each) =>
         html`<li><a class="fare" href="${linkTo({ offer: train.id, class: each.class })}"><span class="unseen">${timedTrainName(train)}</span> <span>${format.seatClass(each.class)}</span> <b>${format.money(each.price ?? 0, train.currency)}</b></a></li>`,

@@ -4,9 +4,8 @@ import { html } from 'hono/html';
 import { currencyDigits } from '../../../../client/currency.js';
 import type { CoachSeats, OrderContact, RailkvError, SavedPassenger } from '../../../../client/index.js';
 import { PASSENGERS_MAX } from '../../../../rules/orders/passenger-choices.js';
-import { trainNameOf } from '../../../../rules/trains/train-names.js';
 import { LABEL_LENGTH_MAX } from '../../../sales/rules/passenger-rules.js';
-import { timedTrainName } from '../../../sales/texts/names.js';
+import { timedTrainName, shownTrainName } from '../../../sales/texts/names.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder, OfferDetail } from '../../sales/sales.js';
 import { kindOf, outwardOf } from '../booking-form.js';
@@ -193,7 +192,7 @@ const spanOf = (legs: readonly Journey[]): Journey => ({ ...legs[0]!, to: legs.a
 
 function heading(view: View, title: string, legs: readonly Journey[]): Html {
   const journey = spanOf(legs);
-  return html`<div><h1>${title}</h1><p class="lead">${legs.length === 1 && `${trainNameOf(journey)} · `}${routeOf(view, journey)} · <span class="together">${view.format.moment(timezoneOf(journey), journey.departureMs)}</span></p></div>`;
+  return html`<div><h1>${title}</h1><p class="lead">${legs.length === 1 && `${shownTrainName(journey)} · `}${routeOf(view, journey)} · <span class="together">${view.format.moment(timezoneOf(journey), journey.departureMs)}</span></p></div>`;
 }
 
 /** The address of the search that has led to this draft. */
@@ -409,7 +408,7 @@ function summary(view: View, { draft, trains, offer, priced }: Booking): Html {
   const rides = trains.map((train, at) => {
     const next = kind === 'itinerary' && at + 1 !== outwardOf(draft).length && trains[at + 1];
     const startsReturn = kind === 'itinerary' && at === outwardOf(draft).length;
-    return html`<li>${startsReturn && html`<p class="label">${texts.inbound}</p>`}<b>${routeOf(view, train)}</b><p class="hint">${format.moment(timezoneOf(train), train.departureMs)} · ${texts.trainNamed(trainNameOf(train))} · ${format.seatClass(train.priced.class)}</p>
+    return html`<li>${startsReturn && html`<p class="label">${texts.inbound}</p>`}<b>${routeOf(view, train)}</b><p class="hint">${format.moment(timezoneOf(train), train.departureMs)} · ${texts.trainNamed(shownTrainName(train))} · ${format.seatClass(train.priced.class)}</p>
 ${remarks(view, train)}${next && html`<p class="change">${changeNote(view, train, next)}</p>`}</li>`;
   });
   const journey =

@@ -3,10 +3,9 @@
 import { html } from 'hono/html';
 import { RailkvError } from '../../../../client/index.js';
 import { CHOICES_MAX, WAIT_CLOSES_BEFORE_MS } from '../../../../rules/orders/order-links.js';
-import { trainNameOf } from '../../../../rules/trains/train-names.js';
 import { isCalendarDate } from '../../../../text/dates.js';
 import { sum } from '../../../sales/rules/refund-quote.js';
-import { timedTrainName } from '../../../sales/texts/names.js';
+import { timedTrainName, shownTrainName } from '../../../sales/texts/names.js';
 import type { OfferDetail, PricedClass, PricedOffer } from '../../sales/sales.js';
 import { formatRide, kindOf, outwardOf, ridesOf } from '../booking-form.js';
 import { obstacleOf } from '../pages/trains.js';
@@ -93,7 +92,7 @@ export async function choiceSection(view: View, draft: Draft, trains: readonly C
   const first = trains[0]!;
   const date = draft.choiceDate && isCalendarDate(draft.choiceDate) ? draft.choiceDate : departureDate(first);
   const label = (train: PricedOffer, { class: name, price = 0 }: PricedClass): string =>
-    `${trainNameOf(train)} · ${format.time(timezoneOf(train), train.departureMs)} · ${format.seatClass(name)} · ${format.money(price, train.currency)}`;
+    `${shownTrainName(train)} · ${format.time(timezoneOf(train), train.departureMs)} · ${format.seatClass(name)} · ${format.money(price, train.currency)}`;
   const chosen = trains.map(
     (train, at) =>
       html`<li class="known"><p><b>${label(train, train.priced)}</b><br>${format.date(departureDate(train), 'short')} · ${routeOf(view, train)}</p>

@@ -46,8 +46,8 @@ export async function showChange(view: View): Promise<Response> {
   const given = (name: keyof Query): string | undefined =>
     req.query(name)?.trim().slice(0, STATION_LENGTH_MAX);
   const query = {
-    from: given('from') || view.nameOf(order.from),
-    to: given('to') || view.nameOf(order.to),
+    from: given('from') || view.names.stop(order.from),
+    to: given('to') || view.names.stop(order.to),
     date: given('date') ?? dateIn(fromZone, Math.max(order.departureMs, view.nowMs)),
     time: selectionOf(view).time ?? '',
   };
@@ -73,7 +73,7 @@ ${isFault && notice('bad', found)}
 <section class="card stack"><div><h2>${texts.oldTrain}</h2><p class="hint">${format.date(departureDate(order))} · ${format.seatClass(order.class)}</p></div>${timeline(view, order)}</section>
 <form class="card stack" action="${view.link(`/orders/${id}/change`)}">${who}
 <div class="row beside">${input('date', html`type="date" required`)}${timeField(view, texts.nearTicketTime)}</div>
-<details class="disclosure" ${(query.from !== view.nameOf(order.from) || query.to !== view.nameOf(order.to)) && 'open'}><summary>${texts.otherStations}</summary><div class="row beside">${input('from', station)}${input('to', station)}</div></details>
+<details class="disclosure" ${(query.from !== view.names.stop(order.from) || query.to !== view.names.stop(order.to)) && 'open'}><summary>${texts.otherStations}</summary><div class="row beside">${input('from', station)}${input('to', station)}</div></details>
 <div class="row actions"><button class="button primary">${texts.findTrains}</button><a class="button" href="${view.link(`/orders/${id}`)}">${texts.backToOrder}</a></div></form>
 ${!isFault && !asksWho && (await results(view, buyer, placed, query, found, chosen))}
 </div>`;
@@ -92,7 +92,7 @@ async function search(view: View, { order }: BuyerOrder, query: Query): Promise<
   if (query.from === query.to) return texts.sameStations;
   // The ticket's own stations are searched by their codes, because a name can also stand for a whole city.
   const place = (end: 'from' | 'to'): string =>
-    query[end] === view.nameOf(order[end]) ? order[end].station : query[end];
+    query[end] === view.names.stop(order[end]) ? order[end].station : query[end];
   try {
     return await view.shop.sales.catalogue.search({ from: place('from'), to: place('to'), date: query.date });
   } catch (error) {

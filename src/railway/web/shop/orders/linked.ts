@@ -2,14 +2,13 @@
 
 import { html } from 'hono/html';
 import type { Order } from '../../../../client/index.js';
-import { trainNameOf } from '../../../../rules/trains/train-names.js';
 import { timeIn } from '../../../../text/time-zones.js';
 import { readLinked } from '../../../sales/booking/journey.js';
 import { successorsOf } from '../../../sales/booking/links.js';
 import { partyOf, partyWarnings } from '../../../sales/booking/party-status.js';
 import { orderIdOf } from '../../../sales/ids.js';
 import { isChanged, viewOrder } from '../../../sales/order-view.js';
-import { timedTrainName } from '../../../sales/texts/names.js';
+import { timedTrainName, shownTrainName } from '../../../sales/texts/names.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder } from '../../sales/sales.js';
 import { routeOf, timezoneOf, trainsLink } from '../parts/journey.js';
@@ -108,7 +107,7 @@ ${old && notice('plain', html`${outcome} <a href="${orderLink(view, old.referenc
 export function legTabs(view: View, placed: BuyerOrder, page: '' | '/change' = ''): Html | false {
   const tabs = legsOf(placed).map(
     (leg) =>
-      html`<a href="${orderLink(view, leg.reference)}${page}" ${leg.reference === placed.order.reference && CURRENT}><b>${routeOf(view, leg)}</b> <small>${view.format.moment(timezoneOf(leg), leg.departureMs)}</small> <span class="unseen">${trainNameOf(leg)}</span></a>`,
+      html`<a href="${orderLink(view, leg.reference)}${page}" ${leg.reference === placed.order.reference && CURRENT}><b>${routeOf(view, leg)}</b> <small>${view.format.moment(timezoneOf(leg), leg.departureMs)}</small> <span class="unseen">${shownTrainName(leg)}</span></a>`,
   );
   return (
     tabs.length > 1 &&

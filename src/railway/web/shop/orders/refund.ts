@@ -2,11 +2,10 @@
 
 import { html } from 'hono/html';
 import { RailkvError, type RefundQuote, type Ticket } from '../../../../client/index.js';
-import { trainNameOf } from '../../../../rules/trains/train-names.js';
 import { byWaiver, refundedTogether } from '../../../sales/booking/journey.js';
 import { checkPayingPassengerStays } from '../../../sales/rules/passenger-rules.js';
 import { sum } from '../../../sales/rules/refund-quote.js';
-import { timedTrainName } from '../../../sales/texts/names.js';
+import { timedTrainName, shownTrainName } from '../../../sales/texts/names.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder } from '../../sales/sales.js';
 import { pageStatusOf } from '../pages/errors.js';
@@ -205,7 +204,7 @@ ${form}
 }
 
 const describeLeg = (view: View, { order, fromZone }: BuyerOrder): Html =>
-  html`<span><b>${trainNameOf(order)}</b> · ${view.format.moment(fromZone, order.departureMs)}<br><span class="hint">${routeOf(view, order)}</span></span>`;
+  html`<span><b>${shownTrainName(order)}</b> · ${view.format.moment(fromZone, order.departureMs)}<br><span class="hint">${routeOf(view, order)}</span></span>`;
 
 export const describeTicket = (view: View, { passengerId, kind, coach, seat }: Ticket): Html =>
   html`<span><b>${view.passenger(passengerId)}</b> <span class="hint">${view.format.fareKind(kind)} · ${view.texts.seatInCoach(coach, seat)}</span></span>`;

@@ -5,13 +5,12 @@ import type { Order, RailkvError, Ticket } from '../../../../client/index.js';
 import { addDays } from '../../../../rules/dates.js';
 import { printedReference } from '../../../../rules/orders/order-reference.js';
 import { hasArrived } from '../../../../rules/trains/expected-times.js';
-import { trainNameOf } from '../../../../rules/trains/train-names.js';
 import { dateIn } from '../../../../text/time-zones.js';
 import { movedAmount } from '../../../sales/booking/links.js';
 import { bookingCode } from '../../../sales/booking-code.js';
 import { isChanged } from '../../../sales/order-view.js';
 import { sum } from '../../../sales/rules/refund-quote.js';
-import { timedTrainName } from '../../../sales/texts/names.js';
+import { timedTrainName, shownTrainName } from '../../../sales/texts/names.js';
 import { calendarEntry } from '../../../sales/ticket/calendar-entry.js';
 import { type TicketFile, type TicketStyle, ticketFile } from '../../../sales/ticket/ticket-document.js';
 import type { Buyer } from '../../gateway.js';
@@ -201,7 +200,7 @@ function details(view: View, placed: BuyerOrder, journey: readonly BuyerOrder[] 
       ? stateBadge(view, 'changed')
       : ticket.state !== state && stateBadge(view, ticket.state === 'held' ? 'confirming' : ticket.state);
   const rows = legs.flatMap(({ order: leg, tickets: all }) => {
-    const train = legs.length > 1 && html`<b>${trainNameOf(leg)} · ${routeOf(view, leg)}</b><br>`;
+    const train = legs.length > 1 && html`<b>${shownTrainName(leg)} · ${routeOf(view, leg)}</b><br>`;
     // The seats on another train are on its own page.
     if (leg.reference !== order.reference)
       return html`<div><dt>${train}<span class="hint">${format.seatClass(leg.class)}${all.map((ticket) => html` · ${view.passenger(ticket.passengerId)} ${badgeOf(leg, ticket)}`)}</span></dt>

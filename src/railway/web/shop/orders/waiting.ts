@@ -2,7 +2,7 @@
 
 import { html } from 'hono/html';
 import type { RailkvError } from '../../../../client/index.js';
-import { printedReference } from '../../../../rules/orders/order-reference.js';
+import { referenceMarkup } from '../../../sales/ticket/reference-markup.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder } from '../../sales/sales.js';
 import { pageStatusOf } from '../pages/errors.js';
@@ -34,7 +34,7 @@ ${failure && errorNotice(view, failure)}
 <section class="card stack"><h2>${texts.yourChoices}</h2>${choiceList(view, choices)}</section>
 <section class="card stack"><h2>${texts.passengers}</h2>
 <ul>${order.tickets.map(({ passengerId, kind }) => html`<li><b><bdi>${view.passenger(passengerId)}</bdi></b> <span class="hint">${format.fareKind(kind)}</span></li>`)}</ul>
-<p class="hint">${texts.reference} <span class="reference">${printedReference(order.reference)}</span></p></section>
+<p class="hint">${texts.reference} <span class="reference">${referenceMarkup(order.reference)}</span></p></section>
 </div>`;
   return await render(view, {
     title: texts.titleWaiting,
@@ -58,7 +58,7 @@ export async function confirmingPage(
 <h1>${title}</h1>
 ${failure && errorNotice(view, failure)}${notice('plain', html`${detail} ${pollingLink(view, placed)}`)}
 ${itineraryCard(view, placed)}
-<p class="hint">${texts.reference} <span class="reference">${printedReference(placed.order.reference)}</span></p>
+<p class="hint">${texts.reference} <span class="reference">${referenceMarkup(placed.order.reference)}</span></p>
 </div>`;
   return await render(view, {
     title,

@@ -5,7 +5,6 @@ import { stationName } from '../../../../client/index.js';
 import { addDays } from '../../../../rules/dates.js';
 import { foldName } from '../../../../rules/stations/station-names.js';
 import { nameIn } from '../../../../rules/stations/translations.js';
-import { trainNameOf } from '../../../../rules/trains/train-names.js';
 import { dateIn, timeIn } from '../../../../text/time-zones.js';
 import type { CancelledTrain } from '../../../sales/search/cancelled-trains.js';
 import { cityName, ENDS, type Place } from '../../../sales/search/places.js';
@@ -15,7 +14,7 @@ import {
   selectCancelled,
   selectJourneys,
 } from '../../../sales/search/selection.js';
-import { distinctTrain, timedTrainName } from '../../../sales/texts/names.js';
+import { distinctTrain, timedTrainName, shownTrainName } from '../../../sales/texts/names.js';
 import type { OfferQuery, PricedClass, PricedOffer } from '../../sales/sales.js';
 import { bookingLink, hasWaitlist, waitlistLink } from '../parts/booking-link.js';
 import { connectionRow, FEW_SEATS } from '../parts/connections.js';
@@ -218,7 +217,7 @@ function trainRow(view: View, offer: PricedOffer): Html {
   const opening = openingBadge(view, offer);
   const room = roomBadge(view, [offer]);
   const classes = offer.classes.toSorted((a, b) => (a.price ?? Infinity) - (b.price ?? Infinity));
-  return html`<li class="card train"><h2 class="unseen">${trainNameOf(offer)}</h2>
+  return html`<li class="card train"><h2 class="unseen">${shownTrainName(offer)}</h2>
 <div class="stack">${timeline(view, offer)}${remarks(view, offer)}${(opening || room) && html`<p class="row">${opening} ${room}</p>`}</div>
 <ul class="fares">${classes.map((each) => html`<li>${fare(view, offer, each)}</li>`)}</ul></li>`;
 }
@@ -258,4 +257,4 @@ function fare(view: View, offer: PricedOffer, priced: PricedClass): Html {
 }
 
 const cancelledRow = (view: View, train: CancelledTrain): Html =>
-  html`<li class="card row cancelled"><span class="time">${timeIn(train.timezone, train.departureMs)}</span>${seasonOf(view, train.timezone, train.departureMs)} <h2>${trainNameOf(train)}</h2> ${badge('bad', view.texts.trainCancelled)} <span class="hint">${train.reason}</span></li>`;
+  html`<li class="card row cancelled"><span class="time">${timeIn(train.timezone, train.departureMs)}</span>${seasonOf(view, train.timezone, train.departureMs)} <h2>${shownTrainName(train)}</h2> ${badge('bad', view.texts.trainCancelled)} <span class="hint">${train.reason}</span></li>`;

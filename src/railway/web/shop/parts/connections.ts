@@ -1,9 +1,8 @@
 /** The row of a journey with changes in the list of journeys. */
 
 import { html } from 'hono/html';
-import { trainNameOf } from '../../../../rules/trains/train-names.js';
 import { lowestPrice, type OfferedJourney } from '../../../sales/search/selection.js';
-import { timedTrainName } from '../../../sales/texts/names.js';
+import { timedTrainName, shownTrainName } from '../../../sales/texts/names.js';
 import type { PricedOffer } from '../../sales/sales.js';
 import type { Html, View } from '../view.js';
 import { bookingLink } from './booking-link.js';
@@ -31,7 +30,7 @@ export function connectionRow(view: View, legs: OfferedJourney, isFastest: boole
   const signs = legs
     .map((leg) => {
       const line = view.format.line(view.names.signs(leg));
-      return `${texts.trainNamed(trainNameOf(leg))}${line && ` (${line})`}`;
+      return `${texts.trainNamed(shownTrainName(leg))}${line && ` (${line})`}`;
     })
     .join(' · ');
   const changes = legs

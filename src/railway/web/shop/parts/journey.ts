@@ -2,10 +2,10 @@
 import { html } from 'hono/html';
 import type { Offer, OfferStop } from '../../../../client/index.js';
 import { expectedMs } from '../../../../rules/trains/expected-times.js';
-import { trainNameOf } from '../../../../rules/trains/train-names.js';
 import { dateIn, timeIn } from '../../../../text/time-zones.js';
 import type { Html, View } from '../view.js';
 import { badge } from './layout.js';
+import { shownTrainName } from '../../../sales/texts/names.js';
 
 export type Journey = Pick<
   Offer,
@@ -55,7 +55,7 @@ ${delayS >= 60 && html`<small>${texts.expected(format.time(timezone, expectedMs(
   };
   const sign = view.sign(journey);
   return html`<div class="journey">${sign && html`<p class="hint sign">${sign}</p>`}${stop(texts.departs, from, departureMs, delay?.departureS)}
-<p class="track"><b>${trainNameOf(journey)}</b> <span class="rail"></span> ${format.duration(arrivalMs - departureMs)}</p>
+<p class="track"><b>${shownTrainName(journey)}</b> <span class="rail"></span> ${format.duration(arrivalMs - departureMs)}</p>
 ${stop(texts.arrives, to, arrivalMs, delay?.arrivalS)}</div>`;
 }
 

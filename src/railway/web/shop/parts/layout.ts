@@ -8,6 +8,7 @@ import { logoUrlOf } from '../../http/brand-assets.js';
 import { errorText } from '../texts/error-texts.js';
 import type { Html, View } from '../view.js';
 import { type IconName, icon } from './icons.js';
+import { isolate } from '../../../../text/isolate.js';
 
 /** The files that only some pages load. */
 const FILES_FOR = {
@@ -161,5 +162,5 @@ export interface Select extends Omit<Field, 'attributes' | 'error'> {
 export const select = ({ id, name, label, value, options }: Select): Html =>
   html`<div class="field"><label class="label" for="${id}">${label}</label>
 <select class="input" id="${id}" name="${name}">${options.map(
-    ([each, text]) => html`<option value="${each}" ${each === value && 'selected'}>${text}</option>`,
+    ([each, text]) => html`<option value="${each}" ${each === value && 'selected'}>${isolate(text)}</option>`,
   )}</select></div>`;

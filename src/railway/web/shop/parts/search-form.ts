@@ -12,6 +12,7 @@ import { icon } from './icons.js';
 import { field, hidden } from './layout.js';
 import type { TripQuery } from './return-trip.js';
 import { hiddenFields, parametersOf, selectionOf, timeAndParty, trainsLink } from './train-filters.js';
+import { isolate } from '../../../../text/isolate.js';
 
 export const STATION_LENGTH_MAX = 64;
 
@@ -51,7 +52,7 @@ export function unknownStation(
 ): Html {
   const names = new Set(near.map((station) => stationName(station, view.language)));
   const links = [...names].map(
-    (name) => html` <a href="${trainsLink(view, { ...query, [end]: name })}">${name}</a>`,
+    (name) => html` <a href="${trainsLink(view, { ...query, [end]: name })}">${isolate(name)}</a>`,
   );
   return html`${view.texts.unknownStation(query[end])}${links.length > 0 && html`<p class="near row">${view.texts.didYouMean}${links}</p>`}`;
 }
@@ -60,7 +61,7 @@ export function unknownStation(
 export function whichPlace(view: View, query: OfferQuery, end: End, { stations, elsewhere }: Place): Html {
   const choices = [...stations.slice(0, 1), ...elsewhere].map((station) => ({
     station,
-    name: [...new Set([nameIn(station, view.language), station.name])].join(' '),
+    name: [...new Set([nameIn(station, view.language), station.name])].map(isolate).join(' '),
   }));
   const links = choices.map(({ station, name }) => {
     const isShared = choices.filter((each) => foldName(each.name) === foldName(name)).length > 1;

@@ -9,11 +9,11 @@ import {
   expectedDepartureMs,
   expectedMs,
 } from '../../../../rules/trains/expected-times.js';
-import { trainNameOf } from '../../../../rules/trains/train-names.js';
 import { dateIn, timeIn } from '../../../../text/time-zones.js';
 import type { Html, View } from '../view.js';
 import { departureDate, type Journey, platformOf, remarks, seasonOf, timezoneOf } from './journey.js';
 import { badge } from './layout.js';
+import { shownTrainName } from '../../../sales/texts/names.js';
 
 /** @param extra Returns what else a leg shows below its train, such as its fares or seats. */
 export function legsTimeline<Leg extends Journey>(
@@ -33,7 +33,7 @@ export function legsTimeline<Leg extends Journey>(
     const sign = view.sign(leg);
     const next = legs[at + 1];
     return html`<li>${call(texts.departs, leg.from, leg.departureMs, leg.delay?.departureS)}
-<div class="ride"><p><b>${texts.trainNamed(trainNameOf(leg))}</b> · ${format.duration(leg.arrivalMs - leg.departureMs)}${sign && ` · ${sign}`}</p>${remarks(view, leg)}${extra?.(leg, at)}</div>
+<div class="ride"><p><b>${texts.trainNamed(shownTrainName(leg))}</b> · ${format.duration(leg.arrivalMs - leg.departureMs)}${sign && ` · ${sign}`}</p>${remarks(view, leg)}${extra?.(leg, at)}</div>
 ${call(texts.arrives, leg.to, leg.arrivalMs, leg.delay?.arrivalS)}</li>${next && html`<li class="transfer">${changeNote(view, leg, next)}</li>`}`;
   });
   return html`<ol class="leg-line">${items}</ol>`;

@@ -5,7 +5,7 @@ import { KEY_OPERATIONS } from '../../api/key-operations.js';
 import { OPERATIONS } from '../../api/operations.js';
 import { REASON_TEXTS, statusOf } from '../../api/reasons.js';
 import { errorText, isRefusal } from './error-texts.js';
-import { TEXTS_IN } from './texts.js';
+import { TEXTS } from './texts.js';
 
 const HAN = /\p{Script=Han}/u;
 const REASONS = Object.keys(ERRORS) as Reason[];
@@ -15,8 +15,8 @@ const errorOf = (reason: Reason, metadata = {}): RailkvError =>
 describe('the texts', () => {
   it('are Chinese in the Chinese column, and only there', () => {
     const misplaced = (language: 'en' | 'zh'): string[] =>
-      Object.entries(TEXTS_IN[language])
-        .filter(([, text]) => HAN.test(String(text)) !== (language === 'zh'))
+      Object.entries(TEXTS)
+        .filter(([, text]) => HAN.test(String(text[language])) !== (language === 'zh'))
         .map(([name]) => name);
     expect([...misplaced('en'), ...misplaced('zh')]).toEqual([]);
   });

@@ -11,7 +11,7 @@ import { SEARCH_TEXTS } from './search-texts.js';
 const plural = (count: number, noun: string): string =>
   `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
 
-const TEXTS = {
+export const TEXTS = {
   ...TICKET_TEXTS,
   ...ORDER_TEXTS,
   ...CONNECTION_TEXTS,
