@@ -1,7 +1,4 @@
-/**
- * Extends shop.js on the pages of the checkout. It adds a live total, arrow keys in the seat map, saving and retrying of the forms, the
- * payment countdown, and the polling of the waiting room.
- */
+/** Extends shop.js on the pages of the checkout and the waiting room. */
 /* global BEHAVIOURS, RETRY_MS, backOff, fetchPage, parsePage, sleep */
 
 const AUTOSAVE_DELAY_MS = 400;
@@ -191,12 +188,14 @@ function autosave(form) {
 /** Counts down from the time that the server sent, so that a wrong clock in the browser does not matter. */
 async function countDown(timer) {
   const endMs = Date.now() + Number(timer.dataset.leftMs);
-  for (let leftMs = endMs - Date.now(); leftMs > 0; leftMs = endMs - Date.now()) {
+  while (timer.isConnected) {
+    const leftMs = Math.max(0, endMs - Date.now());
     const seconds = Math.ceil(leftMs / 1_000);
-    timer.textContent = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`;
+    const rest = new Date(1_000 * seconds).toISOString().slice(14, 19);
+    timer.textContent = seconds < 3_600 ? rest.replace(/^0/, '') : `${Math.floor(seconds / 3_600)}:${rest}`;
+    if (leftMs === 0) return timer.closest('[data-queue]') ?? location.replace(location.pathname);
     await sleep(leftMs % 1_000 || 1_000);
   }
-  location.replace(location.pathname);
 }
 
 /** The longest delay that a gateway asks for. A proxy's error page may ask for hours, in which the turn would pass. */
@@ -211,6 +210,7 @@ async function awaitTurn(form) {
   const status = form.querySelector('[role=status]');
   let { dataset } = status.firstElementChild;
   let pauseMs = Number(dataset.pollMs);
+  let shown = status.textContent;
   let failures = 0;
   let backoffMs = RETRY_MS;
   for (;;) {
@@ -235,7 +235,11 @@ async function awaitTurn(form) {
     if (trains?.textContent) document.querySelector('[data-trains]')?.replaceWith(trains);
     const next = page?.querySelector('[data-poll-ms]');
     // A screen reader reads the status aloud each time that it is replaced.
-    if (next?.textContent && next.textContent !== status.textContent) status.replaceChildren(next);
+    if (next?.textContent && next.textContent !== shown) {
+      shown = next.textContent;
+      status.replaceChildren(next);
+      for (const timer of next.querySelectorAll('[data-left-ms]')) countDown(timer);
+    }
     dataset = next?.dataset ?? dataset;
     failures = next ? 0 : failures + 1;
     form.querySelector('[data-retrying]').hidden = failures < 2;

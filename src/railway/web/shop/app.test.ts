@@ -215,7 +215,7 @@ describe('a refund', () => {
     expect(alice.text).toMatch(/BBB2.*You get back ¥553.*only just paid.*the fee is \d+%/);
     await alice.press('Refund now');
     expect(alice.markup.match(/aria-label="Ticket for [^"]*"/g)).toEqual([
-      'aria-label="Ticket for •••• AAA1"',
+      'aria-label="Ticket for ••••\u00a0AAA1"',
     ]);
   });
 
@@ -305,4 +305,10 @@ describe('error pages', () => {
     expect([alice.status, alice.link('Try again')]).toEqual([status, TRAINS]);
     expect(alice.markup).not.toContain('10.0.0.7');
   });
+});
+
+it('keeps the filters of a party closed, names its choices, and says for whom the prices are', async () => {
+  const { text, markup } = await alice.open(`${TRAINS}&passengers=3&time=07:00&sort=price`);
+  expect(markup).toContain('<details class="disclosure"><summary>3 passengers · From 07:00 · By price<');
+  expect(text).toContain('Prices for one adult');
 });

@@ -1,7 +1,7 @@
 /** What the shop offers when the chosen class cannot be ordered: its waitlist, the train's other classes, and the next trains. */
 
 import { html } from 'hono/html';
-import { timedTrainName, shownTrainName } from '../../../sales/texts/names.js';
+import { shownTrainName, timedTrainName } from '../../../sales/texts/names.js';
 import type { OfferDetail, PricedOffer, Ride } from '../../sales/sales.js';
 import { obstacleOf } from '../pages/trains.js';
 import { draftLink, hasWaitlist, waitlistLink } from '../parts/booking-link.js';
@@ -46,7 +46,7 @@ export function trainList(
   });
   return (
     rows.length > 0 &&
-    html`<section class="stack"><h2>${title}</h2><ol class="stack trains">${rows}</ol></section>`
+    html`<section class="stack"><div><h2>${title}</h2><p class="hint">${view.texts.pricesPerAdult}</p></div><ol class="stack trains">${rows}</ol></section>`
   );
 }
 

@@ -5,7 +5,7 @@ import { currencyDigits } from '../../../../client/currency.js';
 import type { CoachSeats, OrderContact, RailkvError, SavedPassenger } from '../../../../client/index.js';
 import { PASSENGERS_MAX } from '../../../../rules/orders/passenger-choices.js';
 import { LABEL_LENGTH_MAX } from '../../../sales/rules/passenger-rules.js';
-import { timedTrainName, shownTrainName } from '../../../sales/texts/names.js';
+import { shownTrainName, timedTrainName } from '../../../sales/texts/names.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder, OfferDetail } from '../../sales/sales.js';
 import { kindOf, outwardOf } from '../booking-form.js';

@@ -2,9 +2,9 @@
 
 import { html } from 'hono/html';
 import type { Order, OrderContact, RailkvError } from '../../../../client/index.js';
-import { printedReference } from '../../../../rules/orders/order-reference.js';
 import { offerIdOf, orderIdOf } from '../../../sales/ids.js';
 import { sum } from '../../../sales/rules/refund-quote.js';
+import { referenceMarkup } from '../../../sales/ticket/reference-markup.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder } from '../../sales/sales.js';
 import { pageStatusOf } from '../pages/errors.js';
@@ -89,7 +89,7 @@ function reservation(view: View, placed: BuyerOrder): Html {
 <dd>${money && format.money(sum(legs.map((leg) => leg.money?.fares[at] ?? 0)), money.currency)}</dd></div>`,
   );
   const seats = (leg: Order): Html =>
-    html`<ul><li>${format.seatClass(leg.class)} · ${format.money(sum(leg.money?.fares ?? []), money?.currency ?? '')}</li>${leg.tickets.map(({ coach, seat }) => html`<li>${texts.seatInCoach(coach, seat)}</li>`)}</ul>`;
+    html`<ul><li>${format.seatClass(leg.class)} · ${leg.tickets.length > 1 && `${texts.passengerCount(leg.tickets.length)} · `}${format.money(sum(leg.money?.fares ?? []), money?.currency ?? '')}</li>${leg.tickets.map(({ coach, seat }) => html`<li>${texts.seatInCoach(coach, seat)}</li>`)}</ul>`;
   const several = order.waiting
     ? html`${choiceList(view, ordersOf(placed))}<p class="hint">${texts.waitUntil} <b>${format.moment(placed.fromZone, waitEndMs(ordersOf(placed)))}</b><br>${texts.prepayHint}</p>`
     : legs.length > 1 && directions(view, legs, placed.booking?.returnFrom, seats);
@@ -125,11 +125,11 @@ ${
   canPay &&
   html`<div><h2>${texts.payBy(format.time(timezone, payByMs))}</h2><p class="hint">${texts.localTimeAt(view.nameOf(order.from))}</p>
 <p class="row with-script lead">${icon('clock')}${texts.timeLeft} <span class="countdown" role="timer" data-left-ms="${payByMs - nowMs}"></span></p></div>
-<a class="button primary" href="${link}/pay" rel="nofollow">${texts.payAmount(format.money(price, money.currency))}</a>
+<div class="stack order-bar"><a class="button primary" href="${link}/pay" rel="nofollow">${texts.payAmount(format.money(price, money.currency))}</a></div>
 <p class="hint">${texts.payHint}${hasTerms && html`<br><a class="link" href="#terms">${texts.readTerms}</a>`}</p>`
 }
 ${mail}
-<div class="apart"><p class="hint">${texts.reference}<br><span class="reference">${printedReference(order.reference)}</span></p>
+<div class="apart"><p class="hint">${texts.reference}<br><span class="reference">${referenceMarkup(order.reference)}</span></p>
 <a class="link" href="${link}/cancel">${texts.cancelOrder}</a></div>
 </section>`;
 }

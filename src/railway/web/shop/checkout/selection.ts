@@ -5,7 +5,7 @@ import { RailkvError } from '../../../../client/index.js';
 import { CHOICES_MAX, WAIT_CLOSES_BEFORE_MS } from '../../../../rules/orders/order-links.js';
 import { isCalendarDate } from '../../../../text/dates.js';
 import { sum } from '../../../sales/rules/refund-quote.js';
-import { timedTrainName, shownTrainName } from '../../../sales/texts/names.js';
+import { shownTrainName, timedTrainName } from '../../../sales/texts/names.js';
 import type { OfferDetail, PricedClass, PricedOffer } from '../../sales/sales.js';
 import { formatRide, kindOf, outwardOf, ridesOf } from '../booking-form.js';
 import { obstacleOf } from '../pages/trains.js';

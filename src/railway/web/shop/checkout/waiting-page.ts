@@ -1,6 +1,7 @@
 /** The pages of an order that waits for its turn or must be sent again, and the responses to their script's polls. */
 import { html } from 'hono/html';
 import { tripOfOfferId } from '../../../sales/ids.js';
+import { timedTrainName } from '../../../sales/texts/names.js';
 import { ROOM_AGE_MS_MAX } from '../../sales/catalogue.js';
 import { kindOf, outwardOf, ridesOf } from '../booking-form.js';
 import { pageStatusOf } from '../pages/errors.js';
@@ -10,7 +11,7 @@ import { hidden, message, notice, render, steps } from '../parts/layout.js';
 import { errorText, isRefusal } from '../texts/error-texts.js';
 import type { Html, View } from '../view.js';
 import { trainList, withSeats } from './alternatives.js';
-import { draftFields, errorOf, formOf, hasChosenSeats } from './draft.js';
+import { coachOf, draftFields, errorOf, formOf, hasChosenSeats, seatsByLeg } from './draft.js';
 import type { Draft } from './draft-types.js';
 import { type WaitStatus, waitStatusOf } from './wait-status.js';
 
@@ -91,14 +92,27 @@ ${steps(view, 'stepPassengers')}
 <div role="status">${stepMarkup(stepAfterAttempt(view, draft, waitStatus), warnings(view, waitStatus))}</div>
 <div data-retrying hidden>${notice('warn', texts.stillTrying)}</div>
 <p class="with-script"><b>${texts.roomAutomatic}</b></p><p class="without-script"><b>${texts.roomManual}</b></p>
-${hasChosenSeats(draft) && html`<p class="hint">${texts.seatsAreWish}</p>`}
-<div class="row actions"><button class="button primary">${texts.checkAgain}</button><a class="button" href="${draftLink(view, draft)}">${texts.changePassengers}</a></div>
+${hasChosenSeats(draft) && html`<div>${chosenSeats(view, draft, waitStatus)}<p class="hint">${texts.seatsAreWish}</p></div>`}
+<div class="row actions"><button class="button primary without-script">${texts.checkAgain}</button><a class="button" href="${draftLink(view, draft)}">${texts.changePassengers}</a><button class="link with-script">${texts.checkAgain}</button></div>
 <div data-fields hidden>${draftFields(draft)}${waitId && hidden('wait', waitId)}</div>
 </form>
 <section class="card stack">${trains(view, waitStatus)}
 <p class="row spread hint">${offer && `${format.seatClass(draft.class)} · `}${texts.passengerCount(draft.travellers.length)}${offer && html`<a class="link" href="${trainsLink(view, offer)}">${texts.otherTrains}</a>`}</p></section>
 </div>`;
   return await render(view, { title: texts.waitingRoom, content, needs: ['checkout'] });
+}
+
+function chosenSeats({ texts }: View, draft: Draft, { offers }: WaitStatus): Html[] {
+  const legs = seatsByLeg(draft);
+  return legs.flatMap((seats, leg) => {
+    const places = seats
+      .filter(Boolean)
+      .map((seat) => texts.seatInCoach(coachOf(seat), seat.slice(seat.indexOf('-') + 1)));
+    const offer = legs.length > 1 && offers.length === legs.length && offers[leg];
+    return places.length > 0
+      ? html`<p>${offer && html`<b>${timedTrainName(offer)}</b> `}${places.join(' · ')}</p>`
+      : [];
+  });
 }
 
 const trains = (view: View, { offers }: WaitStatus): Html =>
@@ -194,7 +208,8 @@ function nextStep(view: View, waitStatus: WaitStatus): Step {
       ? latest?.classes.find((each) => each.class === formOf(view).class)?.seatsLeft
       : undefined;
   const seats = seatsLeft !== undefined && figure(texts.seatsRemaining, seatsLeft);
-  const opening = figure(texts.roomOpensAt, moment(view, waitStatus, opensMs));
+  const countdown = html`<div class="with-script"><dt>${texts.timeLeft}</dt><dd role="timer" aria-live="off" data-left-ms="${opensMs - nowMs}"></dd></div>`;
+  const opening = html`${figure(texts.roomOpensAt, moment(view, waitStatus, opensMs))}${nowMs < opensMs && countdown}`;
   const later =
     latest &&
     sendMs > nowMs &&

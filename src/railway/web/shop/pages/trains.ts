@@ -14,7 +14,7 @@ import {
   selectCancelled,
   selectJourneys,
 } from '../../../sales/search/selection.js';
-import { distinctTrain, timedTrainName, shownTrainName } from '../../../sales/texts/names.js';
+import { distinctTrain, shownTrainName, timedTrainName } from '../../../sales/texts/names.js';
 import type { OfferQuery, PricedClass, PricedOffer } from '../../sales/sales.js';
 import { bookingLink, hasWaitlist, waitlistLink } from '../parts/booking-link.js';
 import { connectionRow, FEW_SEATS } from '../parts/connections.js';
@@ -132,6 +132,7 @@ async function trainsPage(
     trains === 0 && withChanges > 0 ? texts.noDirectTrains : texts.trainCount(trains),
     withChanges > 0 && texts.connectionCount(withChanges),
     departed > 0 && texts.departedCount(departed),
+    journeys.length > 0 && texts.pricesPerAdult,
   ];
   const content = html`<div class="wrap page stack results">
 ${steps(view, 'stepTrain')}

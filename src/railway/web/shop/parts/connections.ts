@@ -2,7 +2,7 @@
 
 import { html } from 'hono/html';
 import { lowestPrice, type OfferedJourney } from '../../../sales/search/selection.js';
-import { timedTrainName, shownTrainName } from '../../../sales/texts/names.js';
+import { shownTrainName, timedTrainName } from '../../../sales/texts/names.js';
 import type { PricedOffer } from '../../sales/sales.js';
 import type { Html, View } from '../view.js';
 import { bookingLink } from './booking-link.js';
@@ -53,7 +53,7 @@ function fare(view: View, legs: OfferedJourney, trains: string): Html {
   if (price === undefined) return html`<div class="fare">${texts.noFare}</div>`;
   const { out, return: back } = view.context.req.query();
   const scope = out ? texts.returnOnly : back ? texts.outwardOnly : texts.oneWay;
-  const label = html`<span>${scope}</span> <b>${texts.connectionPrice(format.money(price, legs[0]!.currency))}</b>`;
+  const label = html`<span>${scope} · ${texts.oneAdult}</span> <b>${texts.connectionPrice(format.money(price, legs[0]!.currency))}</b>`;
   const opensMs = Math.max(
     ...legs.map((leg) => (leg.sale === 'not-yet-open' && leg.room === undefined ? (leg.opensMs ?? 0) : 0)),
   );

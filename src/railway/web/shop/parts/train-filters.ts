@@ -74,16 +74,23 @@ export function timeAndParty(view: View): Html[] {
   ];
 }
 
+/** The form is closed, because it would push the trains off a phone's first screen. Its summary names the choices. */
 export function filterForm(view: View, query: OfferQuery): Html {
   const { texts } = view;
   const selection = selectionOf(view);
-  const { sort = 'departure', withSeats } = selection;
+  const { time, passengers = 1, sort = 'departure', withSeats } = selection;
+  const choices = [
+    passengers > 1 && texts.passengerCount(passengers),
+    time && texts.fromTime(time),
+    sort !== 'departure' && texts.sortedBy(texts[SORT_TEXTS[sort]]),
+    withSeats && texts.onlyWithSeats,
+  ].filter(Boolean);
   const options = SORT_ORDERS.map((each) => [each, texts[SORT_TEXTS[each]]] as const);
   const fields = [
     ...timeAndParty(view),
     select({ id: 'sort', name: 'sort', label: texts.sortBy, value: sort, options }),
   ];
-  return html`<details class="disclosure" ${Object.keys(parametersOf(selection)).length > 0 && 'open'}><summary>${texts.filters}</summary>
+  return html`<details class="disclosure"><summary>${choices.join(' · ') || texts.filters}</summary>
 <form class="card filters" action="${view.link('/trains')}">${hiddenFields({ ...query })}${fields}
 <label><input type="checkbox" name="seats" value="1" ${withSeats && 'checked'}>${texts.onlyWithSeats}</label>
 <button class="button">${texts.applyFilters}</button></form></details>`;

@@ -27,6 +27,7 @@ export const CONNECTION_TEXTS = {
     (train: string) => `Train ${train}`,
     (train) => `${train} 次`,
   ),
+  oneAdult: both('1 adult', '1 位成人'),
   oneWay: both('One way', '单程'),
   outwardOnly: both('Outward journey only', '仅去程'),
   returnOnly: both('Journey back only', '仅返程'),

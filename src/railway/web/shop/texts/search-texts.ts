@@ -8,6 +8,15 @@ export const SEARCH_TEXTS = {
   ),
   filters: both('Time, passengers and sorting', '时间、人数与排序'),
   leavingFrom: both('Earliest departure', '出发时间不早于'),
+  fromTime: both(
+    (time: string) => `From ${time}`,
+    (time) => `${time} 以后出发`,
+  ),
+  sortedBy: both(
+    (order: string) => `By ${order.toLowerCase()}`,
+    (order) => `按${order}排序`,
+  ),
+  pricesPerAdult: both('Prices for one adult', '成人单人票价'),
   anyTime: both('Any time', '不限'),
   sortBy: both('Sort by', '排序'),
   byDeparture: both('Departure', '出发最早'),
