@@ -1,7 +1,12 @@
 /** Formats an order and its tickets as text and as JSON. */
 
 import { formatAmount, type Order } from '../../client/index.js';
-import { statusOf } from '../../railway/sales/booking/status.js';
+import {
+  countTickets,
+  statusOf,
+  type TicketStatus,
+  ticketStatusOf,
+} from '../../railway/sales/booking/status.js';
 import type { OrderView } from '../../railway/sales/order-view.js';
 import { daysBetween } from '../../rules/dates.js';
 import { payerLink } from '../../rules/orders/order-links.js';
@@ -192,7 +197,7 @@ export function renderOrder(view: OrderView, colours: Colours): string {
       ticket.kind === undefined ? ticket.passengerId : `${ticket.passengerId} (${ticket.kind})`,
       ticket.seat ? String(ticket.coach) : '-',
       colours.bold(ticket.seat || '-'),
-      order.waiting ? colours.yellow('waiting') : stateText(ticket.state, colours),
+      order.waiting ? colours.yellow('waiting') : stateText(ticketStatusOf(order, ticket), colours),
     ]),
     colours,
   );
@@ -209,10 +214,18 @@ export function renderOrder(view: OrderView, colours: Colours): string {
   ].join('');
 }
 
-/** Returns the order's state for a table cell. */
+/** Returns the order's state for a table cell. If its tickets differ, each status has a count: `1 sold, 2 refunded`. */
 export function stateOf(order: Order, colours: Colours): string {
   const status = statusOf(order);
   if (status === 'held' && order.money !== undefined) return colours.yellow('to pay');
+  const counts = [
+    [order.tickets.filter(({ state }) => state === 'sold').length, 'sold'],
+    [countTickets(order, 'changed'), 'changed'],
+    [countTickets(order, 'refunded'), 'refunded'],
+  ] as const;
+  const present = counts.filter(([count]) => count > 0);
+  if (present.length > 1)
+    return present.map(([count, each]) => `${count} ${stateText(each, colours)}`).join(', ');
   return stateText(order.state, colours).replace(order.state, status);
 }
 
@@ -223,7 +236,7 @@ const needsNoPayment = (order: Order): boolean =>
 /** Returns the order's state with the amount that is due or was paid. */
 function standing({ order, price: total, fromZone, confirming }: OrderView, colours: Colours): string {
   const { state, money, holdUntilMs } = order;
-  if (money === undefined) return stateText(state, colours);
+  if (money === undefined) return state === 'sold' ? stateOf(order, colours) : stateText(state, colours);
   const price = formatAmount(total, money.currency);
   if (state === 'held' && confirming) return `${colours.yellow('confirming')}  ${price}`;
   if (state !== 'held' || needsNoPayment(order)) return `${stateOf(order, colours)}  ${price}`;
@@ -245,14 +258,17 @@ function refundLines({ refunds }: OrderView): readonly string[] {
   });
 }
 
-function stateText(state: Order['state'], colours: Colours): string {
+function stateText(state: TicketStatus, colours: Colours): string {
   switch (state) {
     case 'sold':
       return colours.green(state);
+    case 'checked':
+      return colours.green('sold, checked');
     case 'held':
       return colours.yellow(state);
     case 'expired':
     case 'cancelled':
+    case 'changed':
     case 'refunded':
       return colours.dim(state);
   }
@@ -273,7 +289,7 @@ export function nextOfOrder(
   if (confirming) return `railkv order ${which}`;
   switch (order.state) {
     case 'sold':
-      return `railkv refund ${which}`;
+      return countTickets(order, 'sold') > 0 ? `railkv refund ${which}` : undefined;
     case 'held': {
       if (order.money?.state === 'closing') return undefined;
       if (needsNoPayment(order)) return `railkv order ${which}\nrailkv cancel ${which}`;

@@ -1,5 +1,5 @@
 /** The status of an order, which the shop, the staff site, the CLI and the HTTP API all show. It refines the state of the tickets. */
-import type { Order } from '../../../client/index.js';
+import type { Order, Ticket } from '../../../client/index.js';
 import { payerLink } from '../../../rules/orders/order-links.js';
 import { changedTo, successorsOf } from './links.js';
 
@@ -18,6 +18,17 @@ export const ORDER_STATUSES = [
 ] as const;
 
 export type OrderStatus = (typeof ORDER_STATUSES)[number];
+
+/** A ticket's own status, which can differ from its order's. The store reports a changed ticket as refunded, and a checked one as sold. */
+export type TicketStatus = Ticket['state'] | 'changed' | 'checked';
+
+export function ticketStatusOf(order: Order, { state, checked, passengerId }: Ticket): TicketStatus {
+  if (changedTo(order, passengerId)) return 'changed';
+  return state === 'sold' && checked ? 'checked' : state;
+}
+
+export const countTickets = (order: Order, status: TicketStatus): number =>
+  order.tickets.filter((ticket) => ticketStatusOf(order, ticket) === status).length;
 
 export function statusOf(order: Order): OrderStatus {
   const { state, tickets, money, waiting, waitUntilMs } = order;

@@ -24,7 +24,7 @@ it('custom templates override some built-in ones, and the others remain', () => 
   const subjects = messagesOf(orderOf('o1', changes), 'alice').map(
     (message) => templates.render(message, 'en').subject,
   );
-  expect(subjects).toEqual(['All aboard G105!', 'Your tickets have been returned: G105, 2026-12-22 09:00']);
+  expect(subjects).toEqual(['All aboard G105!', 'Ticket return confirmed: G105, 2026-12-22 09:00']);
 });
 
 it('a template outside a language folder, or a missing folder, is rejected', () => {

@@ -6,9 +6,11 @@ import { WAIT_CLOSES_BEFORE_MS } from '../../../rules/orders/order-links.js';
 import { printedReference } from '../../../rules/orders/order-reference.js';
 import { expectedArrivalMs, expectedDepartureMs } from '../../../rules/trains/expected-times.js';
 import { trainNameOf } from '../../../rules/trains/train-names.js';
+import { isolate } from '../../../text/isolate.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { owedChangeFees } from '../../sales/booking/change-fees.js';
 import { changedFrom } from '../../sales/booking/links.js';
+import { type TicketStatus, ticketStatusOf } from '../../sales/booking/status.js';
 import { bookingCode } from '../../sales/booking-code.js';
 import { promisedRefund } from '../../sales/rules/free-refund.js';
 import { FORMAT_IN } from '../../sales/texts/format.js';
@@ -16,7 +18,6 @@ import type { Language } from '../contacts.js';
 import { ticketsOf } from './event.js';
 import { type AnyMessage, currencyOf, type LossMessage, type Message, successorOf } from './message.js';
 import { confirmsSeats, isLive } from './up-to-date.js';
-import { isolate } from '../../../text/isolate.js';
 
 const CLASSES: Readonly<Record<Language, Readonly<Record<string, string>>>> = {
   zh: { second: '二等座', first: '一等座', business: '商务座' },
@@ -61,6 +62,14 @@ export function mentionedOrders(message: AnyMessage): string[] {
   ].flatMap((reference) => reference ?? []);
 }
 
+/** Lists the passengers whom the message omits because their tickets have ended since, or only those with one status. */
+const ended = (message: Message, language: Language, status?: TicketStatus): string =>
+  ticketsOf(message)
+    .filter((ticket) => !isCurrent(message, ticket))
+    .filter((ticket) => status === undefined || ticketStatusOf(message.order, ticket) === status)
+    .map(({ passengerId }) => FORMAT_IN[language].passenger(passengerId))
+    .join(BETWEEN[language]);
+
 type Field = (message: Message, language: Language) => string;
 
 /** A field is empty if it does not apply. A template line whose fields are all empty is omitted. */
@@ -78,6 +87,7 @@ export const FIELDS = {
     ticketsOf(message).some(({ passengerId }) => owedChangeFees(message.order).includes(passengerId))
       ? runOf(message, changedFrom(message.order)?.reference)
       : '',
+  changed_since: (message, language) => ended(message, language, 'changed'),
   class: ({ order }, language) =>
     Object.hasOwn(CLASSES[language], order.class) ? (CLASSES[language][order.class] ?? '') : order.class,
   departure: ({ order: { from, departureMs } }, language) => timeAt(language, from, departureMs),
@@ -95,6 +105,7 @@ export const FIELDS = {
   missed_train: (message) => runOf(message, message.order.waivers?.at(-1)?.brokenAt),
   line: ({ order }, language) => FORMAT_IN[language].sign(order),
   new_train: (message) => runOf(message, successorOf(message)),
+  old_train: (message) => runOf(message, changedFrom(message.order)?.reference),
   other_choices: (message, language) =>
     otherChoices(message)
       .map((choice) => runOf(message, choice))
@@ -114,11 +125,8 @@ export const FIELDS = {
     const amount = promisedRefund(order, change.atMs)?.amount;
     return amount === undefined ? '' : formatAmount(amount, order.money?.currency ?? '');
   },
-  returned: (message, language) =>
-    ticketsOf(message)
-      .filter((ticket) => !isCurrent(message, ticket))
-      .map(({ passengerId }) => FORMAT_IN[language].passenger(passengerId))
-      .join(BETWEEN[language]),
+  refunded_since: (message, language) => ended(message, language, 'refunded'),
+  returned: (message, language) => ended(message, language),
   seats: (message, language) =>
     currentTickets(message)
       .filter(({ seat }) => seat !== '')

@@ -70,7 +70,7 @@ describe('message templates', () => {
 
   it('report the return instead of the sale once no ticket is left', () => {
     const { subject, text } = templates.render(withTickets('refunded', 'refunded'), 'en');
-    expect(subject).toContain('Your tickets have been returned');
+    expect(subject).toContain('Ticket return confirmed');
     expect(text).not.toMatch(/booked|Refund:/);
   });
 

@@ -13,17 +13,22 @@ export const confirmsSeats = ({ kind }: Message): boolean =>
 
 export const isLive = ({ state }: Ticket): boolean => state === 'sold' || state === 'held';
 
+/** The changes that end tickets. Only the last one replaces a message, because the other tickets may have ended in another way. */
+const ENDINGS = ['withdrawn', 'changed', 'refunded'] as const;
+
 /** Returns the message itself, or the one that replaces it. */
 export function upToDate(message: Message): Message {
   const { kind, change, order, revision } = message;
   if (confirmsSeats(message) && !ticketsOf(message).some(isLive)) {
     // The replacement omits the refund amount. The message about the later change states it, and the buyer must not expect two
     // refunds.
-    const withdrawal = order.changes?.find((later) => later.kind === 'withdrawn');
-    const { amount: _amount, ...withoutAmount } = withdrawal ?? change;
-    const wasChanged = order.changes?.some((later) => later.kind === 'changed' && !later.passengers);
-    const ending = wasChanged ? 'changed' : 'refunded';
-    return { ...message, kind: withdrawal === undefined ? ending : 'withdrawn', change: withoutAmount };
+    const last = order.changes?.findLast((later) => ENDINGS.some((each) => each === later.kind));
+    const { amount: _amount, ...withoutAmount } = last ?? change;
+    return {
+      ...message,
+      kind: ENDINGS.find((each) => each === last?.kind) ?? 'refunded',
+      change: withoutAmount,
+    };
   }
   if (kind === 'suspended' || kind === 'resumed')
     return { ...message, kind: order.suspension === undefined ? 'resumed' : 'suspended' };

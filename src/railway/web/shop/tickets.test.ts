@@ -115,7 +115,7 @@ it('lists upcoming trips first, by departure, and counts a partial refund', asyn
     .map(({ id }) => id);
   expect([...markup.matchAll(/\/orders\/([\w-]+)"/g)].map(([, id]) => id)).toEqual([...upcoming, cancelled]);
   expect(text).toMatch(
-    /Upcoming trips.*1 passenger · 1 refunded · ¥1,106.00 paid, ¥[\d.]+ returned.*Past and cancelled/,
+    /Upcoming trips.*1 passenger · 1 refunded · ¥1,106.00 paid, refund of ¥[\d.]+.*Past and cancelled/,
   );
   expect((await alice.open(`/en/orders/${early.id}`)).text).toMatch(
     /Paid ¥1,106.00 Refunded −¥[\d.]+ Total after refunds/,

@@ -3,6 +3,7 @@ import type { Context } from 'hono';
 import type { html } from 'hono/html';
 import type { SavedPassenger, Station } from '../../../client/index.js';
 import { ignoreRefusal } from '../../../proto/errors.js';
+import { isolate } from '../../../text/isolate.js';
 import { FORMAT_IN, type Format } from '../../sales/texts/format.js';
 import { acceptedLanguage, isLanguage, type Language } from '../../sales/texts/language.js';
 import { type NamedStop, Names, type Signed } from '../../sales/texts/names.js';
@@ -12,7 +13,6 @@ import type { Sales } from '../sales/sales.js';
 import type { OfferList, OfferQuery } from '../sales/types.js';
 import type { DraftStore } from './checkout/draft-store.js';
 import { TEXTS_IN, type Texts } from './texts/texts.js';
-import { isolate } from '../../../text/isolate.js';
 
 /** Markup made by the `html` template tag, which escapes every string that is put into it. */
 export type Html = ReturnType<typeof html>;

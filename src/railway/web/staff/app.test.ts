@@ -74,7 +74,9 @@ describe('the staff site', () => {
     expect(await verdictOn(code, 'G3')).toBe('Wrong train');
     expect([await verdictOn(` ${code}\n`), await verdictOn(code)]).toEqual(['Valid', 'Already checked']);
 
-    await (await visitor.follow(bookingCode(order.orderId))).press('Refund the selected');
+    await (await visitor.follow(bookingCode(order.orderId))).press('Refund the selected', {
+      ticket: ['0', '1'],
+    });
     expect(visitor.text).toContain('because a ticket has been checked');
     expect((await visitor.press('in full', { reason: ' ' })).status).toBe(400);
     await visitor.press('in full', { reason: 'Broken seat' });

@@ -13,12 +13,12 @@ import { dateIn } from '../../../text/time-zones.js';
 import { bookingCode } from '../../sales/booking-code.js';
 import { isChanged } from '../../sales/order-view.js';
 import { departureDayOf, firstDepartureOf } from '../../sales/run-days.js';
+import { shownTrainLabel } from '../../sales/texts/names.js';
 import { field, notice } from '../shop/parts/layout.js';
 import type { Html } from '../shop/view.js';
 import { orderLink, orderOf } from './orders.js';
 import { attempt, fact, type Page, statusOf } from './page.js';
 import { departureText, readTrain, type Train, trainHeading } from './train.js';
-import { shownTrainLabel } from '../../sales/texts/names.js';
 
 /** Tickets are checked on the platform from this long before the first departure, which may be before midnight. */
 const BOARDING_MS = 2 * 3_600_000;

@@ -7,23 +7,24 @@ import {
   parseOrderReference,
   type RailkvClient,
   RailkvError,
+  type Ticket,
 } from '../../../client/index.js';
 import { forwarded } from '../../../rules/orders/order-links.js';
-import { printedReference } from '../../../rules/orders/order-reference.js';
 import { expectedMs } from '../../../rules/trains/expected-times.js';
 import { isCalendarDate } from '../../../text/dates.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { journeyWithBarcodes, readLinked } from '../../sales/booking/journey.js';
-import { statusOf as orderStatusOf } from '../../sales/booking/status.js';
+import { statusOf as orderStatusOf, type TicketStatus, ticketStatusOf } from '../../sales/booking/status.js';
 import { bookingCode, parseBookingCode } from '../../sales/booking-code.js';
 import { ordersOfReference, scannedOrder, searchOrders } from '../../sales/order-lookup.js';
 import { isChanged, type OrderView, type TicketView, viewOrder } from '../../sales/order-view.js';
 import { lookUpNames, shownTrainLabel } from '../../sales/texts/names.js';
+import { referenceMarkup } from '../../sales/ticket/reference-markup.js';
 import { ticketFile, ticketStyle } from '../../sales/ticket/ticket-document.js';
 import { downloadResponse } from '../http/download.js';
 import { icon } from '../shop/parts/icons.js';
 import { badge, field, hidden, notice, select } from '../shop/parts/layout.js';
-import { STATES } from '../shop/parts/order-status.js';
+import { isMixed, STATES } from '../shop/parts/order-status.js';
 import { TEXTS_IN as SHOP_TEXTS_IN } from '../shop/texts/texts.js';
 import type { Html } from '../shop/view.js';
 import { attempt, fact, hiddenFields, type Page, type Query, reasonField, statusOf } from './page.js';
@@ -46,7 +47,10 @@ export const orderLink = (page: Page, order: ListedOrder): string =>
 /** Staff see the same words as the buyer. An order that has ended is red, because it is not valid for travel. */
 export function stateBadge({ language }: Page, order: ListedOrder): Html {
   const { tone, name } = STATES[orderStatusOf(order)];
-  return badge(tone === 'plain' ? 'bad' : tone, SHOP_TEXTS_IN[language][name]);
+  return badge(
+    tone === 'plain' ? 'bad' : tone,
+    SHOP_TEXTS_IN[language][isMixed(order) ? 'stateMixed' : name],
+  );
 }
 
 /** The search is a POST, which keeps document numbers out of addresses, and therefore out of logs and the browser's history. */
@@ -119,6 +123,18 @@ ${input('date', texts.travelDate, html`type="date"`)}${input('train', texts.trai
 </form>`;
 }
 
+/** Names a passenger, with the ticket's status if the order's badge does not apply to it. */
+function passengerOf({ texts, format }: Page, order: ListedOrder, ticket: Ticket): string {
+  const status = ticketStatusOf(order, ticket);
+  const notes: Partial<Record<TicketStatus, string>> = {
+    refunded: texts.refunded,
+    changed: texts.ticketChanged,
+    checked: texts.checked,
+  };
+  const note = (status !== orderStatusOf(order) || isMixed(order)) && notes[status];
+  return `${format.passenger(ticket.passengerId)}${note ? `\u00a0(${note})` : ''}`;
+}
+
 async function orderList(page: Page, title: string, orders: readonly ListedOrder[]): Promise<Html> {
   const { texts, format } = page;
   const nameOf = await page.timetable.names(
@@ -128,8 +144,8 @@ async function orderList(page: Page, title: string, orders: readonly ListedOrder
   const rows = orders.map(
     (
       order,
-    ) => html`<li><a class="${order.trainName && 'named'}" href="${orderLink(page, order)}">${trainKey(order)} <b>${format.moment(order.from.timezone ?? 'UTC', order.departureMs)}</b>
-${stateBadge(page, order)} <span class="way">${texts.journey(nameOf(order.from), nameOf(order.to))} · ${order.tickets.map(({ passengerId }) => format.passenger(passengerId)).join(', ')}</span></a></li>`,
+    ) => html`<li><a class="order ${order.trainName && 'named'}" href="${orderLink(page, order)}">${trainKey(order)} <b>${format.moment(order.from.timezone ?? 'UTC', order.departureMs)}</b>
+${stateBadge(page, order)} <span class="way">${texts.journey(nameOf(order.from), nameOf(order.to))}<br>${order.tickets.map((ticket) => passengerOf(page, order, ticket)).join(', ')}</span></a></li>`,
   );
   return html`<h2>${title}</h2><ul class="card list">${rows}</ul>`;
 }
@@ -166,7 +182,7 @@ ${order.waiting && fact(texts.waitsUntil, format.moment(view.fromZone, order.wai
 ${fact(texts.departs, format.moment(view.fromZone, order.departureMs))}${fact(texts.arrives, format.moment(view.toZone, order.arrivalMs))}</dl></section>
 ${ticketForm(page, order, view)}${checkForm(page, order, view)}${waitlistForm(page, view)}${undoForm(page, view)}${await linkedOrders(page, railkv, order)}</div>
 <section class="card stack"><h2>${texts.payment}</h2>${payments(page, view)}
-<dl class="stack hint">${fact(texts.placed, format.moment(view.fromZone, order.createdMs))}${fact(texts.reference, printedReference(order.reference))}${fact(texts.buyer, order.buyer)}</dl></section>
+<dl class="stack hint">${fact(texts.placed, format.moment(view.fromZone, order.createdMs))}${fact(texts.reference, referenceMarkup(order.reference))}${fact(texts.buyer, order.buyer)}</dl></section>
 </div>`;
   return page.render(title, content, failure ? statusOf(failure) : 200);
 }
@@ -256,7 +272,7 @@ function ticketForm(page: Page, order: ListedOrder, view: OrderView): Html {
   const mayAct = page.may('refund') && order.state === 'sold';
   const rows = view.tickets.map((ticket, at) =>
     mayAct && ticket.state === 'sold'
-      ? html`<label class="choice"><input type="checkbox" name="ticket" value="${at}" checked>${ticketLine(page, view, ticket)}</label>`
+      ? html`<label class="choice"><input type="checkbox" name="ticket" value="${at}" ${!ticket.checked && 'checked'}>${ticketLine(page, view, ticket)}</label>`
       : html`<p class="choice">${ticketLine(page, view, ticket)}</p>`,
   );
   return html`<form class="card stack" action="${page.link('/orders/refund')}">${hiddenFields(addressOf(order))}

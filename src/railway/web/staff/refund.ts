@@ -12,12 +12,12 @@ import { bookingCode } from '../../sales/booking-code.js';
 import { viewOrder } from '../../sales/order-view.js';
 import { refundOnce } from '../../sales/refund.js';
 import { sum } from '../../sales/rules/refund-quote.js';
+import { shownTrainLabel } from '../../sales/texts/names.js';
 import { hidden } from '../shop/parts/layout.js';
 import { isUncertain } from '../shop/texts/error-texts.js';
 import type { Html } from '../shop/view.js';
 import { addressOf, orderLink, readOrder, ticketLine } from './orders.js';
 import { attempt, fact, type Page, reasonField, statusOf } from './page.js';
-import { shownTrainLabel } from '../../sales/texts/names.js';
 
 /** The address identifies tickets by their position in the order, which keeps passenger ids out of logs. */
 const chosenOf = <Each extends Ticket>({ context }: Page, tickets: readonly Each[]): Each[] =>

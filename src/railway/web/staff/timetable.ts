@@ -1,6 +1,7 @@
 /** The cached reads of the timetable that all staff share. They are the only calls that the site makes with its own certificate. */
 import { type Line, type Station, stationName } from '../../../client/index.js';
 import { inParallel } from '../../../env/in-parallel.js';
+import { isolate } from '../../../text/isolate.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { firstRunOf } from '../../sales/railway-locale.js';
 import type { Language } from '../../sales/texts/language.js';
@@ -9,7 +10,6 @@ import { type FoundRuns, findRuns, type RunQuery } from '../console/run-search.j
 import type { Gateway } from '../gateway.js';
 import { LoadCache } from '../search/load-cache.js';
 import { optional } from '../shop/view.js';
-import { isolate } from '../../../text/isolate.js';
 
 const CACHE = { ttlMs: 10_000, bytesMax: 16 * 2 ** 20 };
 const ITEM_BYTES = 512;

@@ -7,13 +7,13 @@ import { readLinked } from '../../../sales/booking/journey.js';
 import { successorsOf } from '../../../sales/booking/links.js';
 import { partyOf, partyWarnings } from '../../../sales/booking/party-status.js';
 import { orderIdOf } from '../../../sales/ids.js';
-import { isChanged, viewOrder } from '../../../sales/order-view.js';
-import { timedTrainName, shownTrainName } from '../../../sales/texts/names.js';
+import { viewOrder } from '../../../sales/order-view.js';
+import { shownTrainName, timedTrainName } from '../../../sales/texts/names.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder } from '../../sales/sales.js';
 import { routeOf, timezoneOf, trainsLink } from '../parts/journey.js';
 import { CURRENT, notice } from '../parts/layout.js';
-import { brokenAlert, orderBadge, orderLink } from '../parts/order-status.js';
+import { brokenAlert, orderBadge, orderLink, strandedCount } from '../parts/order-status.js';
 import { directions } from '../parts/timeline.js';
 import type { Html, View } from '../view.js';
 
@@ -60,9 +60,7 @@ export async function partyAlerts(
     ({ kind, at, passengers }): PartyAlert[] => {
       const [isBroken, isOwn] = [kind === 'broken', at.reference === placed.order.reference];
       if (isOwn && !isBroken) return [];
-      const names =
-        partyOf(orders).length > 1 &&
-        html`<b>${texts.affects(passengers.map((id) => view.passenger(id)).join(', '))}</b>`;
+      const names = partyOf(orders).length > 1 && html`<b>${texts.affects(namesOf(view, passengers))}</b>`;
       const isListed = isOwn || legsOf(placed).some(({ reference }) => reference === at.reference);
       const link = !isListed && html`<a href="${orderLink(view, at.reference)}">${texts.viewOrder}</a>`;
       const { title, detail } = WARNINGS[kind];
@@ -91,7 +89,7 @@ export function linkNotices(view: View, placed: BuyerOrder, isComplete = true): 
   const { order, links, confirming, booking } = placed;
   const old = links.find(({ relation }) => relation === 'replaces');
   const successors = successorsOf(order).map(({ kind, reference, passengers = [] }) => {
-    const names = passengers.map((id) => view.passenger(id)).join(', ');
+    const names = namesOf(view, passengers);
     const text = kind === 'choice' ? texts.servedElsewhere : texts.changedFor(names);
     return notice('good', html`${text} <a href="${orderLink(view, reference)}">${texts.showNewTickets}</a>`);
   });
@@ -103,11 +101,37 @@ ${order.correctedBy && notice('plain', html`${texts.corrected} <a href="${orderL
 ${old && notice('plain', html`${outcome} <a href="${orderLink(view, old.reference)}">${texts.showOldOrder}</a>`)}`;
 }
 
-/** Each leg has its own page, so that a conductor is never shown the QR code of another train. */
-export function legTabs(view: View, placed: BuyerOrder, page: '' | '/change' = ''): Html | false {
-  const tabs = legsOf(placed).map(
+/** Returns the trains on which only other passengers travel. `legsOf` lacks them, because it follows one passenger. */
+const otherLegs = (placed: BuyerOrder, journey: readonly BuyerOrder[]): Order[] =>
+  journey
+    .map(({ order }) => order)
+    .filter(
+      ({ state, reference }) =>
+        state === 'sold' && legsOf(placed).every((leg) => leg.reference !== reference),
+    );
+
+const holdersOf = ({ tickets }: Order): string[] =>
+  tickets.flatMap(({ state, passengerId }) => (state === 'sold' ? passengerId : []));
+
+const namesOf = (view: View, ids: readonly string[]): string =>
+  ids.map((id) => view.passenger(id)).join(', ');
+
+/**
+ * Each leg has its own page, so that a conductor is never shown the QR code of another train.
+ * @param journey The orders of the whole party. If its passengers take different trains, each tab names those on its train.
+ */
+export function legTabs(
+  view: View,
+  placed: BuyerOrder,
+  page: '' | '/change' = '',
+  journey: readonly BuyerOrder[] = [],
+): Html | false {
+  const others = otherLegs(placed, journey);
+  const legs = [...legsOf(placed), ...others];
+  if (others.length > 0) legs.sort((a, b) => a.departureMs - b.departureMs);
+  const tabs = legs.map(
     (leg) =>
-      html`<a href="${orderLink(view, leg.reference)}${page}" ${leg.reference === placed.order.reference && CURRENT}><b>${routeOf(view, leg)}</b> <small>${view.format.moment(timezoneOf(leg), leg.departureMs)}</small> <span class="unseen">${shownTrainName(leg)}</span></a>`,
+      html`<a href="${orderLink(view, leg.reference)}${page}" ${leg.reference === placed.order.reference && CURRENT}><b>${routeOf(view, leg)}</b> <small>${view.format.moment(timezoneOf(leg), leg.departureMs)}${others.length > 0 && html`<br>${namesOf(view, holdersOf(leg))}`}</small> <span class="unseen">${shownTrainName(leg)}</span></a>`,
   );
   return (
     tabs.length > 1 &&
@@ -119,12 +143,15 @@ export function legTabs(view: View, placed: BuyerOrder, page: '' | '/change' = '
 export function replacementLink(view: View, order: Order, kind: string): Html | false {
   if (order.withdrawn === undefined) return false;
   const departureMs = Math.max(order.departureMs, view.nowMs);
-  const passengers = order.tickets.filter((ticket) => !isChanged(order, ticket)).length;
-  const filters = { time: timeIn(timezoneOf(order), departureMs), passengers: String(passengers) };
+  const filters = { time: timeIn(timezoneOf(order), departureMs), passengers: String(strandedCount(order)) };
   return html`<a class="${kind}" href="${trainsLink(view, { ...order, departureMs }, filters)}">${view.texts.findReplacement(routeOf(view, order))}</a>`;
 }
 
-export function itineraryCard(view: View, placed: BuyerOrder): Html | false {
+export function itineraryCard(
+  view: View,
+  placed: BuyerOrder,
+  journey: readonly BuyerOrder[] = [],
+): Html | false {
   const { texts, format } = view;
   const { booking } = placed;
   const legs = legsOf(placed);
@@ -136,8 +163,11 @@ export function itineraryCard(view: View, placed: BuyerOrder): Html | false {
     const isFree = booking?.broken?.free.includes(leg.reference);
     return html`<p class="row">${format.seatClass(leg.class)} ${isFree ? [link('/change', texts.changeFree), link(`/refund?train=${orderIdOf(leg.reference)}`, texts.refundFree)] : placed.order.state !== 'sold' && link('', texts.viewOrder)}</p>`;
   };
+  const [first = [], ...rest] = legs.map(holdersOf).filter((ids) => ids.length > 0);
+  const together = first.filter((id) => rest.every((ids) => ids.includes(id)));
+  const isSplit = together.length > 0 && otherLegs(placed, journey).length > 0;
   return (
     legs.length > 1 &&
-    html`<section class="card stack screen-only"><h2>${texts.yourJourney}</h2>${directions(view, legs, booking?.returnFrom, facts)}</section>`
+    html`<section class="card stack screen-only"><h2>${isSplit ? texts.journeyOf(namesOf(view, together)) : texts.yourJourney}</h2>${directions(view, legs, booking?.returnFrom, facts)}</section>`
   );
 }

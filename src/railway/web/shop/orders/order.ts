@@ -9,7 +9,8 @@ import { otherSeatsNotice } from '../checkout/seat-fallback.js';
 import { notice } from '../parts/layout.js';
 import { orderLink } from '../parts/order-status.js';
 import type { Html, View } from '../view.js';
-import { refundNotices, ticketsPage } from './tickets.js';
+import { refundNotices } from './refund-notices.js';
+import { ticketsPage } from './tickets.js';
 import { confirmingPage, waiterPage } from './waiting.js';
 
 export const orderIdOf = ({ context }: View): string => context.req.param('id') ?? '';
@@ -44,8 +45,8 @@ export const cancelOrder = (view: View): Promise<Response> =>
     redirectToOrder(view, await view.shop.sales.cancel(buyer, orderIdOf(view))),
   );
 
-export const redirectToOrder = (view: View, { id }: BuyerOrder): Response =>
-  view.context.redirect(view.link(`/orders/${id}`), 303);
+export const redirectToOrder = (view: View, { id }: BuyerOrder, query?: [string, string][]): Response =>
+  view.context.redirect(view.link(`/orders/${id}`, query), 303);
 
 /** Runs an action on the request's order. If it fails, the order's page shows the error above the order as it is now. */
 export async function actOnOrder(
@@ -86,5 +87,5 @@ function holdNotices(view: View, placed: BuyerOrder): Html {
   return html`${order.suspension && notice('warn', texts.suspended)}
 ${was && notice('warn', texts.timesWere(`${format.moment(fromZone, was.departureMs)} – ${format.moment(toZone, was.arrivalMs)}`))}
 ${changes.some(({ kind }) => kind === 'reseated') && notice('warn', texts.reseated)}
-${refundNotices(view, placed)}`;
+${refundNotices(view, [placed])}`;
 }

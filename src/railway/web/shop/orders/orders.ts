@@ -4,7 +4,7 @@ import { html } from 'hono/html';
 import type { Order } from '../../../../client/index.js';
 import { type Trip, tripsOf } from '../../../sales/booking/journey.js';
 import { movedAmount, successorsOf } from '../../../sales/booking/links.js';
-import { isChanged } from '../../../sales/order-view.js';
+import { countTickets } from '../../../sales/booking/status.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder } from '../../sales/sales.js';
 import { icon } from '../parts/icons.js';
@@ -14,10 +14,11 @@ import {
   alertOf,
   brokenAlert,
   byDeparture,
+  isMixed,
   isUpcoming,
   ORDERS_EXAMINED,
   orderBadge,
-  stateBadge,
+  statusBadge,
 } from '../parts/order-status.js';
 import { directions } from '../parts/timeline.js';
 import { type Html, optional, type View } from '../view.js';
@@ -76,14 +77,16 @@ async function itineraryRow(view: View, buyer: Buyer, legs: Trip<BuyerOrder>): P
     (await Promise.all(legs.map((leg) => alertOf(view, leg)))).find(Boolean);
   const returnFrom = legs.filter(({ isReturn }) => !isReturn).length;
   const route = routeOf(view, { ...orders[0]!, to: orders.at(returnFrom - 1)!.to });
+  const countOf = ({ tickets, state }: Order): number =>
+    tickets.filter((ticket) => ticket.state === state).length;
+  const isUneven = new Set(orders.map(countOf)).size > 1;
   const facts = (order: Order): Html =>
-    html`<p class="row">${format.seatClass(order.class)} ${order.state !== next.order.state && orderBadge(view, order)}</p>`;
-  const { tickets, state } = next.order;
+    html`<p class="row">${format.seatClass(order.class)}${isUneven && ` · ${texts.passengerCount(countOf(order))}`} ${order.state !== next.order.state && orderBadge(view, order)}</p>`;
   return html`<li class="card stack order ${alert && `marked-${alert.tone}`}">
 ${alert && html`<p class="row">${badge(alert.tone, alert.title)}</p>`}
 <div class="row spread"><h3>${route}</h3>${orderBadge(view, next.order)}</div>
 ${directions(view, orders, returnFrom, facts)}
-<div class="row spread"><p class="hint">${texts.passengerCount(tickets.filter((ticket) => ticket.state === state).length)}</p>
+<div class="row spread"><p class="hint">${!isUneven && texts.passengerCount(countOf(next.order))}</p>
 ${viewLink(view, next.id, route)}</div>
 </li>`;
 }
@@ -95,30 +98,30 @@ async function orderRow(view: View, placed: BuyerOrder): Promise<Html> {
   const { texts, format } = view;
   const { id, order, price, paid, refunded, currency } = placed;
   const alert = await alertOf(view, placed);
-  const travelling = order.tickets.filter(({ state }) => state === order.state).length;
-  const changed =
-    order.state === 'sold' ? order.tickets.filter((ticket) => isChanged(order, ticket)).length : 0;
-  const returned = order.tickets.length - travelling - changed;
+  const differs = order.state === 'sold' || isMixed(order);
+  const [returned, changed] = differs
+    ? [countTickets(order, 'refunded'), countTickets(order, 'changed')]
+    : [0, 0];
+  const travelling = order.tickets.length - returned - changed;
+  const moved = movedAmount(order);
   const { waiting } = order;
   const facts = [
     format.seatClass(order.class),
-    texts.passengerCount(travelling),
+    travelling > 0 && texts.passengerCount(travelling),
     returned > 0 && texts.refundedCount(returned),
     changed > 0 && texts.changedCount(changed),
     waiting?.place && texts.placeNumber(waiting.place),
     waiting && `${texts.waitUntil} ${format.moment(placed.fromZone, waiting.untilMs)}`,
     currency &&
       (refunded > 0
-        ? texts.paidAndRefunded(
-            format.money(paid + movedAmount(order), currency),
-            format.money(refunded, currency),
-          )
+        ? texts.paidAndRefunded(format.money(paid + moved, currency), format.money(refunded, currency))
         : format.money(price, currency)),
+    currency && moved > 0 && texts.movedAmount(format.money(moved, currency)),
   ];
   const isLive = order.state === 'held' || order.state === 'sold';
   return html`<li class="card stack order ${alert && `marked-${alert.tone}`}">
 ${alert && html`<p class="row">${badge(alert.tone, alert.title)}</p>`}
-<div class="row spread"><h3>${format.date(departureDate(order))}</h3>${stateBadge(view, placed.status)}</div>
+<div class="row spread"><h3>${format.date(departureDate(order))}</h3>${statusBadge(view, order)}</div>
 ${timeline(view, order)}${isLive && !alert && remarks(view, order)}
 <div class="row spread"><p class="hint">${facts.filter(Boolean).join(' · ')}</p>
 ${viewLink(view, id, routeOf(view, order))}</div>

@@ -5,7 +5,7 @@ import { RailkvError, type RefundQuote, type Ticket } from '../../../../client/i
 import { byWaiver, refundedTogether } from '../../../sales/booking/journey.js';
 import { checkPayingPassengerStays } from '../../../sales/rules/passenger-rules.js';
 import { sum } from '../../../sales/rules/refund-quote.js';
-import { timedTrainName, shownTrainName } from '../../../sales/texts/names.js';
+import { shownTrainName, timedTrainName } from '../../../sales/texts/names.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder } from '../../sales/sales.js';
 import { pageStatusOf } from '../pages/errors.js';
@@ -16,12 +16,7 @@ import { errorText } from '../texts/error-texts.js';
 import type { Html, View } from '../view.js';
 import { journeyOf } from './linked.js';
 import { actOnOrder, orderIdOf, redirectToOrder } from './order.js';
-
-/** The tickets to refund on one train. */
-interface Part {
-  readonly leg: BuyerOrder;
-  readonly passengers: readonly string[];
-}
+import { type Part, refundedQuery } from './refund-notices.js';
 
 interface QuotedPart extends Part {
   readonly quote: RefundQuote;
@@ -47,10 +42,8 @@ export const confirmRefund = (view: View): Promise<Response> =>
     )
       throw new RailkvError('INVALID_REQUEST', 'the form lacks the quoted amount or the passengers');
     const placed = await sales.order(buyer, orderIdOf(view));
-    const parts = partsOf(
-      (await journeyOf(view, buyer, placed)).filter(({ id }) => ids.includes(id)),
-      party,
-    );
+    const legs = (await journeyOf(view, buyer, placed)).filter(({ id }) => ids.includes(id));
+    const parts = partsOf(legs, party);
     const confirmed = ({ leg }: Part): number =>
       sum(amounts.filter((_, at) => ids[at] === leg.id).map(Number));
     const done: string[] = [];
@@ -68,7 +61,9 @@ export const confirmRefund = (view: View): Promise<Response> =>
         await sales.refund(buyer, leg.id, quote.back, passengers);
         if (refunds[at + 1]?.leg !== leg) done.push(timedTrainName(leg.order));
       }
-      return redirectToOrder(view, placed);
+      // A repeated request finds nothing left to refund, and reports the same tickets again.
+      const reported = parts.length > 0 ? parts : legs.map((leg) => ({ leg, passengers: party }));
+      return redirectToOrder(view, placed, refundedQuery(reported));
     } catch (error) {
       if (!(error instanceof RailkvError) || (error.reason !== 'PRICE_CHANGED' && done.length === 0))
         throw error;
@@ -147,9 +142,11 @@ async function refundPage(
   const everyone = [
     ...new Set([placed, ...journey].flatMap(({ tickets }) => tickets.map(({ passengerId }) => passengerId))),
   ];
-  const travelling = everyone.flatMap(
-    (id) => legs.flatMap(soldOf).find(({ passengerId }) => passengerId === id) ?? [],
-  );
+  const sold = legs.flatMap(soldOf);
+  const unused = sold.filter(({ checked }) => !checked);
+  // If all tickets are checked, their quote fails, which tells the buyer why there is no refund.
+  const offered = unused.length > 0 ? unused : sold;
+  const travelling = everyone.flatMap((id) => offered.find(({ passengerId }) => passengerId === id) ?? []);
   const positionOf = ({ passengerId }: Ticket): string => String(everyone.indexOf(passengerId));
   const isSubmitted = req.query('chosen') !== undefined;
   const party = travelling.filter(

@@ -3,15 +3,15 @@
 import { html } from 'hono/html';
 import type { Order, RailkvError, Ticket } from '../../../../client/index.js';
 import { addDays } from '../../../../rules/dates.js';
-import { printedReference } from '../../../../rules/orders/order-reference.js';
 import { hasArrived } from '../../../../rules/trains/expected-times.js';
 import { dateIn } from '../../../../text/time-zones.js';
 import { movedAmount } from '../../../sales/booking/links.js';
+import { countTickets, ticketStatusOf } from '../../../sales/booking/status.js';
 import { bookingCode } from '../../../sales/booking-code.js';
-import { isChanged } from '../../../sales/order-view.js';
 import { sum } from '../../../sales/rules/refund-quote.js';
-import { timedTrainName, shownTrainName } from '../../../sales/texts/names.js';
+import { shownTrainName, timedTrainName } from '../../../sales/texts/names.js';
 import { calendarEntry } from '../../../sales/ticket/calendar-entry.js';
+import { referenceMarkup } from '../../../sales/ticket/reference-markup.js';
 import { type TicketFile, type TicketStyle, ticketFile } from '../../../sales/ticket/ticket-document.js';
 import type { Buyer } from '../../gateway.js';
 import { downloadResponse } from '../../http/download.js';
@@ -19,8 +19,8 @@ import type { BuyerOrder, PricedOffer } from '../../sales/sales.js';
 import { pageStatusOf } from '../pages/errors.js';
 import { icon } from '../parts/icons.js';
 import { departureDate, remarks, routeOf, timeline, trainsLink } from '../parts/journey.js';
-import { errorNotice, notice, render, steps, sumRow } from '../parts/layout.js';
-import { alertOf, STATES, stateBadge } from '../parts/order-status.js';
+import { badge, errorNotice, notice, render, steps, sumRow } from '../parts/layout.js';
+import { alertOf, isMixed, STATES, stateBadge, strandedCount } from '../parts/order-status.js';
 import { ticketCard } from '../parts/ticket.js';
 import { CHANGE_NAMES } from '../texts/texts.js';
 import { type Html, optional, type View } from '../view.js';
@@ -33,6 +33,7 @@ import {
   partyAlerts,
   replacementLink,
 } from './linked.js';
+import { justRefunded, refundNotices } from './refund-notices.js';
 
 const NEXT_TRAINS_MAX = 3;
 
@@ -58,20 +59,21 @@ export async function ticketsPage(
   const warnings = await partyAlerts(view, placed, linked ?? []);
   const broken = warnings.find(({ isBroken }) => isBroken);
   const alert = broken ?? (isSold && own?.tone !== 'bad' ? warnings[0] : undefined) ?? own;
-  const isOver = isSold && hasArrived(order, view.nowMs);
+  const recent = justRefunded(view, journey ?? [placed]);
+  const refunded = state === 'refunded' ? 0 : recent.flatMap(({ passengers }) => passengers).length;
   const title =
-    alert?.title ??
-    (isOver ? texts.titleTravelled : texts[STATES[isSold && placed.confirming ? 'confirming' : state].title]);
+    alert?.title ?? (refunded > 0 ? texts.titleJustRefunded(refunded) : titleOf(view, placed, linked ?? []));
+  const hasBadge = !alert && refunded === 0 && !isMixed(order);
   const isReseated = isSold && placed.changes.some(({ kind }) => kind === 'reseated');
   const content = html`<div class="wrap narrow page stack">
 ${isSold && view.context.req.query('from') === 'bank' && steps(view, 'stepTicket')}
-<div class="row spread screen-only"><h1 class="${alert && `says-${alert.tone}`}">${title}</h1>${!alert && stateBadge(view, state)}</div>
+<div class="row spread screen-only"><h1 class="${alert && `says-${alert.tone}`}">${title}</h1>${hasBadge && stateBadge(view, state)}</div>
 ${failure && errorNotice(view, failure)}
-${warnings.map(({ tone, detail }) => notice(tone, detail))}${broken && itineraryCard(view, placed)}
-${own && notice(own.tone, own.detail)}${replacementLink(view, order, 'button primary')}${linkNotices(view, placed, linked !== undefined)}
+${warnings.map(({ tone, detail }) => notice(tone, detail))}${broken && itineraryCard(view, placed, journey)}
+${own && notice(own.tone, own.detail)}${replacementLink(view, order, 'button primary')}
+${refundNotices(view, journey ?? [placed], recent)}${linkNotices(view, placed, linked !== undefined)}
 ${isReseated && notice('warn', texts.reseated)}
-${refundNotices(view, ...(journey ?? [placed]))}
-${isSold && [legTabs(view, placed), tickets(view, placed, own !== undefined)]}${!broken && itineraryCard(view, placed)}
+${isSold && [legTabs(view, placed, '', journey), tickets(view, placed, own !== undefined, journey)]}${!broken && itineraryCard(view, placed, journey)}
 ${others.length > 0 && nextTrainList(view, placed, others)}
 ${details(view, placed, journey)}
 ${history(view, placed)}
@@ -82,6 +84,18 @@ ${history(view, placed)}
     needs: [legs.length > 1 && 'legs'],
     status: failure ? pageStatusOf(failure) : 200,
   });
+}
+
+/** The heading of an order that the railway has not disrupted. */
+function titleOf({ texts, nowMs }: View, placed: BuyerOrder, linked: readonly BuyerOrder[]): string {
+  const { order, status, confirming } = placed;
+  if (status !== 'sold') return isMixed(order) ? texts.titleMixed : texts[STATES[status].title];
+  if (hasArrived(order, nowMs)) {
+    const goesOn = linked.some((each) => each.status === 'sold' && !hasArrived(each.order, nowMs));
+    return goesOn ? texts.titleArrived : texts.titleTravelled;
+  }
+  if (confirming) return texts.titleConfirming;
+  return countTickets(order, 'sold') === 0 ? texts.titleChecked : texts.titleSold;
 }
 
 /** Returns the orders in which the party has or had tickets, or undefined if one cannot be read. */
@@ -110,33 +124,21 @@ async function download(
   return downloadResponse(fileOf(journey, { ...style, passengerOf: (id) => view.passenger(id) }));
 }
 
-/** Refunds in the same state are added up, because the buyer has returned one journey and not several orders. */
-export function refundNotices({ texts, format }: View, ...orders: readonly BuyerOrder[]): Html[] {
-  const totals = new Map<string, BuyerOrder['refunds'][number]>();
-  for (const refund of orders.flatMap(({ refunds }) => refunds)) {
-    const key = `${refund.state} ${refund.currency} ${refund.note === undefined} ${refund.waiver === 'change-fee'}`;
-    totals.set(key, { ...refund, amount: refund.amount + (totals.get(key)?.amount ?? 0) });
-  }
-  return [...totals.values()].map(({ state, note, amount, currency, waiver }) => {
-    const total = format.money(amount, currency);
-    const label = waiver === 'change-fee' ? texts.changeFeeRefund : '';
-    if (state === 'failed' && note !== undefined) return notice('plain', label + texts.refundSettled(total));
-    if (state === 'failed') return notice('warn', label + texts.refundFailed(total));
-    return state === 'back'
-      ? notice('good', label + texts.refundPaid(total))
-      : notice('plain', label + texts.refundPending(total));
-  });
-}
-
 /** @param hasAlert True if the top of the page already reports the delay or the suspension. */
-function tickets(view: View, placed: BuyerOrder, hasAlert: boolean): Html {
+function tickets(
+  view: View,
+  placed: BuyerOrder,
+  hasAlert: boolean,
+  journey: readonly BuyerOrder[] | undefined,
+): Html {
   const { texts } = view;
   const { id, order, barcodes } = placed;
   const { delay: _delay, suspension: _suspension, ...onTime } = order;
   const link = view.link(`/orders/${id}`);
   // The page has the tickets of one leg, so a longer journey is printed from its file.
   const isDirect = legsOf(placed).length < 2;
-  return html`${!hasAlert && html`<p class="lead">${barcodes ? texts.showTicket : texts.showId}</p>`}
+  const hasUnused = journey?.some((leg) => countTickets(leg.order, 'sold') > 0) ?? true;
+  return html`${!hasAlert && !hasArrived(order, view.nowMs) && html`<p class="lead">${barcodes ? texts.showTicket : texts.showId}</p>`}
 ${remarks(view, hasAlert ? onTime : order)}
 ${placed.tickets.map((ticket) => ticket.state === 'sold' && ticketCard(view, placed, ticket))}
 <div class="row actions screen-only">
@@ -144,7 +146,7 @@ ${placed.tickets.map((ticket) => ticket.state === 'sold' && ticketCard(view, pla
 <a class="button" href="${link}/calendar">${icon('calendar')}${texts.addToCalendar}</a>
 ${isDirect && html`<button class="button with-script" type="button" data-print>${icon('print')}${texts.print}</button>`}
 ${placed.can.change && html`<a class="button" href="${link}/change">${icon('swap')}${texts.changeTickets}</a>`}
-<a class="button" href="${link}/refund">${icon('refund')}${texts.refundTickets}</a>
+${hasUnused && html`<a class="button" href="${link}/refund">${icon('refund')}${texts.refundTickets}</a>`}
 </div>
 <p class="hint screen-only">${isDirect ? texts.downloadHint : texts.journeyDownloadHint}</p>`;
 }
@@ -158,7 +160,7 @@ async function nextTrains(view: View, { order, fromZone }: BuyerOrder): Promise<
     [date, addDays(date, 1)].map((day) => view.suggestTrains({ ...journey, date: day })),
   );
   const hasSeats = ({ classes }: PricedOffer): boolean =>
-    classes.some(({ price, seatsLeft }) => price !== undefined && seatsLeft >= order.tickets.length);
+    classes.some(({ price, seatsLeft }) => price !== undefined && seatsLeft >= strandedCount(order));
   const isOwn = ({ run }: PricedOffer): boolean =>
     run.train === order.run.train && run.date === order.run.date;
   return days
@@ -174,7 +176,7 @@ function nextTrainList(view: View, { order }: BuyerOrder, offers: readonly Price
   const { texts, format } = view;
   const rows = offers.map((offer) => {
     const open = offer.classes.filter(
-      ({ price, seatsLeft }) => price !== undefined && seatsLeft >= order.tickets.length,
+      ({ price, seatsLeft }) => price !== undefined && seatsLeft >= strandedCount(order),
     );
     const { class: name = '', price = 0 } = open.find((each) => each.class === order.class) ?? open[0] ?? {};
     return html`<li class="card stack order">${timeline(view, offer)}
@@ -195,10 +197,12 @@ function details(view: View, placed: BuyerOrder, journey: readonly BuyerOrder[] 
   const { state } = order;
   const legs = journey ?? [placed];
   const money = (amount: number): string | undefined => currency && format.money(amount, currency);
-  const badgeOf = (leg: Order, ticket: Ticket): Html | false =>
-    isChanged(leg, ticket)
-      ? stateBadge(view, 'changed')
-      : ticket.state !== state && stateBadge(view, ticket.state === 'held' ? 'confirming' : ticket.state);
+  const badgeOf = (leg: Order, ticket: Ticket): Html | false => {
+    const status = ticketStatusOf(leg, ticket);
+    if (status === 'checked') return badge('good', texts.ticketChecked);
+    const isUsual = status === state && placed.status !== 'changed';
+    return !isUsual && stateBadge(view, status === 'held' ? 'confirming' : status);
+  };
   const rows = legs.flatMap(({ order: leg, tickets: all }) => {
     const train = legs.length > 1 && html`<b>${shownTrainName(leg)} · ${routeOf(view, leg)}</b><br>`;
     // The seats on another train are on its own page.
@@ -227,21 +231,19 @@ function details(view: View, placed: BuyerOrder, journey: readonly BuyerOrder[] 
 <div class="row spread"><h2>${texts.orderDetails}</h2><span class="lead">${format.date(departureDate(order))}</span></div>
 ${state !== 'sold' && legs.length === 1 && timeline(view, order)}
 <dl class="sums">${rows}${currency && journey && totals}</dl>
-<p class="hint">${texts.bookingCode} <b class="reference">${bookingCode(order.orderId)}</b><br>${texts.reference} <span class="reference">${printedReference(order.reference)}</span></p>
+<p class="hint">${texts.bookingCode} <b class="reference">${bookingCode(order.orderId)}</b><br>${texts.reference} <span class="reference">${referenceMarkup(order.reference)}</span></p>
 ${state !== 'sold' && html`<div class="row actions"><a class="button" href="${trainsLink(view, order)}">${icon('search')}${texts.findTrains}</a></div>`}
 </section>`;
 }
 
-function history(
-  { texts, format, language }: View,
-  { order, changes, fromZone }: BuyerOrder,
-): Html | undefined {
-  const entries = changes.flatMap(({ kind, amount, currency, atMs, reason }) => {
+function history(view: View, { order, changes, fromZone }: BuyerOrder): Html | undefined {
+  const { texts, format, language } = view;
+  const entries = changes.flatMap(({ kind, amount, currency, atMs, reason, passengers }) => {
     const name = CHANGE_NAMES.get(kind)?.[language];
     if (name === undefined || (kind === 'held' && order.waitUntilMs !== undefined)) return [];
     const money = amount ? ` · ${format.money(amount, currency)}` : '';
     return [
-      html`<li>${name}${money}<br><span class="hint">${format.moment(fromZone, atMs)}${reason && ` · ${reason}`}</span></li>`,
+      html`<li>${name}${passengers && ` · ${passengers.map((id) => view.passenger(id)).join(', ')}`}${money}<br><span class="hint">${format.moment(fromZone, atMs)}${reason && ` · ${reason}`}</span></li>`,
     ];
   });
   if (entries.length < 2) return undefined;

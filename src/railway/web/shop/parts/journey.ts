@@ -3,9 +3,9 @@ import { html } from 'hono/html';
 import type { Offer, OfferStop } from '../../../../client/index.js';
 import { expectedMs } from '../../../../rules/trains/expected-times.js';
 import { dateIn, timeIn } from '../../../../text/time-zones.js';
+import { shownTrainName } from '../../../sales/texts/names.js';
 import type { Html, View } from '../view.js';
 import { badge } from './layout.js';
-import { shownTrainName } from '../../../sales/texts/names.js';
 
 export type Journey = Pick<
   Offer,

@@ -2,13 +2,13 @@
 import { html } from 'hono/html';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 import type { RailkvError } from '../../../../client/index.js';
+import { isolate } from '../../../../text/isolate.js';
 import { DEFAULT_BRAND, linksOf, paletteOf } from '../../../sales/brand.js';
 import { LANGUAGES, LOCALES } from '../../../sales/texts/language.js';
 import { logoUrlOf } from '../../http/brand-assets.js';
 import { errorText } from '../texts/error-texts.js';
 import type { Html, View } from '../view.js';
 import { type IconName, icon } from './icons.js';
-import { isolate } from '../../../../text/isolate.js';
 
 /** The files that only some pages load. */
 const FILES_FOR = {

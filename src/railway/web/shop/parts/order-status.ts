@@ -3,7 +3,7 @@
 import { html } from 'hono/html';
 import { type Order, parseOrderReference, RailkvError } from '../../../../client/index.js';
 import { hasArrived } from '../../../../rules/trains/expected-times.js';
-import { type OrderStatus, statusOf } from '../../../sales/booking/status.js';
+import { countTickets, type OrderStatus, statusOf } from '../../../sales/booking/status.js';
 import { offerIdOf, orderIdOf } from '../../../sales/ids.js';
 import { timedTrainName } from '../../../sales/texts/names.js';
 import { type Disruption, disruptionOf } from '../../../sales/ticket/disruption.js';
@@ -40,10 +40,22 @@ export const orderLink = (view: View, reference: string): string =>
 export const stateBadge = ({ texts }: View, state: OrderStatus): Html =>
   badge(STATES[state].tone, texts[STATES[state].name]);
 
+/** Whether an order has ended with some tickets changed and others refunded. Its status is `changed`, which is true of only some. */
+export const isMixed = (order: Order): boolean =>
+  statusOf(order) === 'changed' && countTickets(order, 'refunded') > 0;
+
+export const statusBadge = (view: View, order: Order): Html =>
+  isMixed(order) ? badge('plain', view.texts.stateMixed) : stateBadge(view, statusOf(order));
+
 export const orderBadge = (view: View, order: Order): Html =>
-  order.withdrawn === undefined
-    ? stateBadge(view, statusOf(order))
-    : badge('bad', view.texts.journeyWithdrawn);
+  order.withdrawn === undefined ? statusBadge(view, order) : badge('bad', view.texts.journeyWithdrawn);
+
+/** The number of passengers who need another train if this one does not run. Those who have left the order earlier do not count. */
+export function strandedCount(order: Order): number {
+  if (order.withdrawn === undefined) return order.tickets.filter(({ state }) => state === order.state).length;
+  const withdrawal = order.changes?.findLast(({ kind }) => kind === 'withdrawn');
+  return withdrawal?.passengers?.length ?? order.tickets.length - countTickets(order, 'changed');
+}
 
 /** A waitlist request ends with the last of its open choices. */
 export function waitEndMs(choices: readonly Order[]): number {

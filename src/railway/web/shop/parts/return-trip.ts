@@ -1,11 +1,11 @@
 /** What the list of trains shows while the buyer chooses the two halves of a return trip. booking-link.ts leads from one to the next. */
 import { html } from 'hono/html';
+import { shownTrainName } from '../../../sales/texts/names.js';
 import type { OfferQuery } from '../../sales/sales.js';
 import { parseRides } from '../booking-form.js';
 import type { Html, View } from '../view.js';
 import { departureDate, timezoneOf } from './journey.js';
 import { notice } from './layout.js';
-import { shownTrainName } from '../../../sales/texts/names.js';
 
 export interface TripQuery extends OfferQuery {
   /** The date of the return, while the buyer chooses the outward journey. */

@@ -4,6 +4,7 @@ import { html } from 'hono/html';
 import { type Station, stationName } from '../../../../client/index.js';
 import { foldName } from '../../../../rules/stations/station-names.js';
 import { nameIn } from '../../../../rules/stations/translations.js';
+import { isolate } from '../../../../text/isolate.js';
 import { dateIn } from '../../../../text/time-zones.js';
 import { cityQuery, type End, type Place } from '../../../sales/search/places.js';
 import type { OfferQuery } from '../../sales/sales.js';
@@ -12,7 +13,6 @@ import { icon } from './icons.js';
 import { field, hidden } from './layout.js';
 import type { TripQuery } from './return-trip.js';
 import { hiddenFields, parametersOf, selectionOf, timeAndParty, trainsLink } from './train-filters.js';
-import { isolate } from '../../../../text/isolate.js';
 
 export const STATION_LENGTH_MAX = 64;
 

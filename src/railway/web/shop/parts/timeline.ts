@@ -10,10 +10,10 @@ import {
   expectedMs,
 } from '../../../../rules/trains/expected-times.js';
 import { dateIn, timeIn } from '../../../../text/time-zones.js';
+import { shownTrainName } from '../../../sales/texts/names.js';
 import type { Html, View } from '../view.js';
 import { departureDate, type Journey, platformOf, remarks, seasonOf, timezoneOf } from './journey.js';
 import { badge } from './layout.js';
-import { shownTrainName } from '../../../sales/texts/names.js';
 
 /** @param extra Returns what else a leg shows below its train, such as its fares or seats. */
 export function legsTimeline<Leg extends Journey>(
