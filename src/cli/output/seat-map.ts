@@ -1,6 +1,8 @@
 /** Draws the coaches of a train as text, with one column for each row of seats. */
+
 import type { CoachSeats } from '../../client/index.js';
 import { seatName } from '../../rules/orders/passenger-choices.js';
+import { lettersBeforeAisle } from '../../rules/trains/aisles.js';
 import type { Colours } from './colour.js';
 
 /** A longer coach continues in a second drawing, so that it fits into 100 columns. */
@@ -15,19 +17,16 @@ export function renderCoach(coach: CoachSeats, colours: Colours): string {
     const isFree = free.has(seatName(coach.number, `${row}${letter}`));
     return ' '.repeat(width - 1) + (isFree ? colours.green('o') : colours.dim('x'));
   };
+  const beforeAisle = lettersBeforeAisle(coach.letters, coach.aisles);
   const lines = [`${colours.bold(`coach ${coach.number}`)}  ${coach.class}  ${free.size} free`];
   for (let first = 1; first <= coach.rows; first += ROWS_PER_DRAWING) {
     const length = Math.min(ROWS_PER_DRAWING, coach.rows - first + 1);
     const rows = Array.from({ length }, (_, at) => first + at);
     lines.push(`   ${rows.map((row) => String(row).padStart(width)).join('')}`);
-    let isAisleOpen = false;
     for (const letter of coach.letters) {
-      // Two neighbouring aisle seats have the aisle between them.
-      const isAisle = coach.aisles.includes(letter);
-      if (isAisle && isAisleOpen) lines.push('');
-      isAisleOpen = isAisle && !isAisleOpen;
       const side = coach.windows.includes(letter) ? colours.dim('  window') : '';
       lines.push(`  ${letter}${rows.map((row) => cell(row, letter)).join('')}${side}`.trimEnd());
+      if (beforeAisle.has(letter)) lines.push('');
     }
   }
   return `${lines.join('\n')}\n`;

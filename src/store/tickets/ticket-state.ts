@@ -16,6 +16,7 @@ import {
   BUCKET_GROUP,
   BUCKET_LINE,
   BUCKET_PLAIN,
+  ROW_AISLES,
   ROW_CLOCK,
   ROW_CORRECTIONS,
   ROW_DISRUPTIONS,
@@ -420,6 +421,11 @@ export class TicketState {
   /** Whether the group has applied an entry of `PARTIES_ENTRY_FORMAT`. */
   get seatsTogether(): boolean {
     return this.markers.has(ROW_PARTIES);
+  }
+
+  /** Whether the group has applied an entry of `AISLES_ENTRY_FORMAT`. */
+  get countsAisles(): boolean {
+    return this.markers.has(ROW_AISLES);
   }
 
   /** Whether an order records its changes. One with a price always does, because its refund fee depends on them. */

@@ -1,8 +1,8 @@
-/** Every command that chooses seats keeps a party together from entry format 21, and older entries replay as they did. */
+/** Every command that chooses seats keeps a party together from entry format 21, and on one side of the aisle from 22. Older entries replay as they did. */
 import { describe, expect, it } from 'vitest';
 import type { pb } from '../../../proto/index.js';
 import { trainKey } from '../../../proto/keys.js';
-import { PARTIES_ENTRY_FORMAT, TTL_ENTRY_FORMAT } from '../../../proto/versions.js';
+import { AISLES_ENTRY_FORMAT, PARTIES_ENTRY_FORMAT, TTL_ENTRY_FORMAT } from '../../../proto/versions.js';
 import { MINUTE, RUN, setBlock } from '../testing/commands.js';
 import { cut } from '../testing/cut.js';
 import { hold, pay, wait } from '../testing/linked-orders.js';
@@ -34,6 +34,7 @@ const seatsOf = (train: Train, orderId: string): string =>
 describe.each([
   [TTL_ENTRY_FORMAT, false],
   [PARTIES_ENTRY_FORMAT, true],
+  [AISLES_ENTRY_FORMAT, true],
 ])('in entries of format %i', (format, isTogether) => {
   it('seats a purchase', () => {
     const train = scattered(format);
@@ -103,5 +104,52 @@ describe.each([
     train.sell('pair', { from: 1, passengers: seated('3-3A', '3-3B') });
     train.amend({ removeCoaches: [3], addCoaches: [coach(3, { missing: ['3A'] })] });
     expect(seatsOf(train, 'pair')).toBe(isTogether ? '3-3C 3-3B' : '1-3A 3-3B');
+  });
+});
+
+describe.each([
+  [PARTIES_ENTRY_FORMAT, '1-1B 1-1C'],
+  [AISLES_ENTRY_FORMAT, '1-1C 1-1D'],
+])('in a coach of AB|CD whose first seat is sold, entries of format %i', (format, expected) => {
+  const wide = (number: number) => coach(number, { letters: 'ABCD', windows: 'AD', aisles: 'BC' });
+  const PAIR = { passengers: ['a', 'b'] };
+
+  /** The run is published before the upgrade. */
+  function upgraded(): Train {
+    const train = new Train({ coaches: [wide(1), wide(2)] }, PARTIES_ENTRY_FORMAT);
+    train.replica.format = format;
+    train.sell('single', { passengers: seated('1-1A') });
+    return train;
+  }
+
+  it('seat a pair, also if a restarted leader then writes an older format', () => {
+    const train = upgraded();
+    train.replica.installSnapshot();
+    train.replica.format = PARTIES_ENTRY_FORMAT;
+    train.sell('pair', PAIR);
+    expect(seatsOf(train, 'pair')).toBe(expected);
+  });
+
+  it('seat a waiting pair in an entry that only ends a block', () => {
+    const train = upgraded();
+    expect(train.send(setBlock({ untilMs: train.nowMs + MINUTE }, { count: 23 }))).toBe('done');
+    expect(train.send(wait('pair', PAIR), pay('pair', 200))).toBe('done');
+    train.replica.restart();
+    train.tick();
+    expect(seatsOf(train, 'pair')).toBe(expected);
+  });
+
+  it('seat a pair in a quota', () => {
+    const train = upgraded();
+    expect(train.send(setBlock({ quota: true, seats: ['1-1B', '1-1C', '1-1D'] }))).toBe('done');
+    train.sell('pair', PAIR);
+    expect(seatsOf(train, 'pair')).toBe(expected);
+  });
+
+  it('move a pair whose coach an amendment removes', () => {
+    const train = upgraded();
+    train.sell('pair', { passengers: seated('2-1B', '2-1C') });
+    train.amend({ removeCoaches: [2] });
+    expect(seatsOf(train, 'pair').split(' ').sort().join(' ')).toBe(expected);
   });
 });

@@ -6,7 +6,7 @@ import {
   parseSeatName,
 } from '../../../rules/orders/passenger-choices.js';
 import { type Result, refuse, refuseWith } from '../refusals.js';
-import { type Candidates, type Company, closestSeats, NO_COMPANY } from '../seats/closest-seats.js';
+import { type Candidates, type Company, closestSeats } from '../seats/closest-seats.js';
 import type { Inventory } from '../seats/inventory.js';
 import { assignSeats, type Preference } from '../seats/seat-choice.js';
 import type { SeatLayout } from '../seats/seat-layout.js';
@@ -74,7 +74,10 @@ function fromQuota(
   const reserved = new Set(quota);
   const candidates: Candidates = { has: (seat) => reserved.has(seat), slackOf: () => 0, leastSlack: 0 };
   const closest = closestSeats(layout, candidates, party, company);
-  return closest ?? fromQuota(layout, quota, party, company.seats.length > 0 ? NO_COMPANY : undefined);
+  return (
+    closest ??
+    fromQuota(layout, quota, party, company.seats.length > 0 ? { ...company, seats: [] } : undefined)
+  );
 }
 
 /** Returns the positions of seats, or the refusal for the first one that is missing or not free. */

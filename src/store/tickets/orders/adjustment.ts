@@ -5,7 +5,7 @@
  */
 
 import { mayAlight, mayBoard, mayTravel, type RunPlan } from '../run-plan.js';
-import { companyOf } from '../seats/closest-seats.js';
+import { companyOf, type SeatingRules } from '../seats/closest-seats.js';
 import type { Inventory } from '../seats/inventory.js';
 import { hadEnded } from '../train-progress.js';
 import { takenSpans } from './borrowed-seats.js';
@@ -37,10 +37,9 @@ export interface Revision {
 export type Adjustment = Withdrawal | Revision;
 
 /** The rules that depend on the group's entry format. */
-export interface AdjustmentRules {
+export interface AdjustmentRules extends SeatingRules {
   /** Whether a waitlist request outlives its dearest choice. */
   readonly followsDisruptions: boolean;
-  readonly seatsTogether: boolean;
 }
 
 /** The stages of a pass over the orders. The numbers are part of the row format. */

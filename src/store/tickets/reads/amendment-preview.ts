@@ -56,6 +56,7 @@ export function previewAmend(
   const rules: AdjustmentRules = {
     followsDisruptions: state.followsDisruptions || level >= LEVEL_OF.disruptions,
     seatsTogether: state.seatsTogether || level >= LEVEL_OF.parties,
+    countsAisles: state.countsAisles || level >= LEVEL_OF.aisles,
   };
   const effects = effectsOf(run, next, next !== plan, amend.releaseBlocks ?? [], rules);
   return { planVersion: plan.version, changesPlan: next !== plan, ...effects };

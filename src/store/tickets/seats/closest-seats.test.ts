@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { SeededRandom } from '../../../../test/sim/seeded-random.js';
-import { type Company, NO_COMPANY } from './closest-seats.js';
+import type { Company } from './closest-seats.js';
 import { Inventory } from './inventory.js';
 import type { Preference } from './seat-choice.js';
 import { SeatLayout } from './seat-layout.js';
@@ -16,7 +16,15 @@ const coach = (number: number, rows: number, letters: string, missing: string[] 
   aisles: 'CD',
   missing,
 });
-const COACHES = [coach(1, 3, 'ABCF', ['2B']), coach(2, 4, 'ACD'), coach(7, 1, 'AF')];
+/** Each row as a passenger sees it. The model takes the aisles from these drawings, and not from the aisle seats. */
+const DRAWINGS: Record<number, string> = { 1: 'ABCF', 2: 'AC|D', 5: 'ABC|DF', 6: 'AC|DE|GF', 7: 'AF' };
+const COACHES = [
+  coach(1, 2, 'ABCF', ['2B']),
+  coach(2, 3, 'ACD'),
+  coach(5, 2, 'ABCDF', ['2C']),
+  { ...coach(6, 1, 'ACDEGF'), aisles: 'CDEG' },
+  coach(7, 1, 'AF'),
+];
 const PLAIN = new SeatLayout(COACHES);
 /** The same train as the result of an amendment, whose positions are not in the order of the seats. */
 const AMENDED = new SeatLayout(
@@ -40,13 +48,16 @@ function subsets(seats: readonly Seat[], size: number): Seat[][] {
 
 const span = (numbers: readonly number[]): number => Math.max(...numbers) - Math.min(...numbers);
 const sum = (numbers: readonly number[]): number => numbers.reduce((all, each) => all + each, 0);
-const LETTERS = { window: 'AF', aisle: 'CD' };
+const LETTERS = { window: 'AF', aisle: 'CDEG' };
+const sideOf = (seat: Seat): number =>
+  DRAWINGS[seat.coach]!.split('|').findIndex((side) => side.includes(seat.letter));
 
 /** The names of the seats that the rules prescribe, or undefined if no coach has room. */
 function model(
   slacks: ReadonlyMap<Seat, number>,
   party: readonly Preference[],
   beside: readonly Seat[],
+  countsAisles: boolean,
 ): string[] | undefined {
   const free = [...slacks.keys()];
   const choices = COACHES.filter(({ number }) => (beside[0]?.coach ?? number) === number)
@@ -71,6 +82,7 @@ function model(
         seats,
         rank: [
           rows,
+          rows === 0 && countsAisles ? span(all.map(sideOf)) : 0,
           places,
           skipped,
           -sum(satisfied),
@@ -80,13 +92,14 @@ function model(
       };
     });
   choices.sort((a, b) => a.rank.reduce((order, value, at) => order || value - b.rank[at]!, 0));
-  return choices[0]?.seats.map(({ name }) => name);
+  return choices[0]?.seats.map(({ name }) => name).sort();
 }
 
 it.each([
-  ['as it was published', PLAIN],
-  ['after an amendment', AMENDED],
-])('gives a party the seats that the rules prescribe, in a train %s', (_, layout) => {
+  ['as it was published', PLAIN, true],
+  ['after an amendment', AMENDED, true],
+  ['whose aisles do not count yet', PLAIN, false],
+])('gives a party the seats that the rules prescribe, in a train %s', (_, layout, countsAisles) => {
   const SEGMENTS = 6;
   const step = fc.record({
     from: fc.nat(SEGMENTS - 1),
@@ -115,12 +128,12 @@ it.each([
         }
         const occupied = SEATS.filter((seat) => !slacks.has(seat));
         const beside = company.flatMap((at) => occupied[at % occupied.length] ?? []);
-        const seats = inventory.choose(from, to, party, { seats: beside.map(positionOf) });
+        const seats = inventory.choose(from, to, party, { seats: beside.map(positionOf), countsAisles });
         const names = (positions: readonly number[] | undefined) =>
           positions?.map((seat) => layout.name(seat)).sort();
         const expected =
-          (beside.length > 0 ? model(slacks, party, beside) : undefined) ??
-          (party.length > 1 ? model(slacks, party, []) : undefined) ??
+          (beside.length > 0 ? model(slacks, party, beside, countsAisles) : undefined) ??
+          (party.length > 1 ? model(slacks, party, [], countsAisles) : undefined) ??
           names(inventory.choose(from, to, party));
         expect(names(seats)).toEqual(expected);
         expect(seats === undefined).toBe(slacks.size < party.length);
@@ -169,9 +182,11 @@ function randomSale(company: Company | undefined): { segments: number; needlessl
   return { segments: sum(orders.map(({ seats, from, to }) => seats.length * (to - from))), needlesslySplit };
 }
 
-it('splits no party needlessly in a large sale, and sells at most 2 % fewer seat segments than the best fit alone', () => {
-  const [together, byFit] = [randomSale(NO_COMPANY), randomSale(undefined)];
+it('splits no party needlessly in a large sale, and loses under 2 % of the seat segments, under 1 % to the aisle', () => {
+  const together = randomSale({ seats: [], countsAisles: true });
+  const [acrossAisles, byFit] = [randomSale({ seats: [], countsAisles: false }), randomSale(undefined)];
   expect(byFit.needlesslySplit).toBeGreaterThan(50);
   expect(together.needlesslySplit).toBe(0);
   expect(together.segments / byFit.segments).toBeGreaterThan(0.98);
+  expect(together.segments / acrossAisles.segments).toBeGreaterThan(0.99);
 });

@@ -2,7 +2,7 @@
  * Chooses the free seats that keep a party closest together, within one coach. Each rule decides only the ties of the rules before it:
  *
  * 1. The fewest rows lie between the first and the last seat, so one row comes before neighbouring rows, and those before the rest of a coach.
- * 2. Within one row, the fewest places lie between them.
+ * 2. Within one row, the fewest aisles (from entry format 22) and then the fewest places lie between them.
  * 3. The seats satisfy the most preferences.
  * 4. Their free gaps fit the journey most tightly.
  * 5. They come first in the train.
@@ -16,21 +16,29 @@ import type { SeatLayout } from './seat-layout.js';
 export interface Company {
   /** The seats that other passengers of the party already have. */
   readonly seats: readonly number[];
+  readonly countsAisles: boolean;
   /** Moves rule 3 to the top, for a passenger who leaves a seat only because of a preference. */
   readonly isPreferenceFirst?: boolean;
 }
 
-export const NO_COMPANY: Company = { seats: [] };
+/** The rules of seating that depend on the group's entry format. */
+export interface SeatingRules {
+  readonly seatsTogether: boolean;
+  readonly countsAisles: boolean;
+}
+
+/** A row has at most 26 letters, and therefore fewer aisles than this. */
+const AISLES_LIMIT = 26;
 
 /**
  * Returns undefined for a group that still chooses seats by their fit alone.
  * @param seats the seat of each passenger of the party who has one
  */
 export const companyOf = (
-  { seatsTogether }: { readonly seatsTogether: boolean },
-  seats?: readonly (number | undefined)[],
+  { seatsTogether, countsAisles }: SeatingRules,
+  seats: readonly (number | undefined)[] = [],
 ): Company | undefined =>
-  !seatsTogether ? undefined : seats ? { seats: seats.filter((seat) => seat !== undefined) } : NO_COMPANY;
+  seatsTogether ? { seats: seats.filter((seat) => seat !== undefined), countsAisles } : undefined;
 
 /** The seats among which a party is placed. */
 export interface Candidates {
@@ -48,13 +56,15 @@ export function closestSeats(
   party: readonly Preference[],
   company: Company,
 ): number[] | undefined {
-  const { coach, row, inTrainOrder, rank, count } = layout;
+  const { coach, row, side, inTrainOrder, rank, count } = layout;
   const present = company.seats.filter((seat) => !layout.isRemoved(seat));
   const ownCoach = present.length > 0 ? coach[present[0]!] : undefined;
   const near = present.filter((seat) => coach[seat] === ownCoach).map((seat) => rank[seat]!);
   const [nearFirst, nearLast] = [Math.min(count, ...near), Math.max(0, ...near)];
   const size = party.length;
   const preferences = party.filter((preference) => preference !== undefined).length;
+  const aisleDistance = company.countsAisles ? count : 0;
+  const leastDistance = size - 1 + (size > layout.widestSide ? aisleDistance : 0);
 
   /** The last free seats that the search has passed. */
   const seats = party.map(() => -1);
@@ -67,8 +77,13 @@ export function closestSeats(
     if (seats[0]! < 0 || coach[seats[0]!] !== coach[seat]) continue;
     const first = Math.min(nearFirst, rank[seats[0]!]!);
     const last = Math.max(nearLast, at);
-    const rows = row[inTrainOrder[last]!]! - row[inTrainOrder[first]!]!;
-    const distance = rows > 0 ? rows * count : last - first;
+    const firstSeat = inTrainOrder[first]!;
+    const lastSeat = inTrainOrder[last]!;
+    const rows = row[lastSeat]! - row[firstSeat]!;
+    const distance =
+      rows > 0
+        ? (AISLES_LIMIT + rows) * count
+        : (side[lastSeat]! - side[firstSeat]!) * aisleDistance + last - first;
     if (best !== undefined && distance > best.distance && !company.isPreferenceFirst) continue;
     const unmet = preferences === 0 ? 0 : preferences - countSatisfied(layout, seats, party);
     let slack = 0;
@@ -83,7 +98,7 @@ export function closestSeats(
       if (order >= 0) continue;
     }
     best = { seats: [...seats], distance, unmet, slack };
-    if (distance === size - 1 && unmet === 0 && slack === size * candidates.leastSlack) break;
+    if (distance === leastDistance && unmet === 0 && slack === size * candidates.leastSlack) break;
   }
   return best && assignSeats(layout, best.seats, party);
 }

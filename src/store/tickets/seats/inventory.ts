@@ -7,7 +7,7 @@
  */
 
 import { fail } from '../../../env/invariant.js';
-import { type Candidates, type Company, closestSeats, NO_COMPANY } from './closest-seats.js';
+import { type Candidates, type Company, closestSeats } from './closest-seats.js';
 import { GapSeats } from './gap-seats.js';
 import { chooseSeats, type Preference } from './seat-choice.js';
 import type { SeatLayout } from './seat-layout.js';
@@ -177,7 +177,7 @@ export class Inventory {
     return (
       closestSeats(this.layout, free, party, company) ??
       (company.seats.length > 0
-        ? this.choose(from, to, party, NO_COMPANY)
+        ? this.choose(from, to, party, { ...company, seats: [] })
         : chooseSeats(this, from, to, party))
     );
   }

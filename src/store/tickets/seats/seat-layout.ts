@@ -7,6 +7,7 @@
  */
 import type { pb } from '../../../proto/index.js';
 import { parseSeatName, seatName } from '../../../rules/orders/passenger-choices.js';
+import { lettersBeforeAisle } from '../../../rules/trains/aisles.js';
 
 export type SeatKind = 'window' | 'aisle';
 export const WINDOW = 1;
@@ -30,6 +31,7 @@ interface Seat {
   readonly row: number;
   readonly letter: string;
   readonly kind: number;
+  readonly side: number;
   readonly isRemoved: boolean;
 }
 
@@ -38,15 +40,28 @@ function seatsOf(coaches: readonly pb.Coach.$Properties[]): Seat[] {
   const ordered = [...coaches].sort((a, b) => (a.number ?? 0) - (b.number ?? 0));
   for (const { number, rows, letters, missing, windows, aisles } of ordered) {
     const gone = new Set(missing ?? []);
+    const beforeAisle = lettersBeforeAisle(letters ?? '', aisles ?? '');
     for (let row = 1; row <= (rows ?? 0); row += 1) {
+      let side = 0;
       for (const letter of letters ?? '') {
-        if (gone.has(`${row}${letter}`)) continue;
         const kind = (windows?.includes(letter) ? WINDOW : 0) | (aisles?.includes(letter) ? AISLE : 0);
-        seats.push({ coach: number ?? 0, row, letter, kind, isRemoved: false });
+        if (!gone.has(`${row}${letter}`))
+          seats.push({ coach: number ?? 0, row, letter, kind, side, isRemoved: false });
+        if (beforeAisle.has(letter)) side += 1;
       }
     }
   }
   return seats;
+}
+
+function widestSideOf(seats: readonly Seat[]): number {
+  let [widest, first] = [0, 0];
+  for (const [at, { coach, row, side }] of seats.entries()) {
+    const start = seats[first]!;
+    if (coach !== start.coach || row !== start.row || side !== start.side) first = at;
+    widest = Math.max(widest, at - first + 1);
+  }
+  return widest;
 }
 
 export class SeatLayout {
@@ -58,6 +73,10 @@ export class SeatLayout {
   readonly coach: Uint16Array;
   readonly row: Uint16Array;
   readonly kind: Uint8Array;
+  /** Per seat: the number of aisles between it and the first letter of its row. */
+  readonly side: Uint8Array;
+  /** The most seats of one row that no aisle divides. */
+  readonly widestSide: number;
   /** The seats that the train has, by coach, row and letter. Positions differ from that order after an amendment has added seats. */
   readonly inTrainOrder: Uint32Array;
   /** The index of each seat in `inTrainOrder`. */
@@ -79,6 +98,8 @@ export class SeatLayout {
     this.coach = Uint16Array.from(seats, ({ coach }) => coach);
     this.row = Uint16Array.from(seats, ({ row }) => row);
     this.kind = Uint8Array.from(seats, ({ kind }) => kind);
+    this.side = Uint8Array.from(seats, ({ side }) => side);
+    this.widestSide = widestSideOf(present);
     this.#letter = seats.map(({ letter }) => letter).join('');
     this.#removed = Uint8Array.from(seats, ({ isRemoved }) => Number(isRemoved));
     const positions = new Map(seats.map((seat, position) => [seat, position]));
@@ -89,7 +110,14 @@ export class SeatLayout {
 
   #mergedWith(present: readonly Seat[]): Seat[] {
     const before = Array.from(this.coach, (coach, at): Seat => {
-      return { coach, row: this.row[at]!, letter: this.#letter[at]!, kind: this.kind[at]!, isRemoved: true };
+      return {
+        coach,
+        row: this.row[at]!,
+        letter: this.#letter[at]!,
+        kind: this.kind[at]!,
+        side: 0,
+        isRemoved: true,
+      };
     });
     // Setting an existing key keeps its place in the Map, so existing seats keep their positions and new seats go to the end.
     const byName = new Map(

@@ -1,6 +1,7 @@
 /** Draws the coaches of one class, and the floor plan of one of them with a checkbox for each free seat. A chosen seat shows its passenger's number. */
 import { html } from 'hono/html';
 import type { CoachSeats } from '../../../../client/index.js';
+import { lettersBeforeAisle } from '../../../../rules/trains/aisles.js';
 import { CURRENT } from '../parts/layout.js';
 import type { Html, View } from '../view.js';
 import { coachOf } from './draft.js';
@@ -40,7 +41,7 @@ export function seatMap(
 
 function rows({ texts }: View, coach: CoachSeats, chosen: SeatChoice['seats']): Html[] {
   const free = new Set(coach.free);
-  const gangways = gangwaysOf(coach);
+  const gangways = lettersBeforeAisle(coach.letters, coach.aisles);
   const seat = (row: number, letter: string): Html => {
     const label = `${row}${letter}`;
     const name = `${coach.number}-${label}`;
@@ -58,15 +59,4 @@ function rows({ texts }: View, coach: CoachSeats, chosen: SeatChoice['seats']): 
         gangways.has(letter) && html`<span class="gangway"></span>`,
       ])}</div>`,
   );
-}
-
-/** Returns the letters after which a gangway runs: between two neighbouring aisle seats, each of which borders only one gangway. */
-function gangwaysOf({ letters, aisles }: CoachSeats): ReadonlySet<string> {
-  const gangways = new Set<string>();
-  for (let at = 1; at < letters.length; at++) {
-    const [left, right] = [letters.charAt(at - 1), letters.charAt(at)];
-    if (aisles.includes(left) && aisles.includes(right) && !gangways.has(letters.charAt(at - 2)))
-      gangways.add(left);
-  }
-  return gangways;
 }
