@@ -4,6 +4,7 @@ import { runOn } from '../../test/node/simulated-cli.js';
 import type { Cluster } from '../../test/sim/cluster.js';
 import { connect } from '../../test/sim/split-world.js';
 import { trainOnSale } from '../../test/sim/train-on-sale.js';
+import { NodeClock } from '../../test/sim/virtual-clock.js';
 import type { RailkvClient } from '../client/index.js';
 import { EXIT } from '../proto/exit-codes.js';
 
@@ -25,6 +26,7 @@ beforeEach(async () => {
   for (const date of DATES)
     for (const [train, hour, labels] of [
       ['11', 24.5, {}],
+      ['701', 23, {}],
       ['early', 8, { trainName: 'Coast' }],
       ['late', 10, { trainName: 'Coast' }],
     ] as const) {
@@ -85,6 +87,43 @@ it.each([
   expect(err).toContain('leaves on another day: 2026-12-05 00:30');
   expect(advised(err)).toContain('--date 2026-12-03');
   if (command !== 'passengers') expect(out).toContain('first departure 2026-12-05 00:30');
+});
+
+/** Runs a command at 00:30 on the 4th, while train 701 of the 3rd is on its way. */
+function atNight(line: string) {
+  const clock = Object.assign(new NodeClock(cluster.time), { wallMs: () => Date.parse('2026-12-04T00:30Z') });
+  return runOn(cluster, `${line} --train 701 --date today`, { clock });
+}
+
+it.each([
+  'run delay --by 5m',
+  CANCEL,
+  'run amend --shift 5m --reason Works --yes',
+  'sale close',
+  'passengers',
+])(
+  '%s selects the run of the service date, and names the night train that is on its way',
+  async (command) => {
+    const { code, out, err } = await atNight(command);
+    expect([code, advised(err)]).toEqual([EXIT.ok, '--train 701 --date 2026-12-03 --line coast']);
+    expect(err).toContain('is on its way now');
+    if (command !== 'passengers') expect(out).toContain('701 on 2026-12-04');
+  },
+);
+
+it('names a night train on the day of its arrival, also in JSON and if no train has that service date', async () => {
+  expect(JSON.parse((await atNight('sale close -o json')).out).otherRuns).toEqual([
+    {
+      line: 'coast',
+      train: '701',
+      date: '2026-12-03',
+      departure: '2026-12-03T23:00:00+00:00',
+      onItsWay: true,
+    },
+  ]);
+  const { code, err } = await railkv('run delay --by 5m --train 701 --date 2026-12-05');
+  expect([code, advised(err)]).toEqual([EXIT.refused, '--train 701 --date 2026-12-04 --line coast']);
+  expect((await railkv('sale close --train 701 --date 2026-12-03')).err).toBe('');
 });
 
 it('reports the first departure before and after an amendment, and another day in JSON', async () => {

@@ -1,6 +1,6 @@
 /**
  * Finds a run (one train on one date) by its train and its service date, either on a given line or by searching every line. It never
- * chooses among several trains, and reports a train that leaves on another day than the typed date.
+ * chooses among several trains, and reports a train that leaves on another day than the typed date, and the other runs of its name that travel on that date.
  */
 
 import type { RailkvClient, RunKey, RunSummary } from '../client/index.js';
@@ -10,7 +10,7 @@ import {
   departureDayOf,
   type FirstDeparture,
   leavesOnOtherDay,
-  serviceDatesAround,
+  runsOfDay,
 } from '../railway/sales/run-days.js';
 import { matchingTrains, mayBeCalled, trainLabelOf } from '../rules/trains/train-names.js';
 import { CommandFailed } from '../text/command-failed.js';
@@ -43,9 +43,18 @@ export interface FoundRun {
     readonly departure: string;
     readonly trainName?: string;
     readonly otherDay?: string;
+    readonly otherRuns?: {
+      line: string;
+      train: string;
+      date: string;
+      departure: string;
+      onItsWay: boolean;
+    }[];
   };
   /** Present if the train leaves on another day than the typed date. `advice` selects the trains that leave on that date. */
   readonly otherDay?: { readonly fact: string; readonly advice: string };
+  /** Present if the train leaves on the typed date, and another run of its name travels then too. It has the flags that select them. */
+  readonly otherRuns?: string;
 }
 
 const departureOf = ({ fromTimezone = 'UTC', departureMs }: FirstDeparture): string =>
@@ -60,15 +69,19 @@ export function describeRun(first: FirstDeparture): FoundRun {
   };
 }
 
-/** Finds the run as `selectRun` does, and prints a warning if it leaves on another day. */
+/** Finds the run as `selectRun` does, and prints a warning if another run may be meant. */
 export async function findRun(client: RailkvClient, asked: Asked, invocation: Invocation): Promise<FoundRun> {
   const found = await selectRun(client, asked, invocation);
-  warnOfOtherDay(found, invocation);
+  warnOfOtherRuns(found, invocation);
   return found;
 }
 
-export function warnOfOtherDay({ otherDay }: FoundRun, { note }: Invocation): void {
-  if (otherDay) note(`warning: ${otherDay.fact}${otherDay.advice && `; ${otherDay.advice}`}\n`);
+export const warningOf = ({ otherDay, otherRuns }: FoundRun): string | undefined =>
+  otherDay ? `${otherDay.fact}${otherDay.advice && `; ${otherDay.advice}`}` : otherRuns;
+
+export function warnOfOtherRuns(found: FoundRun, { note }: Invocation): void {
+  const warning = warningOf(found);
+  if (warning !== undefined) note(`warning: ${warning}\n`);
 }
 
 /**
@@ -81,30 +94,34 @@ export async function selectRun(
   invocation: Invocation,
 ): Promise<FoundRun> {
   const { train, line } = asked;
-  const { call } = invocation;
-  const lines = line === undefined ? (await client.tickets.lines(call)).map((each) => each.line) : [line];
-  const ask = async (date: string): Promise<readonly RunSummary[]> => {
-    const called: RunSummary[] = [];
-    await inParallel(lines, LINE_CONCURRENCY, async (each) => {
-      for await (const summary of client.tickets.runs(each, { ...call, date }))
-        if (mayBeCalled(summary, train)) called.push(summary);
-    });
-    const best = matchingTrains(called, train);
-    return best.length > 0 ? best : called; // The time in `Coast 08:00` may be that of any stop, so it excludes no train.
-  };
-  const { date, answer: meant } = await onLocalDate(asked.date, invocation, ask, ([first]) =>
-    first === undefined ? undefined : (first.fromTimezone ?? invocation.timezone),
+  const nowMs = invocation.terminal.now();
+  const lines =
+    line === undefined ? (await client.tickets.lines(invocation.call)).map((each) => each.line) : [line];
+  const { date, answer } = await onLocalDate(
+    asked.date,
+    invocation,
+    (day) => runsCalled(client, lines, train, day, invocation),
+    ({ meant: [first] }) => (first === undefined ? undefined : (first.fromTimezone ?? invocation.timezone)),
   );
+  const { meant, travelling } = answer;
   const [first] = meant;
   const isCertain =
     meant.length === 1 && first?.run.train === train && (asked.otherDay === true || !leavesOnOtherDay(first));
-  const otherDates = isCertain ? [] : serviceDatesAround(date).filter((each) => each !== date);
-  const others = (await Promise.all(otherDates.map(ask)))
-    .flat()
-    .filter((each) => leavesOnOtherDay(each) && departureDayOf(each) === date);
-  const advice = others.length > 0 ? `for a train that leaves on ${date}, use${choices(others, asked)}` : '';
+  const rivals = isCertain ? [] : bestOf([...meant, ...travelling], train);
+  const others = travelling.filter((each) => rivals.includes(each) && departureDayOf(each) === date);
+  const remaining = travelling.filter((each) => !others.includes(each));
+  const flagsOf = (runs: readonly RunSummary[]): string => choices(runs, asked, nowMs);
+  const state = remaining.some((each) => isOnItsWay(each, nowMs))
+    ? 'is on its way now'
+    : `travels on ${date}`;
+  const advice = [
+    ...(others.length > 0 ? [`for a train that leaves on ${date}, use${flagsOf(others)}`] : []),
+    ...(remaining.length > 0
+      ? [`a train ${train} of another service date ${state}: to select it, use${flagsOf(remaining)}`]
+      : []),
+  ].join('\n');
   if (first === undefined) {
-    if (advice === '' && (await isArchivedDate(client, date, line, invocation)))
+    if (others.length === 0 && (await isArchivedDate(client, date, line, invocation)))
       throw trainArchived(train, date);
     throw new CommandFailed(
       'RUN_NOT_FOUND',
@@ -114,35 +131,71 @@ export async function selectRun(
   }
   if (meant.length > 1 || (others.length > 0 && !leavesOnOtherDay(first))) {
     const all = [...meant, ...others];
-    throw new UsageError(
-      `${all.length} trains are called ${train} on ${date}`,
-      `choose one:${choices(all, asked)}`,
-    );
+    throw new UsageError(`${all.length} trains are called ${train} on ${date}`, `choose one:${flagsOf(all)}`);
   }
   const found = describeRun(first);
-  if (!leavesOnOtherDay(first)) return found;
+  const otherRuns = travelling.map((each) => ({
+    ...each.run,
+    departure: describeRun(each).json.departure,
+    onItsWay: isOnItsWay(each, nowMs),
+  }));
+  const json = { ...found.json, ...(otherRuns.length > 0 && { otherRuns }) };
+  if (!leavesOnOtherDay(first)) return { ...found, json, ...(advice !== '' && { otherRuns: advice }) };
   const fact = `train ${trainLabelOf(first)} of the service date ${date} leaves on another day: ${departureOf(first)}`;
   return {
     ...found,
-    json: { ...found.json, otherDay: fact },
+    json: { ...json, otherDay: fact },
     otherDay: { fact, advice: advice || (isCertain ? '' : `no train ${train} leaves on ${date}`) },
   };
 }
 
-/** Lists the flags that select each run, one run on each line. */
-function choices(runs: readonly RunSummary[], { otherDay }: Asked): string {
+/** @returns the runs of this name that have the service date, and those of other service dates that travel on it */
+async function runsCalled(
+  { tickets }: RailkvClient,
+  lines: readonly string[],
+  train: string,
+  date: string,
+  { call }: Invocation,
+): Promise<{ meant: readonly RunSummary[]; travelling: readonly RunSummary[] }> {
+  const called: RunSummary[] = [];
+  await inParallel(lines, LINE_CONCURRENCY, async (line) => {
+    for await (const summary of runsOfDay(tickets, line, date, call))
+      if (mayBeCalled(summary, train)) called.push(summary);
+  });
+  called.sort(byDeparture);
+  return {
+    meant: bestOf(
+      called.filter(({ run }) => run.date === date),
+      train,
+    ),
+    travelling: called.filter(({ run }) => run.date !== date),
+  };
+}
+
+function bestOf(called: readonly RunSummary[], train: string): readonly RunSummary[] {
+  const best = matchingTrains(called, train);
+  return best.length > 0 ? best : called; // The time in `Coast 08:00` may be that of any stop, so it excludes no train.
+}
+
+const byDeparture = (a: RunSummary, b: RunSummary): number =>
+  a.departureMs - b.departureMs ||
+  compareText(a.run.line, b.run.line) ||
+  compareText(a.run.train, b.run.train);
+
+/** The times are those of the timetable, without delays. */
+const isOnItsWay = ({ departureMs, arrivalMs, cancelled }: RunSummary, nowMs: number): boolean =>
+  !cancelled && departureMs <= nowMs && nowMs < arrivalMs;
+
+/** Lists the flags that select each run, one run on each line, beginning with the runs that are on their way. */
+function choices(runs: readonly RunSummary[], { otherDay }: Asked, nowMs: number): string {
   const lines = runs
-    .toSorted(
-      (a, b) =>
-        a.departureMs - b.departureMs ||
-        compareText(a.run.line, b.run.line) ||
-        compareText(a.run.train, b.run.train),
-    )
+    .toSorted((a, b) => Number(isOnItsWay(b, nowMs)) - Number(isOnItsWay(a, nowMs)) || byDeparture(a, b))
     .slice(0, CHOICES_MAX)
     .map((each) => {
       const { train, date, line } = each.run;
       const flag = otherDay !== undefined && leavesOnOtherDay(each) ? ' --other-day' : '';
-      return `--train ${shellWord(train)} --date ${date} --line ${shellWord(line)}${flag}  (${departureOf(each)} from ${each.fromName} to ${each.toName})`;
+      const state = each.cancelled ? ', cancelled' : isOnItsWay(each, nowMs) ? ', on its way' : '';
+      return `--train ${shellWord(train)} --date ${date} --line ${shellWord(line)}${flag}  (${departureOf(each)} from ${each.fromName} to ${each.toName}${state})`;
     });
   if (runs.length > CHOICES_MAX)
     lines.push(`and ${runs.length - CHOICES_MAX} more, which the command "timetable list" shows`);

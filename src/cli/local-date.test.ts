@@ -31,8 +31,8 @@ const trains = (asked: string[]) => ({
     return Promise.resolve({ offers: [offerOn(date)], unanswered: [], ageMs: 0 });
   },
   lines: () => Promise.resolve([{ line: 'oahu', name: 'Oahu', group: 2 }]),
-  runs: (_line: string, options?: { readonly date?: string }) => {
-    const { run, departureMs, arrivalMs } = offerOn(options?.date ?? '2026-12-01');
+  runs: (_line: string, options?: { readonly date?: string; readonly nearDate?: string }) => {
+    const { run, departureMs, arrivalMs } = offerOn(options?.date ?? options?.nearDate ?? '2026-12-01');
     const zones = { fromTimezone: HONOLULU, toTimezone: HONOLULU };
     return each([{ run, departureMs, arrivalMs, fromName: 'A', toName: 'B', stops: 2, ...zones }]);
   },

@@ -197,6 +197,7 @@ export interface TicketsApi {
    * Iterates over the runs of a line, sorted by train and date. Pages are fetched on demand, and `timeoutMs` applies to each
    * page.
    * @param options.date Lists only the runs with this date of origin.
+   * @param options.nearDate Lists only the runs that have this date of origin, or travel while it is this date in any time zone.
    * @param options.cancelled Lists only the cancelled runs.
    * @param options.lastDates Lists only this many last dates of each of the line's groups. Nodes older than 0.7 list all dates.
    * @param options.suspended Lists only the runs with `suspended` or `suspensionLifted`.
@@ -209,6 +210,7 @@ export interface TicketsApi {
       readonly suspended?: boolean;
       readonly cancelled?: boolean;
       readonly lastDates?: number;
+      readonly nearDate?: string;
     },
   ): AsyncIterable<RunSummary>;
 

@@ -197,7 +197,7 @@ export class FakeConsole {
       tickets: {
         lines: async () => [{ line: 'jinghu', name: this.text, group: 2 }],
         // The train runs on every date but one.
-        async *runs(line, { date = '2026-12-01' } = {}) {
+        async *runs(line, { nearDate = '2026-12-01', date = nearDate } = {}) {
           if (date === '2026-01-01') return;
           for await (const { run, departureMs, arrivalMs, ...ends } of timetable().runs(line)) {
             const laterMs = Date.parse(date) - Date.parse(run.date);

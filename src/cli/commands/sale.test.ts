@@ -9,10 +9,10 @@ const runs: Readonly<Record<string, readonly string[]>> = {
 };
 const tickets = (set: unknown[]) => ({
   lines: () => Promise.resolve(Object.keys(runs).map((line, at) => ({ line, name: line, group: at + 2 }))),
-  runs: (line: string, options?: { readonly date?: string }) =>
+  runs: (line: string, options?: { readonly nearDate?: string }) =>
     each(
       (runs[line] ?? []).map((train) => ({
-        run: { line, train, date: options?.date ?? '' },
+        run: { line, train, date: options?.nearDate ?? '' },
         fromName: '',
         toName: '',
         departureMs: 0,

@@ -7,6 +7,7 @@ import { PLACEMENT, TICKETS } from '../../proto/services.js';
 import { LEVEL_OF } from '../../proto/versions.js';
 import { LINES_PER_GROUP_MAX } from '../../rules/cluster/placement-limits.js';
 import { presentStops } from '../../rules/trains/added-stops.js';
+import { nearDateFilter } from '../../rules/trains/near-date.js';
 import type { TicketsApi } from '../api.js';
 import type {
   BuyerOption,
@@ -187,11 +188,13 @@ export class Tickets implements TicketsApi {
       readonly suspended?: boolean;
       readonly cancelled?: boolean;
       readonly lastDates?: number;
+      readonly nearDate?: string;
     } = {},
   ): AsyncGenerator<RunSummary, void, undefined> {
     const end = prefixEnd(lineKey(line));
     let at = lineKey(line);
     let after = { train: '', date: '' };
+    const isNear = nearDateFilter(options.nearDate);
     for (;;) {
       const { response, route } = await this.reads.at(
         at,
@@ -205,6 +208,7 @@ export class Tickets implements TicketsApi {
           onlySuspended: options.suspended ?? false,
           onlyCancelled: options.cancelled ?? false,
           lastDates: options.lastDates ?? 0,
+          nearDate: options.nearDate ?? '',
           afterTrain: after.train,
           afterDate: after.date,
         }),
@@ -214,7 +218,8 @@ export class Tickets implements TicketsApi {
       yield* page.filter(
         (each) =>
           (!options.suspended || (each.suspended ?? each.suspensionLifted)) &&
-          (!options.cancelled || each.cancelled),
+          (!options.cancelled || each.cancelled) &&
+          isNear(each.run.date, each.departureMs, each.arrivalMs),
       );
       const last = page.at(-1)?.run;
       if (response.more && last !== undefined) {

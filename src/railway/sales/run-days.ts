@@ -3,7 +3,6 @@
  * departure that the feed writes as 24:30, and for an evening departure west of the feed's time zone.
  */
 import type { ReadCallOptions, RunPlan, RunSummary, TicketsApi } from '../../client/index.js';
-import { addDays, DAY_MS } from '../../rules/dates.js';
 import { dateIn } from '../../text/time-zones.js';
 
 /** When a run leaves its first station. */
@@ -29,10 +28,6 @@ export const departureDayOf = ({ fromTimezone = 'UTC', departureMs }: FirstDepar
 
 export const leavesOnOtherDay = (first: FirstDeparture): boolean => departureDayOf(first) !== first.run.date;
 
-/** Returns the service dates of the runs that can leave their first station on a day. */
-export const serviceDatesAround = (date: string): string[] =>
-  [-2, -1, 0, 1].map((days) => addDays(date, days));
-
 /**
  * Returns true if the date is the run's service date, or a day on which it travels. The time zones of both ends count, because a
  * train that goes west at midnight can reach a station on the day before its departure.
@@ -47,20 +42,13 @@ function runsOn(summary: RunSummary, date: string): boolean {
   );
 }
 
-/**
- * Lists the runs of a line that travel on a day, or have it as their service date. It goes two service dates back, and further as
- * long as the line's longest run could reach the day. A line without any run so far is read for a week, because its train may be weekly.
- */
+/** Lists the runs of a line that travel on a day, or have it as their service date. */
 export async function* runsOfDay(
   tickets: Pick<TicketsApi, 'runs'>,
   line: string,
   date: string,
   call: ReadCallOptions,
 ): AsyncGenerator<RunSummary> {
-  let reachDays: number | undefined;
-  for (let back = -1; back <= Math.max(2, reachDays ?? 7); back += 1)
-    for await (const summary of tickets.runs(line, { ...call, date: addDays(date, -back) })) {
-      reachDays = Math.max(reachDays ?? 0, Math.ceil((summary.arrivalMs - summary.departureMs) / DAY_MS) + 1);
-      if (runsOn(summary, date)) yield summary;
-    }
+  for await (const summary of tickets.runs(line, { ...call, nearDate: date }))
+    if (runsOn(summary, date)) yield summary;
 }

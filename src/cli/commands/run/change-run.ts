@@ -15,7 +15,7 @@ import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { confirm } from '../../confirm.js';
 import { checkDate, parseDurationFlag } from '../../dates.js';
-import { describeRun, type FoundRun, selectRun, warnOfOtherDay } from '../../find-run.js';
+import { describeRun, type FoundRun, selectRun, warnOfOtherRuns } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, type OptionsOf, optionGroup, parseCount, timezoneOption } from '../../options.js';
 import { noProgress, startProgress } from '../../output/progress.js';
@@ -106,7 +106,7 @@ export async function changeRun(
   const client = await invocation.client();
   const found = await selectRun(client, { ...values, otherDay: values.otherDay === true }, invocation);
   if (!values.dryRun && !values.otherDay) refuseOtherDay(found);
-  warnOfOtherDay(found, invocation);
+  warnOfOtherRuns(found, invocation);
   const { run, title: name } = found;
   const detail = await client.tickets.run(run, { ...invocation.call, read: 'linearizable' });
   const change = await prepare(client, detail, {

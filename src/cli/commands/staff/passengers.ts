@@ -15,7 +15,7 @@ import { isArchivedDate } from '../../archived-date.js';
 import { addExamples, type Cli } from '../../cli.js';
 import { checkDate, SERVICE_DATE_HELP } from '../../dates.js';
 import { documentOption, passengerIdsOf } from '../../documents.js';
-import { selectRun } from '../../find-run.js';
+import { selectRun, warningOf } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { connectionOptions, csvOutputOption, type OptionsOf, timezoneOption } from '../../options.js';
 import { renderCsv } from '../../output/csv.js';
@@ -96,7 +96,8 @@ async function ofRun(
   invocation: Invocation,
 ): Promise<Listing> {
   const { passenger, at } = values;
-  const { run: key, otherDay } = await selectRun(client, { ...values, train }, invocation);
+  const found = await selectRun(client, { ...values, train }, invocation);
+  const [key, warning] = [found.run, warningOf(found)];
   const run = await client.tickets.run(key, { ...invocation.call, read: 'linearizable' });
   const stops =
     at === undefined ? undefined : findStops(await withStationNames(client, run, invocation.call), at);
@@ -105,7 +106,7 @@ async function ofRun(
   for await (const order of client.staff.orders(key, options)) all.push(...seatedOf(order, passenger));
   const seated = stops === undefined ? all : all.flatMap((each) => seatedAt(each, stops));
   const remarks = [
-    ...(otherDay ? [`${otherDay.fact}; ${otherDay.advice}`] : []),
+    ...(warning === undefined ? [] : [warning]),
     ...(run.cancelled ? ['the train is cancelled'] : []),
     ...(run.adjusting
       ? ['an amendment is still being applied to the tickets: list them again in a moment']

@@ -2,6 +2,7 @@
 
 import { pb } from '../../../proto/index.js';
 import { addDays, daysAround } from '../../../rules/dates.js';
+import { nearDateFilter } from '../../../rules/trains/near-date.js';
 import { labelJourney } from '../../../rules/trains/stop-labels.js';
 import type { BucketId } from '../../state/bucket.js';
 import { runBuckets } from '../buckets.js';
@@ -201,8 +202,13 @@ export function listRuns(
 ): pb.ListRunsResponse.$Properties {
   const line = request.line ?? '';
   const limit = limitOf(request.limit, LIST_LIMIT_MAX);
-  if (request.date && !isDate(request.date))
-    refuseProblem({ field: 'date', message: 'must be empty or a date such as 2026-12-01' });
+  for (const [field, date] of [
+    ['date', request.date],
+    ['near_date', request.nearDate],
+  ] as const)
+    if (date && !isDate(date))
+      refuseProblem({ field, message: 'must be empty or a date such as 2026-12-01' });
+  const isNear = nearDateFilter(request.nearDate);
   const afterTrain = request.afterTrain ?? '';
   const afterDate = request.afterDate ?? '';
   const runs: pb.RunSummary.$Properties[] = [];
@@ -212,7 +218,11 @@ export function listRuns(
     if (train.name < afterTrain) continue;
     for (const date of wanted?.filter((each) => train.dates.has(each)) ?? [...train.dates.keys()].sort()) {
       if (train.name === afterTrain && date <= afterDate) continue;
-      const { suspended, suspensionLifted, cancelled } = train.dates.get(date)!;
+      const run = train.dates.get(date)!;
+      const { suspended, suspensionLifted, cancelled, dayStartMs } = run;
+      const { stops } = patternOf(train, run);
+      if (!isNear(date, dayStartMs + 1000 * stops[0]!.departureS, dayStartMs + 1000 * stops.at(-1)!.arrivalS))
+        continue;
       if (request.onlyCancelled && !cancelled) continue;
       if (request.onlySuspended && !suspended && !suspensionLifted) continue;
       if (runs.length === limit) return { runs, more: true };
