@@ -2,8 +2,7 @@
 import type { CallOptions, Line, RailkvClient, RoomSettings, RunSummary } from '../client/index.js';
 import { inParallel } from '../env/in-parallel.js';
 import { compareText } from '../env/sorted.js';
-import { addDays } from '../rules/dates.js';
-import { plannedEndOf, roomOfRun } from '../rules/orders/rooms.js';
+import { hasAddedRun, plannedEndOf, roomOfRun } from '../rules/orders/rooms.js';
 import { plural } from '../text/format.js';
 import { dateIn, timeIn } from '../text/time-zones.js';
 import type { Problem } from './problem.js';
@@ -22,7 +21,7 @@ export interface Comparison {
 /** The runs that are not cancelled and have not arrived, by departure. */
 export interface RoomRuns {
   readonly covered: readonly RunSummary[];
-  /** The runs that leave on the room's date, but that it does not cover, because they have another service date. */
+  /** The runs that leave on the room's date, but have another service date, and that no room has added. */
   readonly missed: readonly RunSummary[];
 }
 
@@ -33,7 +32,7 @@ export const leavesOn = (date: string, { run, fromTimezone, departureMs }: RunSu
   date === (fromTimezone === undefined ? run.date : dateIn(fromTimezone, departureMs));
 
 /**
- * Lists the runs of the room's date, of the two neighbouring service dates, and of the dates of its added runs.
+ * Lists the runs near the room's date, and its added runs.
  * @param rooms All rooms, because another room may have added a run of this one.
  * @throws RailkvError if a read fails.
  */
@@ -43,13 +42,17 @@ export async function readRoomRuns(
   rooms: readonly RoomSettings[],
   { lines, nowMs, call }: Comparison,
 ): Promise<RoomRuns> {
-  const dates = new Set([-1, 0, 1].map((days) => addDays(room.date, days)));
-  for (const { date } of room.addedRuns ?? []) dates.add(date);
-  const listings = linesOf(room, lines).flatMap(({ line }) => [...dates].map((date) => ({ line, date })));
+  const { addedRuns = [] } = room;
+  const listings = linesOf(room, lines).flatMap(({ line }) => {
+    const dates = new Set(addedRuns.filter((run) => run.line === line).map(({ date }) => date));
+    return [{ line, nearDate: room.date }, ...[...dates].map((date) => ({ line, date }))];
+  });
   const runs: RunSummary[] = [];
-  await inParallel(listings, READS_IN_FLIGHT, async ({ line, date }) => {
-    for await (const each of tickets.runs(line, { ...call, date }))
-      if (!each.cancelled && each.arrivalMs > nowMs) runs.push(each);
+  await inParallel(listings, READS_IN_FLIGHT, async ({ line, ...filter }) => {
+    // An added run may be in both listings.
+    for await (const each of tickets.runs(line, { ...call, ...filter }))
+      if (!each.cancelled && each.arrivalMs > nowMs && hasAddedRun(room, each.run) === 'date' in filter)
+        runs.push(each);
   });
   runs.sort(
     (a, b) =>
@@ -62,7 +65,12 @@ export async function readRoomRuns(
   const isCovered = ({ run }: RunSummary): boolean => roomOfRun(rivals, run, 0) === room;
   return {
     covered: runs.filter(isCovered),
-    missed: runs.filter((each) => !isCovered(each) && leavesOn(room.date, each)),
+    missed: runs.filter(
+      (each) =>
+        !isCovered(each) &&
+        leavesOn(room.date, each) &&
+        !rivals.some((rival) => hasAddedRun(rival, each.run)),
+    ),
   };
 }
 

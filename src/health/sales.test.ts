@@ -125,7 +125,7 @@ describe('an additional check of the timetable', () => {
     (await askStatus(fakeClient(apis), {})).problems.map(({ kind }) => kind);
 
   it('raises no alarm and hides no other finding if it could only have given a note', async () => {
-    const failing = apisWith((options) => options?.date !== undefined && busy());
+    const failing = apisWith((options) => options?.nearDate !== undefined && busy());
     expect(await kindsOf(failing)).toEqual(['run-suspended']);
     expect(await kindsOf({ ...apisWith(() => {}), rooms: { settings: busy } })).toEqual(['run-suspended']);
   });
@@ -136,7 +136,7 @@ describe('an additional check of the timetable', () => {
 
   it('compares the rooms again only after five minutes, or when a room has changed', async () => {
     let listings = 0;
-    const client = fakeClient(apisWith((options) => (listings += Number(options?.date === room.date))));
+    const client = fakeClient(apisWith((options) => (listings += Number(options?.nearDate === room.date))));
     const check = new RoomCheck();
     const lines = await client.tickets.lines();
     const listingsAfter = async (nowMs: number, endsMs: number): Promise<number> => {

@@ -149,18 +149,21 @@ it('shows the times of a refusal in the given time zone', async () => {
   );
 });
 
-it('names the runs of its day that have another service date, and covers them', async () => {
+it('adds the runs of its day that have another service date when it is created, and later ones on request', async () => {
   await start();
-  const runs = [await publishRun('N1', '2026-12-01'), await publishRun('W1', '2026-12-03')];
+  const runs = [await publishRun('N1', '2026-12-01')];
   expect(await railkv('room create eve --date 2026-12-01 --opens +1h')).toMatch(
     /also covers 1 run .* leaving on another day: N1/,
   );
-  const printed = await railkv(`${CREATE} --opens +1h`);
-  expect(printed).toMatch(
-    /warning: .* misses 2 runs leaving on 2026-12-02 .*N1 from VNP at .*W1 from VNP at/,
-  );
+  const create = `${CREATE} --opens 2026-12-01_23:00`;
+  for (const printed of [await railkv(create), await railkv(create)]) {
+    expect(printed).toContain('/N1/2026-12-01');
+    expect(printed).not.toContain('warning');
+  }
+  expect(await notes()).toEqual([]);
+  runs.push(await publishRun('W1', '2026-12-03'));
   expect(await notes()).toEqual(['room-misses-runs']);
-  expect(await railkv(/railkv (room cover \w+)/.exec(printed)![1]!)).toContain('added 2 runs');
+  expect(await railkv('room cover spring')).toContain('added 1 run');
   await restart();
   await cluster.run(5_000);
   expect(await railkv('room cover spring')).toContain('nothing to do');
@@ -179,7 +182,7 @@ it('names the runs of its day that have another service date, and covers them', 
 it('adds no run below its cluster level, where a room for the service date covers it', async () => {
   await start(LEVEL_OF.roomRuns - 1);
   const run = await publishRun('N1', '2026-12-01');
-  await railkv(`${CREATE} --opens +1h`);
+  expect(await railkv(`${CREATE} --opens +1h`)).toMatch(/were not added.*\n.*misses 1 run/);
   const before = await settings();
   expect(await railkv('room cover spring')).toContain('VERSION_TOO_OLD');
   expect(await settings()).toEqual(before);

@@ -47,7 +47,8 @@ export interface RoomsApi {
 
   /**
    * Adds runs of other service dates to a room, such as one that leaves at 00:30 on the room's date. They stay in it until it ends, even
-   * if their own service date has a room. The call is idempotent.
+   * if their own service date has a room. A run need not be published yet. The call is idempotent, and waits up to 3 s until every
+   * node knows of the change.
    * @throws RailkvError ROOM_NOT_FOUND, INVALID_REQUEST, or VERSION_TOO_OLD below cluster level 30.
    */
   cover(id: string, runs: readonly RunKey[], options?: CallOptions): Promise<RoomSettings>;

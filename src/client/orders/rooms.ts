@@ -25,7 +25,7 @@ import type {
 } from './rooms-api.js';
 import type { ServiceCalls } from './service-calls.js';
 
-/** How long `create` waits for each node to learn of the room, and how often it asks. */
+/** How long `create` and `cover` wait for each node to learn of the change, and how often they ask. */
 const CONFIRM_MS = 3_000;
 const CONFIRM_POLL_MS = 50;
 /** How long `waitForTurn` pauses after a failed read. Further failures back off to the last interval, so that an outage adds no load. */
@@ -43,11 +43,7 @@ export class Rooms implements RoomsApi {
     checkNumbers({ opensMs, endsMs, rateMax: rateMax ?? 1 });
     const create = { id, date, line, opensMs, endsMs, rateMax: rateMax ?? 0, sellers: [...sellers] };
     const created = await this.#change({ create }, options);
-    const { nodes } = await this.placement.cluster(this.context.readDeadline(options));
-    const confirmed = await Promise.all(
-      nodes.map(({ clientAddress }) => this.#reaches(clientAddress, created.revision, options)),
-    );
-    const unconfirmed = nodes.filter((_, at) => !confirmed[at]).map(({ nodeId }) => nodeId);
+    const unconfirmed = await this.#nodesWithout(created.revision, options);
     return { ...roomSettingsFromWire(created.room ?? {}), unconfirmed };
   }
 
@@ -72,7 +68,9 @@ export class Rooms implements RoomsApi {
   }
 
   async cover(id: string, runs: readonly RunKey[], options: CallOptions = {}): Promise<RoomSettings> {
-    return roomSettingsFromWire((await this.#change({ cover: { id, runs: [...runs] } }, options)).room ?? {});
+    const { room, revision } = await this.#change({ cover: { id, runs: [...runs] } }, options);
+    await this.#nodesWithout(revision, options);
+    return roomSettingsFromWire(room ?? {});
   }
 
   async end(id: string, options: CallOptions = {}): Promise<RoomSettings | undefined> {
@@ -162,6 +160,15 @@ export class Rooms implements RoomsApi {
       );
     await this.placement.requireLevel(LEVEL_OF.rooms, 'the call changes a waiting room', deadline);
     return await this.placement.write(PLACEMENT.changeRoom, change, deadline);
+  }
+
+  /** Waits until every node knows a revision of the placement driver's state. @returns the nodes that did not confirm it in time */
+  async #nodesWithout(revision: number, options: CallOptions): Promise<string[]> {
+    const { nodes } = await this.placement.cluster(this.context.readDeadline(options));
+    const confirmed = await Promise.all(
+      nodes.map(({ clientAddress }) => this.#reaches(clientAddress, revision, options)),
+    );
+    return nodes.filter((_, at) => !confirmed[at]).map(({ nodeId }) => nodeId);
   }
 
   /** Returns true if the node at this address learns the given revision of the placement driver's state within CONFIRM_MS. */

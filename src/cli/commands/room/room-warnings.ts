@@ -39,7 +39,7 @@ export async function timetableWarnings(room: RoomSettings, invocation: Invocati
     const others = runs.covered.filter((each) => !leavesOn(room.date, each) && !hasAddedRun(room, each.run));
     if (others.length > 0)
       warnings.push(
-        `waiting room ${room.id} also covers ${plural(others.length, 'run')} of service date ${room.date} leaving on another day: ${runNames(others)}; a room for that day can take them over with railkv room cover`,
+        `waiting room ${room.id} also covers ${plural(others.length, 'run')} of service date ${room.date} leaving on another day: ${runNames(others)}; a room that you create for that day takes them over`,
       );
     return warnings;
   } catch (error) {

@@ -77,8 +77,9 @@ export function addRoom(parent: Command, cli: Cli): void {
   addExamples(
     cover,
     ['railkv room cover spring'],
-    `A train at 00:30 may belong to the previous service date. The command adds the runs that are published now, and they stay in the
-room until it ends. It needs cluster level ${LEVEL_OF.roomRuns}. Below that level, create a room for the service date of these runs.`,
+    `A train at 00:30 may belong to the previous service date. railkv room create and every import add such runs themselves, so
+this command is for runs that the SDK has published or railkv run amend has moved. They stay in the room until it ends.
+It needs cluster level ${LEVEL_OF.roomRuns}. Below that level, create a room for the service date of these runs.`,
   );
   cover.action((id) => cli.run(cover, 'changes', (invocation) => coverRuns(id, invocation)));
 
@@ -102,7 +103,9 @@ room until it ends. It needs cluster level ${LEVEL_OF.roomRuns}. Below that leve
 function addCreate(room: Command, cli: Cli) {
   const own = room
     .command('create <id>')
-    .description('Create a waiting room for the trains of one service date.')
+    .description(
+      'Create a waiting room for the trains of one service date, and for the others that leave on that date.',
+    )
     .requiredOption('--date <date>', SERVICE_DATE_HELP)
     .option('--line <line>', 'only the trains of this line (default: all lines)')
     .requiredOption(
@@ -185,13 +188,18 @@ async function createRoom(
   const client = await invocation.client();
   const lines = line === undefined ? [] : await client.tickets.lines(invocation.call);
   const asked = { id, date, ...(line && { line }), opensMs, endsMs, rateMax, sellers };
-  const room = await client.rooms.create(asked, invocation.call);
-  const warnings = room.unconfirmed.map(
+  const created = await client.rooms.create(asked, invocation.call);
+  const warnings = created.unconfirmed.map(
     (node) =>
       `node ${node} did not confirm the room, and could sell its trains until it does: see railkv status`,
   );
   if (line !== undefined && !lines.some((each) => each.line === line))
     warnings.push(`there is no line ${line} yet: check the spelling with railkv line list`);
+  const room = await withMissedRuns(created, invocation).catch((error: unknown) => {
+    if (!(error instanceof RailkvError)) throw error;
+    warnings.push(`the runs of other service dates that leave on ${date} were not added: ${error.message}`);
+    return created;
+  });
   warnings.push(...(await timetableWarnings(room, invocation)));
   const title = `${invocation.colours.green('done')} created waiting room ${id}`;
   return { ...report(title, room, invocation, warnings), next: `watch the queue: railkv room show ${id}` };
@@ -227,6 +235,13 @@ async function postponeRoom(
   return await reportChange('postponed', rooms.postpone(id, opensMs, call), invocation);
 }
 
+/** Adds the published runs that leave on the room's date, but have another service date. @returns `room` itself if there are none */
+async function withMissedRuns(room: RoomSettings, invocation: Invocation): Promise<RoomSettings> {
+  const missed = (await compareRoom(room, invocation)).runs.missed.map(({ run }) => run);
+  if (missed.length === 0) return room;
+  return await (await invocation.client()).rooms.cover(room.id, missed, invocation.call);
+}
+
 async function coverRuns(id: string, invocation: Invocation): Promise<Result> {
   const { call, terminal } = invocation;
   const { rooms } = await invocation.client();
@@ -234,19 +249,16 @@ async function coverRuns(id: string, invocation: Invocation): Promise<Result> {
     id,
     (await rooms.settings(call)).rooms.filter(({ endsMs }) => terminal.now() < endsMs),
   );
-  const missed = (await compareRoom(room, invocation)).runs.missed.map(({ run }) => run);
-  if (missed.length === 0)
+  const changed = await withMissedRuns(room, invocation);
+  if (changed === room)
     return report(
       `nothing to do: waiting room ${id} covers every published run that leaves on ${room.date}`,
       room,
       invocation,
       [],
     );
-  return await reportChange(
-    `added ${plural(missed.length, 'run')} to`,
-    rooms.cover(id, missed, call),
-    invocation,
-  );
+  const added = (changed.addedRuns?.length ?? 0) - (room.addedRuns?.length ?? 0);
+  return await reportChange(`added ${plural(added, 'run')} to`, Promise.resolve(changed), invocation);
 }
 
 async function reportChange(

@@ -31,7 +31,7 @@ export async function amendRuns(tally: Tally, consent: Consent, invocation: Invo
   const { changes, skipped } = await previewChanges(client, tally, invocation.terminal.now());
   const exceeded = await exceededDays(client.tickets, changes, tally.days);
   if (changes.length > 0) await askFirst(changes, exceeded, consent, invocation);
-  const applied = await applyChanges(client, changes);
+  const applied = await applyChanges(client, changes, invocation.terminal.now());
   await recordUnamended(client, tally, [...skipped, ...applied.skipped], invocation.terminal.now());
   return { changes: applied.changes, skipped: [...skipped, ...applied.skipped] };
 }

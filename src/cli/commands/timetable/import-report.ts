@@ -33,6 +33,9 @@ export function tallyJson(tally: Tally) {
     overridden: [...tally.overridden],
     renumbered: [...tally.renumbered],
     ...matchesCancelledJson(tally),
+    ...(tally.addedToRooms.length > 0 && {
+      addedToRooms: tally.addedToRooms.map(({ room, run }) => ({ room, run: { ...run } })),
+    }),
     retired: tally.retired,
     ...(tally.transfersLeftOut > 0 && { transfersLeftOut: tally.transfersLeftOut }),
     ...removedJson(tally.removed),
@@ -74,6 +77,12 @@ export const renderRefusals = ({ refused }: Tally): string =>
     .map((each) => `  refused ${each.count}: ${each.message} (${each.reason}), for example ${each.example}\n`)
     .join('');
 
+export const renderAddedToRooms = ({ addedToRooms }: Tally): string =>
+  renderRuns(
+    'added to the waiting room of the day of departure',
+    addedToRooms.map(({ room, run }) => `${nameOf(run)} to ${room}`),
+  );
+
 export function renderCounts(tally: Tally): string {
   const seconds = tally.elapsedMs / 1_000;
   const rate = seconds > 0 && tally.published > 0 ? `, ${Math.round(tally.published / seconds)} runs/s` : '';
@@ -82,6 +91,7 @@ export function renderCounts(tally: Tally): string {
     `${plural(tally.published, 'run')} published, ${tally.alreadyThere} already there, ${refusedRuns(tally)} refused`,
     ` in ${formatElapsed(tally.elapsedMs)}${rate}\n`,
     renderRefusals(tally),
+    renderAddedToRooms(tally),
     tally.transfersLeftOut > 0
       ? `${plural(tally.transfersLeftOut, 'transfer')} left out, because a station stores at most 60 KiB of them: keep fewer dates on sale\n`
       : '',

@@ -7,6 +7,7 @@ import { plural } from '../../../text/format.js';
 import type { Json } from '../../output/json.js';
 import { changesJson, describeExceeded, renderChanges, renderSkipped } from './changes-report.js';
 import {
+  renderAddedToRooms,
   renderAmbiguous,
   renderDifferences,
   renderMatchesCancelled,
@@ -28,6 +29,7 @@ export function renderFindings({ plan, tally, warnings, amending }: Round): stri
     plan.refusedCount + plan.findings.length > 0 ? renderOutline(plan) : '',
     ...warnings.map((warning) => `warning: ${warning}\n`),
     renderRefusals(tally),
+    renderAddedToRooms(tally),
     renderMatchesCancelled(tally),
     renderRemoved(tally.removed, 'removed'),
     tally.ambiguous.length > 0 ? `${renderAmbiguous(tally)}${RESOLVE_AMBIGUITY}\n` : '',

@@ -15,6 +15,7 @@ import { inParallel } from '../../../env/in-parallel.js';
 import { compareText } from '../../../env/sorted.js';
 import { differenceOf, IMPORT_REASON, isAmendedByStaff } from '../publish/plan-difference.js';
 import { nameOf } from '../publish/published-runs.js';
+import { coverRuns, plannedDayOf } from '../publish/room-cover.js';
 import type { Tally } from '../publish/tally.js';
 
 /** A preview reads every order of its run, so only a few are in progress at a time. */
@@ -26,6 +27,8 @@ export interface RunChange {
   readonly run: RunKey;
   /** Undefined if the run is to be cancelled. */
   readonly amendment: Amendment | undefined;
+  /** The local date of the first departure after the amendment. */
+  readonly day?: string;
   readonly summary: string;
   readonly effects: AmendmentPreview;
   /** Equal for two changes that would give the same run the same plan. */
@@ -75,24 +78,36 @@ async function previewAmendment(
   const { summary, ...fields } = differenceOf(present, plan);
   const amendment = { run, baseVersion: present.planVersion, reason: IMPORT_REASON, ...fields };
   const effects = await tickets.previewAmend(amendment);
-  return { run, amendment, summary, effects, key: `${nameOf(run)} ${planHash(plan)}` };
+  return {
+    run,
+    amendment,
+    day: plannedDayOf(plan),
+    summary,
+    effects,
+    key: `${nameOf(run)} ${planHash(plan)}`,
+  };
 }
 
 /**
- * Applies previewed changes.
+ * Applies previewed changes. A run that then leaves on the date of a waiting room is added to that room.
  * @returns the changes that were made, and those that the cluster refused
  * @throws RailkvError if the cluster does not respond. Some changes may have been made, and the next import finds the others.
  */
 export async function applyChanges(
-  { tickets }: RailkvClient,
+  client: RailkvClient,
   changes: readonly RunChange[],
+  nowMs: number,
 ): Promise<RunChanges> {
-  return await collect(changes, async (change) => {
+  const { tickets } = client;
+  const applied = await collect(changes, async (change) => {
     const { run, amendment, effects } = change;
     if (amendment !== undefined) await tickets.amend(amendment);
     else await tickets.cancelRun({ run, reason: IMPORT_REASON, baseVersion: effects.planVersion });
     return change;
   });
+  const moved = applied.changes.flatMap(({ run, day = run.date }) => (day === run.date ? [] : { run, day }));
+  if (moved.length > 0) await coverRuns(client, moved, nowMs);
+  return applied;
 }
 
 /** Calls `work` for each run. A refusal skips that run only. */

@@ -147,7 +147,7 @@ export class TimetableFollower {
     const heldDays = await exceededDays(client.tickets, changes, tally.days);
     const allowed = changes.filter(({ run }) => !heldDays.some(({ date }) => date === run.date));
     const stable = allowed.filter(({ key }) => nowMs - firstSeenMs(key) >= STABLE_FOR_MS);
-    const applied = await applyChanges(client, stable);
+    const applied = await applyChanges(client, stable, nowMs);
     await recordUnamended(client, tally, [...skipped, ...applied.skipped], nowMs);
     return {
       changes: applied.changes,

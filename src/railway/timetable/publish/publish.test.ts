@@ -1,15 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { renderTally, unpublishedAdvice } from '../../../cli/commands/timetable/import-report.js';
-import { each, fakeClient } from '../../../cli/testing/fakes.js';
+import { each, type FakeApis, fakeClient } from '../../../cli/testing/fakes.js';
 import { samplePlan } from '../../../cli/testing/samples.js';
 import {
   planHash,
   RailkvError,
+  type RoomSettings,
   type RunDetail,
   type RunPlan,
   type RunSummary,
   type TicketsApi,
 } from '../../../client/index.js';
+import { applyChanges, type RunChange } from '../amend/run-changes.js';
 import type { MatchedFeed } from '../match/match-feed.js';
 import { LINES_PER_BATCH, publicationId, publishTimetable } from './publish.js';
 import { nameOf } from './published-runs.js';
@@ -48,7 +50,12 @@ function matched(
 }
 
 /** Publishes against `tickets`, in a time that only waiting moves. */
-async function publish(lines: readonly string[], plans: readonly RunPlan[], tickets: Partial<TicketsApi>) {
+async function publish(
+  lines: readonly string[],
+  plans: readonly RunPlan[],
+  tickets: Partial<TicketsApi>,
+  rooms: FakeApis['rooms'] = {},
+) {
   const there: RunSummary[] = [];
   for (const line of lines) for await (const run of tickets.runs?.(line) ?? []) there.push(run);
   let time = 0;
@@ -59,6 +66,7 @@ async function publish(lines: readonly string[], plans: readonly RunPlan[], tick
         registerLines: (batch) => Promise.resolve({ lines: [], created: batch.length }),
         ...tickets,
       },
+      rooms,
     }),
     match: async () => matched(lines, plans, there),
     nowMs: () => time,
@@ -71,6 +79,94 @@ async function publish(lines: readonly string[], plans: readonly RunPlan[], tick
   });
   return { tally, progress, time };
 }
+
+describe('an import with a waiting room', () => {
+  /** A run of the 1st that leaves at this hour of its service date. */
+  function leavingAt(train: string, hour: number): RunPlan {
+    const stops = ['A', 'B'].map((station, at) => ({
+      station,
+      name: station,
+      arrivalS: 3_600 * (hour + at),
+      departureS: 3_600 * (hour + at),
+    }));
+    const run = { line: 'coast', train, date: '2026-12-01' };
+    return {
+      run,
+      stops,
+      coaches: [],
+      timezone: 'Asia/Tokyo',
+      dayStartMs: Date.parse('2026-12-01T00:00+09:00'),
+    };
+  }
+  const PLANS = [leavingAt('evening', 23.5), leavingAt('night', 24.5)];
+  const roomOn = (date: string, more: Partial<RoomSettings> = {}) =>
+    ({ id: date, date, endsMs: 1_000, ...more }) as RoomSettings;
+
+  async function eventsOf(
+    rooms: RoomSettings[],
+    { refuses = false, createdMeanwhile = [] as RoomSettings[] } = {},
+  ) {
+    const events: string[] = [];
+    const publishRun = async ({ run }: RunPlan) => {
+      events.push(`publish ${run.train}`);
+      rooms.push(...createdMeanwhile.splice(0));
+    };
+    const { tally } = await publish(
+      ['coast'],
+      PLANS,
+      { publish: publishRun },
+      {
+        settings: async () => ({ revision: 1, rooms }),
+        cover: async (id, addedRuns) => {
+          if (refuses) throw new RailkvError('INVALID_REQUEST', 'too many runs');
+          events.push(...addedRuns.map(({ train }) => `cover ${train}`));
+          return Object.assign(rooms.find((room) => room.id === id)!, { addedRuns });
+        },
+      },
+    );
+    return { events: events.join(', '), printed: renderTally(tally) };
+  }
+
+  it("adds a run that leaves on the room's date before it publishes the run", async () => {
+    const { events, printed } = await eventsOf([roomOn('2026-12-02')]);
+    expect(events).toBe('cover night, publish evening, publish night');
+    expect(printed).toContain('coast night 2026-12-01 to 2026-12-02');
+  });
+
+  it('adds the run to a room that is created during the import', async () => {
+    const { events } = await eventsOf([], { createdMeanwhile: [roomOn('2026-12-02')] });
+    expect(events).toBe('publish evening, publish night, cover night');
+  });
+
+  it.each([{ line: 'inland' }, { endsMs: 0 }, { addedRuns: [PLANS[1]!.run] }])(
+    'adds nothing to a room with %j',
+    async (more) => {
+      expect((await eventsOf([roomOn('2026-12-02', more)])).events).toBe('publish evening, publish night');
+    },
+  );
+
+  it("adds a run that its amendment moves to the room's date", async () => {
+    const { run } = PLANS[0]!;
+    const room = roomOn('2026-12-02');
+    const client = fakeClient({
+      tickets: { amend: async () => ({ planVersion: 2 }) },
+      rooms: {
+        settings: async () => ({ revision: 1, rooms: [room] }),
+        cover: async (_, addedRuns) => Object.assign(room, { addedRuns }),
+      },
+    });
+    await applyChanges(client, [{ run, amendment: { run }, day: room.date } as RunChange], 0);
+    expect(room.addedRuns).toEqual([run]);
+  });
+
+  it('publishes a run that the room cannot add only if its service date has a room', async () => {
+    const { events, printed } = await eventsOf([roomOn('2026-12-02')], { refuses: true });
+    expect(events).toBe('publish evening');
+    expect(printed).toMatch(/refused 1: .*needs a room for its own service date.*too many runs/);
+    const withOwnRoom = await eventsOf([roomOn('2026-12-02'), roomOn('2026-12-01')], { refuses: true });
+    expect(withOwnRoom.events).toBe('publish evening, publish night');
+  });
+});
 
 describe('an import', () => {
   it('reports published runs that sell from stops where boarding is not allowed', async () => {

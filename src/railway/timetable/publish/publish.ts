@@ -1,6 +1,6 @@
 /**
  * Publishes a timetable to the cluster. It registers the lines first, in batches, because runs are routed through the line
- * catalogue. It then publishes many runs concurrently.
+ * catalogue. It then adds runs to waiting rooms, so that none is on sale without its queue, and publishes many runs concurrently.
  *
  * The import is idempotent and may be interrupted. It skips runs that are already published, and it derives each request id from
  * the run's plan, so a retry after a lost response does not publish twice. It retries through leader failures.
@@ -30,6 +30,7 @@ import { publishedNumbers } from '../match/similarity.js';
 import { compareRun, type Verdict } from './plan-difference.js';
 import { PublishWindow, RUNS_IN_FLIGHT_MAX } from './publish-window.js';
 import { hasSameSchedule, nameOf } from './published-runs.js';
+import { type Coverage, coverRuns, departuresOf } from './room-cover.js';
 import { countRefused, newTally, type Tally } from './tally.js';
 
 /** The maximum number of lines that the placement driver accepts in one request. */
@@ -80,6 +81,7 @@ class Publication {
   #open = 0;
   /** The message of the most recent transient error. */
   #lastFailure = '';
+  #withoutRoom: Coverage['withoutRoom'] = new Map();
 
   constructor(options: PublishOptions) {
     this.#options = options;
@@ -101,7 +103,9 @@ class Publication {
       for (const [date, runs] of groupBy(feed.published, ({ run }) => [run.date]))
         this.#tally.days.set(date, runs);
       for (const each of feed.ambiguous) this.#tally.ambiguous.push(each);
+      await this.#coverRuns(feed);
       await this.#compareRuns(await this.#publishRuns(feed));
+      await this.#coverRuns(feed); // A room that was created meanwhile has not seen the runs that were published after it.
       await this.#findCancelled(feed.missing);
       const yesterday = addDays(dateIn('UTC', started), -1);
       if (!isDryRun && this.#tally.left === 0)
@@ -151,6 +155,16 @@ class Publication {
       this.#tally.lines += batch.length;
       this.#tally.created += created;
     }
+  }
+
+  async #coverRuns(feed: MatchedFeed): Promise<void> {
+    const { client, nowMs, isDryRun } = this.#options;
+    if (isDryRun === true || this.#tally.left > 0) return;
+    const { added, withoutRoom } = await coverRuns(client, departuresOf(feed, nowMs()), nowMs(), (work) =>
+      this.#withRetries(work),
+    );
+    this.#tally.addedToRooms.push(...added);
+    this.#withoutRoom = withoutRoom;
   }
 
   /** Records the trains that are on sale but missing from the timetable, which means that the railway has since cancelled them. */
@@ -223,6 +237,9 @@ class Publication {
       this.#tally.left += 1;
       return;
     }
+    const refusal = this.#withoutRoom.get(nameOf(plan.run));
+    if (refusal !== undefined)
+      return countRefused(this.#tally, refusal.reason, refusal.message, nameOf(plan.run));
     const requestId = publicationId(plan, attempt);
     try {
       if (this.#options.isDryRun !== true)

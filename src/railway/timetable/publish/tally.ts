@@ -43,6 +43,8 @@ export interface Tally {
   removed: readonly string[];
   /** Trains that were not published, because each may be a published run. Those runs are left unchanged. */
   readonly ambiguous: Ambiguity[];
+  /** Runs that were added to the waiting room of the day on which they leave. */
+  readonly addedToRooms: { readonly room: string; readonly run: RunKey }[];
   readonly refused: Map<string, Refused>;
   /** The number of runs that remain to be published, because the cluster was unavailable for too long. */
   left: number;
@@ -68,6 +70,7 @@ export function newTally(): Tally {
     transfersLeftOut: 0,
     removed: [],
     ambiguous: [],
+    addedToRooms: [],
     refused: new Map(),
     left: 0,
     elapsedMs: 0,

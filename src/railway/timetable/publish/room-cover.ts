@@ -1,0 +1,72 @@
+/** Adds the runs of a timetable to the waiting room of the day on which they leave, if they have another service date. */
+import { type RailkvClient, RailkvError, type RunKey, type RunPlan } from '../../../client/index.js';
+import { compareText } from '../../../env/sorted.js';
+import { hasAddedRun, roomOfRun } from '../../../rules/orders/rooms.js';
+import { dateIn } from '../../../text/time-zones.js';
+import { groupBy } from '../group-by.js';
+import type { MatchedFeed } from '../match/match-feed.js';
+import type { Retry } from '../match/published.js';
+import { nameOf } from './published-runs.js';
+
+/** A run with the local date of its first departure. */
+interface Departure {
+  readonly run: RunKey;
+  readonly day: string;
+}
+
+export interface Coverage {
+  readonly added: { readonly room: string; readonly run: RunKey }[];
+  /** The refusal for each run, by its name, that would be sold without any queue. */
+  readonly withoutRoom: Map<string, { readonly reason: string; readonly message: string }>;
+}
+
+/**
+ * A room can add a run before it is published, so an import calls this first.
+ * @throws RailkvError if the cluster does not respond.
+ */
+export async function coverRuns(
+  client: RailkvClient,
+  departures: Iterable<Departure>,
+  nowMs: number,
+  retry: Retry = (work) => work(),
+): Promise<Coverage> {
+  const coverage: Coverage = { added: [], withoutRoom: new Map() };
+  const rooms = (await retry(() => client.rooms.settings())).rooms.filter(({ endsMs }) => nowMs < endsMs);
+  if (rooms.length === 0) return coverage;
+  const missed: Coverage['added'] = [];
+  for (const { run, day } of departures) {
+    const room = day === run.date ? undefined : roomOfRun(rooms, { line: run.line, date: day }, nowMs);
+    if (room !== undefined && !rooms.some((each) => hasAddedRun(each, run)))
+      missed.push({ room: room.id, run });
+  }
+  missed.sort((a, b) => compareText(nameOf(a.run), nameOf(b.run)));
+  for (const [room, additions] of groupBy(missed, (each) => [each.room])) {
+    const runs = additions.map(({ run }) => run);
+    try {
+      await retry(() => client.rooms.cover(room, runs));
+      coverage.added.push(...additions);
+    } catch (error) {
+      if (!(error instanceof RailkvError) || error.retry !== 'never' || error.reason === 'DEADLINE_EXCEEDED')
+        throw error;
+      if (error.reason === 'ROOM_NOT_FOUND') continue;
+      const message = `the run leaves on the date of waiting room ${room}, and needs a room for its own service date, because it cannot be added: ${error.message}`;
+      for (const run of runs)
+        if (roomOfRun(rooms, run, nowMs) === undefined)
+          coverage.withoutRoom.set(nameOf(run), { reason: error.reason, message });
+    }
+  }
+  return coverage;
+}
+
+export const plannedDayOf = ({ stops: [first], timezone, dayStartMs }: RunPlan): string =>
+  dateIn(first!.timezone || timezone || 'UTC', dayStartMs + 1_000 * first!.departureS);
+
+/** Lists the runs that are not cancelled and have not arrived. A published run counts with its published times. */
+export function* departuresOf(feed: MatchedFeed, nowMs: number): Generator<Departure> {
+  for (const { plan, there } of feed.runs())
+    if (there === undefined) {
+      if (nowMs < plan.dayStartMs + 1_000 * plan.stops.at(-1)!.arrivalS)
+        yield { run: plan.run, day: plannedDayOf(plan) };
+    } else if (!there.cancelled && nowMs < there.arrivalMs)
+      yield { run: there.run, day: dateIn(there.fromTimezone ?? 'UTC', there.departureMs) };
+}
