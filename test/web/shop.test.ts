@@ -239,7 +239,7 @@ describe.skipIf(lacksBrowser)('the shop in Chromium', () => {
       await button(page, texts.showRefund).click();
       await arrive(texts.confirmRefund);
       await button(page, texts.refundNow).click();
-      await arrive(texts.titleSold);
+      await arrive(texts.titleJustRefunded(1));
       expect((await railway.orders.list({ buyer: name })).orders).toMatchObject([
         {
           order: {
