@@ -175,8 +175,10 @@ describe.skipIf(lacksBrowser)('the shop in Chromium', () => {
         expect(y).toBeGreaterThanOrEqual(0);
         expect(y + height).toBeLessThanOrEqual(844);
       };
-      await page.goto(`${cluster.shop}/en/trains?from=VNP&to=AOH&date=${date}`);
-      await expectInSight(page.locator('.train .fares').nth(2));
+      for (const filters of ['', '&passengers=3&time=06:00']) {
+        await page.goto(`${cluster.shop}/en/trains?from=VNP&to=AOH&date=${date}${filters}`);
+        await expectInSight(page.locator('.train .fares').nth(2));
+      }
       await openForm(page);
       await arrive(en.whoTravels);
       await page.locator('#seats > summary').click();

@@ -232,7 +232,7 @@ describe('a waiting room', () => {
     const pass = alice.cookies.get('railkv-pass-spring');
     expect(pass).toMatch(/^spring\./);
     await alice.press(RESERVE, { document: 'AAAAA1', seat: '1-4C' });
-    expect(alice.text).toMatch(/The sale opens.*Seats left 25.*by lot/);
+    expect(alice.text).toMatch(/The sale opens.*Time left.*Seats left 25.*by lot.*Coach 1, seat 4C/);
     expect(await poll(alice)).not.toContain('data-submit');
     expect((await alice.press('Check again')).text).toContain(QUEUE);
     await sim.cluster.run(25_000);
