@@ -208,7 +208,7 @@ function nextStep(view: View, waitStatus: WaitStatus): Step {
       ? latest?.classes.find((each) => each.class === formOf(view).class)?.seatsLeft
       : undefined;
   const seats = seatsLeft !== undefined && figure(texts.seatsRemaining, seatsLeft);
-  const countdown = html`<div class="with-script"><dt>${texts.timeLeft}</dt><dd role="timer" aria-live="off" data-left-ms="${opensMs - nowMs}"></dd></div>`;
+  const countdown = html`<div class="with-script"><dt>${texts.timeLeft}</dt><dd><span role="timer" aria-live="off" data-left-ms="${opensMs - nowMs}"></span></dd></div>`;
   const opening = html`${figure(texts.roomOpensAt, moment(view, waitStatus, opensMs))}${nowMs < opensMs && countdown}`;
   const later =
     latest &&
