@@ -15,7 +15,12 @@ const COMMON_OPTIONS: OptionTypes = {
   requestId: 'string',
 };
 /** The services add these options, for the audit log, the nodes' reserve and their own deadlines. They are not public, so no message lists them. */
-const INTERNAL_OPTIONS: OptionTypes = { auditSeller: 'string', settles: 'boolean', detach: 'function' };
+const INTERNAL_OPTIONS: OptionTypes = {
+  auditSeller: 'string',
+  soldBy: 'string',
+  settles: 'boolean',
+  detach: 'function',
+};
 const READ_LEVELS: readonly unknown[] = ['stale', 'session', 'linearizable'];
 
 export const invalidArgument = (field: string, message: string): RailkvError =>

@@ -59,6 +59,7 @@ export const PROBLEM_KINDS = [
   'timetable-ended',
   'nothing-on-sale',
   'unpriced-sales',
+  'agencies-sell-unpaid',
   'window-short',
   'room-misses-opening',
   'room-misses-runs',

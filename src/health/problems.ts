@@ -2,6 +2,7 @@
 
 import { hasExpiredCertificate, hasWrongCertificate } from '../proto/connection-faults.js';
 import { formatBytes } from '../text/format.js';
+import { agencyNotes } from './agencies.js';
 import { backupProblems } from './backup.js';
 import { isCallerRefused } from './caller-refused.js';
 import { type ClusterView, clusterLevel, type NodeView } from './cluster-view.js';
@@ -43,6 +44,7 @@ const NOTES: readonly string[] = [
   'ack-quorum-differs',
   'nothing-on-sale',
   'unpriced-sales',
+  'agencies-sell-unpaid',
   'window-short',
   'room-misses-opening',
   'room-misses-runs',
@@ -76,6 +78,7 @@ export const problemsOf = (view: SalesView, placement?: PlacementStatus): Proble
   ...levelHoldNotes(view),
   ...replicationNotes(view, placement?.replication),
   ...unpricedSales(view),
+  ...agencyNotes(view),
 ];
 
 /**

@@ -79,8 +79,9 @@ export const TICKETS = {
     work: 'read',
     batched: 'personal',
   }),
+  // An agency gets only the orders that it has sold.
   listOrders: unary('Tickets/ListOrders', pb.ListOrdersRequest, pb.ListOrdersResponse, {
-    roles: STAFF,
+    roles: [...STAFF, 'agency'],
     audited: 'always',
     work: 'settle',
   }),

@@ -75,6 +75,7 @@ export const DISRUPTIONS_ENTRY_FORMAT = 19;
 export const TTL_ENTRY_FORMAT = 20;
 export const PARTIES_ENTRY_FORMAT = 21;
 export const AISLES_ENTRY_FORMAT = 22;
+export const SELLERS_ENTRY_FORMAT = 22;
 /** The newest entry format that this program can apply. */
 export const ENTRY_FORMAT_MAX = 22;
 
@@ -99,6 +100,7 @@ export const ENTRY_FORMAT_MAX = 22;
  *   A waiting room can cover single runs of other service dates.
  *   Stations store their language, and the translations of their name, their city and the signs of their trains.
  * - 16: the reports of groups can redraw the routing table after a recovery. A recovery may allow that below level 31.
+ *   The settings can list the trusted agencies.
  */
 export const REDRAWING_PLACEMENT_FORMAT = 16;
 export const PLACEMENT_FORMAT = 16;
@@ -297,6 +299,7 @@ export const LEVEL_OF = {
   translations: 30,
   redrawing: 31,
   aisles: 31,
+  sellers: 31,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

@@ -206,6 +206,10 @@ export class RailNode implements NodeRef<keyof NodeCore> {
     return this.#core === undefined ? 'the node is starting' : this.#core.notReady();
   }
 
+  mayBePaid(): boolean {
+    return this.core.view.mayBePaid;
+  }
+
   peersWallMs(): number {
     return this.core.liveness.peersWallMs();
   }

@@ -1,8 +1,10 @@
 /** Builds the response of GetCluster from a routing table, so that nodes with and without a replica of group 0 report the same. */
+
 import type { pb } from '../proto/index.js';
 import { salesToWire } from '../proto/placement-names.js';
 import { leaderZonesToWire } from '../rules/cluster/leader-zones.js';
 import { roomSettingsToWire } from '../rules/orders/rooms.js';
+import { trustedAgenciesToWire } from '../rules/orders/sellers.js';
 import { nodeToWire } from './descriptor.js';
 import type { PlacementView } from './placement-view.js';
 
@@ -27,6 +29,7 @@ export function clusterResponse(
     answeredBy,
     level: view.level,
     sales: salesToWire(view.sales),
+    ...trustedAgenciesToWire(view.trustedAgencies),
     rooms: view.rooms.map(roomSettingsToWire),
     leaderZones: leaderZonesToWire(view.leaderZones),
     recoveryEpoch: view.recoveries.at(-1)?.epoch ?? 0,

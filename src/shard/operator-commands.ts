@@ -38,11 +38,12 @@ export function setSettings(
 ): PlacementAnswer {
   const settings = changedSettings(state.settings, asked.settings ?? {}, envelope);
   if ('kind' in settings) return settings;
-  const { sales, backup } = state.settings;
+  const { sales, backup, trustedAgencies } = state.settings;
   const refusal = settings.sales === sales ? undefined : checkSalesMode(state, envelope.timeMs);
   if (refusal !== undefined) return refusal;
   if (settings !== state.settings) state.setSettings(settings);
-  if (settings.sales !== sales || settings.backup !== backup) state.touch();
+  if (settings.sales !== sales || settings.backup !== backup || settings.trustedAgencies !== trustedAgencies)
+    state.touch();
   return { kind: 'settings', settings };
 }
 

@@ -12,6 +12,7 @@ import {
   NAME_BYTES_MAX,
   STATIONS_PER_LINE_MAX,
 } from '../rules/cluster/placement-limits.js';
+import { trustedAgenciesProblem } from '../rules/orders/sellers.js';
 import { ALTERNATIVE_NAMES_MAX } from '../rules/stations/station-names.js';
 import { TRANSFER_BYTES_MAX, TRANSFER_S_MAX, transferBytes } from '../rules/stations/station-transfers.js';
 import { isOnEarth, stationFromWire } from '../rules/stations/stations.js';
@@ -44,6 +45,8 @@ export function checkBootstrap(asked: pb.BootstrapCluster.$Properties): Placemen
   const replicas = asked.defaultReplicas ?? 0;
   const ackQuorum = asked.defaultAckQuorum ?? 0;
   if (!isIdentifier(asked.clusterId ?? '')) return invalid('the cluster id is empty or not printable');
+  const untrusted = trustedAgenciesProblem(asked.trustedAgencies?.names ?? []);
+  if (untrusted !== undefined) return invalid(untrusted);
   if (nodes.length < 1 || nodes.length > NODES_MAX)
     return invalid(`a cluster starts with 1 to ${NODES_MAX} nodes, not ${nodes.length}`);
   for (const node of nodes) {

@@ -43,6 +43,10 @@ const NEEDED_FORMATS: readonly (readonly [format: number, isNeeded: IsNeeded])[]
   [formatAt(LEVEL_OF.roomRuns), ({ changeRoom }) => changeRoom?.cover],
   [formatAt(LEVEL_OF.translations), anyStation((each) => each.language || each.translations?.length)],
   [formatAt(LEVEL_OF.lastAckQuorumWins), affectsLowering],
+  [
+    formatAt(LEVEL_OF.sellers),
+    ({ bootstrap, setSettings }) => (bootstrap ?? setSettings?.settings)?.trustedAgencies,
+  ],
   [versions.REDRAWING_PLACEMENT_FORMAT, ({ reportGroups }) => reportGroups?.redraw],
 ];
 

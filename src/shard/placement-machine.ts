@@ -13,6 +13,7 @@ import { PLACEMENT_GROUP, prefixEnd, SPACE_PLAIN } from '../proto/keys.js';
 import { salesFromWire } from '../proto/placement-names.js';
 import { LEVEL_OF, levelFromWire, PLACEMENT_FORMAT } from '../proto/versions.js';
 import { epochStart } from '../raft/ids.js';
+import { trustedAgenciesFromWire } from '../rules/orders/sellers.js';
 import type { CatalogueStation } from '../rules/stations/station-catalogue.js';
 import { stationFromWire } from '../rules/stations/stations.js';
 import type { BucketId, BucketStore, Rows } from '../store/state/bucket.js';
@@ -270,7 +271,9 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     const defaults = { defaultReplicas, defaultAckQuorum: ackQuorum };
     const never = { recoveries: [], reconciledEpoch: 0 };
     this.#state.setHead({ clusterId, revision, ...defaults, nextGroup, level, ...never });
-    if (asked.sales) this.#state.setSettings({ ...this.settings, sales: salesFromWire(asked.sales) });
+    const trusted = trustedAgenciesFromWire(asked.trustedAgencies);
+    if (asked.sales || trusted)
+      this.#state.setSettings({ ...this.settings, sales: salesFromWire(asked.sales), ...trusted });
     return { kind: 'bootstrapped', clusterId, revision };
   }
 

@@ -3,8 +3,14 @@
  * thresholds, maintenance mode, and the sales mode (whether orders are paid and buyers notified). They are replicated in group 0,
  * and every number has bounds.
  */
+
 import type { pb } from '../proto/index.js';
 import { SALES_MODES, type SalesMode, salesFromWire, salesToWire } from '../proto/placement-names.js';
+import {
+  trustedAgenciesFromWire,
+  trustedAgenciesProblem,
+  trustedAgenciesToWire,
+} from '../rules/orders/sellers.js';
 import { type PlacementRefusal, refuse } from './placement-check.js';
 
 export interface Maintenance {
@@ -41,6 +47,8 @@ export interface PlacementSettings {
   readonly sales: SalesMode;
   /** Present only while a continuous backup is expected, so that the row is otherwise identical to that of older versions. */
   readonly backup?: { readonly expected: true };
+  /** The agencies that may sell without a payment. A cluster without this list trusts every agency. */
+  readonly trustedAgencies?: readonly string[];
 }
 
 const NO_MAINTENANCE: Maintenance = { on: false, repairs: false, reason: '', sinceMs: 0, caller: '' };
@@ -60,7 +68,10 @@ export const DEFAULT_SETTINGS: PlacementSettings = {
   sales: 'open',
 };
 
-type NumericSetting = Exclude<keyof PlacementSettings, 'maintenance' | 'sales' | 'backup'>;
+type NumericSetting = Exclude<
+  keyof PlacementSettings,
+  'maintenance' | 'sales' | 'backup' | 'trustedAgencies'
+>;
 
 /** The minimum and maximum of each numeric setting. */
 const BOUNDS: Readonly<Record<NumericSetting, readonly [number, number]>> = {
@@ -119,6 +130,11 @@ export function changedSettings(
   const { backup, ...withoutBackup } = after;
   if (asked.backup != null && (asked.backup.expected === true) !== (backup !== undefined))
     after = backup === undefined ? { ...after, backup: { expected: true } } : withoutBackup;
+  const trusted = trustedAgenciesFromWire(asked.trustedAgencies);
+  const problem = trusted && trustedAgenciesProblem(trusted.trustedAgencies);
+  if (problem !== undefined) return refuse('INVALID_REQUEST', problem);
+  if (trusted && trusted.trustedAgencies.join(' ') !== after.trustedAgencies?.join(' '))
+    after = { ...after, ...trusted };
   const requested = asked.maintenance;
   if (requested == null) return after;
   const reason = requested.reason ?? '';
@@ -137,7 +153,13 @@ export function changedSettings(
 }
 
 export function settingsToWire(settings: PlacementSettings): pb.PlacementSettings.$Properties {
-  return { ...settings, maintenance: { ...settings.maintenance }, sales: salesToWire(settings.sales) };
+  const { trustedAgencies, maintenance, sales, ...rest } = settings;
+  return {
+    ...rest,
+    maintenance: { ...maintenance },
+    sales: salesToWire(sales),
+    ...trustedAgenciesToWire(trustedAgencies),
+  };
 }
 
 /**
@@ -158,7 +180,12 @@ export function settingsFromWire(wire: pb.PlacementSettings.$Properties): Placem
     sinceMs: wire.maintenance?.sinceMs ?? 0,
     caller: wire.maintenance?.caller ?? '',
   };
-  let settings: PlacementSettings = { ...DEFAULT_SETTINGS, maintenance, sales: salesFromWire(wire.sales) };
+  let settings: PlacementSettings = {
+    ...DEFAULT_SETTINGS,
+    maintenance,
+    sales: salesFromWire(wire.sales),
+    ...trustedAgenciesFromWire(wire.trustedAgencies),
+  };
   for (const name of NUMERIC_SETTINGS) {
     const value = wire[name] ?? 0;
     if (value !== 0) settings = { ...settings, [name]: value };

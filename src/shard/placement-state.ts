@@ -146,8 +146,7 @@ export class PlacementState {
     if (!state.bootstrapped && rows.size !== 0) fail('group 0 has rows but no head row');
     state.view.putGroups(groups);
     state.#showHead();
-    state.view.sales = state.#settings.sales;
-    state.view.backupExpected = state.#settings.backup !== undefined;
+    state.#showSettings();
     state.operators.restore(counters, operators);
     for (const { line, name, stations } of lines) {
       state.catalogue.enter(
@@ -201,12 +200,18 @@ export class PlacementState {
     return revision;
   }
 
-  /** If `sales` or `backup` changes, the caller must also call `touch`, because other nodes learn of it only through a new revision. */
+  /** If a setting of the view changes, the caller must also call `touch`, because other nodes learn of it only through a new revision. */
   setSettings(settings: PlacementSettings): void {
     this.#settings = settings;
-    this.view.sales = settings.sales;
-    this.view.backupExpected = settings.backup !== undefined;
+    this.#showSettings();
     this.#dirty.add(SETTINGS_ROW);
+  }
+
+  #showSettings(): void {
+    const { sales, backup, trustedAgencies } = this.#settings;
+    this.view.sales = sales;
+    this.view.backupExpected = backup !== undefined;
+    this.view.trustedAgencies = trustedAgencies;
   }
 
   /** Advances the revision if the record differs from the stored one. */

@@ -15,6 +15,7 @@ import { type LeaderZones, leaderZonesFromWire, leaderZonesToWire } from '../rul
 import { lineRange } from '../rules/cluster/line-ranges.js';
 import { type KeyRange, RangeMap } from '../rules/cluster/range-map.js';
 import { type RoomSettings, roomSettingsFromWire, roomSettingsToWire } from '../rules/orders/rooms.js';
+import { trustedAgenciesFromWire, trustedAgenciesToWire } from '../rules/orders/sellers.js';
 import {
   groupFromWire,
   groupToWire,
@@ -49,6 +50,8 @@ export class PlacementView {
   defaults = { defaultReplicas: 0, defaultAckQuorum: 0 };
   /** Whether orders are paid and buyers are notified. */
   sales: SalesMode = 'open';
+  /** The agencies that may sell without a payment, or undefined if all may. */
+  trustedAgencies: readonly string[] | undefined;
   /** Whether nodes keep their logs for a continuous backup. */
   backupExpected = false;
   /**
@@ -164,6 +167,7 @@ export class PlacementView {
       level: levelToWire(this.#level),
       recoveries: recoveriesToWire(this.#recoveries),
       sales: salesToWire(this.sales),
+      ...trustedAgenciesToWire(this.trustedAgencies),
       ...this.defaults,
       ...(this.backupExpected && { backupExpected: true }),
       ...(this.rooms.length > 0 && { rooms: this.rooms.map(roomSettingsToWire) }),
@@ -177,6 +181,11 @@ export class PlacementView {
         .filter((group) => group.revision > since)
         .map(groupToWire),
     };
+  }
+
+  /** Whether the sales mode is `paid`, or is not known yet. */
+  get mayBePaid(): boolean {
+    return this.#revision === 0 || this.sales === 'paid';
   }
 
   /**
@@ -196,6 +205,7 @@ export class PlacementView {
     this.setLevel(levelFromWire(delta.level));
     this.setRecoveries(recoveriesFromWire(delta.recoveries));
     this.sales = salesFromWire(delta.sales);
+    this.trustedAgencies = trustedAgenciesFromWire(delta.trustedAgencies)?.trustedAgencies;
     this.defaults = {
       defaultReplicas: delta.defaultReplicas ?? 0,
       defaultAckQuorum: delta.defaultAckQuorum ?? 0,

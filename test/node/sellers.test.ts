@@ -1,4 +1,5 @@
 /** Tests sellers and their customers on three whole nodes: who owns an order, who may change it, and who sold it. */
+
 import { afterEach, describe, expect, it } from 'vitest';
 import type { RailkvError } from '../../src/proto/errors.js';
 import { pb } from '../../src/proto/index.js';
@@ -6,6 +7,7 @@ import type { CallerRole } from '../../src/proto/principal.js';
 import type { Cluster } from '../sim/cluster.js';
 import { notAfter, purchase, RUN } from '../sim/sample-commands.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
+import { EPOCH_MS } from '../sim/virtual-clock.js';
 
 let cluster: Cluster;
 let group: number;
@@ -136,6 +138,57 @@ describe('an agency', () => {
       expect(await look('o-1', other)).toBe('PERMISSION_DENIED');
     expect(await look('o-1', { caller: 'carl', role: 'clerk', buyer: id })).toBe('held');
     expect(reasonOf(await act('cancel', 'o-1', of('north')))).toBe('done');
+  });
+
+  const confine = async (): Promise<void> => {
+    const { services } = await cluster.waitForLeader(0);
+    const settings = { sales: pb.SalesMode.SALES_MODE_PAID, trustedAgencies: { names: ['south'] } };
+    await cluster.finish(
+      services.operations.setSettings({ id: 'olga', role: 'operator' }, { settings }, Infinity),
+    );
+    await cluster.run(5_000);
+  };
+  const buy = (id: string, who: Who) => cluster.execute(group, purchase(cluster.time.nowMs, id), who);
+
+  it('that is confined buys nothing, and returns its earlier tickets only until the train leaves', async () => {
+    await onSale();
+    for (const id of ['o-1', 'o-2']) await buy(id, of('north'));
+    await hold('o-3', of('north'));
+    const { answer } = await buy('o-4', of('south'));
+    await confine();
+    expect(reasonOf(await buy('o-5', of('north')))).toBe('PAYMENT_REQUIRED');
+    expect(reasonOf(await act('confirm', 'o-3', of('north')))).toBe('PAYMENT_REQUIRED');
+    expect(reasonOf(await buy('o-6', of('south')))).toBe('done');
+    expect(reasonOf(await act('refund', 'o-1', of('north')))).toBe('done');
+
+    cluster.time.skipTo(answer!.order!.departureMs! - EPOCH_MS);
+    await cluster.run(10_000);
+    expect(reasonOf(await act('refund', 'o-2', of('north')))).toBe('DEPARTED');
+    const service = { caller: 'orders', role: 'service', buyer: 'railkv:north:1001' } as const;
+    expect(reasonOf(await act('refund', 'o-2', service))).toBe('DEPARTED');
+    expect(await look('o-2', of('north'))).toBe('sold');
+    expect(reasonOf(await act('refund', 'o-2', { ...service, caller: 'olga', role: 'operator' }))).toBe(
+      'done',
+    );
+    expect(reasonOf(await act('refund', 'o-4', of('south')))).toBe('done');
+  });
+
+  it('lists only the orders that it has sold, and its cursors name no other buyer', async () => {
+    ({ cluster, group } = await trainOnSale({}, 70));
+    for (let at = 0; at < 300; at += 1) await buy(`o-${at}`, at % 3 === 0 ? of('north') : FOR_ALICE);
+    await buy('same-name', { caller: 'north', role: 'seller' });
+    const { services } = await cluster.waitForLeader(group);
+    const pages: pb.ListOrdersResponse.$Properties[] = [];
+    do {
+      const request = { routed: { group }, run: RUN, after: pages.at(-1)?.next ?? null };
+      pages.push(
+        await cluster.finish(services.tickets.listOrders({ id: 'north', role: 'agency' }, request, Infinity)),
+      );
+    } while (pages.at(-1)?.next?.length);
+    expect(pages).toHaveLength(2);
+    expect(Buffer.from(pages[0]!.next!).toString()).toMatch(/^\d+ \d+$/);
+    const sellers = pages.flatMap(({ orders }) => orders!.map(({ order }) => order?.soldBy));
+    expect(sellers).toEqual(Array(100).fill('agency:north'));
   });
 
   it('never reaches the buyer who has its own name', async () => {

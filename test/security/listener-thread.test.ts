@@ -71,7 +71,7 @@ it('sends a caller to another node if the validity of its credential depends on 
     return { tls: { ca: ca(main), certificate: Buffer.from(cert), key: Buffer.from(key) } };
   };
   const reasonsAt = async (peersMs: number, ...callers: SecurityOptions[]): Promise<string[]> => {
-    thread.setPeerTime(peersMs);
+    thread.setCluster(peersMs, false);
     await thread.report();
     return (await Promise.all(callers.map(call))).map((text) => text.split(':')[0] ?? '');
   };

@@ -53,6 +53,7 @@ describe('railkv sales', () => {
     expect(JSON.parse(ran.stdout)).toEqual({
       sales: 'paid',
       changed: true,
+      trustedAgencies: null,
       services: [],
       linesWithFares: [],
     });

@@ -30,20 +30,35 @@ export function addSales(parent: Command, cli: Cli): void {
     .option(
       '--forget-fares <line>',
       'record that a line no longer has fares, so that its seats are sold without a price',
-    );
+    )
+    .option(
+      '--trusted-agencies <name...>',
+      'let only these agencies sell without a payment, which replaces the list',
+    )
+    .option('--no-trusted-agencies', 'let no agency sell without a payment');
   addExamples(
     command,
-    ['railkv sales', 'railkv sales notify', 'railkv sales paid', 'railkv sales --forget-fares huning'],
+    [
+      'railkv sales',
+      'railkv sales notify',
+      'railkv sales paid',
+      'railkv sales --no-trusted-agencies',
+      'railkv sales --trusted-agencies north south',
+      'railkv sales --forget-fares huning',
+    ],
     `${SALES_MODES.map((mode) => `${salesModeName(mode).padEnd(6)}  ${MEANING[mode]}`).join('\n')}
 
 "told" is an alias of "notify", and is the name of that mode in JSON output. The modes notify and paid need running services (see
 railkv services --help). Existing orders are not changed. In every mode, railkv buy sells without a price on a line that has
 fares only with --no-price, which needs the role seller, service or operator. An order service records the lines that its fares
-cover. Before you use --forget-fares, remove the line's fares from the files, because the service would record them again.`,
+cover. Before you use --forget-fares, remove the line's fares from the files, because the service would record them again.
+
+In the mode paid, an agency that is not trusted has only a buyer's rights for each of its customers, so it orders and pays through the
+order service. A cluster that has no list trusts every agency. A list needs cluster level 31.`,
   );
-  clusterOptions(command).action((mode, { forgetFares }) =>
-    cli.run(command, (mode ?? forgetFares) === undefined ? 'reads' : 'changes', (invocation) =>
-      run(invocation, mode && salesModeOf(mode), forgetFares),
+  clusterOptions(command).action((mode, { forgetFares, trustedAgencies: trusted }) =>
+    cli.run(command, (mode ?? forgetFares ?? trusted) === undefined ? 'reads' : 'changes', (invocation) =>
+      run(invocation, mode && salesModeOf(mode), forgetFares, trusted === false ? [] : trusted),
     ),
   );
 }
@@ -52,9 +67,12 @@ async function run(
   invocation: Invocation,
   wanted: SalesMode | undefined,
   forget: string | undefined,
+  trusted: readonly string[] | undefined,
 ): Promise<Result> {
   const client = await invocation.client();
   const lines = await client.tickets.lines(invocation.call);
+  // The list comes first, so that an agency cannot buy between the change of the mode and that of the list.
+  if (trusted !== undefined) await client.operations.trustAgencies(trusted, invocation.call);
   if (forget !== undefined) {
     if (!lines.some(({ line }) => line === forget))
       throw new CommandFailed('LINE_NOT_FOUND', `there is no line ${forget}: nothing was changed`);
@@ -63,13 +81,15 @@ async function run(
   const withFares = lines.flatMap(({ line, fares }) =>
     fares === undefined || line === forget ? [] : [line],
   );
-  const { sales: before, services, clusterId } = await client.cluster.describe(invocation.call);
+  const cluster = await client.cluster.describe(invocation.call);
+  const { sales: before, services, clusterId } = cluster;
+  const agencies = trusted ?? cluster.trustedAgencies;
   const changed = wanted !== undefined && wanted !== before;
   if (changed) await client.operations.setSettings({ sales: salesToWire(wanted) }, invocation.call);
   const sales = wanted ?? before;
   const done = changed
     ? `${invocation.colours.green('done')} `
-    : wanted === undefined
+    : wanted === undefined || trusted !== undefined
       ? ''
       : 'nothing to do: ';
   const where = services.length === 0 ? '' : `order services: ${services.join(', ')}\n`;
@@ -78,12 +98,24 @@ async function run(
     withFares.length === 0 ? '' : `lines with fares: ${withFares.slice(0, LINES_SHOWN).join(', ')}${more}\n`;
   const forgotten =
     forget === undefined ? '' : `${invocation.colours.green('done')} line ${forget} has no fares\n`;
+  const listed =
+    agencies === undefined ? 'all, because the cluster has no list' : agencies.join(', ') || 'none';
+  const trust =
+    trusted !== undefined || sales === 'paid'
+      ? `${trusted ? `${invocation.colours.green('done')} ` : ''}agencies that may sell without a payment${sales === 'paid' ? '' : ' once the mode is paid'}: ${listed}\n`
+      : '';
   return {
-    human: `${forgotten}${done}the sales mode is ${invocation.colours.bold(salesModeName(sales))}: ${MEANING[sales]}\n${where}${priced}`,
+    human: `${forgotten}${done}the sales mode is ${invocation.colours.bold(salesModeName(sales))}: ${MEANING[sales]}\n${trust}${where}${priced}`,
     ...(sales === 'paid' &&
       services.length === 0 && {
         next: `buyers need an order service, and none is running. To start one with a test bank: ${tryServices(clusterId)}`,
       }),
-    json: { sales, changed, services: [...services], linesWithFares: withFares },
+    json: {
+      sales,
+      changed,
+      services: [...services],
+      linesWithFares: withFares,
+      trustedAgencies: agencies ? [...agencies] : null,
+    },
   };
 }

@@ -10,6 +10,7 @@ import {
 import type { OrderView } from '../../railway/sales/order-view.js';
 import { daysBetween } from '../../rules/dates.js';
 import { payerLink } from '../../rules/orders/order-links.js';
+import { DIRECT } from '../../rules/orders/sellers.js';
 import { labelsOf } from '../../rules/trains/stop-labels.js';
 import { formatElapsed } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';
@@ -47,6 +48,7 @@ export function orderJson(view: OrderView): Json {
       ...(ticket.kind !== undefined && { kind: ticket.kind }),
       ...(ticket.checked && { checked: { at: isoIn(fromZone, ticket.checked.atMs), by: ticket.checked.by } }),
     })),
+    ...(order.soldBy !== undefined && { soldBy: order.soldBy }),
     ...(order.correctedBy !== undefined && { correctedBy: order.correctedBy }),
     ...(order.withdrawn !== undefined && { withdrawn: order.withdrawn }),
     ...(order.boughtTimes && {
@@ -138,9 +140,9 @@ const RELATION_LABELS = {
   'replaced-by': 'changed to',
 } as const;
 
-/** Describes the order's place on the waitlist and its links, as pairs of a label and a text. The orders of a booking are printed anyway. */
+/** Describes the order's seller, its links and its place on the waitlist, as pairs of a label and a text. The orders of a booking are printed anyway. */
 function linkLines({
-  order: { waiting, reference, correctedBy },
+  order: { waiting, reference, correctedBy, soldBy },
   links,
   booking,
   fromZone,
@@ -151,6 +153,7 @@ function linkLines({
       RELATION_LABELS[link.relation],
       `${link.reference}${link.passengers ? ` for ${link.passengers.join(', ')}` : ''}`,
     ]);
+  if (soldBy !== undefined && soldBy !== DIRECT) lines.push(['sold by', soldBy]);
   if (correctedBy !== undefined) lines.push(['corrected by', correctedBy]);
   if (waiting)
     lines.push([

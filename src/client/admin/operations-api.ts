@@ -172,6 +172,12 @@ export interface OperationsApi {
   ): Promise<pb.PlacementSettings.$Properties>;
 
   /**
+   * Replaces the list of the agencies that may sell without a payment in the sales mode `paid`. The list may be empty.
+   * @throws RailkvError INVALID_REQUEST, or VERSION_TOO_OLD below cluster level 31.
+   */
+  trustAgencies(names: readonly string[], options?: CallOptions): Promise<void>;
+
+  /**
    * Lets the nodes accept purchases after a restore. `payments.reconcile` and `payments.resumeSales` do this too.
    * @param reason It is written to the audit log.
    */

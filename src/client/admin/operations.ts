@@ -121,6 +121,16 @@ export class Operations implements OperationsApi {
     return requireSettings((await this.#call(PLACEMENT.setSettings, { settings }, options)).settings);
   }
 
+  async trustAgencies(names: readonly string[], options: CallOptions = {}): Promise<void> {
+    const { trustedAgencies } = await this.setSettings({ trustedAgencies: { names: [...names] } }, options);
+    // An older leader ignores the field.
+    if (!trustedAgencies)
+      throw new RailkvError(
+        'VERSION_TOO_OLD',
+        'the cluster cannot list trusted agencies yet: upgrade its nodes first',
+      );
+  }
+
   async expectBackup(expected: boolean, options: CallOptions = {}): Promise<void> {
     const { backup } = await this.setSettings({ backup: { expected } }, options);
     // An older leader ignores the field.

@@ -21,7 +21,7 @@ type Identity = Pick<
   CommandOptions & BuyerOption & HoldOptions,
   'requestId' | 'buyer' | 'soleAttempt' | 'room'
 > &
-  NoPriceOption & { readonly auditReason?: string; readonly auditSeller?: string };
+  NoPriceOption & { readonly auditReason?: string; readonly auditSeller?: string; readonly soldBy?: string };
 
 /** The fields that GetOutcome needs to identify a command. */
 export interface CommandIdentity {
@@ -53,7 +53,7 @@ export class Command implements CommandIdentity {
     readonly needsRecord: boolean,
     /** Extra facts that the caller sends with the command, for the node's audit log or its waiting room check. Usually undefined. */
     readonly declared:
-      | Required<Pick<Identity, 'noPrice' | 'auditReason' | 'auditSeller' | 'room'>>
+      | Required<Pick<Identity, 'noPrice' | 'auditReason' | 'auditSeller' | 'soldBy' | 'room'>>
       | undefined,
   ) {}
 
@@ -72,6 +72,7 @@ export class Command implements CommandIdentity {
       noPrice = false,
       auditReason = '',
       auditSeller = '',
+      soldBy = '',
       room = 0,
     }: Identity,
     timeoutMs: number,
@@ -94,8 +95,8 @@ export class Command implements CommandIdentity {
       bytes,
       repeated,
       repeated && !soleAttempt,
-      noPrice || auditReason !== '' || auditSeller !== '' || room > 0
-        ? { noPrice, auditReason, auditSeller, room }
+      noPrice || auditReason !== '' || auditSeller !== '' || soldBy !== '' || room > 0
+        ? { noPrice, auditReason, auditSeller, soldBy, room }
         : undefined,
     );
   }

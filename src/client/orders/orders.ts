@@ -226,6 +226,7 @@ export class Orders implements OrdersApi {
       price,
       expectedPrice: request.price ?? null,
       knowsRooms: true,
+      ...passedSeller(request),
       ...(passes && { passes: Object.entries(passes).map(([room, pass]) => ({ room, pass })) }),
     };
     let address = '';
@@ -348,6 +349,7 @@ export class Orders implements OrdersApi {
       ...orderRequest(reference, options),
       passengerIds: selectedPassengers(options),
       back,
+      ...passedSeller(options),
     };
     return await this.#atMostOnce('ALREADY_REFUNDED', reference, options, (failed) =>
       this.services.ask(ORDERS.refund, message, options, failed),
@@ -487,3 +489,7 @@ function contactFrom({
     ...(mailWaits && { mailWaits }),
   };
 }
+
+/** A gateway adds the option `soldBy`, which is not public, to pass on the seller for which it calls. */
+const passedSeller = (options: CallOptions): { readonly soldBy?: string } =>
+  'soldBy' in options && typeof options.soldBy === 'string' ? { soldBy: options.soldBy } : {};

@@ -9,6 +9,7 @@ import { salesFromWire } from '../../proto/placement-names.js';
 import { levelFromWire } from '../../proto/versions.js';
 import { withdrawnFromWire } from '../../proto/withdrawal-summary.js';
 import { conditionFromWire, type StatedCondition } from '../../rules/cluster/node-condition.js';
+import { trustedAgenciesFromWire } from '../../rules/orders/sellers.js';
 import type { ReplicaChunk } from '../types/export-types.js';
 import type {
   BackupStatus,
@@ -45,6 +46,7 @@ export function clusterFrom(response: pb.GetClusterResponse): Cluster {
     defaultAckQuorum: response.defaultAckQuorum,
     answeredBy: response.answeredBy,
     sales: salesFromWire(response.sales),
+    ...trustedAgenciesFromWire(response.trustedAgencies),
     ...(response.salesStopped && { salesStopped: true }),
     ...(response.leaderZones.length > 0 && {
       leaderZones: response.leaderZones.map(({ line, zone }) => ({ line, zone })),
@@ -179,6 +181,7 @@ export function nodeStatusFrom(status: pb.NodeStatusResponse): NodeStatus {
       },
     }),
     ...withdrawnFromWire(status.withdrawn),
+    ...(status.unpaidAgencies.length > 0 && { unpaidAgencies: [...status.unpaidAgencies] }),
     ...(status.memoryWarning ? { memoryWarning: status.memoryWarning } : {}),
     ...(status.overload && {
       overload: { refused: [...status.overload.refused], busiestCaller: status.overload.busiestCaller },

@@ -46,6 +46,8 @@ export interface Cluster {
    * `paid`: as `told`, and buyers must buy through the order service.
    */
   readonly sales: SalesMode;
+  /** The agencies that may sell without a payment in the mode `paid`. It is absent if the cluster has no list, and so trusts every agency. */
+  readonly trustedAgencies?: readonly string[];
   /** Present while a restore stops all sales. */
   readonly salesStopped?: true;
   /** The preferred zones for leaders, sorted by line. It is absent if there are none. */
@@ -368,6 +370,8 @@ export interface NodeStatus {
   };
   /** Absent unless the memory is too small for the node or its cache. It includes the remedy. */
   readonly memoryWarning?: string;
+  /** Up to 16 agencies whose purchases without a payment the node has accepted since its start, in the sales mode `paid`. */
+  readonly unpaidAgencies?: readonly string[];
   /** The list of withdrawn holders that the process uses. Absent without TLS, and before release 0.8. */
   readonly withdrawn?: WithdrawalSummary;
   /** Absent unless the node has refused requests as busy within the last 10 seconds. */

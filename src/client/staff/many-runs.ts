@@ -18,6 +18,7 @@ import type {
   ReportPeriod,
   RunReport,
   SalesReport,
+  SalesTotals,
 } from './report-types.js';
 import { loadOf, SalesTally, segmentsOf } from './sales-tally.js';
 import type { ListedOrder, StaffApi } from './staff-api.js';
@@ -48,6 +49,7 @@ export class ManyRuns {
     const { date, firstDate, mayHaveOrders, includes } = selectionOf(request);
     const read = readOf(request);
     const all = new SalesTally();
+    const sellers = new SellerTallies(() => new SalesTally());
     const runs: RunReport[] = [];
     const lines = await this.#lines(request);
     const summaries = (await this.#runs(lines, date, request)).filter(mayHaveOrders);
@@ -56,12 +58,13 @@ export class ManyRuns {
       const segments = date === undefined ? [] : segmentsOf(await this.tickets.run(run, read));
       if (date === undefined && orders.length === 0) return;
       const tally = new SalesTally();
-      for (const order of orders) for (const each of [tally, all]) each.add(order);
+      for (const order of orders) for (const each of [tally, all, sellers]) each.add(order);
       runs.push({ run, cancelled, ...tally.totals, segments, ...loadOf(segments) });
     });
     return {
       runs: runs.sort(byRun),
       totals: all.totals,
+      sellers: sellers.sorted.map(([soldBy, { totals }]) => ({ soldBy, ...totals })).filter(isBusy),
       ...loadOf(runs.flatMap(({ segments }) => segments)),
       archivedLines: await archivedLines(
         { tickets: this.tickets, cluster: this.cluster },
@@ -77,18 +80,21 @@ export class ManyRuns {
       throw new RailkvError('INVALID_REQUEST', 'a cash report needs a fromMs before untilMs');
     const read = readOf(request);
     const all = new CashTally(request);
+    const sellers = new SellerTallies(() => new CashTally(request));
     const runs: CashReport['runs'][number][] = [];
     const lines = await this.#lines(request);
     // Runs that arrived long ago are read too, because staff can refund their tickets.
     await eachRun(await this.#runs(lines, undefined, request), request, async ({ run }) => {
       const tally = new CashTally(request);
-      for (const order of await this.#orders(run, read)) for (const each of [tally, all]) each.add(order);
+      for (const order of await this.#orders(run, read))
+        for (const each of [tally, all, sellers]) each.add(order);
       const { money } = tally;
       if (money.length > 0) runs.push({ run, money });
     });
     return {
       runs: runs.sort(byRun),
       money: all.money,
+      sellers: sellers.sorted.flatMap(([soldBy, { money }]) => (money.length > 0 ? [{ soldBy, money }] : [])),
       undatedOrders: all.undated,
       archivedLines: await archivedLines(
         { tickets: this.tickets, cluster: this.cluster },
@@ -130,6 +136,27 @@ export class ManyRuns {
     return runs;
   }
 }
+
+/** Keeps one tally for each seller. */
+class SellerTallies<Tally extends { add(order: Order): void }> {
+  readonly #tallies = new Map<string, Tally>();
+
+  constructor(private readonly create: () => Tally) {}
+
+  add(order: Order): void {
+    const { soldBy = 'unknown' } = order;
+    const tally = this.#tallies.get(soldBy) ?? this.create();
+    this.#tallies.set(soldBy, tally);
+    tally.add(order);
+  }
+
+  get sorted(): [string, Tally][] {
+    return [...this.#tallies].sort(([a], [b]) => compareText(a, b));
+  }
+}
+
+const isBusy = ({ sold, held, waiting, refunded, money }: SalesTotals): boolean =>
+  sold + held + waiting + refunded + money.length > 0;
 
 const byRun = ({ run: a }: { run: RunKey }, { run: b }: { run: RunKey }): number =>
   compareText(a.line, b.line) || compareText(a.train, b.train) || compareText(a.date, b.date);

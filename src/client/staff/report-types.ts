@@ -94,12 +94,20 @@ export interface RunReport extends SalesTotals {
   readonly load?: Load;
 }
 
+/** One seller in a report. */
+export interface SellerReport extends SalesTotals {
+  /** The seller, as in `Order.soldBy`, or `unknown`. */
+  readonly soldBy: string;
+}
+
 /** The result of `staff.report`. */
 export interface SalesReport {
   /** The runs, sorted by line, train and date. A report that selects orders by `placedFromMs` omits the runs without a selected order. */
   readonly runs: readonly RunReport[];
   /** The sums over all runs. */
   readonly totals: SalesTotals;
+  /** The sums for each seller, sorted by name. They add up to `totals`. */
+  readonly sellers: readonly SellerReport[];
   /** The load of all runs together. Absent if no run has one. */
   readonly load?: Load;
   /** The lines on which runs that may belong in this report have been archived. The report is incomplete unless this is empty. */
@@ -132,6 +140,8 @@ export interface CashReport {
   readonly runs: readonly { readonly run: RunKey; readonly money: readonly CashTotals[] }[];
   /** The sums over all runs, sorted by currency. */
   readonly money: readonly CashTotals[];
+  /** The sums for each seller whose money moved, sorted by name. They add up to `money`. */
+  readonly sellers: readonly { readonly soldBy: string; readonly money: readonly CashTotals[] }[];
   /** The number of orders with a payment or refund that appears in no cash report, because no change history records its time. */
   readonly undatedOrders: number;
   /** The lines on which runs that were on sale in the period have been archived. The report is incomplete unless this is empty. */

@@ -43,7 +43,10 @@ export interface CheckUndoing {
   readonly reason: string;
 }
 
-/** Passenger lists, ticket checks and reports. The calls need the role staff, operator or service, and are audited. */
+/**
+ * Passenger lists, ticket checks and reports. The calls need the role staff, operator or service, and are audited. An agency may call
+ * `orders`, `findTickets` and the reports too, and they then cover only the orders that it has sold.
+ */
 export interface StaffApi {
   /**
    * Iterates over all orders that the store has for a run, including those that have ended. Pages of about 256 orders are fetched on

@@ -15,9 +15,8 @@ import type { ChangeBatch, LineFeedOptions } from '../feed/feed-types.js';
 import type { Feeds } from '../feed/feeds.js';
 import type { Placement } from '../routing/placement.js';
 import { requireOrderAddress } from '../tickets/order-commands.js';
-import { orderFrom } from '../tickets/ticket-results.js';
 import type { RunKey } from '../types/ticket-types.js';
-import { checkResultFrom } from './check-results.js';
+import { checkResultFrom, listedFrom } from './check-results.js';
 import { ManyRuns } from './many-runs.js';
 import type { CashPeriod, CashReport, ManyRunsOptions, ReportPeriod, SalesReport } from './report-types.js';
 import type { ChangedOrder, CheckResult, CheckUndoing, ListedOrder, StaffApi } from './staff-api.js';
@@ -54,7 +53,7 @@ export class Staff implements StaffApi {
   changes(options: LineFeedOptions = {}): AsyncIterable<ChangeBatch<ChangedOrder>> {
     return this.feeds.ofLines('orders', options, ({ orders }) =>
       orders.map(({ buyer, order, revision }) => ({
-        order: { ...orderFrom(order), buyer: buyer ?? '' },
+        order: listedFrom(buyer ?? '', order),
         revision: revision ?? 0,
       })),
     );
@@ -99,7 +98,7 @@ export class Staff implements StaffApi {
     );
     const undoCheck = { run, orderId, buyer, passengerId: passenger, reason };
     return await this.commands.execute(runSubject(run), { undoCheck }, options, {
-      result: ({ order }) => ({ ...orderFrom(order), buyer }),
+      result: ({ order }) => listedFrom(buyer, order),
     });
   }
 
@@ -123,7 +122,7 @@ export class Staff implements StaffApi {
         TICKETS.listOrders,
         (read) => ({ ...read, ...request }),
       );
-      const listed = response.orders.map(({ buyer, order }) => ({ ...orderFrom(order), buyer }));
+      const listed = response.orders.map(({ buyer, order }) => listedFrom(buyer, order));
       // An older node ignores the order id.
       yield* listed.filter((order) => orderId === undefined || order.orderId === orderId);
       after = response.next;

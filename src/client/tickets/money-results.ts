@@ -19,6 +19,7 @@ type LedgerFields = Pick<
   | 'waivers'
   | 'reviewMs'
   | 'correctedBy'
+  | 'soldBy'
 >;
 
 export function ledgerFieldsFrom({
@@ -32,6 +33,7 @@ export function ledgerFieldsFrom({
   waivers,
   reviewMs,
   correctedBy,
+  soldBy,
 }: pb.Order): LedgerFields {
   return {
     ...(money && { money: moneyFrom(money) }),
@@ -52,6 +54,7 @@ export function ledgerFieldsFrom({
     }),
     ...(reviewMs && { reviewMs }),
     ...(correctedBy && { correctedBy }),
+    ...(soldBy && { soldBy }),
   };
 }
 

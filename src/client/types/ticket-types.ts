@@ -265,6 +265,11 @@ export interface Order {
   readonly withdrawn?: string;
   /** If a correction cancelled the order, the reference of the order that took its place. It needs cluster level 29. */
   readonly correctedBy?: string;
+  /**
+   * Who sold the order: `agency:NAME`, `seller:NAME` or `operator:NAME`, `shop` for a visitor of the shop, or `direct` for a caller who
+   * bought for itself. Orders store it from cluster level 31. The calls of `staff` take an older order's agency from its buyer id.
+   */
+  readonly soldBy?: string;
   /** The departure and arrival times that applied when the order was bought. Present only if an amendment has changed one of them. */
   readonly boughtTimes?: { readonly departureMs: number; readonly arrivalMs: number };
   /** Present if the journey is late. `departureMs` and `arrivalMs` remain the times of the timetable. */

@@ -40,6 +40,7 @@ export interface CallListenerParts {
   readonly limits: CallListenerLimits;
   readonly ended?: CallEnded;
   readonly audit?: Audit;
+  readonly isPaid?: HandlerParts['isPaid'];
   /** If absent, the listener uses plain text and trusts the name that each caller claims. */
   readonly security?: ClientSecurity | undefined;
 }
@@ -105,6 +106,7 @@ export class CallListener {
       log: env.log,
       ended: parts.ended ?? (() => {}),
       audit: parts.audit ?? (() => {}),
+      isPaid: parts.isPaid ?? (() => false),
       checkOpen: () => this.#checkOpen(),
     };
     this.#health = new Health(names);

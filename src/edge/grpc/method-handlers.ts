@@ -19,7 +19,7 @@ import { whyUndecodable } from '../../proto/why-undecodable.js';
 import type { Admission } from '../admission/admission.js';
 import { workOf } from '../admission/command-kind.js';
 import { failureOf } from '../failure.js';
-import { type Audit, type AuditedAct, auditedRequest } from '../identity/audit.js';
+import { type Audit, type AuditedAct, auditedRequest, auditLine, outcomeOfCall } from '../identity/audit.js';
 import type { CallContext, CallContexts } from './call-context.js';
 import { grpcStatus } from './call-status.js';
 import { releaseWhenClosed } from './http2-stream.js';
@@ -36,6 +36,8 @@ export interface HandlerParts {
   readonly log: Logger;
   readonly ended: CallEnded;
   readonly audit: Audit;
+  /** Whether the sales mode may be `paid`, in which every sale without a price is audited. */
+  readonly isPaid: () => boolean;
   /** @throws RailkvError SHUTTING_DOWN once shutdown has begun. */
   readonly checkOpen: () => void;
 }
@@ -110,7 +112,8 @@ export function unaryHandler<Request, Decoded extends Request, Response, Decoded
     const end = (failure: pb.Failure.$Properties | undefined, response?: Buffer): void => {
       const tookMs = clock.monotonicMs() - startedMs;
       if (admitted !== undefined) admission.release(admitted, 1, isSale ? tookMs : undefined);
-      if (audited) parts.audit({ ...audited, result: failure?.reason ?? 'DONE' });
+      if (audited)
+        parts.audit(auditLine(audited, failure ? { failure } : outcomeOfCall(method.path, response)));
       parts.ended(method.path, failure?.reason ?? 'OK', tookMs);
       if (failure) respond(grpcStatus(failure));
       else respond(null, response);
@@ -121,8 +124,10 @@ export function unaryHandler<Request, Decoded extends Request, Response, Decoded
       const context = parts.contexts.of(call);
       const request = decodeRequest(method.requestDeserialize, call.request);
       const from = call.getPeer();
-      audited = auditedRequest(method.path, context.caller, from, request);
-      const kind = workOfCall(method, request);
+      audited = auditedRequest(method.path, context.caller, from, request, parts.isPaid());
+      // Only the railway's own staff may list orders however busy the node is.
+      const isOutsider = context.caller.role === 'agency' && method.path === TICKETS.listOrders.path;
+      const kind = isOutsider ? 'query' : workOfCall(method, request);
       isSale = kind === 'sale';
       admitted = admission.admitCall(kind, context.caller, () => request);
       run(context, request, call.request, from, call).then((response) => {

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { COMMAND_KINDS } from '../../proto/commands.js';
 import { pb } from '../../proto/index.js';
 import { ROLES } from '../../proto/principal.js';
-import { actingFor } from './acting-for.js';
-import { auditedCommand, isOrderLine } from './audit.js';
+import { actingFor, soldByOf } from './acting-for.js';
+import { auditedCommand, auditLine, isOrderLine } from './audit.js';
 import { authoriseCommand } from './permissions.js';
 
 const RUN = { line: 'jinghu', train: 'G1', date: '2026-12-01' };
@@ -87,6 +87,7 @@ describe('the audit record of a sale on behalf of a buyer', () => {
     expect(auditedCommand(seller, '127.0.0.1:5', bought, 'alice')).toEqual({
       caller: 'kiosk-7',
       role: 'seller',
+      soldBy: 'seller:kiosk-7',
       from: '127.0.0.1:5',
       act: 'purchase',
       buyer: 'alice',
@@ -133,5 +134,48 @@ describe('the audit record of a sale on behalf of a buyer', () => {
 
   it('is omitted when callers buy for themselves', () => {
     expect(auditedCommand(seller, '127.0.0.1:5', encode({ purchase: { run: RUN } }), '')).toBeUndefined();
+  });
+});
+
+describe('the seller of a call', () => {
+  it.each([
+    ['agency', '1001', 'agency:south', 'agency:x'],
+    ['seller', '', 'shop', 'seller:x'],
+    ['buyer', '', 'agency:south', 'direct'],
+    ['operator', '', '', 'direct'],
+    ['operator', 'alice', '', 'operator:x'],
+    ['operator', 'alice', 'agency:south', ''],
+    ['shop', 'alice', 'agency:south', 'agency:south'],
+    ['service', 'alice', 'shop', 'shop'],
+    ['service', 'alice', '', ''],
+    ['shop', 'alice', '=1+1', ''],
+  ] as const)('of a %s for "%s" that passes on "%s" is "%s"', (role, buyer, passed, expected) => {
+    expect(soldByOf({ id: 'x', role }, buyer, passed)).toBe(expected);
+  });
+});
+
+describe('the audit record of a sale without a price', () => {
+  const encoded = (command: pb.Command.$Properties) =>
+    pb.Command.encode({ requestId: 'r', ...command }).finish();
+  const marked = (command: pb.Command.$Properties, isPaid: boolean, noPrice = false, reason?: string) => {
+    const act = auditedCommand(
+      { id: 'kiosk', role: 'seller' },
+      '',
+      encoded(command),
+      '',
+      { noPrice },
+      isPaid,
+    );
+    return act && (auditLine(act, { answer: { refusal: reason ? { reason } : null } }).noPrice ?? false);
+  };
+
+  it('is marked by the effect of the command in the sales mode paid', () => {
+    expect(marked({ purchase: {} }, true)).toBe(true);
+    expect(marked({ confirm: {} }, true)).toBe(true);
+    expect(marked({ purchase: {} }, true, false, 'SOLD_OUT')).toBe(false);
+    expect(marked({ purchase: { fares: [5] } }, true, true)).toBe(false);
+    expect(marked({ cancel: {} }, true, true)).toBe(false);
+    expect(marked({ purchase: {} }, false)).toBeUndefined();
+    expect(marked({ purchase: {} }, false, true)).toBe(true);
   });
 });

@@ -8,6 +8,7 @@ import { RailkvError } from '../../proto/errors.js';
 import { CALLER_SHAPE, type Caller, type CallerRole } from '../../proto/principal.js';
 import { RESELLERS } from '../../proto/roles.js';
 import { agencyBuyerId, isAgencyBuyerId } from '../../rules/orders/agency-buyers.js';
+import { DIRECT, SOLD_BY_SHAPE, sellerName } from '../../rules/orders/sellers.js';
 
 /** The roles that may act for a buyer: sellers, agencies, web gateways, the services that place and pay orders, operators and clerks. */
 const SELLERS: readonly CallerRole[] = ['seller', 'agency', 'operator', 'service', 'shop', 'clerk'];
@@ -59,6 +60,25 @@ export function actingFor(caller: Actor, buyer: string | null | undefined): Prin
       { metadata: { role, buyer } },
     );
   return { caller: namedBuyerId(caller, buyer), seller: id };
+}
+
+/**
+ * Returns the seller of a call, or an empty string if it is unknown. The first process that serves a call takes the seller from the
+ * credential, and only gateways and services may pass it on. Without TLS they are operators, like every other caller.
+ * @param passed The seller that the request names.
+ */
+export function soldByOf(
+  caller: Pick<Caller, 'id' | 'role' | 'isClaimed'>,
+  buyer: string | null | undefined,
+  passed: string | null | undefined,
+): string {
+  const { id, role, isClaimed } = caller;
+  if (role === 'shop' || role === 'service' || (isClaimed && passed))
+    return passed && SOLD_BY_SHAPE.test(passed) ? passed : '';
+  // A service that runs with an operator's certificate is not the seller of the orders that it places.
+  if (role === 'operator' && passed) return '';
+  const isOwn = role === 'buyer' || (role === 'operator' && !isForOther(caller, buyer ?? ''));
+  return isOwn ? DIRECT : sellerName(role, id);
 }
 
 /** Whether a request that names this buyer concerns the orders of another party than the caller. */

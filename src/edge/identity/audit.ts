@@ -2,6 +2,7 @@
  * Builds audit log records: the caller, its role and address, the action and the result. main/audit-log.ts writes them to disk.
  * Commands that reach the state machine are also recorded, with their caller, in the group's Raft log.
  */
+
 import {
   COMMAND_KINDS,
   COMMANDS,
@@ -13,8 +14,9 @@ import { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
 import { CLERKS } from '../../proto/roles.js';
 import { ORDERS, queryName, RPCS, type RpcRules, TICKETS } from '../../proto/services.js';
+import { sellerOf } from '../../rules/orders/sellers.js';
 import { bodyField, KIND_OF_FIELD } from '../admission/command-kind.js';
-import { isForOther, namedBuyerId } from './acting-for.js';
+import { isForOther, namedBuyerId, soldByOf } from './acting-for.js';
 
 /** One JSON line of the audit log. Fields may be added but never renamed. docs/security.md lists them. */
 export interface AuditLine {
@@ -30,11 +32,13 @@ export interface AuditLine {
   readonly buyer?: string;
   /** The seller or shop that called the order service, if the caller is that service, or the seller that called a gateway. */
   readonly seller?: string;
+  /** Who sold the order, as in its own field `soldBy`. */
+  readonly soldBy?: string;
   /** The subject of the action: a run, an order, a key, or the request as JSON. */
   readonly on: string;
   /** The request id, if the action is a command. */
   readonly requestId?: string;
-  /** Set if the caller deliberately sold without a price. */
+  /** Set for a sale without a price, if the sales mode is `paid` or the caller has declared it. */
   readonly noPrice?: true;
   /** Why staff refunded without a fee. */
   readonly reason?: string;
@@ -46,7 +50,13 @@ export interface AuditLine {
 
 export type Audit = (line: AuditLine) => void;
 
-export type AuditedAct = Omit<AuditLine, 'result'>;
+export interface AuditedAct extends Omit<AuditLine, 'result'> {
+  /** Set if the command is a sale without a price unless it is refused. */
+  readonly isUnpriced?: true;
+}
+
+/** What a caller declared about a command: that it sells without a price, why it refunds without a fee, or whose call it carries out. */
+type Declared = Pick<pb.Routed.$Properties, 'noPrice' | 'auditReason' | 'auditSeller' | 'soldBy'>;
 
 const ON_LENGTH_MAX = 1_024;
 const BUYER_LENGTH_MAX = 128;
@@ -54,11 +64,14 @@ const REQUEST_ID_LENGTH_MAX = 64;
 
 const AUDITED = new Map([...KIND_OF_FIELD].filter(([, kind]) => COMMANDS[kind].audited));
 
+const SALE_FIELDS = new Set(
+  [...KIND_OF_FIELD].flatMap(([field, kind]) => (kind === 'purchase' || kind === 'confirm' ? [field] : [])),
+);
+
 /**
  * Builds the audit record of an encoded command.
  * @param buyer The buyer on whose behalf the command is sent, or empty if the caller acts for itself.
- * @param declared What the caller declared about the command: that it sells without a price, why it refunds without a fee, or whose
- *   call it is carrying out.
+ * @param isPaid Whether the sales mode may be `paid`.
  * @returns undefined, without decoding, for routine commands that callers send for themselves, such as purchases.
  */
 export function auditedCommand(
@@ -66,7 +79,8 @@ export function auditedCommand(
   from: string,
   command: Uint8Array,
   buyer: string,
-  declared?: Pick<pb.Routed.$Properties, 'noPrice' | 'auditReason' | 'auditSeller'> | null,
+  declared?: Declared | null,
+  isPaid = false,
 ): AuditedAct | undefined {
   const noPrice = declared?.noPrice === true;
   // Only trusted roles may declare a reason or a seller. Another caller could add a reason to routine refunds to flood the
@@ -75,7 +89,10 @@ export function auditedCommand(
   const reason = isTrusted && declared?.auditReason;
   const seller = isTrusted && declared?.auditSeller;
   const forOther = isForOther(caller, buyer);
-  const act = (forOther || noPrice || reason ? KIND_OF_FIELD : AUDITED).get(bodyField(command));
+  const maySell = isPaid && (caller.role === 'seller' || caller.role === 'service');
+  const field = bodyField(command);
+  const isSale = (noPrice || isPaid) && SALE_FIELDS.has(field);
+  const act = (forOther || noPrice || reason || (maySell && isSale) ? KIND_OF_FIELD : AUDITED).get(field);
   if (act === undefined) return undefined;
   // A node rejects every refund of a clerk, which is how the CLI finds out that it must ask the order service. That refund is recorded.
   if (act === 'refund' && caller.role === 'clerk') return undefined;
@@ -85,12 +102,20 @@ export function auditedCommand(
         ...(seller && { seller: seller.slice(0, BUYER_LENGTH_MAX) }),
       }
     : {};
-  const who = { caller: caller.id, role: caller.role, from, act, ...named, ...(noPrice && { noPrice }) };
+  const who = { caller: caller.id, role: caller.role, from, act, ...named };
   try {
     const decoded = pb.Command.decode(command);
     const on = cut(subjectOf(decoded), ON_LENGTH_MAX);
     const why = reason ? { reason: cut(reason, ON_LENGTH_MAX) } : {};
-    return Object.assign(who, { on, ...why, requestId: cut(decoded.requestId, REQUEST_ID_LENGTH_MAX) });
+    const soldBy = decoded.purchase && soldByOf(caller, buyer, declared?.soldBy);
+    // A confirmation has no price, because only a payment turns a hold with a price into a sale.
+    const isUnpriced = isSale && !decoded.purchase?.fares?.length;
+    return Object.assign(
+      who,
+      soldBy ? { soldBy } : undefined,
+      isUnpriced ? (noPrice ? { noPrice } : { isUnpriced }) : undefined,
+      { on, ...why, requestId: cut(decoded.requestId, REQUEST_ID_LENGTH_MAX) },
+    );
   } catch {
     return { ...who, on: 'a command that cannot be read' };
   }
@@ -138,8 +163,8 @@ const STAFF_ACTS: ReadonlySet<string> = new Set([
  * cannot rotate them away. The daily work of staff and changes of contacts (STAFF_ACTS) count as routine, because one report can take thousands of
  * paginated calls.
  */
-export const isOrderLine = ({ act, buyer, noPrice, reason, result }: AuditLine): boolean =>
-  (buyer !== undefined && noPrice === undefined && reason === undefined && ORDER_ACTS.has(act)) ||
+export const isOrderLine = ({ act, noPrice, reason, result }: AuditLine): boolean =>
+  (noPrice === undefined && reason === undefined && ORDER_ACTS.has(act)) ||
   (STAFF_ACTS.has(act) && result !== 'PERMISSION_DENIED');
 
 /** Builds the audit record of a call to an audited method, from its decoded request. */
@@ -154,10 +179,11 @@ export function auditedRequest(
   caller: Caller,
   from: string,
   request: unknown,
+  isPaid = false,
 ): AuditedAct | undefined {
   if (path === TICKETS.execute.path) {
     const { command, routed } = request as pb.ExecuteRequest;
-    return auditedCommand(caller, from, command, routed?.buyer ?? '', routed);
+    return auditedCommand(caller, from, command, routed?.buyer ?? '', routed, isPaid);
   }
   const rule = RPCS.get(path)?.audited ?? 'never';
   if (!mayBeAudited(rule, caller)) return undefined;
@@ -229,6 +255,15 @@ export function reportedLine(service: Caller, record: pb.AuditRecord.$Properties
 const cut = (text: string, length: number): string =>
   text.length > length ? `${text.slice(0, length)}...` : text;
 
-export function resultOf({ failure, answer }: pb.Outcome.$Properties): string {
-  return failure?.reason ?? answer?.refusal?.reason ?? 'DONE';
+/** Completes the record of an action with its outcome. The record then states the effect, whatever the caller has declared. */
+export function auditLine({ isUnpriced, ...act }: AuditedAct, outcome: pb.Outcome.$Properties): AuditLine {
+  const result = outcome.failure?.reason ?? outcome.answer?.refusal?.reason ?? 'DONE';
+  const order = outcome.answer?.order;
+  const soldBy = order ? sellerOf(act.buyer ?? '', order.soldBy ?? '') : undefined;
+  const noPrice = isUnpriced && (result === 'DONE' || result === 'UNKNOWN');
+  return Object.assign(act, soldBy ? { soldBy } : undefined, noPrice ? { noPrice } : undefined, { result });
 }
+
+/** Returns the outcome of a successful call. Only the response of Execute can still be a refusal. */
+export const outcomeOfCall = (path: string, response: Uint8Array | undefined): pb.Outcome.$Properties =>
+  path === TICKETS.execute.path && response !== undefined ? pb.Outcome.decode(response) : {};

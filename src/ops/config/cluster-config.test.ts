@@ -40,7 +40,13 @@ function complaintsOf(text: string): string[] {
 describe('cluster.yaml', () => {
   it('that ships with railkv is valid', () => {
     const config = parseClusterConfig(readFileSync(new URL('cluster.yaml', root), 'utf8'), 'cluster.yaml');
-    expect(config.cluster).toEqual({ name: 'railkv-local', replicas: 3, ackQuorum: 2, sales: 'open' });
+    expect(config.cluster).toEqual({
+      name: 'railkv-local',
+      replicas: 3,
+      ackQuorum: 2,
+      sales: 'open',
+      trustedAgencies: [],
+    });
     expect(config.nodes.map((node) => node.labels)).toEqual([{ zone: 'a' }, { zone: 'b' }, { zone: 'c' }]);
     expect(config.limits).toEqual(DEFAULT_LIMITS);
     expect(

@@ -2,9 +2,11 @@
 
 import { z } from 'zod';
 import { SALES_MODE_INPUTS, salesModeOf } from '../../proto/placement-names.js';
+import { CALLER_SHAPE } from '../../proto/principal.js';
 import { brandSchema } from '../../railway/config/brand-section.js';
 import { servicesSchema } from '../../railway/config/services-section.js';
 import { webSchema } from '../../railway/config/web-section.js';
+import { TRUSTED_AGENCIES_MAX } from '../../rules/orders/sellers.js';
 import { address, file, limit } from '../../server/config/field-schemas.js';
 import { LIMIT_ALIASES, LIMIT_NAMES, LIMITS, type LimitName } from '../../server/config/limits.js';
 import { LOG_LEVELS } from '../../server/config/store-config.js';
@@ -82,6 +84,8 @@ const limitsSchema = z
     return limits;
   });
 
+const AGENCY_NAME = 'must be the name of an agency: 1 to 64 printable ASCII characters without spaces';
+
 export const clusterSchema = z.strictObject({
   cluster: z.strictObject({
     name: name('the name of the cluster'),
@@ -91,6 +95,13 @@ export const clusterSchema = z.strictObject({
       .enum(SALES_MODE_INPUTS, 'must be one of open, notify, paid')
       .default('open')
       .transform(salesModeOf),
+    trustedAgencies: z
+      .array(
+        z.string(AGENCY_NAME).regex(CALLER_SHAPE, AGENCY_NAME),
+        'must be a list of agency names, or [] for none',
+      )
+      .max(TRUSTED_AGENCIES_MAX, `must list at most ${TRUSTED_AGENCIES_MAX} agencies`)
+      .optional(),
   }),
   insecure: z.literal(true, 'must be true, or absent where there is a security section').optional(),
   security: securitySchema.optional(),

@@ -89,6 +89,7 @@ const ORDER: Complete<Order> = {
   planVersion: 2,
   withdrawn: 'typhoon',
   correctedBy: 'jinghu/G1/2026-12-01/o3',
+  soldBy: 'agency:north',
   boughtTimes: { departureMs: DEPARTURE - HOUR, arrivalMs: DEPARTURE + 4 * HOUR },
   delay: { departureS: 600, arrivalS: 900, reason: 'wind', asOfMs: NOW },
   suspension: { reason: 'storm', atMs: NOW, sinceMs: NOW },
@@ -201,14 +202,14 @@ describe('every field of an order is shown, or omitted on purpose', () => {
   });
 
   it('in the HTTP resource', async () => {
-    const omitted = `${DETAILS} money.debts.failure money.debts.note changes delay.asOfMs`;
+    const omitted = `${DETAILS} soldBy money.debts.failure money.debts.note changes delay.asOfMs`;
     expect(await droppedBy((view) => httpJson({ ...view, id: 'id' }), omitted)).toEqual([]);
   });
 
   it('in the events', async () => {
     const events = ({ order }: OrderView) =>
       messagesOf(order, 'alice').map((each) => eventOf(each, 'cluster'));
-    const omitted = `${DETAILS} correctedBy from.onRequest to.onRequest tickets.kind tickets.checked createdMs holdUntilMs money.fares
+    const omitted = `${DETAILS} soldBy correctedBy from.onRequest to.onRequest tickets.kind tickets.checked createdMs holdUntilMs money.fares
       money.state money.paid money.debts withdrawn boughtTimes delay.asOfMs links waiting trainName lineName headsign from.platform to.platform`;
     expect(await droppedBy(events, omitted)).toEqual([]);
   });
@@ -222,7 +223,7 @@ describe('every field of an order is shown, or omitted on purpose', () => {
       expect(response.status).toBe(200);
       return await response.text();
     };
-    const omitted = `${DETAILS} run.line run.train run.date from.station to.station tickets.checked.atMs money.paid money.debts.failure
+    const omitted = `${DETAILS} soldBy run.line run.train run.date from.station to.station tickets.checked.atMs money.paid money.debts.failure
       money.debts.note money.state createdMs changes.passengers delay.asOfMs`;
     expect(await droppedBy(page, omitted)).toEqual([]);
     cluster.shutDown();

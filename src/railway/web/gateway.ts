@@ -29,6 +29,8 @@ export interface Buyer {
   readonly email?: string;
   /** The subject of the token, if a program with the role `seller` or `agency` acts for the buyer. */
   readonly seller?: string;
+  /** The seller that the orders of this request store. It is absent for a visitor of the shop. */
+  readonly soldBy?: string;
 }
 
 /** Authenticates requests. Both methods also apply the buyer's rate limit to requests that change something. */

@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { CALLER_SHAPE } from '../../proto/principal.js';
 
-const RESERVED = /^railkv:[^:]*:./;
+const RESERVED = /^railkv:([^:]*):./;
 const DIGEST_DIGITS = 48;
 
 /**
@@ -20,3 +20,6 @@ export function agencyBuyerId(agency: string, customer: string): string {
 
 /** Whether a name has the form that is reserved for agencies' customers. */
 export const isAgencyBuyerId = (name: string): boolean => RESERVED.test(name);
+
+/** Returns the agency that a buyer id names. Returns undefined for a hashed id, and for any other buyer. */
+export const agencyOfBuyer = (name: string): string | undefined => RESERVED.exec(name)?.[1] || undefined;

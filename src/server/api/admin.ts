@@ -120,6 +120,7 @@ export class NodeAdminService implements AdminService {
       overload,
       loweredConnections: processStats.loweredConnections ?? null,
       withdrawn: processStats.withdrawn ?? null,
+      unpaidAgencies: [...core.checks.payments.unpaidAgencies],
       memoryWarning: processStats.memoryWarning ?? '',
       owed: owedStatus(core),
       disconnectedServices: core.outbox.consumers.disconnected(core.env.clock.wallMs()),

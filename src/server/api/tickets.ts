@@ -1,10 +1,11 @@
 /** The Tickets service. Commands go to the proposal queue of their group, and queries go to the local replica in any role. */
 
 import { failureOf } from '../../edge/failure.js';
-import { actingFor } from '../../edge/identity/acting-for.js';
+import { actingFor, soldByOf } from '../../edge/identity/acting-for.js';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
+import { sellerName } from '../../rules/orders/sellers.js';
 import { missingPreview, previewAmend } from '../../store/tickets/reads/amendment-preview.js';
 import { listRuns, missingListRuns, searchQuestion } from '../../store/tickets/reads/line-reads.js';
 import { listOrders, missingOrderList } from '../../store/tickets/reads/order-list.js';
@@ -60,7 +61,7 @@ export class NodeTicketsService implements TicketsService {
   ): void {
     const { env, registry } = this.node.core;
     const deadline = monotonicDeadline(env.clock, deadlineMs);
-    for (const { group, buyer, commands } of partsOf(batch.commands ?? [])) {
+    for (const { group, buyer, passed, commands } of partsOf(batch.commands ?? [])) {
       try {
         const proposals = registry.tickets(group);
         if (proposals === undefined) throw unservedGroup(this.node.core, group);
@@ -68,6 +69,7 @@ export class NodeTicketsService implements TicketsService {
         const submission: Submission = {
           caller: owner,
           seller,
+          soldBy: soldByOf(caller, buyer, passed),
           role: caller.role,
           prefixes: caller.prefixes,
           commands,
@@ -211,14 +213,14 @@ export class NodeTicketsService implements TicketsService {
   }
 
   async listOrders(
-    _: Caller,
+    { id, role }: Caller,
     request: pb.ListOrdersRequest.$Properties,
     deadlineMs: number,
   ): Promise<pb.ListOrdersResponse.$Properties> {
     return this.lines.guard(request, request.run?.line, deadlineMs, () =>
       readResponse(this.node.core, request, deadlineMs, ({ machine }) => ({
         missing: () => missingOrderList(machine, request),
-        read: () => listOrders(machine, request),
+        read: () => listOrders(machine, request, role === 'agency' ? sellerName(role, id) : undefined),
       })),
     );
   }
@@ -244,31 +246,41 @@ export class NodeTicketsService implements TicketsService {
 
 const NOTHING = new Uint8Array(0);
 
-/** The commands of a batch that are for one group and one buyer. */
+/** The commands of a batch that are for one group, one buyer and one seller. */
 interface Part {
   readonly group: number;
   readonly buyer: string;
+  /** The seller that the commands name. */
+  readonly passed: string;
   readonly commands: readonly pb.SequencedCommand.$Properties[];
 }
 
 const groupOf = ({ routed }: pb.SequencedCommand.$Properties): number => routed?.group ?? 0;
 const buyerOf = ({ routed }: pb.SequencedCommand.$Properties): string => routed?.buyer ?? '';
+const passedBy = ({ routed }: pb.SequencedCommand.$Properties): string => routed?.soldBy ?? '';
 
-/** Splits a batch by group and buyer. There is a fast path, because nearly every batch has only one group and one buyer. */
+/** Splits a batch into its parts. There is a fast path, because nearly every batch has only one. */
 function partsOf(commands: readonly pb.SequencedCommand.$Properties[]): readonly Part[] {
   const [first] = commands;
   if (first === undefined) return [];
-  const group = groupOf(first);
-  const buyer = buyerOf(first);
-  if (commands.every((each) => groupOf(each) === group && buyerOf(each) === buyer))
-    return [{ group, buyer, commands }];
+  const whole = { group: groupOf(first), buyer: buyerOf(first), passed: passedBy(first), commands };
+  const { group, buyer, passed } = whole;
+  if (
+    commands.every((each) => groupOf(each) === group && buyerOf(each) === buyer && passedBy(each) === passed)
+  )
+    return [whole];
   const parts = new Map<string, Part & { readonly commands: pb.SequencedCommand.$Properties[] }>();
-  for (const command of commands) {
-    const name = `${groupOf(command)} ${buyerOf(command)}`;
+  for (const each of commands) {
+    const name = `${groupOf(each)} ${buyerOf(each).length} ${buyerOf(each)}${passedBy(each)}`;
     const part = parts.get(name);
-    if (part === undefined)
-      parts.set(name, { group: groupOf(command), buyer: buyerOf(command), commands: [command] });
-    else part.commands.push(command);
+    if (part !== undefined) part.commands.push(each);
+    else
+      parts.set(name, {
+        group: groupOf(each),
+        buyer: buyerOf(each),
+        passed: passedBy(each),
+        commands: [each],
+      });
   }
   return [...parts.values()];
 }

@@ -40,6 +40,7 @@ export interface StoreConfig {
     readonly replicas: number;
     readonly ackQuorum: number;
     readonly sales: SalesMode;
+    readonly trustedAgencies?: readonly string[] | undefined;
   };
   /** Undefined for a plaintext cluster, which may use only loopback addresses. */
   readonly security: ConfiguredSecurity | undefined;

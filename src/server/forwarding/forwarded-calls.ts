@@ -6,11 +6,17 @@
  * a client cannot name an identity.
  */
 import { failureOf } from '../../edge/failure.js';
-import { type Audit, type AuditedAct, auditedRequest, resultOf } from '../../edge/identity/audit.js';
+import {
+  type Audit,
+  type AuditedAct,
+  auditedRequest,
+  auditLine,
+  outcomeOfCall,
+} from '../../edge/identity/audit.js';
 import { authoriseCall } from '../../edge/identity/permissions.js';
 import { RailkvError } from '../../proto/errors.js';
 import { FORWARDABLE, FORWARDED_BYTES_MAX } from '../../proto/forwarding.js';
-import { pb } from '../../proto/index.js';
+import type { pb } from '../../proto/index.js';
 import { CALLER_SHAPE, type Caller, isRole } from '../../proto/principal.js';
 import { KV, TICKETS } from '../../proto/services.js';
 import { errorFromFailure } from '../../proto/status-details.js';
@@ -34,7 +40,7 @@ export class ForwardedCalls {
 
   /** @param methods The node's methods, by gRPC path. */
   constructor(
-    private readonly node: NodeRef<'env' | 'config' | 'liveness' | 'versions'>,
+    private readonly node: NodeRef<'env' | 'config' | 'liveness' | 'versions' | 'view'>,
     private readonly methods: ReadonlyMap<string, RelayedMethod>,
     private readonly audit: Audit,
   ) {}
@@ -99,13 +105,13 @@ export class ForwardedCalls {
     listen: (stream: OpenStream) => void,
     respond: (result: Result) => void,
   ): void {
-    const { env, liveness } = this.node.core;
+    const { env, liveness, view } = this.node.core;
     const { asked, caller: id, role } = call;
     const method = FORWARDABLE.get(asked?.method ?? '');
     let audited: AuditedAct | undefined;
     const fail = (error: unknown): void => {
       const failure = failureOf(error, env.log, { peer, path: method?.path });
-      if (audited) this.audit({ ...audited, result: resultOf({ failure }) });
+      if (audited) this.audit(auditLine(audited, { failure }));
       respond({ failure });
     };
     const done = (whole: Buffer = Buffer.alloc(0)): void => {
@@ -119,9 +125,7 @@ export class ForwardedCalls {
         );
         return;
       }
-      const isCommand = method?.path === TICKETS.execute.path;
-      if (audited)
-        this.audit({ ...audited, result: isCommand ? resultOf(pb.Outcome.decode(response)) : 'DONE' });
+      if (audited) this.audit(auditLine(audited, outcomeOfCall(method?.path ?? '', response)));
       respond({ response });
     };
     try {
@@ -133,7 +137,8 @@ export class ForwardedCalls {
         );
       const caller = { id, role };
       const request = Buffer.from(asked?.request ?? []);
-      audited = auditedRequest(method.path, caller, from, decoded(method.requestDeserialize, request));
+      const asking = decoded(method.requestDeserialize, request);
+      audited = auditedRequest(method.path, caller, from, asking, view.mayBePaid);
       authoriseCall(role, method.path);
       // A command may have spent a partition in a socket's buffer, while its cancellation was lost or its deadline passed.
       if (method.path === TICKETS.execute.path && !liveness.isInContact(peer))

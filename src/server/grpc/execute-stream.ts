@@ -2,7 +2,7 @@
 
 import type { BatchStream, TakeBatch } from '../../edge/grpc/batch-streams.js';
 import { decodeRequest, type HandlerParts } from '../../edge/grpc/method-handlers.js';
-import { type AuditedAct, auditedCommand, resultOf } from '../../edge/identity/audit.js';
+import { type AuditedAct, auditedCommand, auditLine } from '../../edge/identity/audit.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { TICKETS } from '../../proto/services.js';
@@ -83,9 +83,10 @@ class CommandsOfStream {
    */
   #auditedAmong(commands: readonly pb.SequencedCommand.$Properties[]): Map<number, AuditedAct> | undefined {
     const { caller, from } = this.stream;
+    const isPaid = this.parts.isPaid();
     let found: Map<number, AuditedAct> | undefined;
     for (const { sequence, command, routed } of commands) {
-      const act = auditedCommand(caller, from, command ?? EMPTY, routed?.buyer ?? '', routed);
+      const act = auditedCommand(caller, from, command ?? EMPTY, routed?.buyer ?? '', routed, isPaid);
       if (act === undefined) continue;
       found ??= new Map();
       found.set(sequence ?? 0, act);
@@ -108,7 +109,7 @@ class CommandsOfStream {
   #audit(acts: ReadonlyMap<number, AuditedAct>, outcomes: readonly pb.Outcome.$Properties[]): void {
     for (const outcome of outcomes) {
       const act = acts.get(outcome.sequence ?? 0);
-      if (act) this.parts.audit(Object.assign(act, { result: resultOf(outcome) }));
+      if (act) this.parts.audit(auditLine(act, outcome));
     }
   }
 
@@ -121,7 +122,7 @@ class CommandsOfStream {
     const failure = failureFromError(admission.refuse('sale', refused.length));
     for (const { command, buyer } of unusual) {
       const act = auditedCommand(caller, from, command, buyer);
-      if (act) audit({ ...act, result: resultOf({ failure }) });
+      if (act) audit(auditLine(act, { failure }));
     }
     this.parts.refused(refused.length);
     for (let at = 0; at < refused.length; at += OUTCOMES_PER_MESSAGE) {

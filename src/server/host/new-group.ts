@@ -4,6 +4,7 @@ import type { pb } from '../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import { salesToWire } from '../../proto/placement-names.js';
 import { levelToWire, ROWS_FORMAT } from '../../proto/versions.js';
+import { trustedAgenciesToWire } from '../../rules/orders/sellers.js';
 import type { PlacedGroup } from '../../shard/descriptor.js';
 import type { GroupSeed } from '../../store/state/group-meta.js';
 import type { NodeConfig } from './node-config.js';
@@ -56,4 +57,5 @@ export const bootstrapOf = ({ sales = 'open', ...config }: NodeConfig): pb.Boots
   defaultAckQuorum: config.defaultAckQuorum,
   level: levelToWire(config.versions.level),
   ...(sales !== 'open' && { sales: salesToWire(sales) }),
+  ...trustedAgenciesToWire(config.trustedAgencies),
 });

@@ -40,7 +40,8 @@ export interface ListenerReport {
 
 export interface ToListener {
   listen(address: string): void;
-  peerTime(wallMs: number): void;
+  /** @param isPaid whether the sales mode may be `paid` */
+  cluster(peersWallMs: number, isPaid: boolean): void;
   serving(isServing: boolean, isCutOff: boolean): void;
   tls(material: TlsMaterial): void;
   tokenKeys(keys: readonly KeyObject[]): void;

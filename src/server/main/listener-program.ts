@@ -73,6 +73,7 @@ function securityOf(first: NonNullable<ListenerSetup['credentials']>): ClientSec
 
 const calls = new CallMetrics();
 let refusedCommands = 0;
+let isPaid = true;
 const admission = new Admission({
   limits,
   nowMs: env.clock.monotonicMs,
@@ -90,6 +91,7 @@ const server = new ClientServer({
     refusedCommands += commands;
   },
   audit: rateLimitRefusals(env, (line) => write('audit', line)),
+  isPaid: () => isPaid,
   security: credentials && securityOf(credentials),
 });
 
@@ -121,7 +123,10 @@ async function listen(address: string): Promise<void> {
 mailbox.read<Omit<ToListener, 'tls' | 'tokenKeys' | 'withdrawals'>>({
   listen: (address) => void listen(address),
   serving: (isServing, isCutOff) => server.setServing(isServing, isCutOff),
-  peerTime: (wallMs) => peerTime.report(wallMs),
+  cluster(peersWallMs, mayBePaid) {
+    peerTime.report(peersWallMs);
+    isPaid = mayBePaid;
+  },
   report: () => void report().then((made) => write('reported', made)),
   drain: () => void server.stop().then(() => write('drained')),
   // Wait one turn of the event loop, because calls that the node has just ended send their audit lines during this turn.

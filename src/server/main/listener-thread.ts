@@ -126,9 +126,9 @@ export class ListenerThread {
     );
   }
 
-  /** Reports the peers' time, by which the listener also checks tokens and certificates. */
-  setPeerTime(wallMs: number): void {
-    this.#write('peerTime', wallMs);
+  /** Reports the peers' time, by which the listener also checks credentials, and whether the sales mode may be `paid`. */
+  setCluster(peersWallMs: number, isPaid: boolean): void {
+    this.#write('cluster', peersWallMs, isPaid);
   }
 
   /** Sets the status that grpc.health.v1 reports for the node and each of its services. */

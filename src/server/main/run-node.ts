@@ -78,6 +78,8 @@ export interface ServedNode {
   isCutOff?(): boolean;
   /** The time by this node's clock or, if that is suspect, by its peers' clocks. */
   peersWallMs?(): number;
+  /** Whether the sales mode is `paid`, or is not known yet. */
+  mayBePaid?(): boolean;
   stats?(): ScrapedStats | undefined;
 }
 
@@ -333,7 +335,10 @@ class NodeRun {
   #watchReadiness(): void {
     if (this.#phase !== 'running') return;
     this.#clients.setServing(this.#notReady() === undefined, this.#node.isCutOff?.() ?? false);
-    this.#clients.setPeerTime(this.#node.peersWallMs?.() ?? this.env.clock.wallMs());
+    this.#clients.setCluster(
+      this.#node.peersWallMs?.() ?? this.env.clock.wallMs(),
+      this.#node.mayBePaid?.() ?? false,
+    );
     this.#readinessTimer = this.env.clock.after(READINESS_MS, () => this.#watchReadiness());
   }
 
@@ -417,6 +422,7 @@ export function nodeConfig({ config, nodeId, clusterId, directory, version }: Ru
     defaultReplicas: config.cluster.replicas,
     defaultAckQuorum: config.cluster.ackQuorum,
     sales: config.cluster.sales,
+    trustedAgencies: config.cluster.trustedAgencies,
     limits: hostLimits(config.limits, cacheSizeOf(config, nodeId, processMemory()).bytes),
   };
 }

@@ -8,32 +8,46 @@ import { renderFacts, renderTable, right } from '../../output/table.js';
 
 const AMOUNTS = ['received', 'refunded', 'net'] as const;
 
-export const cashJson = ({ runs, money, undatedOrders }: CashReport): Record<string, Json> => ({
+export const cashJson = ({ runs, money, sellers, undatedOrders }: CashReport): Record<string, Json> => ({
   runs: runs.map((each) => ({ ...each.run, money: each.money.map((sums) => ({ ...sums })) })),
   money: money.map((sums) => ({ ...sums })),
+  sellers: sellers.map(({ soldBy, money: own }) => ({ soldBy, money: own.map((sums) => ({ ...sums })) })),
   undatedOrders,
 });
 
-export function cashCsv({ runs }: CashReport, { terminal }: Invocation): string {
-  const rows = runs.flatMap(({ run, money }) =>
-    money.map((sums) => [
-      run.line,
-      run.train,
-      { value: run.date },
-      sums.currency,
-      ...AMOUNTS.map((name) => amountCell(sums[name], sums.currency)),
-    ]),
-  );
-  return renderCsv(['line', 'train', 'date', 'currency', ...AMOUNTS], rows, terminal.outIsTty);
+/** Returns one row for each currency of each seller or run. */
+const rowsOf = ({ runs, sellers }: CashReport, perSeller: boolean) =>
+  (perSeller
+    ? sellers.map(({ soldBy, money }) => ({ labels: [soldBy], money }))
+    : runs.map(({ run, money }) => ({ labels: [run.line, run.train, run.date], money }))
+  ).flatMap(({ labels, money }) => money.map((sums) => ({ labels, sums })));
+
+export function cashCsv(report: CashReport, perSeller: boolean, { terminal }: Invocation): string {
+  const columns = perSeller ? ['soldBy'] : ['line', 'train', 'date'];
+  const rows = rowsOf(report, perSeller).map(({ labels, sums }) => [
+    ...labels.map((value, at) => (columns[at] === 'date' ? { value } : value)),
+    sums.currency,
+    ...AMOUNTS.map((name) => amountCell(sums[name], sums.currency)),
+  ]);
+  return renderCsv([...columns, 'currency', ...AMOUNTS], rows, terminal.outIsTty);
 }
 
-export function cashText(heading: string, report: CashReport, { colours, terminal }: Invocation): string {
+export function cashText(
+  heading: string,
+  report: CashReport,
+  perSeller: boolean,
+  { colours, terminal }: Invocation,
+): string {
   const amount = (sums: CashTotals, name: (typeof AMOUNTS)[number]): string =>
     formatAmount(sums[name], sums.currency);
-  const rows = report.runs.flatMap(({ run, money }) =>
-    money.map((sums) => [run.line, run.train, run.date, ...AMOUNTS.map((name) => amount(sums, name))]),
-  );
-  const columns = ['LINE', 'TRAIN', 'DATE', ...AMOUNTS.map((name) => right(name.toUpperCase()))];
+  const rows = rowsOf(report, perSeller).map(({ labels, sums }) => [
+    ...labels,
+    ...AMOUNTS.map((name) => amount(sums, name)),
+  ]);
+  const columns = [
+    ...(perSeller ? ['SOLD BY'] : ['LINE', 'TRAIN', 'DATE']),
+    ...AMOUNTS.map((name) => right(name.toUpperCase())),
+  ];
   const table = rows.length === 0 ? '' : `${renderTable(columns, rows, colours)}\n`;
   const facts = AMOUNTS.map(
     (name) => [name, report.money.map((sums) => amount(sums, name)).join(', ') || '0'] as const,

@@ -1,12 +1,12 @@
-/** `railkv report`: a day's tickets, revenue, refunds and load factors, or its cash book, for each run and in total. */
+/** `railkv report`: a day's tickets, revenue, refunds and load factors, or its cash book, for each run or seller and in total. */
 import { type Command, Option } from '@commander-js/extra-typings';
 import {
   type CashPeriod,
   formatAmount,
   type Load,
   type MoneyTotals,
-  type RunReport,
   type SalesReport,
+  type SalesTotals,
 } from '../../../client/index.js';
 import { DAY_MS } from '../../../rules/dates.js';
 import { plural } from '../../../text/format.js';
@@ -23,7 +23,7 @@ import { dayOf, readRuns } from './reading-runs.js';
 
 const LINES_NAMED_MAX = 5;
 
-const NOTES = `A report by travel or sale shows the orders as they are now, so a later refund changes it. A report by cash shows the money that was received and refunded on the day. Revenue is the fares of the sold tickets plus the fees that were kept from refunded ones. LOAD is the share of seats sold, weighted by running time, and PEAK is that share on the fullest segment. The table leaves out runs without tickets or money; JSON and CSV have them. Archived runs are not included, and a warning says so. The command needs the role staff, operator or service.`;
+const NOTES = `A report by travel or sale shows the orders as they are now, so a later refund changes it. A report by cash shows the money that was received and refunded on the day. Revenue is the fares of the sold tickets plus the fees that were kept from refunded ones. LOAD is the share of seats sold, weighted by running time, and PEAK is that share on the fullest segment. The table leaves out runs without tickets or money; JSON and CSV have them. Archived runs are not included, and a warning says so. The command needs the role staff, operator or service. An agency may run it too, and gets only its own sales.`;
 
 export function addReport(parent: Command, cli: Cli) {
   const own = parent
@@ -38,11 +38,12 @@ export function addReport(parent: Command, cli: Cli) {
         .choices(['travel', 'sale', 'cash'])
         .default('travel'),
     )
-    .option('--line <line>', 'only this line');
+    .option('--line <line>', 'only this line')
+    .option('--per-seller', 'give the table or the CSV a row for each seller, instead of each run');
   const lines = [
     'railkv report --date tomorrow',
     'railkv report --by sale --line jinghu',
-    'railkv report --by cash',
+    'railkv report --by cash --per-seller',
     'railkv report --date 2026-12-01 -o csv > 2026-12-01.csv',
   ];
   const command = csvOutputOption(connectionOptions(timezoneOption(own)));
@@ -53,7 +54,7 @@ export function addReport(parent: Command, cli: Cli) {
 
 async function report(values: OptionsOf<typeof addReport>, invocation: Invocation): Promise<Result> {
   checkDate(values.date);
-  const { by, line } = values;
+  const { by, line, perSeller = false } = values;
   const isCsv = values.output === 'csv';
   const client = await invocation.client();
   const { date, timezone } = await dayOf(client, values.date, line, invocation);
@@ -64,7 +65,7 @@ async function report(values: OptionsOf<typeof addReport>, invocation: Invocatio
     );
     const heading = `money moved on ${date} (${timezone})`;
     return {
-      human: isCsv ? cashCsv(cash, invocation) : cashText(heading, cash, invocation),
+      human: isCsv ? cashCsv(cash, perSeller, invocation) : cashText(heading, cash, perSeller, invocation),
       aside: archivedWarning(cash.archivedLines) + undatedWarning(cash),
       json: { date, by, timezone, ...cashJson(cash), archivedLines: [...cash.archivedLines] },
     };
@@ -73,7 +74,9 @@ async function report(values: OptionsOf<typeof addReport>, invocation: Invocatio
   const sales = await readRuns(line, invocation, (options) => client.staff.report({ ...options, ...period }));
   const heading = by === 'travel' ? `travel on ${date}` : `orders placed on ${date} (${timezone})`;
   return {
-    human: isCsv ? csvOf(sales, invocation) : textOf(heading, sales, invocation),
+    human: isCsv
+      ? (perSeller ? sellersCsv : csvOf)(sales, invocation)
+      : textOf(heading, sales, perSeller, invocation),
     aside: archivedWarning(sales.archivedLines) || (sales.runs.length === 0 ? `no run has ${heading}\n` : ''),
     json: { date, by, timezone, ...reportJson(sales), archivedLines: [...sales.archivedLines] },
   };
@@ -96,7 +99,7 @@ function localDay(date: string, timezone: string): CashPeriod {
   return { fromMs, untilMs };
 }
 
-function reportJson({ runs, totals, load }: SalesReport): Record<string, Json> {
+function reportJson({ runs, totals, sellers, load }: SalesReport): Record<string, Json> {
   return {
     runs: runs.map(({ run, money, segments, load: own, ...counts }) => ({
       ...run,
@@ -106,6 +109,7 @@ function reportJson({ runs, totals, load }: SalesReport): Record<string, Json> {
       segments: segments.map((each) => ({ ...each })),
     })),
     totals: { ...totals, money: totals.money.map((each) => ({ ...each })) },
+    sellers: sellers.map((seller) => ({ ...seller, money: seller.money.map((each) => ({ ...each })) })),
     load: load === undefined ? null : { ...load },
   };
 }
@@ -158,7 +162,26 @@ function csvOf({ runs }: SalesReport, { terminal }: Invocation): string {
   return renderCsv(columns, rows, terminal.outIsTty);
 }
 
-function textOf(heading: string, report: SalesReport, { colours, terminal }: Invocation): string {
+/** Has one row for each seller and currency, and the ticket counts only in a seller's first row. */
+function sellersCsv({ sellers }: SalesReport, { terminal }: Invocation): string {
+  const counts = [...COUNTS, 'waiting'] as const;
+  const rows = sellers.flatMap((each) =>
+    (each.money.length > 0 ? each.money : [undefined]).map((amounts, at): CsvCell[] => [
+      each.soldBy,
+      ...counts.map((name) => (at === 0 ? each[name] : undefined)),
+      amounts?.currency,
+      ...AMOUNTS.map((name) => amounts && amountCell(amounts[name], amounts.currency)),
+    ]),
+  );
+  return renderCsv(['soldBy', ...counts, 'currency', ...AMOUNTS], rows, terminal.outIsTty);
+}
+
+function textOf(
+  heading: string,
+  report: SalesReport,
+  perSeller: boolean,
+  { colours, terminal }: Invocation,
+): string {
   const { runs, totals, load } = report;
   const cancelled = runs.filter((each) => each.cancelled).length;
   const facts: (readonly [string, string])[] = [
@@ -172,33 +195,38 @@ function textOf(heading: string, report: SalesReport, { colours, terminal }: Inv
       ? []
       : [['load', `${percentOf(load, 'factor')}, fullest segment ${percentOf(load, 'peak')}`] as const]),
   ];
-  const busy = runs.filter(({ sold, held, refunded, money }) => sold + held + refunded + money.length > 0);
-  const numbers = [
-    'SOLD',
-    'REFUNDED',
-    'HELD',
-    'REVENUE',
-    'REFUNDS',
-    ...(load === undefined ? [] : ['LOAD', 'PEAK']),
-  ];
-  const columns = ['LINE', 'TRAIN', 'DATE', ...numbers.map(right)];
-  const rows = busy.map((each) => rowOf(each).slice(0, columns.length));
-  const table = busy.length === 0 ? '' : `${renderTable(columns, rows, colours)}\n`;
+  const [columns, rows] = perSeller ? sellerTable(report) : runTable(report);
+  const table = rows.length === 0 ? '' : `${renderTable(columns, rows, colours)}\n`;
   return `${table}${colours.bold(heading)}\n${renderFacts(facts, colours, terminal.columns)}`;
 }
 
-function rowOf({ run, cancelled, sold, refunded, held, money, load }: RunReport): string[] {
+type Table = [columns: Parameters<typeof renderTable>[0], rows: string[][]];
+
+const FIGURES = ['SOLD', 'REFUNDED', 'HELD', 'REVENUE', 'REFUNDS'];
+
+function figuresOf({ sold, refunded, held, money }: SalesTotals): string[] {
   const amounts = (name: 'revenue' | 'refunds'): string =>
     money.map((each) => formatAmount(each[name], each.currency)).join(', ') || '-';
+  return [...[sold, refunded, held].map(String), amounts('revenue'), amounts('refunds')];
+}
+
+const sellerTable = ({ sellers }: SalesReport): Table => [
+  ['SOLD BY', ...[...FIGURES, 'NO PRICE'].map(right)],
+  sellers.map((each) => [each.soldBy, ...figuresOf(each), String(each.unpriced)]),
+];
+
+function runTable({ runs, load }: SalesReport): Table {
+  const busy = runs.filter(({ sold, held, refunded, money }) => sold + held + refunded + money.length > 0);
+  const ratios = load === undefined ? [] : (['factor', 'peak'] as const);
   return [
-    run.line,
-    cancelled ? `${run.train} (cancelled)` : run.train,
-    run.date,
-    ...[sold, refunded, held].map(String),
-    amounts('revenue'),
-    amounts('refunds'),
-    percentOf(load, 'factor'),
-    percentOf(load, 'peak'),
+    ['LINE', 'TRAIN', 'DATE', ...[...FIGURES, ...(load ? ['LOAD', 'PEAK'] : [])].map(right)],
+    busy.map((each) => [
+      each.run.line,
+      each.cancelled ? `${each.run.train} (cancelled)` : each.run.train,
+      each.run.date,
+      ...figuresOf(each),
+      ...ratios.map((name) => percentOf(each.load, name)),
+    ]),
   ];
 }
 

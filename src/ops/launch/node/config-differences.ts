@@ -2,6 +2,7 @@
 
 import type { Cluster, NodePicture } from '../../../client/index.js';
 import { compareText } from '../../../env/sorted.js';
+import { trustCommand } from '../../../health/agencies.js';
 import { type Descriptor, formatLabels, labelsOf, stateOf } from '../../../health/node-state.js';
 import { salesModeName } from '../../../proto/placement-names.js';
 import { shellWord } from '../../../text/shell-word.js';
@@ -48,6 +49,14 @@ export function differencesOf(
       file: sales,
       cluster: cluster.sales,
       next: `write ${salesModeName(cluster.sales)} into the file, because the setting applies only to a new cluster; or change this cluster: railkv sales ${salesModeName(sales)}`,
+    });
+  const trusted = config.cluster.trustedAgencies && [...new Set(config.cluster.trustedAgencies)].sort();
+  if (trusted !== undefined && trusted.join(' ') !== cluster.trustedAgencies?.join(' '))
+    found.push({
+      where: 'cluster.trustedAgencies',
+      file: `[${trusted.join(', ')}]`,
+      cluster: cluster.trustedAgencies ? `[${cluster.trustedAgencies.join(', ')}]` : '-',
+      next: `correct the file, because the setting applies only to a new cluster; or change this cluster: ${trustCommand(trusted)}`,
     });
   for (const node of config.nodes) found.push(...ofNode(node, held.get(node.id)));
   for (const [id, node] of held)

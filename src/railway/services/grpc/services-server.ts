@@ -30,6 +30,7 @@ import {
   STREAMED_CALLS,
 } from '../../../proto/services.js';
 import type { WithdrawalSummary } from '../../../proto/withdrawal-summary.js';
+import type { SalesPolicy } from '../../../rules/orders/sellers.js';
 import type { Rooms } from '../rooms/rooms.js';
 import type {
   Fault,
@@ -58,6 +59,8 @@ export interface ServicesServerParts extends CallListenerParts {
   readonly refusal?: (needs: 'nodes' | 'provider') => RailkvError | undefined;
   /** Returns the credential report of the process. */
   readonly credentials?: (() => CredentialReport) | undefined;
+  /** Reads the sales mode and the trusted agencies. */
+  readonly salesPolicy?: () => Promise<SalesPolicy>;
   readonly withdrawn?: (() => WithdrawalSummary) | undefined;
 }
 
@@ -71,7 +74,7 @@ export class ServicesServer {
     private readonly parts: ServicesServerParts,
     { orders, payments, notifications, rooms, itineraries }: ServedHere,
   ) {
-    this.#settlements = new SettlementLimit(parts.env.clock);
+    this.#settlements = new SettlementLimit(parts.env.clock, parts.salesPolicy);
     const names = [
       ...(orders ? ['railkv.v1.Orders'] : []),
       ...(orders && rooms ? ['railkv.v1.Rooms'] : []),

@@ -21,3 +21,17 @@ it.each([ORDERS.cancel, ORDERS.refund, PAYMENTS.begin, PAYMENTS.look])(
     limit.admit(method, ALICE);
   },
 );
+
+it('limits a confined agency over all its customers, and no trusted one', async () => {
+  const limit = new SettlementLimit({ monotonicMs: () => 0 }, async () => ({
+    sales: 'paid',
+    trustedAgencies: ['south'],
+  }));
+  const flood = (id: string) => {
+    for (let call = 0; call < 200; call++) limit.admit(ORDERS.cancel, { id, role: 'agency' });
+  };
+  flood('south');
+  await Promise.resolve();
+  flood('south');
+  expect(() => flood('north')).toThrow(expect.objectContaining({ reason: 'RATE_LIMITED' }));
+});

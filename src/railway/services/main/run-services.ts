@@ -243,6 +243,7 @@ class ServicesRun {
         env,
         clusterId,
         admission: this.#admission,
+        salesPolicy: () => railkv.cluster.describe(),
         limits: { ...options.limits, clientConnections: this.#fitConnections() },
         ended: (path, reason, elapsedMs) => {
           this.#metrics.callEnded(path, reason, elapsedMs);

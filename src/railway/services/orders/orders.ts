@@ -5,7 +5,7 @@
 
 import type { CallOptions, Order, RailkvClient, SavedPassenger } from '../../../client/index.js';
 import { orderFrom } from '../../../client/tickets/ticket-results.js';
-import { actingFor } from '../../../edge/identity/acting-for.js';
+import { actingFor, soldByOf } from '../../../edge/identity/acting-for.js';
 import { describe } from '../../../env/describe.js';
 import type { Clock, Logger } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
@@ -441,13 +441,14 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
     return await this.options.railkv.tickets.order(reference ?? '', { ...call, read: 'linearizable' });
   }
 
-  /** Returns the options of the commands that change an order. The node adds the seller to its audit record of each command. */
+  /** Returns the options of the commands that change an order. They tell the node on whose behalf each command is sent. */
   #change(
     caller: Caller,
-    { buyer }: { readonly buyer?: string | null },
+    { buyer, soldBy }: { readonly buyer?: string | null; readonly soldBy?: string | null },
     deadlineMs: number,
-  ): CallOptions & { readonly auditSeller: string } {
-    return { ...this.#call(deadlineMs), auditSeller: actingFor(caller, buyer).seller };
+  ): CallOptions & { readonly auditSeller: string; readonly soldBy: string } {
+    const auditSeller = actingFor(caller, buyer).seller;
+    return { ...this.#call(deadlineMs), auditSeller, soldBy: soldByOf(caller, buyer, soldBy) };
   }
 
   #call(deadlineMs: number): CallOptions {

@@ -3,7 +3,7 @@
  * Visitors sign in at the identity provider if there is one, with a token if the cluster is secure, and otherwise not at all.
  */
 import type { Context } from 'hono';
-import { actingFor, ownBuyerId } from '../../../edge/identity/acting-for.js';
+import { actingFor, ownBuyerId, soldByOf } from '../../../edge/identity/acting-for.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { RESELLERS } from '../../../proto/roles.js';
 import type { Buyer, Gateway, Identity } from '../gateway.js';
@@ -54,7 +54,7 @@ export function shopIdentity(
         if (verifyToken === undefined) return await local.buyerOfHeaders(context);
         const { method, path } = context.req;
         const buyer = limits.admit(method, buyerOfToken(context, verifyToken));
-        // The order service sees only the gateway as its caller, so this log line is the only record of which seller acted.
+        // The order service sees only the gateway as its caller, so only this log line has the seller of every request.
         if (buyer.seller !== undefined && !isSafeMethod(method))
           gateway.log
             .child({}, { level: 'info' })
@@ -84,5 +84,6 @@ function buyerOfToken(context: Context, verify: VerifyToken): Buyer {
     );
   const { caller: id, role } = claimsOf(token, verify, ['buyer', ...RESELLERS]);
   const name = actingFor({ id, role }, context.req.header(BUYER_HEADER)).caller;
-  return role === 'buyer' ? { name } : { name, seller: id };
+  const soldBy = soldByOf({ id, role }, name, '');
+  return role === 'buyer' ? { name, soldBy } : { name, seller: id, soldBy };
 }

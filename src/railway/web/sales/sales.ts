@@ -25,6 +25,7 @@ import { isLoopback } from '../../../edge/address.js';
 import type { Work } from '../../../proto/services.js';
 import { DOCUMENT_SHAPE } from '../../../rules/orders/passenger-document.js';
 import { isPassOf } from '../../../rules/orders/room-pass.js';
+import { SHOP } from '../../../rules/orders/sellers.js';
 import { readJourney } from '../../sales/booking/journey.js';
 import { orderIdOf, referenceOfOrderId, tripOfOfferId } from '../../sales/ids.js';
 import { awaitsProvider, type ReadOrder, viewOrder } from '../../sales/order-view.js';
@@ -287,7 +288,11 @@ export class Sales {
   ): Promise<BuyerOrder> {
     const { orders } = this.gateway.railkv;
     const refund = () =>
-      orders.refund(referenceOfOrderId(id), { back: amount }, selection(buyer, passengers));
+      orders.refund(
+        referenceOfOrderId(id),
+        { back: amount },
+        { ...selection(buyer, passengers), ...sellerOption(buyer) },
+      );
     try {
       return this.#view(await refundOnce(passengers, refund, () => this.order(buyer, id)));
     } catch (error) {
@@ -343,6 +348,7 @@ export class Sales {
           key,
           retry: true,
           buyer: buyer.name,
+          ...sellerOption(buyer),
           ...(allowed && { passes: passesByRoom(allowed) }),
         });
       });
@@ -403,3 +409,6 @@ const trainOf = ({ offer, class: seatClass, seats }: Ride): TrainChoice & { read
   class: seatClass,
   ...(seats && { seats }),
 });
+
+/** The option with which the SDK passes on the seller of a call. It is not in the SDK's public types. */
+const sellerOption = ({ soldBy = SHOP }: Buyer): object => ({ soldBy });

@@ -182,7 +182,7 @@ ${order.waiting && fact(texts.waitsUntil, format.moment(view.fromZone, order.wai
 ${fact(texts.departs, format.moment(view.fromZone, order.departureMs))}${fact(texts.arrives, format.moment(view.toZone, order.arrivalMs))}</dl></section>
 ${ticketForm(page, order, view)}${checkForm(page, order, view)}${waitlistForm(page, view)}${undoForm(page, view)}${await linkedOrders(page, railkv, order)}</div>
 <section class="card stack"><h2>${texts.payment}</h2>${payments(page, view)}
-<dl class="stack hint">${fact(texts.placed, format.moment(view.fromZone, order.createdMs))}${fact(texts.reference, referenceMarkup(order.reference))}${fact(texts.buyer, order.buyer)}</dl></section>
+<dl class="stack hint">${fact(texts.placed, format.moment(view.fromZone, order.createdMs))}${fact(texts.reference, referenceMarkup(order.reference))}${fact(texts.buyer, order.buyer)}${order.soldBy && fact(texts.soldBy, order.soldBy)}</dl></section>
 </div>`;
   return page.render(title, content, failure ? statusOf(failure) : 200);
 }

@@ -337,6 +337,7 @@ export const TEXTS_IN = byLanguage({
   waitsUntil: both('Waits until', '候补截止时间'),
   forwarded: both('Used for linked orders', '已用于关联订单'),
   buyer: both('Buyer', '购票账户'),
+  soldBy: both('Sold by', '售票方'),
 
   // Refunds
   refundSelected: both('Refund the selected tickets', '退所选车票'),

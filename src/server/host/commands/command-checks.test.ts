@@ -34,22 +34,6 @@ describe('a leader', () => {
     ]);
   });
 
-  it('sells to buyers only if no payment is required, and waits until it knows that', () => {
-    const selling = (revision: number, sales: string, addresses: string[] = []): CommandChecks =>
-      checksOf({ config: { nodeId: 'n1' }, view: { revision, sales } }, { consumers: { addresses } });
-    const buyer = { role: 'buyer', seller: '' } as const;
-    const buying = { purchase: {} };
-    expect(selling(7, 'told').paymentBlocker(true, buyer, buying)).toBeUndefined();
-    expect(selling(7, 'paid', ['a:1', 'b:1']).paymentBlocker(true, buyer, { confirm: {} })).toMatchObject({
-      reason: 'PAYMENT_REQUIRED',
-      metadata: { services: 'a:1,b:1' },
-    });
-    expect(selling(7, 'paid').paymentBlocker(true, buyer, { cancel: {} })).toBeUndefined();
-    expect(selling(7, 'paid').paymentBlocker(true, { role: 'seller', seller: 's' }, buying)).toBeUndefined();
-    expect(selling(0, 'open').paymentBlocker(true, buyer, buying)).toMatchObject({ reason: 'NO_LEADER' });
-    expect(selling(0, 'open').paymentBlocker(false, buyer, buying)).toBeUndefined();
-  });
-
   it('publishes no run whose rules an older replica would drop', () => {
     const plain = { stops: [{ station: 'A' }, { station: 'B' }] };
     const ruled = { stops: [{ station: 'A', boarding: pb.StopUse.STOP_USE_NONE }, { station: 'B' }] };

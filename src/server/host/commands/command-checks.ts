@@ -23,9 +23,12 @@ import { lossOf } from '../replica/host-row.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { respondingVoters } from '../replica/responding-voters.js';
 import { siblingRoutes } from '../replica/siblings.js';
+import { PaymentChecks } from './payment-checks.js';
 import { appendRefusal, newDataRefusal, type SpaceView } from './space-check.js';
 
 export class CommandChecks {
+  readonly payments: PaymentChecks;
+
   constructor(
     private readonly node: NodeView & SpaceView,
     private readonly ownCondition: { readonly can: Capabilities },
@@ -38,7 +41,9 @@ export class CommandChecks {
         notifiersBelow(level: number): readonly string[];
       };
     },
-  ) {}
+  ) {
+    this.payments = new PaymentChecks(node, outbox, (action) => this.#placementUnknown(action));
+  }
 
   /** Returns the reason why a leader must not propose commands now, or undefined if it may. */
   blocker(replica: HostedReplica): RailkvError | undefined {
@@ -177,47 +182,8 @@ export class CommandChecks {
   }
 
   /**
-   * Rejects a buyer's direct purchase or confirmation if the sales mode is `paid`, because buyers must then use the order
-   * service.
-   *
-   * Without TLS every caller has the role `operator` (administrator). A caller with that role therefore also counts as a buyer if
-   * it gives no fares and acts for no other user. It can avoid this by setting `noPrice`, which declares that the sale
-   * deliberately has no price.
-   * @param notes whether the group's orders record their changes for notifications, as they do in every sales mode except `open`.
-   *   After a restart, this is the only hint of the sales mode until the node has received the state of group 0.
-   */
-  paymentBlocker(
-    notes: boolean,
-    {
-      role,
-      seller,
-      noPrice,
-    }: { readonly role: CallerRole; readonly seller: string; readonly noPrice?: boolean },
-    { purchase, confirm }: pb.Command.$Properties,
-  ): RailkvError | undefined {
-    const { revision, sales } = this.node.view;
-    const mayBePaid = revision > 0 ? sales === 'paid' : notes;
-    if (!mayBePaid || !(purchase ?? confirm)) return undefined;
-    const isBuyer =
-      role === 'buyer' ||
-      (role === 'operator' && seller === '' && noPrice !== true && (purchase?.fares ?? []).length === 0);
-    if (!isBuyer) return undefined;
-    if (revision === 0) return this.#placementUnknown('determine whether tickets require payment');
-    const { addresses } = this.outbox.consumers;
-    const where =
-      addresses.length === 0
-        ? "no order service is connected: try again later, or contact the cluster's operator"
-        : `it is at ${addresses.join(', ')}`;
-    return new RailkvError(
-      'PAYMENT_REQUIRED',
-      `tickets of this cluster are sold by its order service, which sets their price; ${where}`,
-      { metadata: { services: addresses.join(',') } },
-    );
-  }
-
-  /**
    * Returns the reason why a purchase may not create a new order, if any. It does not apply to the retry of a stored order.
-   * @param notes as in `paymentBlocker`. Only a group whose orders record their changes can have a waiting room.
+   * @param notes as in `PaymentChecks.check`. Only a group whose orders record their changes can have a waiting room.
    * @throws RailkvError NO_LEADER if the node does not know the waiting rooms yet
    */
   purchaseBlocker(

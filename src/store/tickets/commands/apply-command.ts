@@ -66,7 +66,7 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
   if (mayBeForgotten(at, decoded, kind, notAfterMs))
     return { requestId, position, ...refuseForgotten(at.state.forgottenMs) };
 
-  const { caller } = decoded;
+  const { caller, soldBy, isConfined } = decoded;
   const { state, nowMs, group, index, events, rules, needsAnswers, countOrder } = at;
   // Copied field by field, because an object spread here took a quarter of the time of applying a purchase.
   const applying: ApplyingCommand = {
@@ -79,6 +79,8 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
     needsAnswers,
     countOrder,
     caller,
+    soldBy,
+    isConfined,
     requestId,
     notAfterMs,
     hash,

@@ -25,6 +25,9 @@ export interface Applying {
 /** The context of one command whose fields, key range and request id have been checked. */
 export interface ApplyingCommand extends Applying {
   readonly caller: string;
+  /** See `Sender`. */
+  readonly soldBy: string;
+  readonly isConfined: boolean;
   readonly requestId: string;
   readonly notAfterMs: number;
   readonly hash: CommandHash;

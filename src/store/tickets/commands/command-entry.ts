@@ -18,6 +18,10 @@ export interface Sender {
   readonly caller: string;
   /** The seller who acts on behalf of the caller. It is empty if the caller acts directly. */
   readonly seller: string;
+  /** The seller that a new order stores. It is empty or absent if the seller is unknown. */
+  readonly soldBy?: string;
+  /** Whether the command is sent by or for an agency that has only a buyer's rights. */
+  readonly isConfined?: boolean;
 }
 
 export class CommandEntry {
@@ -39,7 +43,7 @@ export class CommandEntry {
    * @param predatesLinks see `DecodedCommand`
    */
   add(
-    { caller, seller }: Sender,
+    sender: Sender,
     bytes: Uint8Array,
     maybeDone: boolean,
     purchase: pb.Command.$Properties | undefined,
@@ -48,6 +52,8 @@ export class CommandEntry {
     const { rangeVersion } = this;
     const rules = rulesOf(this.format);
     const purchases = this.#purchases;
+    const { caller, seller } = sender;
+    const soldBy = (rules.storesSellers && purchase?.purchase && sender.soldBy) || '';
     // The columnar encoding has no fields for chosen seats, passenger kinds, links, waiting times and corrections.
     if (
       purchase?.purchase &&
@@ -57,12 +63,14 @@ export class CommandEntry {
       rules.hasPurchaseColumns &&
       this.#isValid(caller)
     ) {
-      purchases.add(caller, seller, maybeDone, purchase, bytes);
+      purchases.add({ caller, seller, soldBy }, maybeDone, purchase, bytes);
       return;
     }
     const command: pb.EnvelopedCommand.$Properties = { caller, epoch: { rangeVersion }, command: bytes };
     // The field is omitted when it is empty, so that such commands are encoded exactly as older versions encode them.
     if (seller !== '') command.seller = seller;
+    if (soldBy !== '') command.soldBy = soldBy;
+    if (sender.isConfined && rules.storesSellers) command.isConfined = true;
     if (maybeDone && rules.setsTimeBack) command.maybeDone = true;
     if (predatesLinks && rules.hasLinks) command.predatesLinks = true;
     if (purchases.count > 0) command.place = purchases.count;
@@ -163,6 +171,8 @@ function decodeOne(enveloped: pb.EnvelopedCommand.$Properties, format: number): 
     rangeVersion: enveloped.epoch?.rangeVersion ?? 0,
     maybeDone: enveloped.maybeDone ?? false,
     predatesLinks: enveloped.predatesLinks ?? false,
+    soldBy: enveloped.soldBy ?? '',
+    isConfined: enveloped.isConfined ?? false,
     hash: commandHash(bytes),
     command,
     bucket: run === undefined ? undefined : runBucket(run.line ?? '', run.train ?? '', run.date ?? ''),

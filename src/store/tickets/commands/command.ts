@@ -124,6 +124,9 @@ export interface DecodedCommand {
   readonly maybeDone: boolean;
   /** True if this is a command on an order, and its sender does not know linked orders. */
   readonly predatesLinks: boolean;
+  /** See `Sender`. */
+  readonly soldBy: string;
+  readonly isConfined: boolean;
   readonly hash: CommandHash;
   /** Undefined if the command is invalid. */
   readonly command: pb.Command.$Properties | undefined;

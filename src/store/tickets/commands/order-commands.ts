@@ -4,11 +4,12 @@ import { fail } from '../../../env/invariant.js';
 import { commandOrderId } from '../../../proto/commands.js';
 import type { pb } from '../../../proto/index.js';
 import { payerLink, usesLinks } from '../../../rules/orders/order-links.js';
+import { hasDeparted } from '../../../rules/trains/expected-times.js';
 import { requestRow } from '../buckets.js';
 import { PAID, sumOf } from '../orders/money.js';
 import { HELD, type Order, orderState, SOLD } from '../orders/order.js';
 import { transitionFor } from '../orders/order-states.js';
-import { departureOf } from '../orders/order-times.js';
+import { departureOf, journeyOf } from '../orders/order-times.js';
 import { type Result, refuse, refuseSuspended, refuseWith } from '../refusals.js';
 import { isOrder, type OrderRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
@@ -115,7 +116,7 @@ export function refund(at: ApplyingCommand, run: Run, command: pb.Refund.$Proper
   }
   if (tickets.length === 0) fail('a sold order without a sold ticket');
   const refused =
-    (command.evenIfChecked ? undefined : refuseChecked(order, tickets)) ??
+    (command.evenIfChecked ? undefined : (refuseChecked(order, tickets) ?? refuseDeparted(at, run, order))) ??
     oweFor(at, order, tickets, command);
   if (refused !== undefined) return refused;
   applyStep(at, run, record, step ?? fail('a sold ticket has no refund transition'), {
@@ -132,6 +133,13 @@ function refuseChecked({ checks, passengers }: Order, tickets: readonly number[]
   return refuseWith('ALREADY_CHECKED', 'a ticket has been checked, so only an operator can refund it', {
     passenger: passengers[check.ticket]!,
   });
+}
+
+/** A ticket without a price has no refund terms, so a confined agency could otherwise return it after the journey. */
+function refuseDeparted(at: ApplyingCommand, run: Run, order: Order): Result | undefined {
+  if (!at.isConfined || order.money !== undefined) return undefined;
+  if (!hasDeparted(journeyOf(order, true, run.presentPlan, run.delays), at.nowMs)) return undefined;
+  return refuseWith('DEPARTED', "the train has departed, so only the railway's staff can refund its tickets");
 }
 
 /** Records a refund of `owed` for these tickets, and retains the rest of their fares as a fee. @returns a refusal, or undefined */

@@ -13,8 +13,14 @@ import { commandHash } from '../requests/command-hash.js';
 import type { DecodedCommand } from './command.js';
 import { journeyProblem, partyProblem } from './order-rules.js';
 
+interface Buyer {
+  readonly caller: string;
+  readonly seller: string;
+  readonly soldBy: string;
+}
+
 export class PurchaseColumns {
-  readonly #buyers: pb.Purchases.Buyer.$Properties[] = [];
+  readonly #buyers: Buyer[] = [];
   readonly #journeys: pb.Purchase.$Properties[] = [];
   /** Positions in `buyers`. */
   readonly #buyerByName = new Map<string, number>();
@@ -43,16 +49,10 @@ export class PurchaseColumns {
    * @param command a valid purchase
    * @param bytes the encoded command as it was received
    */
-  add(
-    caller: string,
-    seller: string,
-    maybeDone: boolean,
-    command: pb.Command.$Properties,
-    bytes: Uint8Array,
-  ) {
+  add(buyer: Buyer, maybeDone: boolean, command: pb.Command.$Properties, bytes: Uint8Array) {
     const { requestId, notAfterMs, purchase } = command;
     const { passengers, holdMs, fares } = purchase ?? {};
-    this.#buyer.push(this.#buyerAt(caller, seller));
+    this.#buyer.push(this.#buyerAt(buyer));
     this.#journey.push(this.#journeyAt(purchase ?? {}));
     this.#requestId.push(requestId ?? '');
     const { low, high } = commandHash(bytes);
@@ -69,11 +69,12 @@ export class PurchaseColumns {
   }
 
   /** Checks the previous buyer first, because a buyer's purchases usually arrive together. */
-  #buyerAt(caller: string, seller: string): number {
+  #buyerAt(buyer: Buyer): number {
+    const { caller, seller, soldBy } = buyer;
     const last = this.#buyer.at(-1) ?? 0;
     const before = this.#buyers[last];
-    if (before?.caller === caller && before.seller === seller) return last;
-    return kept(this.#buyerByName, `${caller}\0${seller}`, () => this.#buyers.push({ caller, seller }) - 1);
+    if (before?.caller === caller && before.seller === seller && before.soldBy === soldBy) return last;
+    return kept(this.#buyerByName, `${caller}\0${seller}\0${soldBy}`, () => this.#buyers.push(buyer) - 1);
   }
 
   #journeyAt(of: pb.Purchase.$Properties): number {
@@ -194,11 +195,14 @@ export function readPurchases(decoded: pb.Purchases.$Properties, format: number)
     }
     const command = { requestId, notAfterMs: valid(columns.notAfterMs[at]), purchase };
     valid(partyProblem(purchase) === undefined ? command : undefined);
+    const buyer = valid(buyers[columns.buyer[at] ?? -1]);
     return {
-      caller: valid(buyers[columns.buyer[at] ?? -1]).caller ?? '',
+      caller: buyer.caller ?? '',
       rangeVersion,
       maybeDone: columns.maybeDone[at] ?? false,
       predatesLinks: false,
+      soldBy: buyer.soldBy ?? '',
+      isConfined: false,
       hash: { low: valid(columns.hash[2 * at]), high: valid(columns.hash[2 * at + 1]) },
       command,
       bucket,

@@ -82,6 +82,7 @@ export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Pro
     amended: plan.version > 1 ? boughtUnder(plan.version) : undefined,
     choices: hasChoices(wanted) ? wanted.passengers?.map(choiceOf) : undefined,
     revision: at.state.runChanged(run),
+    soldBy: at.soldBy,
   };
   if (exchange?.borrowed) order.borrowed = exchange.borrowed;
   const { rowKey: key, caller, requestId, hash, notAfterMs, group, index } = at;

@@ -54,6 +54,7 @@ export function decodeOrder(row: pb.OrderRow.$Properties): Order {
     amended: row.amended ? decodeAmended(row.amended) : undefined,
     choices: row.choices?.length ? row.choices.map(decodeChoice) : undefined,
     revision: row.revision ?? 0,
+    soldBy: sharedSeller(row.soldBy ?? ''),
   };
   if (row.checks?.length) order.checks = row.checks.map((check) => decodeCheck(check, states.length));
   if (row.links?.length) order.links = row.links.map(linkOf);
@@ -76,6 +77,14 @@ export function decodeOrder(row: pb.OrderRow.$Properties): Order {
   if (row.correctedBy) order.correctedBy = row.correctedBy;
   if (!addsUp(order)) throw damage('an order row whose money does not add up');
   return order;
+}
+
+let lastSeller = '';
+
+/** Lets consecutive orders share the name of their seller, because decoding allocates a string for each. */
+function sharedSeller(name: string): string {
+  if (name !== lastSeller) lastSeller = name;
+  return lastSeller;
 }
 
 const decodeChoice = ({ kind, chosenSeat }: pb.ChoiceRow.$Properties): Choice => ({
@@ -207,6 +216,7 @@ export function encodeOrder(order: Order): pb.OrderRow.$Properties {
     seats: seats as number[],
     states: bytesOf(states),
     revision: order.revision,
+    soldBy: order.soldBy,
   };
   if (money !== undefined) row.money = { ...money, fares: [...money.fares] };
   if (order.amended !== undefined)

@@ -57,6 +57,8 @@ export interface Order extends BoughtJourney {
   readonly choices: readonly Choice[] | undefined;
   /** The revision of the last change, or 0 if there was none since the group began to count revisions. */
   revision: number;
+  /** Who sold the order (see rules/orders/sellers.ts). It is empty if that is unknown. */
+  readonly soldBy: string;
   /** The first check of each ticket that staff have checked. Absent if there is none. */
   checks?: readonly Check[];
   /** Absent if the order has no link. */
@@ -293,6 +295,7 @@ export function describeOrder(
   labelJourney(described, from, to);
   if (order.choices)
     described.tickets?.forEach((ticket, at) => void Object.assign(ticket, order.choices?.[at]));
+  if (order.soldBy !== '') described.soldBy = order.soldBy;
   if (plan.version > 1) described.planVersion = plan.version;
   if (order.waitUntilMs !== undefined) {
     described.waitUntilMs = order.waitUntilMs;

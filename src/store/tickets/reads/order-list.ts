@@ -2,14 +2,17 @@
  * Lists the orders of all buyers of a run, for passenger lists, reports and the archive. Pages follow the keys of the run's rows. An
  * order never moves to another row and every replica has the same rows, so no order is listed twice, whichever replica serves a page.
  */
+
 import { compareText } from '../../../env/sorted.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
+import { sellerOf } from '../../../rules/orders/sellers.js';
 import { fromLatin1, toLatin1 } from '../../latin1.js';
 import type { BucketId, RowKey } from '../../state/bucket.js';
 import { refuseProblem } from '../commands/command.js';
 import { nameProblem } from '../commands/field-rules.js';
 import { describeOrder } from '../orders/order.js';
+import { commandHash } from '../requests/command-hash.js';
 import type { OrderRecord } from '../requests/request-record.js';
 import type { RequestTable } from '../requests/request-table.js';
 import type { TicketMachine } from '../ticket-machine.js';
@@ -32,10 +35,14 @@ export function missingOrderList(
   return missingOrder(machine, { order: { run: run ?? null } });
 }
 
-/** @throws RailkvError RUN_NOT_FOUND */
+/**
+ * @param seller Limits the list to the orders of this seller.
+ * @throws RailkvError RUN_NOT_FOUND
+ */
 export function listOrders(
   { state }: TicketMachine,
   request: pb.ListOrdersRequest.$Properties,
+  seller?: string,
 ): pb.ListOrdersResponse.$Properties {
   const key = request.run ?? {};
   const run = state.runs.get(bucketOf(state.line(key.line ?? ''), key));
@@ -44,10 +51,13 @@ export function listOrders(
     throw new RailkvError('RUN_NOT_FOUND', 'no such run is published: check train and date');
   const { records, next } = request.passengerId
     ? { records: run.requests.liveOrdersOf(request.passengerId), next: '' }
-    : pageAfter(run.requests, toLatin1(request.after ?? new Uint8Array()));
+    : pageAfter(run.requests, toLatin1(request.after ?? new Uint8Array()), seller !== undefined);
   return {
     orders: records
       .filter(({ requestId }) => !request.orderId || requestId === request.orderId)
+      .filter(
+        ({ caller, outcome }) => seller === undefined || sellerOf(caller, outcome.order.soldBy) === seller,
+      )
       .map(({ caller, requestId, outcome }) => ({
         buyer: caller,
         order: describeOrder(run, requestId, outcome.order, plan, 'now'),
@@ -62,17 +72,26 @@ interface Page {
   readonly next: RowKey;
 }
 
-/** Does not use `RequestTable.orderRowsAfter`, because that method skips the ended orders that have a row of their own. */
-function pageAfter(table: RequestTable, cursor: RowKey): Page {
+/**
+ * Does not use `RequestTable.orderRowsAfter`, because that method skips the ended orders that have a row of their own.
+ * @param hidesKeys Whether pages follow the hashes of the keys. A key names a buyer, so one seller must not get another's as its cursor.
+ */
+function pageAfter(table: RequestTable, cursor: RowKey, hidesKeys: boolean): Page {
   const rows = table
     .rowsWith(() => true)
+    .map((row) => ({ row, key: hidesKeys ? hashOf(row.key) : row.key }))
     .filter(({ key }) => key > cursor)
     .sort((a, b) => compareText(a.key, b.key));
   const records: OrderRecord[] = [];
-  for (const [at, row] of rows.entries()) {
+  for (const [at, { row, key }] of rows.entries()) {
     records.push(...table.ordersOf(row));
     const isFull = records.length >= PAGE_ORDERS || at + 1 === PAGE_ROWS_MAX;
-    if (isFull && at + 1 < rows.length) return { records, next: row.key };
+    if (isFull && at + 1 < rows.length) return { records, next: key };
   }
   return { records, next: '' };
+}
+
+function hashOf(key: RowKey): string {
+  const { high, low } = commandHash(fromLatin1(key));
+  return `${high} ${low}`;
 }
