@@ -48,13 +48,19 @@ describe('a program on a secure cluster', () => {
     const forBob = { 'railkv-buyer': 'bob' };
     expect(await program({ ...bearer('alice', 'buyer'), 'x-railkv-caller': 'bob' })).toEqual({
       name: 'alice',
+      soldBy: 'direct',
     });
     expect(await program({ ...bearer('alice', 'buyer'), ...forBob })).toBe('PERMISSION_DENIED');
     expect(await program({ ...bearer('kiosk', 'seller'), ...forBob })).toEqual({
       name: 'bob',
       seller: 'kiosk',
+      soldBy: 'seller:kiosk',
     });
-    expect(await program(bearer('kiosk', 'seller'))).toEqual({ name: 'kiosk', seller: 'kiosk' });
+    expect(await program(bearer('kiosk', 'seller'))).toEqual({
+      name: 'kiosk',
+      seller: 'kiosk',
+      soldBy: 'seller:kiosk',
+    });
     expect(await program({ ...bearer('kiosk', 'seller'), 'railkv-buyer': 'a b' })).toBe('INVALID_REQUEST');
   });
 
@@ -77,7 +83,7 @@ describe('a program on a secure cluster', () => {
     const alice = bearer('alice', 'buyer');
     expect(await admitted({ ...bearer('kiosk', 'seller'), 'railkv-buyer': 'alice' }, 25)).toBe(20);
     expect(await admitted(alice, 12)).toBe(10);
-    expect(await program(alice)).toEqual({ name: 'alice' });
+    expect(await program(alice)).toMatchObject({ name: 'alice' });
     expect(await admitted(bearer('bob', 'buyer'), 1)).toBe(1);
     time.nowMs += 1_000;
     expect(await admitted(alice, 2)).toBe(1);
