@@ -173,6 +173,24 @@ describe('an agency', () => {
     expect(reasonOf(await act('refund', 'o-4', of('south')))).toBe('done');
   });
 
+  it('that was confined just before a crash buys nothing while group 0 has not replayed its log', async () => {
+    await onSale();
+    const { services } = await cluster.waitForLeader(0);
+    const operator = { id: 'olga', role: 'operator' } as const;
+    const set = (settings: pb.PlacementSettings.$Properties) =>
+      cluster.finish(services.operations.setSettings(operator, { settings }, Infinity));
+    await set({ sales: pb.SalesMode.SALES_MODE_PAID });
+    await cluster.run(120_000); // the checkpoint of group 0 has no list
+    await set({ trustedAgencies: { names: ['south'] } });
+    const nodes = cluster.live();
+    for (const node of nodes) node.kill();
+    await cluster.finish(Promise.all(nodes.map((node) => node.start())));
+    await cluster.until(() => nodes.every((node) => node.replica(group) !== undefined), 'the replicas run');
+    nodes[0]!.replica(group)!.campaign();
+    expect(reasonOf(await buy('o-1', of('north')))).toBe('PAYMENT_REQUIRED');
+    expect(reasonOf(await buy('o-2', of('south')))).toBe('done');
+  });
+
   it('lists only the orders that it has sold, and its cursors name no other buyer', async () => {
     ({ cluster, group } = await trainOnSale({}, 70));
     for (let at = 0; at < 300; at += 1) await buy(`o-${at}`, at % 3 === 0 ? of('north') : FOR_ALICE);

@@ -6,7 +6,10 @@ import { PaymentChecks } from './payment-checks.js';
 
 const checksOf = (view: Partial<PlacementView>): PaymentChecks =>
   new PaymentChecks(
-    { view: { revision: 7, sales: 'paid', ...view } as PlacementView },
+    {
+      view: { revision: 7, sales: 'paid', ...view } as PlacementView,
+      host: { get: () => undefined, replicas: () => [] },
+    },
     { consumers: { addresses: ['a:1', 'b:1'] } },
     () => new RailkvError('NO_LEADER', 'not yet'),
   );

@@ -2,6 +2,7 @@
 import { authoriseNoPrice } from '../../../edge/identity/permissions.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
+import { PLACEMENT_GROUP } from '../../../proto/keys.js';
 import type { CallerRole } from '../../../proto/principal.js';
 import { agencyOf, isConfined, sellerOf } from '../../../rules/orders/sellers.js';
 import type { Sender } from '../../../store/tickets/commands/command-entry.js';
@@ -20,7 +21,7 @@ export class PaymentChecks {
   readonly unpaidAgencies = new Set<string>();
 
   constructor(
-    private readonly node: Pick<NodeView, 'view'>,
+    private readonly node: Pick<NodeView, 'view' | 'host'>,
     /** The services that subscribe to the outbox. Errors use their addresses to redirect buyers. */
     private readonly outbox: { readonly consumers: { readonly addresses: readonly string[] } },
     private readonly placementUnknown: (action: string) => RailkvError,
@@ -49,14 +50,12 @@ export class PaymentChecks {
     const { revision, sales } = this.node.view;
     if (revision > 0 ? sales !== 'paid' : !notes) return;
     const isSale = Boolean(purchase ?? confirm);
+    const dependsOnList = isSale ? role === 'agency' : Boolean(refund) && agencyBehind(asker) !== undefined;
     const isBuyer =
       role === 'buyer' ||
       (role === 'operator' && seller === '' && !noPrice && (purchase?.fares ?? []).length === 0);
-    if (revision === 0) {
-      if (isSale ? isBuyer || role === 'agency' : refund && agencyBehind(asker) !== undefined)
-        throw this.placementUnknown('determine whether tickets require payment');
-      return;
-    }
+    if (dependsOnList ? revision === 0 || this.#awaitsReplay() : revision === 0 && isSale && isBuyer)
+      throw this.placementUnknown('determine whether tickets require payment');
     if (!isSale) return;
     if (isBuyer) throw this.#paymentRequired('');
     if (role !== 'agency') return;
@@ -65,6 +64,19 @@ export class PaymentChecks {
         `the railway has not allowed agency ${seller} to sell without a payment, so `,
       );
     if (this.unpaidAgencies.size < UNPAID_AGENCIES_MAX) this.unpaidAgencies.add(seller);
+  }
+
+  /**
+   * Whether the local replica of group 0 has yet to replay its log after a start. The view then comes from its last checkpoint, and
+   * may trust an agency that the operator has confined since.
+   */
+  #awaitsReplay(): boolean {
+    const replica = this.node.host.get(PLACEMENT_GROUP);
+    return (
+      replica !== undefined &&
+      !Number.isFinite(replica.freshMs) &&
+      replica.applied.index < replica.raft.lastIndex
+    );
   }
 
   #paymentRequired(why: string): RailkvError {
