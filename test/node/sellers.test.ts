@@ -191,6 +191,15 @@ describe('an agency', () => {
     expect(reasonOf(await buy('o-2', of('south')))).toBe('done');
   });
 
+  it('is named as the seller when an order that stores none is read', async () => {
+    await onSale();
+    await hold('o-1', { caller: 'orders', role: 'service', buyer: 'railkv:north:1001' });
+    const { services } = await cluster.waitForLeader(group);
+    const request = { routed: { group, buyer: '1001' }, order: { run: RUN, orderId: 'o-1' } };
+    const asked = services.tickets.getOrder({ id: 'north', role: 'agency' }, request, Infinity);
+    expect((await cluster.finish(asked)).order?.soldBy).toBe('agency:north');
+  });
+
   it('lists only the orders that it has sold, and its cursors name no other buyer', async () => {
     ({ cluster, group } = await trainOnSale({}, 70));
     for (let at = 0; at < 300; at += 1) await buy(`o-${at}`, at % 3 === 0 ? of('north') : FOR_ALICE);

@@ -5,6 +5,7 @@
 
 import { RailkvError } from '../../../proto/errors.js';
 import { pb } from '../../../proto/index.js';
+import { sellerOf } from '../../../rules/orders/sellers.js';
 import type { BucketId } from '../../state/bucket.js';
 import { plainRouteKey, requestRow, runBucket } from '../buckets.js';
 import { refuseProblem } from '../commands/command.js';
@@ -151,7 +152,8 @@ export function getOrder(
   const record = run.requests.get(requestRow(caller, request.order?.orderId ?? ''));
   if (!isOrder(record))
     throw new RailkvError('ORDER_NOT_FOUND', 'you have no such order: check the reference');
-  return { order: run.describe(record) };
+  const soldBy = sellerOf(caller, record.outcome.order.soldBy);
+  return { order: { ...run.describe(record), ...(soldBy && { soldBy }) } };
 }
 
 // --- plain keys ---
