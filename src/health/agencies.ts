@@ -3,11 +3,11 @@ import { shellWord } from '../text/shell-word.js';
 import type { ClusterView } from './cluster-view.js';
 import type { Problem } from './problem.js';
 
-/** Returns the command that makes these agencies the trusted ones. */
-export const trustCommand = (agencies: readonly string[]): string =>
-  agencies.length === 0
-    ? 'railkv sales --no-trusted-agencies'
-    : `railkv sales --trusted-agencies ${agencies.map(shellWord).join(' ')}`;
+/** Returns the option of `railkv sales` that makes these agencies the trusted ones. */
+export const trustOption = (agencies: readonly string[]): string =>
+  agencies.length === 0 ? '--no-trusted-agencies' : `--trusted-agencies ${agencies.map(shellWord).join(' ')}`;
+
+export const trustCommand = (agencies: readonly string[]): string => `railkv sales ${trustOption(agencies)}`;
 
 export function agencyNotes({ cluster, nodes }: ClusterView): Problem[] {
   const agencies = [...new Set(nodes.flatMap(({ status }) => status?.unpaidAgencies ?? []))].sort();

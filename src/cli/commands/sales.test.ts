@@ -47,6 +47,40 @@ describe('railkv sales', () => {
     expect(sent).toEqual([{ forget: ['a'] }]);
   });
 
+  function trusting() {
+    const { cluster } = apis();
+    const lists: (readonly string[])[] = [];
+    const operations = { trustAgencies: async (names: readonly string[]) => void lists.push(names) };
+    return { lists, client: { cluster, operations } };
+  }
+
+  it('keeps the list of agencies if it refuses the line to forget', async () => {
+    const { lists, client } = trusting();
+    const ran = await runWith(['sales', '--no-trusted-agencies', '--forget-fares', 'c'], client);
+    expect(ran.stderr).toContain('nothing was changed');
+    expect(lists).toEqual([]);
+  });
+
+  it('does not take a mode after the list for an agency', async () => {
+    const { lists, client } = trusting();
+    const ran = await runWith(['sales', '--trusted-agencies', 'north', 'paid'], client);
+    expect(ran.code).toBe(EXIT.usage);
+    expect(ran.stderr).toContain('railkv sales paid --trusted-agencies north');
+    expect(lists).toEqual([]);
+    await runWith(['sales', 'open', '--trusted-agencies', 'paid'], client);
+    expect(lists).toEqual([['paid']]);
+  });
+
+  it.each([
+    ['north,south', 'separate several names with spaces'],
+    ['agency:north', 'name an agency without its role'],
+  ])('warns that %s is the name of one agency', async (name, advice) => {
+    const { lists, client } = trusting();
+    expect((await runWith(['sales', '--trusted-agencies', name], client)).stderr).toContain(advice);
+    expect(lists).toEqual([[name]]);
+    expect((await runWith(['sales', '--trusted-agencies', 'north'], client)).stderr).not.toContain('warning');
+  });
+
   it('sets the mode once, and suggests starting an order service', async () => {
     const { set, ...cluster } = apis();
     const ran = await runWith(['sales', 'paid', '-o', 'json'], cluster);

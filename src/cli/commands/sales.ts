@@ -1,5 +1,6 @@
 /** `railkv sales`: shows or sets the sales mode, which decides whether orders need payment and whether buyers are notified. */
 import { Argument, type Command } from '@commander-js/extra-typings';
+import { trustOption } from '../../health/agencies.js';
 import { tryServices } from '../../health/outbox.js';
 import {
   SALES_MODE_INPUTS,
@@ -9,7 +10,9 @@ import {
   salesModeOf,
   salesToWire,
 } from '../../proto/placement-names.js';
+import { agencyOf } from '../../rules/orders/sellers.js';
 import { CommandFailed } from '../../text/command-failed.js';
+import { UsageError } from '../../text/usage-error.js';
 import { addExamples, type Cli } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions } from '../options.js';
@@ -63,21 +66,38 @@ order service. A cluster that has no list trusts every agency. A list needs clus
   );
 }
 
+/** `--trusted-agencies` takes every following word, so a mode after it would leave the mode unchanged. */
+function refuseModeAsAgency(names: readonly string[]): void {
+  const mode = SALES_MODE_INPUTS.find((input) => names.includes(input));
+  if (mode !== undefined)
+    throw new UsageError(
+      `--trusted-agencies lists "${mode}", which is a sales mode`,
+      `put the mode first, also if an agency has that name: railkv sales ${mode} ${trustOption(names.filter((name) => name !== mode))}`,
+    );
+}
+
+/** Returns a warning for a name that is valid, but probably a mistake. */
+function nameWarning(name: string): string {
+  const advice = name.includes(',')
+    ? 'separate several names with spaces'
+    : agencyOf(name) && 'name an agency without its role';
+  return advice ? `warning: the list trusts one agency whose whole name is "${name}": ${advice}\n` : '';
+}
+
 async function run(
   invocation: Invocation,
   wanted: SalesMode | undefined,
   forget: string | undefined,
   trusted: readonly string[] | undefined,
 ): Promise<Result> {
+  if (wanted === undefined && trusted !== undefined) refuseModeAsAgency(trusted);
   const client = await invocation.client();
   const lines = await client.tickets.lines(invocation.call);
+  if (forget !== undefined && !lines.some(({ line }) => line === forget))
+    throw new CommandFailed('LINE_NOT_FOUND', `there is no line ${forget}: nothing was changed`);
   // The list comes first, so that an agency cannot buy between the change of the mode and that of the list.
   if (trusted !== undefined) await client.operations.trustAgencies(trusted, invocation.call);
-  if (forget !== undefined) {
-    if (!lines.some(({ line }) => line === forget))
-      throw new CommandFailed('LINE_NOT_FOUND', `there is no line ${forget}: nothing was changed`);
-    await client.tickets.recordFares({ forget: [forget] }, invocation.call);
-  }
+  if (forget !== undefined) await client.tickets.recordFares({ forget: [forget] }, invocation.call);
   const withFares = lines.flatMap(({ line, fares }) =>
     fares === undefined || line === forget ? [] : [line],
   );
@@ -106,6 +126,7 @@ async function run(
       : '';
   return {
     human: `${forgotten}${done}the sales mode is ${invocation.colours.bold(salesModeName(sales))}: ${MEANING[sales]}\n${trust}${where}${priced}`,
+    aside: (trusted ?? []).map(nameWarning).join(''),
     ...(sales === 'paid' &&
       services.length === 0 && {
         next: `buyers need an order service, and none is running. To start one with a test bank: ${tryServices(clusterId)}`,
