@@ -72,7 +72,8 @@ export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
   NODE_STATE_CONFLICT: "check the node's state: railkv node show NODE",
   NOT_ENOUGH_NODES:
     'add a machine: railkv serve --join HOST:PORT --data DIR --peer HOST:PORT --client HOST:PORT; if you only want to restart a node, railkv node drain NODE is enough',
-  VERSION_TOO_OLD: 'finish the upgrade: railkv status names the nodes that run an older version',
+  VERSION_TOO_OLD:
+    'finish the upgrade: railkv status names the nodes that run an older version; if the level is only held, railkv level release lets it rise, which rules out a downgrade',
   OPERATOR_NOT_FOUND: 'list the operators: railkv operator list, railkv operator history',
   // --- refusals of the state machine ---
   REQUEST_EXPIRED:
