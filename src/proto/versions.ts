@@ -53,6 +53,7 @@ export const CANCELLATION_PROTOCOL = 5;
  *   It got no directory format, so release 0.6 opens such a directory, and exits when it reads the cluster level.
  * - 21: a party gets the seats that are closest together, and the fit decides only among those.
  * - 22: seats on one side of an aisle are closer than seats that it divides, and an order stores its seller.
+ *   An entry can sweep the key tree, whose leaves are divided by the shortest separators.
  */
 export const ENTRY_FORMAT = 1;
 export const SPLIT_ENTRY_FORMAT = 2;
@@ -76,6 +77,7 @@ export const TTL_ENTRY_FORMAT = 20;
 export const PARTIES_ENTRY_FORMAT = 21;
 export const AISLES_ENTRY_FORMAT = 22;
 export const SELLERS_ENTRY_FORMAT = 22;
+export const SWEEPS_ENTRY_FORMAT = 22;
 /** The newest entry format that this program can apply. */
 export const ENTRY_FORMAT_MAX = 22;
 
@@ -300,6 +302,7 @@ export const LEVEL_OF = {
   redrawing: 31,
   aisles: 31,
   sellers: 31,
+  keySweeps: 31,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

@@ -157,6 +157,12 @@ export function jobsOf(commit: string, { older, plantedSince, baseImage = BASE_I
       ]),
     ),
     job('sim/target', `SIM_SEED=${first} SIM_SEEDS=20 ${VITEST} test/sim/target`, src('ops/backup/')),
+    job('sim/years', `node dist/test/sim/years/main.js ${first}`, [
+      ...STORAGE,
+      ...MONEY,
+      'src/ops/backup/',
+      'test/sim/',
+    ]),
     job('sim/planted', `${SIM} --planted ${plantedSince ? `--since ${shellWord(plantedSince)}` : ''}`, [
       'src/',
       'test/sim/',

@@ -221,9 +221,14 @@ export class MemoryDisk implements Disk {
     return [...data.table.entriesFrom('')].map(([key]) => fromLatin1(key));
   }
 
+  /** The value that is stored under a key, with its checksum. */
+  stored(name: 'log' | 'state', key: Uint8Array): Uint8Array | undefined {
+    return this.#engines.get(name)?.table.get(toLatin1(key));
+  }
+
   /** The length in bits of the value stored under a key. */
   bitsOf(name: 'log' | 'state', key: Uint8Array): number {
-    return 8 * (this.#engines.get(name)?.table.get(toLatin1(key))?.length ?? 0);
+    return 8 * (this.stored(name, key)?.length ?? 0);
   }
 
   /** Flips one bit of a value. @returns whether there was such a key and bit */

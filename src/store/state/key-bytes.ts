@@ -60,7 +60,7 @@ export const ROW_FACTS: RowKey = 'f';
 export const ROW_DISRUPTIONS: RowKey = 'u';
 /** The group seats parties together. */
 export const ROW_PARTIES: RowKey = 'p';
-/** The group keeps parties on one side of an aisle. */
+/** The group keeps parties on one side of an aisle, and the separators of its key tree short. */
 export const ROW_AISLES: RowKey = 'a';
 
 interface FormatRow {

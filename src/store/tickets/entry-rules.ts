@@ -35,6 +35,7 @@ const FIRST_FORMAT_OF = {
   indexesOpenings: versions.TTL_ENTRY_FORMAT,
   /** An order stores who sold it, and an entry states which commands come from a confined agency. */
   storesSellers: versions.SELLERS_ENTRY_FORMAT,
+  sweepsKeys: versions.SWEEPS_ENTRY_FORMAT,
 };
 
 /** The first format that writes each marker row. A marker's rules also hold for all later entries (see `format-markers.ts`). */

@@ -92,6 +92,10 @@ export const ENTRY_EVENT_DRAINS_MAX = 64;
  * records.
  */
 export const COMMANDS_PER_LEAF_SWEEP = 8;
+/** The most leaves of the key tree that an entry of `KeySweeps` cleans. */
+export const ENTRY_LEAF_SWEEPS_MAX = 128;
+/** A full group keeps its tombstones for this long, so that a watcher which is connected misses none. */
+export const TOMBSTONE_KEPT_MS_MIN = 60_000;
 /** One step of the migration to the key tree ends after this many rows, bytes of values or hash buckets. */
 export const MIGRATION_ROWS_MAX = 512;
 export const MIGRATION_BYTES_MAX = 1024 * 1024;

@@ -9,9 +9,15 @@ import { commandPlainKey, commandRun } from '../../proto/commands.js';
 import { pb } from '../../proto/index.js';
 import { compareKeys, inRange, SPACE_PLAIN } from '../../proto/keys.js';
 import { dividesTag } from '../../proto/kv-txn.js';
-import { ENTRY_FORMAT, ENTRY_FORMAT_MAX, KEY_RANGES_ENTRY_FORMAT } from '../../proto/versions.js';
+import {
+  ENTRY_FORMAT,
+  ENTRY_FORMAT_MAX,
+  KEY_RANGES_ENTRY_FORMAT,
+  SWEEPS_ENTRY_FORMAT,
+} from '../../proto/versions.js';
 import type { GroupId, LogIndex } from '../../raft/ids.js';
 import { boundaryOf } from '../../rules/cluster/boundary.js';
+import { fromLatin1 } from '../latin1.js';
 import type { BucketId, Rows } from '../state/bucket.js';
 import { ROW_SHARED } from '../state/key-bytes.js';
 import type { ApplyContext, GroupRange, StateMachine } from '../state/state-machine.js';
@@ -24,7 +30,7 @@ import { doDueWork } from './commands/due-work.js';
 import { refusePlan } from './commands/purchase.js';
 import { type EntryRules, rulesOf } from './entry-rules.js';
 import { EntryEvents } from './legacy/entry-events.js';
-import { COMMANDS_PER_LEAF_SWEEP, ENTRY_DUE_RUNS_MAX } from './limits.js';
+import { COMMANDS_PER_LEAF_SWEEP, ENTRY_DUE_RUNS_MAX, ENTRY_LEAF_SWEEPS_MAX } from './limits.js';
 import { replacedOrder } from './orders/link.js';
 import { heldUntilMs } from './orders/order.js';
 import { clarifyRefusal, refusal } from './refusals.js';
@@ -122,7 +128,9 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     if (!ahead) doDueWork(at); // skipped if the time was set back, because `missing` may not have opened the runs now due
     const answers = entry.commands.map((command) => applyCommand(at, command));
     for (const answer of answers) clarifyRefusal(answer);
-    state.forget(state.keys.sweep(state.timeMs, Math.ceil(answers.length / COMMANDS_PER_LEAF_SWEEP)));
+    const leaves = entry.sweep ? ENTRY_LEAF_SWEEPS_MAX : Math.ceil(answers.length / COMMANDS_PER_LEAF_SWEEP);
+    if (entry.sweep?.dropFrom) state.keys.dropTombstones(entry.sweep.dropFrom, state.timeMs);
+    else state.forget(state.keys.sweep(state.timeMs, leaves));
     state.entryApplied(context.index, answers.length, events);
     if (context.defersWork !== true) state.flushWhatIsDue();
     if (entry.split !== undefined && cuts(entry.split, state)) this.splitOrdered = entry.split;
@@ -134,8 +142,8 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     const { state } = this;
     if (rules.usesKeyTree && state.ownsHashBuckets) state.keys.beginMigration(state.timeMs === 0);
     if (this.#migrates(entry)) state.keys.migrateStep();
-    // An entry that only migrates or splits does not say whether buyers are notified.
-    if (rules.hasLedger && !entry.migrateKeys && entry.split === undefined)
+    // An entry that only migrates, sweeps or splits does not say whether buyers are notified.
+    if (rules.hasLedger && !entry.migrateKeys && entry.sweep === undefined && entry.split === undefined)
       state.setRecordsHistory(entry.notes);
     if (rules.hasRefundTerms) state.useTerms();
     state.markers.addAll(rules.markers);
@@ -166,6 +174,17 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
   /** An entry that moves the next rows of the hash buckets into the key tree, and makes the group use the given format. */
   migrationEntry(timeMs: number, format = KEY_RANGES_ENTRY_FORMAT): Uint8Array {
     return pb.CommandEntry.encode({ format, timeMs, migrateKeys: true }).finish();
+  }
+
+  /** @param dropFrom The tree key from which the entry deletes tombstones early, instead of deleting what has expired. */
+  sweepEntry(timeMs: number, dropFrom = ''): Uint8Array {
+    const dropTombstonesFrom = fromLatin1(dropFrom);
+    return pb.CommandEntry.encode({
+      format: SWEEPS_ENTRY_FORMAT,
+      timeMs,
+      sweepKeys: true,
+      dropTombstonesFrom,
+    }).finish();
   }
 
   doDeferredWork(next: Uint8Array | undefined): void {

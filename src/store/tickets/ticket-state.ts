@@ -134,7 +134,11 @@ export class TicketState {
     const noteTasks = (run: Run): void => this.#noteTasks(run);
     const noteRevision = (run: Run): void => this.#noteRevision(run);
     this.runs = new OpenRuns({ store, cache, outbox: this.outbox, seed, isPinned, noteTasks, noteRevision });
-    this.keys = new PlainKeys({ store, cache, isPinned, revisions: this.revisions }, this.#rangeStart);
+    const shortens = (): boolean => this.markers.has(ROW_AISLES);
+    this.keys = new PlainKeys(
+      { store, cache, isPinned, shortens, revisions: this.revisions },
+      this.#rangeStart,
+    );
   }
 
   // --- range ---

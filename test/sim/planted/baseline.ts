@@ -19,6 +19,7 @@ const SEEDS_AT_ONCE = {
   disasters: 8,
   interruptions: 2,
   lookup: 8,
+  years: 1,
 } as const;
 
 /** Returns the arguments of `try-seeds.ts`: stage, first seed, number of seeds, faults, and kind of cluster. */

@@ -47,6 +47,7 @@ export const BUDGET: Readonly<Record<Stage, number>> = {
   disasters: 200,
   interruptions: 20,
   lookup: 20,
+  years: 1,
   reverts: 120,
 };
 export const FIRST_SEED_DEFAULT = 1;

@@ -56,6 +56,7 @@ async function run(seed: number): Promise<{ readonly failure: Failure | undefine
     return await (await import('../interruptions/interruptions.js')).simulateInterruptions(seed);
   if (stage === 'disasters') return await (await import('../disasters/disasters.js')).simulateDisaster(seed);
   if (stage === 'lookup') return await (await import('../lookup/lookup.js')).simulateLookups(seed);
+  if (stage === 'years') return await (await import('../years/years.js')).simulateYears(seed);
   if (stage === 'railway') return await (await import('../railway/railway.js')).simulateRailway(seed);
   return stage === 'core' ? simulateCore(seed) : await simulate(seed, options);
 }

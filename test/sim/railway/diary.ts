@@ -88,6 +88,8 @@ export type Property =
   | 'PaidOnce'
   | 'BankEqualsStore'
   | 'PaidOrdersAreListed'
+  | 'RowsAreBounded'
+  | 'IdleKeysAreSwept'
   | 'CommandsSucceed';
 
 export class Diary {

@@ -8,6 +8,7 @@ import type { RowCache } from '../../../store/state/row-cache.js';
 import type { CommandChecks } from '../commands/command-checks.js';
 import type { HoldDeadlines } from '../commands/hold-deadlines.js';
 import type { KeyMigration } from '../commands/key-migration.js';
+import type { KeySweeps } from '../commands/key-sweeps.js';
 import type { GroupChanges } from '../membership/group-changes.js';
 import type { GroupRequests } from '../membership/group-requests.js';
 import type { Leadership } from '../membership/leadership.js';
@@ -50,6 +51,7 @@ export interface NodeComponents {
   readonly checks: CommandChecks;
   readonly deadlines: HoldDeadlines;
   readonly keyMigration: KeyMigration;
+  readonly keySweeps: KeySweeps;
   readonly outbox: OutboxDispatcher;
   readonly logReaders: LogReaders;
   readonly checkpoints: Checkpoints;

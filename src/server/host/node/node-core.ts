@@ -15,6 +15,7 @@ import type { ClusterMemory } from '../cluster-memory.js';
 import { CommandChecks } from '../commands/command-checks.js';
 import { HoldDeadlines } from '../commands/hold-deadlines.js';
 import { KeyMigration } from '../commands/key-migration.js';
+import { KeySweeps } from '../commands/key-sweeps.js';
 import { GroupChanges } from '../membership/group-changes.js';
 import { GroupRequests } from '../membership/group-requests.js';
 import { Leadership } from '../membership/leadership.js';
@@ -96,6 +97,7 @@ export class NodeCore implements NodeComponents {
   readonly checks: CommandChecks;
   readonly deadlines: HoldDeadlines;
   readonly keyMigration: KeyMigration;
+  readonly keySweeps: KeySweeps;
   readonly outbox: OutboxDispatcher;
 
   readonly logReaders: LogReaders;
@@ -161,6 +163,7 @@ export class NodeCore implements NodeComponents {
     this.checks = new CommandChecks(this, ownCondition, this.installs, this.outbox);
     this.deadlines = new HoldDeadlines({ config, env, host, liveness, disk });
     this.keyMigration = new KeyMigration(this, registry, this.checks);
+    this.keySweeps = new KeySweeps(this, registry, this.checks);
     this.isolation = new Isolation(this, this.checks);
 
     // The changes, the orders and the reports call each other.

@@ -75,6 +75,7 @@ export class NodeTicker {
     this.#diskTimeout.recordDelay(host.log.stalledMs, nowMs);
     host.tick(this.#diskTimeout.factor);
     this.core.keyMigration.tick();
+    this.core.keySweeps.tick();
     this.core.cache.trim();
     this.core.checkpoints.limitDirtyRows();
     leadershipLog.flush();
@@ -123,6 +124,7 @@ export class NodeTicker {
     leaveJointWithoutLostNodes(this.core.host.replicas(), this.core.view);
     this.core.requests.sweep();
     this.core.keyMigration.sweep();
+    this.core.keySweeps.findGroups();
     this.core.logReaders.sweep(nowMs);
     if (disk.mayCompact) checkpoints.sweep();
     this.#sweeps += 1;

@@ -2,10 +2,12 @@
  * Encodes and decodes a log entry that holds a batch of commands. The leader of a ticket group writes it, and every replica reads
  * it.
  */
+
 import { commandRun } from '../../../proto/commands.js';
 import { pb } from '../../../proto/index.js';
 import { usesLinks } from '../../../rules/orders/order-links.js';
 import { hasChoices } from '../../../rules/orders/passenger-choices.js';
+import { toLatin1 } from '../../latin1.js';
 import { runBucket } from '../buckets.js';
 import { rulesOf } from '../entry-rules.js';
 import { CALLER_LENGTH_MAX } from '../limits.js';
@@ -106,6 +108,8 @@ export interface DecodedEntry {
   readonly nameDigest: boolean;
   readonly notes: boolean;
   readonly migrateKeys: boolean;
+  /** Present if the entry sweeps the key tree. `dropFrom` is empty, or the tree key from which it drops tombstones early. */
+  readonly sweep: { readonly dropFrom: string } | undefined;
   readonly split: pb.SplitOrder.$Properties | undefined;
 }
 
@@ -124,6 +128,10 @@ export function decodeCommandEntry(data: Uint8Array): DecodedEntry | undefined {
       nameDigest,
       notes,
       migrateKeys,
+      sweep:
+        entry.sweepKeys && rulesOf(format).sweepsKeys
+          ? { dropFrom: toLatin1(entry.dropTombstonesFrom) }
+          : undefined,
       split: split ?? undefined,
     };
   } catch {

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { KEY_TREE_BUCKET } from '../../state/physical-key.js';
@@ -15,13 +16,14 @@ class Tree {
   constructor(
     public store = new MemoryBuckets(),
     readonly low = LOW,
+    readonly shortens = true,
   ) {
-    this.tree = new KeyTree(store, this.cache.owner(rethrow), low);
+    this.tree = new KeyTree(store, this.cache.owner(rethrow), low, () => shortens);
   }
 
   reopened(): Tree {
     this.tree.flush();
-    return new Tree(this.store.reopened(), this.low);
+    return new Tree(this.store.reopened(), this.low, this.shortens);
   }
 
   entries(): [string, string][] {
@@ -95,7 +97,7 @@ describe('a key tree', () => {
   });
 
   it('keeps its shape and row format, which replicas of different versions must share', () => {
-    const { tree } = new Tree();
+    const { tree } = new Tree(undefined, LOW, false);
     for (let n = 0; n < 9_000; n += 1) {
       const key = keyOf((n * 7_919) % 4_000);
       if (n % 5 === 4) tree.delete(key);
@@ -166,4 +168,36 @@ describe('a key tree', () => {
       expect(right.reopened().entries()[0]).toEqual([key, 'first']);
     }
   });
+});
+
+describe('the separators of a key tree', () => {
+  const nameOf = (n: number): string =>
+    `buyer-${createHash('sha256').update(String(n)).digest('hex').slice(0, 12)}`;
+  const textOf = (tree: Tree): string =>
+    [...tree.rows].map(([row, value]) => row + Buffer.from(value).toString('latin1')).join();
+
+  it.each([true, false])(
+    'keep no deleted name, also if the tree was built with short ones: %s',
+    (wasShort) => {
+      const names = Array.from({ length: 3_000 }, (_, n) => nameOf(n));
+      // The keys of one buyer share the whole name, so a split between them puts it into a separator.
+      const keysOf = (name: string): string[] => [
+        `${name}\0\0`,
+        `${name}\0\0service\0\0r1\0\0`,
+        `${name}/1\0\0`,
+      ];
+      const built = new Tree(undefined, LOW, wasShort);
+      for (const key of names.flatMap(keysOf)) built.tree.set(key, ''.padEnd(500));
+      built.tree.flush();
+      let tree = new Tree(built.store.reopened());
+      const erased = names.filter((name, n) => n % 3 === 0 || name < 'buyer-3');
+      for (const [at, name] of erased.entries()) {
+        for (const key of at % 2 === 0 ? keysOf(name) : keysOf(name).reverse()) tree.tree.delete(key);
+        if (at % 100 === 0) tree = tree.reopened();
+      }
+      const left = new Set(textOf(tree).match(/buyer-[0-9a-f]{12}/g));
+      expect(erased.filter((name) => left.has(name))).toEqual([]);
+      expect(tree.reopened().entries()).toHaveLength(3 * (names.length - erased.length));
+    },
+  );
 });

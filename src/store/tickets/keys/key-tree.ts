@@ -14,6 +14,7 @@
  * The shape of the tree is replicated state: it depends only on the sequence of changes, never on which nodes are in memory or on when
  * they are written. Nodes split when they are too large and are removed when they are empty. They are never merged.
  */
+
 import { fail } from '../../../env/invariant.js';
 import type { PagedStore, RowKey } from '../../state/bucket.js';
 import {
@@ -34,6 +35,7 @@ import {
   rootRow,
   type TreeEntry,
 } from './key-node.js';
+import { isBeginningOf, separatorBetween } from './separators.js';
 
 /** What a sweep has deleted. A field is 0 if it deleted nothing of that kind. */
 export interface Swept {
@@ -57,11 +59,16 @@ export class KeyTree {
   /** The number of nodes that the next `flush` has to encode. */
   dirtyNodes = 0;
 
-  /** @param low the lower bound of the group's keys  @throws StoreError DAMAGED, as every method may */
+  /**
+   * @param low the lower bound of the group's keys
+   * @param shortens whether separators follow `separators.ts`. Older entry formats use whole keys, and keep them after a deletion.
+   * @throws StoreError DAMAGED, as every method may
+   */
   constructor(
     store: PagedStore,
     private readonly cache: CacheOwner,
     low: string,
+    private readonly shortens: () => boolean,
   ) {
     this.#bucket = new PagedBucket(store, KEY_TREE_BUCKET);
     const { digest } = this.#bucket;
@@ -138,6 +145,23 @@ export class KeyTree {
     return undefined;
   }
 
+  /** When the first request record or tombstone expires, or 0 if there is none. */
+  get firstSweepMs(): number {
+    return earliest(this.#root.sweepMs);
+  }
+
+  /** The leaves that may have tombstones, from the leaf of `from` on. The tree must not change meanwhile. */
+  *leavesWithTombstones(from: string, node = this.#root): Generator<KeyNode> {
+    if (node.level === 0) {
+      this.#use(node);
+      yield node;
+      return;
+    }
+    for (let at = node.childFor(from); at < node.keys.length; at += 1)
+      if (node.sweepMs[at]! > 0 && node.revisions[at]! > 0)
+        yield* this.leavesWithTombstones(from, this.#child(node, at));
+  }
+
   // --- changes ---
 
   /** See `TreeEntry` for the parameters. */
@@ -208,20 +232,48 @@ export class KeyTree {
     }
     const at = node.childFor(key);
     const child = this.#child(node, at);
+    const isInFirstLeaf = at > 0 && this.shortens() && this.#isInFirstLeaf(child, key);
     const isEmpty = this.#editBelow(child, key, edit);
     if (isEmpty && node.keys.length > 1) {
       this.#removeChild(node, at, child);
       return false;
     }
+    if (isInFirstLeaf) this.#renewSeparator(node, at, child);
     this.#splitIfTooLarge(node, at, child);
     node.summarise(at, child);
     return isEmpty;
   }
 
+  #isInFirstLeaf(node: KeyNode, key: string): boolean {
+    return node.level === 0 || (node.childFor(key) === 0 && this.#isInFirstLeaf(this.#child(node, 0), key));
+  }
+
+  /** Replaces a child's separator if the key that it was taken from has been deleted. */
+  #renewSeparator(parent: KeyNode, at: number, child: KeyNode): void {
+    let leaf = child;
+    while (leaf.level > 0) leaf = this.#child(leaf, 0);
+    const first = leaf.keys[0];
+    if (first === undefined || isBeginningOf(child.low, first)) return;
+    this.#setLow(parent, at, separatorBetween(child.low, first));
+  }
+
+  /** Gives a child, and its leftmost descendant on each level, a new lower bound. Their rows get new keys, which contain that bound. */
+  #setLow(parent: KeyNode, at: number, low: string): void {
+    const child = this.#child(parent, at);
+    this.#deleteRow(child);
+    this.#markDirty(child);
+    parent.keys[at] = low;
+    child.low = low;
+    if (child.level > 0) this.#setLow(child, 0, low);
+  }
+
   #splitIfTooLarge(parent: KeyNode, at: number, child: KeyNode): void {
     const middle = child.splitPoint();
     if (middle === undefined) return;
-    this.#attach(parent, at + 1, child.splitOff(middle, child.keys[middle]!));
+    const first = child.keys[middle]!;
+    const low =
+      child.level === 0 && this.shortens() ? separatorBetween(child.keys[middle - 1]!, first) : first;
+    this.#attach(parent, at + 1, child.splitOff(middle, low));
     parent.summarise(at, child);
   }
 
@@ -241,17 +293,7 @@ export class KeyTree {
       this.dirtyNodes -= 1;
     }
     parent.remove(at);
-    if (at > 0) return;
-    // The next child takes over the removed child's lower bound, and so does its leftmost descendant on each level. Their rows
-    // get new keys, because a node's row key contains its lower bound.
-    for (let node = parent; node.level > 0; ) {
-      const first = this.#child(node, 0);
-      this.#deleteRow(first);
-      this.#markDirty(first);
-      node.keys[0] = parent.low;
-      first.low = parent.low;
-      node = first;
-    }
+    if (at === 0) this.#setLow(parent, 0, parent.low);
   }
 
   #deleteRow(node: KeyNode): void {

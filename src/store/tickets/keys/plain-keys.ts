@@ -7,9 +7,11 @@
  * nodes support. The leader proposes migration entries that each move a bounded number of rows. The progress is replicated state,
  * so any leader can resume.
  */
+
 import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
 import { SPACE_PLAIN } from '../../../proto/keys.js';
+import { TOMBSTONE_KEPT_MS } from '../../../rules/cluster/changes.js';
 import { toLatin1 } from '../../latin1.js';
 import type { BucketId, PagedStore, Rows } from '../../state/bucket.js';
 import type { CutDigests } from '../../state/bucket-digest.js';
@@ -18,9 +20,11 @@ import { PLAIN_BUCKETS, plainBucket, plainBucketNumber, plainBucketOf, plainRow 
 import { HashBucket } from '../legacy/hash-bucket.js';
 import {
   ENTRY_KEY_EXPIRES_MAX,
+  ENTRY_LEAF_SWEEPS_MAX,
   MIGRATION_BUCKETS_MAX,
   MIGRATION_BYTES_MAX,
   MIGRATION_ROWS_MAX,
+  TOMBSTONE_KEPT_MS_MIN,
 } from '../limits.js';
 import type { Revisions } from '../revisions.js';
 import { isTombstone, type TreeEntry } from './key-node.js';
@@ -44,6 +48,8 @@ export interface PlainKeysParts {
   readonly revisions: Revisions;
   /** Whether the bucket must stay in memory, because a log entry needs it and is still waiting for other buckets to load. */
   isPinned(bucket: BucketId): boolean;
+  /** Whether the key tree keeps its separators short. */
+  readonly shortens: () => boolean;
 }
 
 /** A plain key as a read returns it. */
@@ -77,7 +83,7 @@ export class PlainKeys {
   /** Undefined until the migration begins. @throws StoreError DAMAGED */
   get tree(): KeyTree | undefined {
     if (this.#nextBucket !== undefined)
-      this.#tree ??= new KeyTree(this.parts.store, this.parts.cache, this.#low);
+      this.#tree ??= new KeyTree(this.parts.store, this.parts.cache, this.#low, this.parts.shortens);
     return this.#tree;
   }
 
@@ -204,6 +210,36 @@ export class PlainKeys {
       forgottenMs = Math.max(forgottenMs, noteSwept(this.parts.revisions, swept));
     }
     return forgottenMs;
+  }
+
+  /** When the first request record or tombstone expires. It is undefined if there is none, and until the tree is open. */
+  get nextSweepMs(): number | undefined {
+    return this.#tree?.firstSweepMs || undefined;
+  }
+
+  /**
+   * Finds the tombstones that a full group may drop, in a bounded number of leaves.
+   * @returns the tombstones, and the tree key from which to continue, which is undefined at the end of the tree
+   */
+  findTombstones(from: string, nowMs: number): { found: TreeEntry[]; next: string | undefined } {
+    const latestMs = nowMs + TOMBSTONE_KEPT_MS - TOMBSTONE_KEPT_MS_MIN;
+    const found: TreeEntry[] = [];
+    let leaves = 0;
+    for (const leaf of this.tree?.leavesWithTombstones(from) ?? []) {
+      if (leaves === ENTRY_LEAF_SWEEPS_MAX) return { found, next: leaf.low };
+      leaves += 1;
+      const entries = leaf.keys.map((_, at) => leaf.entry(at));
+      found.push(...entries.filter((entry) => isTombstone(entry) && entry.sweepMs <= latestMs));
+    }
+    return { found, next: undefined };
+  }
+
+  /** Deletes tombstones before their time. A watcher that has missed one of them must then read again. */
+  dropTombstones(from: string, nowMs: number): void {
+    for (const { key, revision } of this.findTombstones(from, nowMs).found) {
+      this.parts.revisions.noteRemoved(revision);
+      this.tree?.delete(key);
+    }
   }
 
   // --- migration ---
