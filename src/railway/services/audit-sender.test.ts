@@ -53,3 +53,19 @@ it('logs the records that exceed the queue, and delivers the queue when it stops
   await sender.stop();
   expect([delivered.length, logged]).toEqual([QUEUED_MAX, [String(QUEUED_MAX)]]);
 });
+
+it('logs an administrative action without its request and its reason', async () => {
+  const log = { child: () => log, info: vi.fn() };
+  const clock = { after: () => ({ cancel() {} }), wallMs: () => 1 } as unknown as Clock;
+  const sender = new AuditSender({ recordAudit: async () => {} }, { log: log as unknown as Logger, clock });
+  const act = {
+    caller: 'olga',
+    role: 'operator',
+    from: '',
+    act: 'Orders/EraseBuyer',
+    result: 'DONE',
+  } as const;
+  sender.record({ ...act, on: '{"buyer":"alice"}', reason: 'alice asked' });
+  await sender.stop();
+  expect(log.info.mock.calls).toEqual([[act, 'administrative action']]);
+});

@@ -33,7 +33,9 @@ export class AuditSender {
   }
 
   readonly record: Audit = (line) => {
-    if (!isOrderLine(line)) this.#log.info({ ...line }, 'administrative action');
+    // The request and the reason can name a buyer or a passenger, so only the audit log gets them.
+    const { caller, role, from, act, result } = line;
+    if (!isOrderLine(line)) this.#log.info({ caller, role, from, act, result }, 'administrative action');
     const record = { ...line, timeMs: this.env.clock.wallMs() };
     if (this.#isStopped || this.#queue.length >= QUEUED_MAX) return this.#giveUp([record]);
     this.#queue.push(record);
