@@ -21,6 +21,7 @@ import type { RoomsApi } from './orders/rooms-api.js';
 import type {
   Cluster,
   ClusterNode,
+  CompactProgress,
   GroupChange,
   GroupChangeProgress,
   NodeProbe,
@@ -409,6 +410,9 @@ export interface ClusterApi {
     node: string,
     options?: CallOptions & { readonly groups?: readonly number[] },
   ): AsyncIterable<ScrubProgress>;
+
+  /** Makes one node free the disk space of its deleted rows, and streams the progress. The node continues if the call ends. */
+  compact(node: string, options?: CallOptions): AsyncIterable<CompactProgress>;
 
   /** Returns one node's request counts and latencies, and its busiest lines, trains and callers. */
   nodeTraffic(node: string, options?: CallOptions): Promise<NodeTraffic>;

@@ -289,6 +289,7 @@ export const ADMIN = {
   endLoss: unary('Admin/EndLoss', pb.EndLossRequest, pb.EndLossResponse, CORRECTS),
   nodeTraffic: unary('Admin/NodeTraffic', pb.NodeTrafficRequest, pb.NodeTrafficResponse, INSPECTS),
   scrub: serverStream('Admin/Scrub', pb.ScrubRequest, pb.ScrubProgress, ADMINISTERS),
+  compact: serverStream('Admin/Compact', pb.CompactRequest, pb.CompactProgress, ADMINISTERS),
   mark: unary('Admin/Mark', pb.MarkRequest, pb.MarkResponse, ADMINISTERS),
   // It returns every command, including passenger data.
   readLog: unary('Admin/ReadLog', pb.ReadLogRequest, pb.ReadLogResponse, ADMINISTERS),

@@ -6,3 +6,6 @@ export const LOG_KEPT_MS_MAX = DAY_MS;
 
 /** How long the optional NATS stream keeps an order event. */
 export const EVENT_KEPT_MS = 7 * DAY_MS;
+
+/** A value that was deleted this long ago is in no table or log of a running node's databases. */
+export const DELETED_KEPT_MS_MAX = 7 * DAY_MS;

@@ -65,6 +65,7 @@ export interface AdminService extends ServedAll<typeof ADMIN> {
   scanReplica(request: pb.ScanReplicaRequest.$Properties): AsyncIterable<pb.SnapshotChunk.$Properties>;
   /** @throws RailkvError GROUP_NOT_FOUND if a requested group has no replica on this node. */
   scrub(request: pb.ScrubRequest.$Properties): AsyncIterable<pb.ScrubProgress.$Properties>;
+  compact(): AsyncIterable<pb.CompactProgress.$Properties>;
 }
 
 export interface OutboxService extends ServedAll<typeof OWED> {

@@ -36,6 +36,7 @@ import { NodeCore, type NodeRef } from './host/node/node-core.js';
 import { type Forwarding, peerHandlers } from './host/node/peer-events.js';
 import type { NodeConfig, ProcessStats } from './host/node-config.js';
 import { reportRefusal } from './host/peers/report-refusal.js';
+import type { UpkeepProgress } from './host/state/compactions.js';
 import { type Services, THIS_NODE } from './node-api.js';
 import type { PeerTransport } from './peer-transport.js';
 import type { Answered } from './relay/method-shapes.js';
@@ -58,8 +59,8 @@ export interface RailNodeOptions {
   readonly forwarded?: { readonly audit: Audit; readonly answered: Answered };
   /** Queues the calls that peers forward, together with those of the client listener. */
   readonly scheduler?: WorkScheduler;
-  /** Called when the scrubber begins to read a group. */
-  readonly onScrub?: (group: number) => void;
+  /** Keeps the progress of the scrubber and of the purges across restarts. */
+  readonly upkeep?: UpkeepProgress;
 }
 
 /** How long a graceful stop waits for leadership transfers to complete. */
@@ -137,7 +138,7 @@ export class RailNode implements NodeRef<keyof NodeCore> {
 
   /** @throws StoreError If the data directory belongs to another node, is corrupt or is in use. The message names the remedy. */
   async start(): Promise<void> {
-    const { config, env, disk, transport, storeLimits, memory, onScrub } = this.#options;
+    const { config, env, disk, transport, storeLimits, memory, upkeep } = this.#options;
     const store = await NodeStore.open(disk, {
       cluster: config.clusterId,
       node: config.nodeId,
@@ -149,7 +150,7 @@ export class RailNode implements NodeRef<keyof NodeCore> {
       env,
       store,
       transport,
-      onScrub,
+      upkeep,
       readHold: (deadlineMs) => this.#isLevelHeld(deadlineMs),
       memory: memory ?? { known() {}, removed: (why) => endProcess(env, why) },
     });

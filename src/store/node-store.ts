@@ -26,7 +26,7 @@ import type { LogStore } from './log/log-store.js';
 import { SLOTS_FILE, SlotFile } from './log/slot-file.js';
 import { type NodeParts, type OpenOptions, openParts } from './node-opening.js';
 import type { RecoveredReplica } from './node-recovery.js';
-import { Reclaimer } from './reclaimer.js';
+import { type CompactionStep, Reclaimer } from './reclaimer.js';
 import { encodeDamage, encodeTombstone, type RecoveryRecord } from './replica-records.js';
 import { encodeIntent, installRows, metaOfHeader } from './snapshot/snapshot-install.js';
 import type { Staged } from './snapshot/staging.js';
@@ -392,13 +392,26 @@ export class NodeStore {
     for (const reclaimer of this.#reclaimers) reclaimer.sweepAll(nowMs, writes);
   }
 
+  /**
+   * Compacts the state database and then the log database.
+   * @returns whether it reached the end
+   */
+  async compact(step: CompactionStep): Promise<boolean> {
+    const [log, state] = this.#reclaimers as [Reclaimer, Reclaimer];
+    const share = (state.diskBytes + 1) / (state.diskBytes + log.diskBytes + 2);
+    if (!(await state.compact((fraction) => step(share * fraction)))) return false;
+    await this.log.cleaned();
+    return await log.compact((fraction) => step(share + (1 - share) * fraction));
+  }
+
   /** The disk usage as of the reclaimers' last check. */
-  get diskUse(): { readonly logBytes: number; readonly stateBytes: number; readonly reclaimedBytes: number } {
-    const [log, state] = this.#reclaimers;
+  get diskUse(): Readonly<Record<'logBytes' | 'stateBytes' | 'reclaimedBytes' | 'reclaimableBytes', number>> {
+    const [log, state] = this.#reclaimers as [Reclaimer, Reclaimer];
     return {
-      logBytes: log?.diskBytes ?? 0,
-      stateBytes: state?.diskBytes ?? 0,
-      reclaimedBytes: (log?.reclaimedBytes ?? 0) + (state?.reclaimedBytes ?? 0),
+      logBytes: log.diskBytes,
+      stateBytes: state.diskBytes,
+      reclaimedBytes: log.reclaimedBytes + state.reclaimedBytes,
+      reclaimableBytes: log.reclaimableBytes + state.reclaimableBytes,
     };
   }
 

@@ -1,6 +1,6 @@
 /** Disk space of deleted rows comes back, on the real database: the one in memory has none to give. */
 import { randomBytes } from 'node:crypto';
-import { readdirSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { temporaryFolder } from '../env/testing/temporary-folder.js';
@@ -8,6 +8,7 @@ import type { BoundedRange, Engine } from './engine.js';
 import { LevelDisk } from './level/level-disk.js';
 import { piecesOf } from './range-pieces.js';
 import { type Holding, Reclaimer } from './reclaimer.js';
+import { storedSize } from './state/stored-size.js';
 import { testEnv } from './testing/world.js';
 
 const MIB = 1 << 20;
@@ -115,4 +116,49 @@ test('a full disk gets back the space of a few deleted rows, and an idle one is 
   expect(await compacts(1)).toBe(true);
   expect(onDisk()).toBeLessThan(before - 0.9 * MIB);
   expect([await compacts(1), await compacts(1), await compacts(2)]).toEqual([true, false, true]);
+});
+
+test('a complete compaction removes a row that was written and deleted in one write buffer', async () => {
+  const [key, value] = [Buffer.from('jinghu/alice'), randomBytes(32)];
+  const meta = { type: 'put', key: Uint8Array.of(1, 0), value: Uint8Array.of(1) } as const;
+  await engine.write([meta, { type: 'put', key, value }], { sync: false });
+  await engine.write([meta, { type: 'del', key }], { sync: false });
+  const folder = join(directory, 'state');
+  const isStored = () => readdirSync(folder).some((name) => readFileSync(join(folder, name)).includes(value));
+  const reclaimer = await look([]);
+  expect([await reclaimer.compact(() => false), isStored()]).toEqual([false, true]);
+  expect([await reclaimer.compact(() => true), isStored()]).toEqual([true, false]);
+});
+
+test('deleted rows count as reclaimable before they are worth a compaction', async () => {
+  await fill('jinghu', 3 * MIB);
+  const { reclaimableBytes } = await look([
+    { owner: 'group 2', ranges: [all('jinghu')], liveBytes: 2 * MIB },
+  ]);
+  expect(reclaimableBytes / MIB).toBeCloseTo(1, 1);
+});
+
+test.each([
+  ['random values', () => randomBytes(2_000)],
+  ['tiny values', () => Buffer.from('1')],
+  [
+    'JSON',
+    () =>
+      Buffer.from(JSON.stringify([...randomBytes(50)].map((seats) => ({ from: 'Aport Central', seats })))),
+  ],
+])('the estimated size of %s is close to their size on disk', async (_, value) => {
+  const rows = Array.from({ length: 500 }, (__, i) => ({
+    key: Buffer.from(`jinghu/${1_000 + i}`),
+    value: value(),
+  }));
+  const ops = rows.map((row) => ({
+    type: 'put' as const,
+    key: row.key,
+    value: Buffer.concat([row.value, randomBytes(4)]),
+  }));
+  await engine.write(ops, { sync: false });
+  await engine.compact(all('jinghu'));
+  const ratio = storedSize(rows) / (await engine.sizeOf(all('jinghu')));
+  expect(ratio).toBeGreaterThan(0.7);
+  expect(ratio).toBeLessThan(1.3);
 });

@@ -14,17 +14,20 @@ import { piecesOf } from './range-pieces.js';
 export interface Holding {
   readonly owner: string;
   readonly ranges: readonly BoundedRange[];
-  readonly liveBytes: number;
+  /** In bytes on disk, that is after compression. Undefined if it has not been measured since the last check. */
+  readonly liveBytes: number | undefined;
 }
 
 export interface ReclaimerParts {
   readonly env: Env;
   readonly engine: Engine;
-  /** Returns the key ranges of each owner for which the size of the live data is currently known. */
   readonly holdings: () => readonly Holding[];
   /** Nothing is compacted until at least this many bytes can be freed. */
   readonly worthBytes: number;
 }
+
+/** Called before each step of a compaction with the fraction that is done. It returns false to end the compaction. */
+export type CompactionStep = (fraction: number) => boolean;
 
 const ALL: BoundedRange = { gte: Uint8Array.of(0), lt: Uint8Array.of(0xff) };
 const CHECK_INTERVAL_MS = 60_000;
@@ -56,7 +59,10 @@ export class Reclaimer {
    * The size of each owner's deleted rows as last measured. It is kept because many small amounts together can justify a
    * compaction.
    */
-  readonly #deleted = new Map<string, { readonly ranges: readonly BoundedRange[]; readonly bytes: number }>();
+  readonly #deleted = new Map<
+    string,
+    { readonly ranges: readonly BoundedRange[]; readonly bytes: number; readonly isMost: boolean }
+  >();
   /**
    * The bytes that remained on disk in each owner's ranges after their last compaction. For `AGAIN_MS` they count as live data,
    * because another compaction would not free them: they may belong to a damaged replica or be pinned by a snapshot.
@@ -64,6 +70,11 @@ export class Reclaimer {
   readonly #left = new Map<string, { readonly bytes: number; readonly atMs: number }>();
 
   constructor(private readonly parts: ReclaimerParts) {}
+
+  /** The estimated size of the deleted rows that are still on disk. */
+  get reclaimableBytes(): number {
+    return [...this.#deleted.values()].reduce((sum, { bytes }) => sum + bytes, 0);
+  }
 
   /** Starts a check if one is due. Call it periodically. */
   sweep(nowMs: number): void {
@@ -86,14 +97,32 @@ export class Reclaimer {
     if (writes !== full.writes) Object.assign(full, { writes, passesLeft: FULL_PASSES });
     if (this.#running !== undefined || this.#stopped || full.passesLeft === 0 || nowMs < full.nextMs) return;
     full.passesLeft -= 1;
-    this.#running = this.#compactAll()
-      .then((freedBytes) => {
+    this.#running = this.#compactAll(FULL_PIECES_MAX, () => true)
+      .then((freedBytes = 0) => {
         full.pauseMs = freedBytes > 0 ? FULL_PAUSE_MS : Math.min(2 * full.pauseMs, FULL_PAUSE_MS_MAX);
         full.nextMs = this.parts.env.clock.monotonicMs() + full.pauseMs;
       })
       .finally(() => {
         this.#running = undefined;
       });
+  }
+
+  /**
+   * Compacts the whole database, after any compaction that is running. No table or write-ahead log then has a row that was deleted
+   * before the call, unless an open view keeps its table.
+   * @returns whether it reached the end
+   */
+  async compact(step: CompactionStep): Promise<boolean> {
+    while (this.#running !== undefined) await this.#running;
+    if (this.#stopped) return false;
+    const pass = this.#compactAll(Number.POSITIVE_INFINITY, step).finally(() => {
+      this.#running = undefined;
+    });
+    this.#running = pass.then(
+      () => undefined,
+      () => undefined, // the caller gets the error
+    );
+    return (await pass) !== undefined;
   }
 
   /** Resolves once the check in progress, if any, has finished. */
@@ -110,16 +139,19 @@ export class Reclaimer {
 
   async #check(): Promise<void> {
     this.diskBytes = await this.parts.engine.sizeOf(ALL);
-    for (const { owner, ranges, liveBytes } of this.parts.holdings()) {
+    const holdings = this.parts.holdings();
+    const owners = new Set(holdings.map(({ owner }) => owner));
+    for (const owner of this.#deleted.keys()) if (!owners.has(owner)) this.#deleted.delete(owner);
+    for (const { owner, ranges, liveBytes } of holdings) {
+      if (liveBytes === undefined) continue;
       const size = await this.#sizeOf(ranges);
       const live = Math.max(liveBytes, this.#leftOf(owner));
-      if (size > 2 * live) this.#deleted.set(owner, { ranges, bytes: size - live });
-      else this.#deleted.delete(owner);
+      this.#deleted.set(owner, { ranges, bytes: Math.max(0, size - live), isMost: size > 2 * live });
     }
-    const found = [...this.#deleted];
+    const found = [...this.#deleted].filter(([, { isMost }]) => isMost);
     const deleted = found.reduce((sum, [, { bytes }]) => sum + bytes, 0);
     if (deleted < this.parts.worthBytes) return;
-    this.#deleted.clear();
+    for (const [owner] of found) this.#deleted.delete(owner);
     for (const range of joined(found.flatMap(([, { ranges }]) => ranges)))
       for await (const piece of piecesOf(this.parts.engine, range, PIECE_BYTES)) {
         if (this.#stopped) return;
@@ -132,20 +164,23 @@ export class Reclaimer {
     this.parts.env.log.info({ freedBytes }, 'disk space of deleted rows reclaimed');
   }
 
-  /** @returns the freed bytes */
-  async #compactAll(): Promise<number> {
+  /** @returns the freed bytes, or undefined if the pass ended early */
+  async #compactAll(piecesMax: number, step: CompactionStep): Promise<number | undefined> {
     const { engine } = this.parts;
+    if (!step(0)) return undefined;
     // Compacting an empty range only flushes the write buffer, whose rows `sizeOf` does not count.
     await engine.compact({ gte: ALL.lt, lt: ALL.lt });
     this.diskBytes = await engine.sizeOf(ALL);
-    for await (const piece of piecesOf(
-      engine,
-      ALL,
-      Math.max(PIECE_BYTES, this.diskBytes / FULL_PIECES_MAX),
-    )) {
-      if (this.#stopped) break;
+    for await (const piece of piecesOf(engine, ALL, Math.max(PIECE_BYTES, this.diskBytes / piecesMax))) {
+      const leftBytes = await engine.sizeOf({ gte: piece.gte, lt: ALL.lt });
+      if (this.#stopped) return undefined;
+      if (!step(Math.max(0, 1 - leftBytes / Math.max(1, this.diskBytes)))) {
+        await this.#measureFreed();
+        return undefined;
+      }
       await this.#compact(piece);
     }
+    this.#deleted.clear();
     return await this.#measureFreed();
   }
 

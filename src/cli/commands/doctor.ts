@@ -7,7 +7,7 @@ import type { Command } from '@commander-js/extra-typings';
 import { type Diagnosis, runChecks } from '../../health/doctor/diagnosis.js';
 import { examine } from '../../health/doctor/examination.js';
 import { EXIT } from '../../proto/exit-codes.js';
-import { plural } from '../../text/format.js';
+import { formatBytes, plural } from '../../text/format.js';
 import { addExamples, type Cli } from '../cli.js';
 import { parseDurationFlag } from '../dates.js';
 import type { Invocation } from '../invocation.js';
@@ -21,6 +21,9 @@ and holds that are past their deadline. Exit code 5 means that it found a proble
 
 --bundle writes one JSON file for a support request instead: the status, the findings, the versions, the cluster file, and the
 metrics of the processes that the cluster file lists. It contains no secret and no buyer's data, and also works while the cluster is down.`;
+
+/** Less reclaimable space is not worth a note. A note is no finding, and does not change the exit code. */
+const NOTED_BYTES_MIN = 32 << 20;
 
 export function addDoctor(parent: Command, cli: Cli): void {
   const command = parent
@@ -56,11 +59,22 @@ export function addDoctor(parent: Command, cli: Cli): void {
       }));
       const findings = diagnoses.flatMap((each) => each.findings);
       const { nodes, groups } = examination.view;
+      const reclaimable = nodes.map(({ node: { nodeId }, status }) => ({
+        nodeId,
+        bytes: status?.diskReclaimableBytes ?? 0,
+      }));
+      const notes = reclaimable
+        .filter(({ bytes }) => bytes >= NOTED_BYTES_MIN)
+        .map(
+          ({ nodeId, bytes }) =>
+            `note: ${nodeId} could free about ${formatBytes(bytes)} of deleted data: ${invocation.pasteable(`railkv node compact ${nodeId}`)}\n`,
+        );
       return {
-        human: `${diagnoses.map((each) => render(each, invocation)).join('')}${plural(nodes.length, 'node')}, ${plural(groups.length, 'group')}: ${findings.length === 0 ? 'nothing found' : plural(findings.length, 'finding')}\n`,
+        human: `${diagnoses.map((each) => render(each, invocation)).join('')}${notes.join('')}${plural(nodes.length, 'node')}, ${plural(groups.length, 'group')}: ${findings.length === 0 ? 'nothing found' : plural(findings.length, 'finding')}\n`,
         json: {
           clusterId: examination.view.cluster.clusterId,
           findings: findings.map((finding) => ({ ...finding })),
+          reclaimable,
           checks: diagnoses.map(({ check, findings: found }) => ({
             claim: check.claim,
             findings: found.length,

@@ -10,6 +10,7 @@ import { chunkFrom, nodeStatusFrom, nodeTrafficFrom } from '../routing/cluster-r
 import type {
   Cluster,
   ClusterNode,
+  CompactProgress,
   GroupChange,
   GroupChangeProgress,
   NodeProbe,
@@ -29,6 +30,7 @@ import { serviceStatus } from './service-status.js';
 
 /** The timeout is long because a scan reads a whole replica, which may be large. */
 const SCAN_TIMEOUT_MS = 10 * 60_000;
+const COMPACT_TIMEOUT_MS = 24 * 3_600_000;
 /** The timeout is long because a recovery may make a node stop and reconfigure hundreds of replicas, one after the other. */
 const RECOVER_TIMEOUT_MS = 2 * 60_000;
 /** The timeout is long because a group change may have to copy a large replica to another node. */
@@ -111,6 +113,16 @@ export class ClusterCalls implements ClusterApi {
     for await (const each of this.context.transport.serverStream(address, ADMIN.scrub, request, attempt)) {
       const { group, rows, bytes, done, index, digest, damage, skipped } = each;
       yield { group, rows, bytes, done, index, digest, damage, skipped };
+    }
+  }
+
+  async *compact(node: string, options: CallOptions = {}): AsyncGenerator<CompactProgress, void, undefined> {
+    const deadline = this.context.readDeadline({ timeoutMs: COMPACT_TIMEOUT_MS, ...options });
+    const address = await this.#address(node, deadline);
+    const attempt = deadline.attempt(this.context.metadata);
+    for await (const each of this.context.transport.serverStream(address, ADMIN.compact, {}, attempt)) {
+      const { percent, done, complete, freedBytes, diskBytes } = each;
+      yield { percent, done, complete, freedBytes, diskBytes };
     }
   }
 

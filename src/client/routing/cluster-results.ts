@@ -155,6 +155,7 @@ export function nodeStatusFrom(status: pb.NodeStatusResponse): NodeStatus {
     lowOnDisk: status.lowOnDisk,
     ...conditionField(status.condition),
     diskFreeBytes: status.diskFreeBytes,
+    ...(status.diskReclaimableBytes > 0 && { diskReclaimableBytes: status.diskReclaimableBytes }),
     ...(status.diskFull && {
       diskFull: { neededBytes: status.diskNeededBytes, exhausted: status.diskExhausted },
     }),

@@ -314,6 +314,8 @@ export interface NodeStatus {
   readonly condition?: StatedCondition;
   /** The free disk space, in bytes. */
   readonly diskFreeBytes: number;
+  /** The estimated space of deleted rows that `cluster.compact` would free, in bytes. Absent if none is known. */
+  readonly diskReclaimableBytes?: number;
   /** Present while the node has no disk space for new data. */
   readonly diskFull?: {
     /** The free space, in bytes, at which the node accepts new data again. */
@@ -547,6 +549,20 @@ export interface NodeTraffic {
   readonly rssBytes: number;
   /** The user and system CPU time since the process started, in seconds. */
   readonly cpuSeconds: number;
+}
+
+/** The progress of a node's compaction. */
+export interface CompactProgress {
+  /** The part that is done, from 0 to 100. */
+  readonly percent: number;
+  /** True in the last report, which alone has the result. */
+  readonly done: boolean;
+  /** False if the node stopped, or its disk had no space for the next step. */
+  readonly complete: boolean;
+  /** By how many bytes the tables of the node's databases have shrunk. */
+  readonly freedBytes: number;
+  /** Their size afterwards, in bytes. */
+  readonly diskBytes: number;
 }
 
 /** The progress of a scrub in one group. */

@@ -24,6 +24,7 @@ import { endLoss, lossesOf } from '../recovery/possible-loss.js';
 import { type RecoveringCore, recoverReplicas } from '../recovery/recover-replicas.js';
 import { isBehindPlacement } from '../recovery/repair-group.js';
 import type { Traffic } from '../traffic/traffic.js';
+import { type CompactCore, compact } from './compact.js';
 import { type ChangingCore, changeGroup } from './group-change.js';
 import { type LogCore, mark, readLog } from './log-reads.js';
 import { confirm } from './reads.js';
@@ -33,6 +34,7 @@ type AdminCore = ChangingCore &
   LogCore &
   RecoveringCore &
   ScrubCore &
+  CompactCore &
   Pick<
     NodeCore,
     'uptimeMs' | 'disk' | 'condition' | 'neighbours' | 'cache' | 'cachePressure' | 'exports' | 'orderCounts'
@@ -104,6 +106,7 @@ export class NodeAdminService implements AdminService {
       diskExhausted: core.disk.exhausted,
       diskNeededBytes: core.disk.neededBytes,
       descriptor: own === undefined ? ownEntry(core) : nodeToWire(own),
+      diskReclaimableBytes: core.store.diskUse.reclaimableBytes,
       diskFreeBytes: core.disk.freeBytes ?? 0,
       wallClockMs: core.env.clock.wallMs(),
       level: core.config.versions.level,
@@ -209,6 +212,10 @@ export class NodeAdminService implements AdminService {
 
   async readLog(_: Caller, request: pb.ReadLogRequest.$Properties): Promise<pb.ReadLogResponse.$Properties> {
     return readLog(this.node.core, request);
+  }
+
+  compact(): AsyncIterable<pb.CompactProgress.$Properties> {
+    return compact(this.node.core);
   }
 
   scrub(request: pb.ScrubRequest.$Properties): AsyncIterable<pb.ScrubProgress.$Properties> {

@@ -84,6 +84,10 @@ const DEFINITIONS: { readonly [name in keyof Required<ScrapedStats>]: MetricDefi
   ],
   logDiskBytes: ['railkv_log_disk_bytes', 'Size of the log database on disk, measured every minute'],
   stateDiskBytes: ['railkv_state_disk_bytes', 'Size of the state database on disk, measured every minute'],
+  reclaimableBytes: [
+    'railkv_reclaimable_bytes',
+    'Estimated disk space of deleted rows that a compaction would free',
+  ],
   reclaimedBytes: [
     'railkv_reclaimed_bytes',
     'Disk space of deleted rows that compaction has reclaimed',

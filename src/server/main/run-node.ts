@@ -43,6 +43,7 @@ import type { ListenerHost } from './scratch-listener.js';
 import { ScrubNote } from './scrub-note.js';
 import { NodeStartError } from './start-error.js';
 import { threadPoolProblem } from './thread-pool.js';
+import { UpkeepFile } from './upkeep-file.js';
 
 export interface RunOptions {
   readonly config: StoreConfig;
@@ -84,7 +85,7 @@ export interface ServedNode {
 }
 
 export type NodeFactory = (parts: {
-  readonly onScrub: (group: number) => void;
+  readonly upkeep: UpkeepFile;
   readonly scheduler: WorkScheduler;
   readonly config: NodeConfig;
   readonly env: Env;
@@ -140,6 +141,7 @@ class NodeRun {
   readonly #credentials: CredentialFiles | undefined;
   readonly #auditLog: AuditLog;
   readonly #scrubNote: ScrubNote;
+  readonly #upkeep: UpkeepFile;
   readonly #metrics: NodeMetrics;
   readonly #transport: GrpcPeerTransport;
   readonly #node: ServedNode;
@@ -173,6 +175,7 @@ class NodeRun {
       () => this.#credentials?.report(),
     );
     this.#scrubNote = new ScrubNote(options.directory);
+    this.#upkeep = new UpkeepFile(options.directory, this.env, (group) => this.#scrubNote.write(group));
     const credentials = this.#credentials;
     const peerTls = credentials && { source: credentials.peer, cluster: cluster.name };
     this.#remembered = readKnownCluster(options.directory, options.clusterId);
@@ -200,7 +203,7 @@ class NodeRun {
         this.#metrics.syncedWrite(database, rows, elapsedMs),
       ),
       transport: this.#transport,
-      onScrub: (group) => this.#scrubNote.write(group),
+      upkeep: this.#upkeep,
       processStats: () => ({
         ...readProcessStats(),
         credentials: credentials?.report(),
@@ -324,6 +327,7 @@ class NodeRun {
     this.#readinessTimer?.cancel();
     this.#credentials?.stop();
     await Promise.all([this.#nodeStarted && this.#node.handOver(), this.#clients.drain()]);
+    if (this.#nodeStarted) await this.#upkeep.save();
     if (this.#nodeStarted) await this.#node.stop();
     await this.#scrubNote.remove();
     await this.#clients.exit();

@@ -25,6 +25,15 @@ const CLEAR_KEYS = 1000;
 const TABLE = /\.(ldb|sst)$/;
 const LEVELS = 7;
 
+/**
+ * A key that is never stored. It lies between the first table of either database (the log's head, the groups' metadata) and all others.
+ *
+ * LevelDB flushes a write buffer with every version of its rows, and may put that file on the deepest level. A manual compaction
+ * rewrites a file there only if a higher level overlaps it, so a deleted row could stay for ever. Each write of rows or entries also
+ * writes to the first table, and a deletion of this key therefore overlaps every such file.
+ */
+const OVERLAP_KEY = Uint8Array.of(1, ...Array<number>(16).fill(0xff));
+
 export async function openLevelEngine(
   location: string,
   options: { readonly create: boolean; readonly compress: boolean; readonly writeBufferBytes?: number },
@@ -208,8 +217,10 @@ export class LevelEngine implements Engine {
     return this.database.approximateSize(gte, lt);
   }
 
-  compact({ gte, lt }: BoundedRange): Promise<void> {
-    return this.database.compactRange(gte, lt);
+  async compact({ gte, lt }: BoundedRange): Promise<void> {
+    if (Buffer.compare(gte, OVERLAP_KEY) <= 0 && Buffer.compare(OVERLAP_KEY, lt) < 0)
+      await this.write([{ type: 'del', key: OVERLAP_KEY }], { sync: false });
+    await this.database.compactRange(gte, lt);
   }
 
   async close(): Promise<void> {

@@ -68,6 +68,13 @@ export function tableProblem(table: Buffer): string | undefined {
   }
 }
 
+/** Returns the decompressed data blocks of an intact table. */
+export function dataBlocks(table: Buffer): Buffer[] {
+  const reader = new Reader(table.subarray(-FOOTER_BYTES));
+  reader.handle(); // the metaindex
+  return [...handlesIn(verifiedBlock(table, reader.handle()))].map((handle) => verifiedBlock(table, handle));
+}
+
 class BadBlock extends Error {}
 
 function maskedCrc(bytes: Buffer): number {

@@ -384,6 +384,12 @@ export class LogStore {
     }
   }
 
+  /** Resolves once the entries of all truncations submitted so far are deleted. */
+  async cleaned(): Promise<void> {
+    await this.settled();
+    await this.#cleaning;
+  }
+
   /** Deletes obsolete entries in steps. If the store closes first, the next start deletes the rest. */
   #clean(group: GroupId, from: LogIndex, to: LogIndex): Promise<void> {
     this.#cleaning = this.#cleaning

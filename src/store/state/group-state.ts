@@ -9,7 +9,7 @@ import { fail } from '../../env/invariant.js';
 import type { pb } from '../../proto/index.js';
 import type { GroupId, LogIndex, Term } from '../../raft/ids.js';
 import { withChecksum } from '../checksum.js';
-import type { Engine, Op } from '../engine.js';
+import type { Engine, Op, Pair } from '../engine.js';
 import type { StoreLimits } from '../limits.js';
 import { costOf, inSlices, WRITE_SLICE } from '../slices.js';
 import { StoreError } from '../store-error.js';
@@ -31,7 +31,8 @@ import {
 } from './physical-key.js';
 import { readBucket, storedDigest, storedValue } from './read-bucket.js';
 import { type BucketChanges, RowsView } from './rows-view.js';
-import { exportChunks, type PinnedSnapshot, pinSnapshot, scrubGroup } from './snapshot-export.js';
+import { exportChunks, type PinnedSnapshot, pinSnapshot } from './snapshot-export.js';
+import { storedSize } from './stored-size.js';
 
 /** The metadata fields that a checkpoint may change. */
 export type MetaChange = Partial<
@@ -215,7 +216,7 @@ export class GroupState implements PagedStore {
   // --- used by the host ---
 
   /**
-   * Returns the size of the rows as measured by the last scrub (a full verification pass). Later calls return undefined until the
+   * Returns the size of the rows on disk as estimated by the last scrub (a full verification pass). Later calls return undefined until the
    * next scrub, because the value soon becomes outdated.
    */
   takeScrubbed(): number | undefined {
@@ -278,11 +279,12 @@ export class GroupState implements PagedStore {
    * digest and the sum of the digests.
    * @throws StoreError DAMAGED at the first mismatch. The replica then stops.
    */
-  async *scrub(): AsyncGenerator<{ readonly rows: number; readonly bytes: number }, void> {
+  async *scrub(): AsyncGenerator<{ readonly rows: number }, void> {
     let bytes = 0;
-    for await (const step of scrubGroup(() => this.pinSnapshot())) {
-      bytes += step.bytes;
-      yield step;
+    for await (const chunk of this.exportSnapshot()) {
+      const rows = (chunk.rows ?? []) as Pair[];
+      bytes += storedSize(rows);
+      yield { rows: rows.length };
     }
     this.#scrubbedBytes = bytes;
   }

@@ -143,13 +143,3 @@ export async function* exportChunks(
     await pinned.release();
   }
 }
-
-export async function* scrubGroup(
-  pin: () => Promise<PinnedSnapshot>,
-): AsyncGenerator<{ readonly rows: number; readonly bytes: number }, void> {
-  for await (const chunk of exportChunks(pin)) {
-    const rows = chunk.rows ?? [];
-    const bytes = rows.reduce((sum, row) => sum + (row.key?.length ?? 0) + (row.value?.length ?? 0), 0);
-    yield { rows: rows.length, bytes };
-  }
-}

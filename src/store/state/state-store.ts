@@ -74,9 +74,8 @@ export class StateStore {
   // --- used by the node store ---
 
   /**
-   * Returns the key ranges for which the size of the live data is known, so that the `Reclaimer` can decide whether to compact
-   * them. These are the ranges that no local group owns, and the ranges of groups that a scrub (a full verification pass) has
-   * measured since the last call.
+   * Returns the key ranges of each group and those that no local group owns, for the `Reclaimer`. A group's live size is given only
+   * if a scrub (a full verification pass) has measured it since the last call.
    */
   holdings(): readonly Holding[] {
     const holdings: Holding[] = [];
@@ -86,8 +85,7 @@ export class StateStore {
       const spans = this.#spansOf(group, ranges);
       owned.push(...spans);
       const liveBytes = this.#opened.get(group)?.takeScrubbed();
-      if (liveBytes !== undefined)
-        holdings.push({ owner: `group ${group}`, ranges: rowsIn(spans), liveBytes });
+      holdings.push({ owner: `group ${group}`, ranges: rowsIn(spans), liveBytes });
     }
     const gaps = gapsBetween(owned);
     const unowned = [...rowsIn(gaps), ...gaps.map((span) => tableRange(TABLE_INDEXES, span))];

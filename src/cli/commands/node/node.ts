@@ -1,8 +1,9 @@
-/** `railkv node ...`: declares the commands that inspect, label, drain and remove nodes. */
+/** `railkv node ...`: declares the commands that inspect, label, compact, drain and remove nodes. */
 import type { Command } from '@commander-js/extra-typings';
 import { addExamples, type Cli } from '../../cli.js';
 import { clusterOptions } from '../../options.js';
 import { changeNode, decommissionOptions, drainOptions, type Verb } from './change.js';
+import { compactNode } from './compact.js';
 import { labelNode } from './label.js';
 import { addList, showNode } from './show.js';
 
@@ -13,7 +14,7 @@ const SAFE =
 export function addNode(parent: Command, cli: Cli): void {
   const node = parent
     .command('node')
-    .description('Inspect, label, drain and remove the nodes of the cluster.');
+    .description('Inspect, label, compact, drain and remove the nodes of the cluster.');
   addList(node, cli);
   const show = node
     .command('show')
@@ -36,6 +37,18 @@ export function addNode(parent: Command, cli: Cli): void {
   );
   clusterOptions(label).action((id, labels, values) =>
     cli.run(label, 'changes', (invocation) => labelNode(invocation, id, labels, values.dryRun === true)),
+  );
+  const compact = node
+    .command('compact')
+    .description("Free the disk space of a node's deleted data now.")
+    .argument(...NODE);
+  addExamples(
+    compact,
+    ['railkv node compact n2'],
+    'The node keeps selling. It continues if the command is interrupted, and repeating the command shows its progress again.',
+  );
+  clusterOptions(compact).action((id) =>
+    cli.run(compact, 'changes', (invocation) => compactNode(invocation, id)),
   );
   addChange(
     node,

@@ -29,6 +29,7 @@ import type { StepOrders } from '../placement/step-orders.js';
 import type { GroupHost } from '../replica/group-host.js';
 import type { BackgroundPace } from '../state/background-pace.js';
 import type { Checkpoints } from '../state/checkpoints.js';
+import type { Compactions } from '../state/compactions.js';
 import type { Digests } from '../state/digests.js';
 import type { LogReaders } from '../state/log-readers.js';
 import type { SnapshotInstalls } from '../state/snapshot-installs.js';
@@ -55,6 +56,7 @@ export interface NodeComponents {
   readonly outbox: OutboxDispatcher;
   readonly logReaders: LogReaders;
   readonly checkpoints: Checkpoints;
+  readonly compactions: Compactions;
   readonly installs: SnapshotInstalls;
   readonly digests: Digests;
   readonly disk: DiskSpace;

@@ -40,6 +40,7 @@ import { StepOrders } from '../placement/step-orders.js';
 import { GroupHost } from '../replica/group-host.js';
 import { BackgroundPace } from '../state/background-pace.js';
 import { Checkpoints } from '../state/checkpoints.js';
+import { Compactions, type UpkeepProgress } from '../state/compactions.js';
 import { Digests } from '../state/digests.js';
 import { LogReaders } from '../state/log-readers.js';
 import { SnapshotExports } from '../state/snapshot-exports.js';
@@ -61,7 +62,7 @@ export interface NodeCoreParts {
   readonly transport: PeerTransport;
   readonly memory: ClusterMemory;
   readonly readHold: ReadHold;
-  readonly onScrub?: ((group: GroupId) => void) | undefined;
+  readonly upkeep?: UpkeepProgress | undefined;
 }
 
 /** The API's reference to the named members of a node's core. The core is not available until the node has started. */
@@ -102,6 +103,7 @@ export class NodeCore implements NodeComponents {
 
   readonly logReaders: LogReaders;
   readonly checkpoints: Checkpoints;
+  readonly compactions: Compactions;
   readonly exports: SnapshotExports;
   readonly installs: SnapshotInstalls;
   readonly digests: Digests;
@@ -127,7 +129,7 @@ export class NodeCore implements NodeComponents {
   readonly #startedMs: number;
   readonly #ticker: NodeTicker;
 
-  constructor({ config, env, store, transport, memory, readHold, onScrub }: NodeCoreParts) {
+  constructor({ config, env, store, transport, memory, readHold, upkeep }: NodeCoreParts) {
     this.config = config;
     this.env = env;
     this.store = store;
@@ -152,8 +154,9 @@ export class NodeCore implements NodeComponents {
 
     this.checkpoints = new Checkpoints(
       { config, env, host, liveness, disk, ownCondition, logReaders },
-      onScrub,
+      upkeep,
     );
+    this.compactions = new Compactions({ env, host, store, disk, checkpoints: this.checkpoints }, upkeep);
     this.exports = new SnapshotExports({ env, host }, this.checkpoints, this.background);
     this.installs = new SnapshotInstalls(this, store, transport);
     this.digests = new Digests({ env, host, liveness }, versions);

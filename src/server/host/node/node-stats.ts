@@ -29,6 +29,7 @@ export interface NodeStats {
   readonly logDiskBytes: number;
   readonly stateDiskBytes: number;
   readonly reclaimedBytes: number;
+  readonly reclaimableBytes: number;
   readonly owedMoney: number;
   readonly owedMessages: number;
   readonly owedFailedMoney: number;
@@ -59,7 +60,7 @@ export function nodeStats(core: StatsNode): NodeStats {
     queuedCommands += proposals?.size ?? 0;
     queuedBytes += proposals?.bytes ?? 0;
   }
-  const { logBytes, stateBytes, reclaimedBytes } = core.store.diskUse;
+  const { logBytes, stateBytes, reclaimedBytes, reclaimableBytes } = core.store.diskUse;
   const { stated } = core.condition;
   const backup = core.logReaders.status();
   return {
@@ -87,6 +88,7 @@ export function nodeStats(core: StatsNode): NodeStats {
     logDiskBytes: logBytes,
     stateDiskBytes: stateBytes,
     reclaimedBytes,
+    reclaimableBytes,
     ...outboxStats(core),
     followers: core.outbox.consumers.all.size,
     pinnedLogBytes: core.checkpoints.pinnedBytes,

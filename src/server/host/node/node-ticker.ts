@@ -128,7 +128,8 @@ export class NodeTicker {
     this.core.logReaders.sweep(nowMs);
     if (disk.mayCompact) checkpoints.sweep();
     this.#sweeps += 1;
-    if (disk.full) checkpoints.abandonScrub();
+    this.core.compactions.sweep(nowMs);
+    if (disk.full || this.core.compactions.isRunning) checkpoints.abandonScrub();
     else if (!this.core.background.isBusy || this.#sweeps % BUSY_SLOWDOWN === 0) checkpoints.scrubStep();
     if (condition.lowOnDisk || condition.can.leads !== 'well') leadership.shed();
     else if (nowMs >= this.#nextSpreadMs) {

@@ -69,3 +69,11 @@ it('ends the scrub of a replica that closes, so that its view of the database is
   checkpoints.scrubStep();
   expect(steps.return).toHaveBeenCalledOnce();
 });
+
+it('resumes the scrub with the group that the previous process was reading', () => {
+  const state = { scrub: () => ({ next: () => Promise.resolve({ done: true }) }) };
+  const node = { host: { replicas: () => [0, 1, 2].map((group) => ({ group, closed: false, state })) } };
+  const upkeep = { scrubGroup: 2, scrubbing: vi.fn() };
+  new Checkpoints(node as unknown as ConstructorParameters<typeof Checkpoints>[0], upkeep).scrubStep();
+  expect(upkeep.scrubbing).toHaveBeenCalledWith(2);
+});

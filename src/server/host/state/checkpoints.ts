@@ -15,6 +15,7 @@ import { LOG_KEPT_MS_MAX } from '../../../rules/retention.js';
 import { StoreError } from '../../../store/store-error.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
+import type { UpkeepProgress } from './compactions.js';
 import type { LogReaders } from './log-readers.js';
 
 /** Removing fewer entries than this is not worth a write, unless `logKeepEntries` is smaller still. */
@@ -55,7 +56,8 @@ export class Checkpoints {
   #due: HostedReplica[] = [];
   #scrub: { readonly replica: HostedReplica; readonly steps: AsyncGenerator<unknown, void> } | undefined;
   #scrubbing = false;
-  #scrubNext: GroupId = 0;
+  #abandoned: Promise<unknown> | undefined;
+  #scrubNext: GroupId;
 
   /** For each snapshot that is being served, the index after which the group's log must be kept. */
   readonly #kept = new Set<{ readonly group: GroupId; readonly index: LogIndex }>();
@@ -66,7 +68,6 @@ export class Checkpoints {
   /** For truncation by age: each replica's applied index, and the monotonic time at which it was recorded. See `LOG_AGE_MS`. */
   readonly #marks = new WeakMap<HostedReplica, { readonly index: LogIndex; readonly atMs: number }>();
 
-  /** @param onScrub Called when the scrubber begins to read a group. */
   constructor(
     private readonly node: Pick<NodeView, 'env' | 'config' | 'host'> & {
       readonly ownCondition: { readonly current: NodeView['condition'] };
@@ -74,8 +75,10 @@ export class Checkpoints {
       readonly liveness: Pick<NodeView['liveness'], 'isReachable' | 'conditionOf'>;
       readonly disk: { readonly full: boolean; readonly logBytesWhenFull: number };
     },
-    private readonly onScrub?: (group: GroupId) => void,
-  ) {}
+    private readonly upkeep?: Pick<UpkeepProgress, 'scrubGroup' | 'scrubbing'>,
+  ) {
+    this.#scrubNext = upkeep?.scrubGroup ?? 0;
+  }
 
   /** The number of checkpoints since the process started. */
   made = 0;
@@ -186,10 +189,31 @@ export class Checkpoints {
     while (this.#running.size < this.node.config.limits.checkpointsAtOnce) {
       const next = this.#due.pop();
       if (next === undefined) return;
-      // A pending split writes the replica's state itself, in one batch with the index of the split entry.
-      if (next.closed || this.#running.has(next) || next.machine.splitOrdered !== undefined) continue;
-      if (next.dirtySinceMs !== undefined || next.state.dirtyBytes > 0) void this.ensure(next);
+      if (this.#hasChanges(next)) void this.ensure(next);
     }
+  }
+
+  /** Whether a checkpoint can start, and would write something. */
+  #hasChanges(replica: HostedReplica): boolean {
+    // A pending split writes the replica's state itself, in one batch with the index of the split entry.
+    if (replica.closed || this.#running.has(replica) || replica.machine.splitOrdered !== undefined)
+      return false;
+    return replica.dirtySinceMs !== undefined || replica.state.dirtyBytes > 0;
+  }
+
+  /** Writes the changes that the replica has applied so far, if any. `ensure` handles a failure. */
+  async writeOut(replica: HostedReplica): Promise<void> {
+    await this.quiet(replica);
+    if (this.#hasChanges(replica)) await this.ensure(replica).catch(() => undefined);
+  }
+
+  /** Truncates the log as far up to `index` as its checkpoint allows, by the rules of `#truncateAged`. */
+  truncateUpTo(replica: HostedReplica, index: LogIndex): void {
+    if (replica.closed || replica.divergence !== undefined) return;
+    const checkpoint = replica.log.snapshot();
+    if (checkpoint === 'unavailable') return;
+    const to = Math.min(index, checkpoint.index, this.#neededAfter(replica));
+    if (to >= replica.log.firstIndex()) replica.compactTo(to);
   }
 
   #isDue(replica: HostedReplica, nowMs: number): boolean {
@@ -316,7 +340,7 @@ export class Checkpoints {
       this.abandonScrub();
       const next = this.#nextToScrub();
       if (next === undefined) return;
-      this.onScrub?.(next.group);
+      this.upkeep?.scrubbing(next.group);
       this.#scrub = { replica: next, steps: next.state.scrub() };
     }
     const { replica, steps } = this.#scrub;
@@ -336,9 +360,14 @@ export class Checkpoints {
 
   /** Ends the scrubber's pass, because its view of the database keeps deleted tables on disk. */
   abandonScrub(): void {
-    if (this.#scrubbing) return;
-    this.#scrub?.steps.return().catch(() => undefined);
+    if (this.#scrub !== undefined) this.#abandoned = this.#scrub.steps.return().catch(() => undefined);
     this.#scrub = undefined;
+  }
+
+  /** Abandons the scrubber's pass, and waits until its view is released. */
+  async releaseScrub(): Promise<void> {
+    this.abandonScrub();
+    await this.#abandoned;
   }
 
   #nextToScrub(): HostedReplica | undefined {
@@ -352,7 +381,7 @@ export class Checkpoints {
 
   async stop(): Promise<void> {
     this.#due = [];
-    await this.#scrub?.steps.return().catch(() => undefined);
+    await this.releaseScrub();
     await Promise.allSettled([...this.#running.values()]);
   }
 }
