@@ -2,7 +2,7 @@
 import type { Command } from '@commander-js/extra-typings';
 import type { BuyerErasure, UnsettledOrder } from '../../client/index.js';
 import { DAY_MS } from '../../rules/dates.js';
-import { EVENT_KEPT_MS, LOG_KEPT_MS_MAX } from '../../rules/retention.js';
+import { DELETED_KEPT_MS_MAX, EVENT_KEPT_MS, LOG_KEPT_MS_MAX } from '../../rules/retention.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { plural } from '../../text/format.js';
 import { addExamples, type Cli } from '../cli.js';
@@ -87,7 +87,7 @@ function remainsOf({ lastRunDate }: BuyerErasure, nowMs: number) {
   return [
     {
       place: 'Raft logs',
-      text: `the erased values, for up to ${LOG_KEPT_MS_MAX / 3_600_000} hours; a node that is down or restarts needs that long from its start`,
+      text: `the erased values, for up to ${LOG_KEPT_MS_MAX / 3_600_000} hours; on a node that restarts, as long as in the database files`,
       untilMs: nowMs + LOG_KEPT_MS_MAX,
     },
     {
@@ -96,12 +96,26 @@ function remainsOf({ lastRunDate }: BuyerErasure, nowMs: number) {
     },
     {
       place: 'request records',
-      text: "the buyer's name, and an erased value if two writes to it collided, until a neighbouring key is written after they have expired",
+      text: "the buyer's name, and an erased value if two writes to it collided, until they expire; below cluster level 31, until a neighbouring key is written after that",
+    },
+    {
+      place: 'key index',
+      text: "the buyer's name for a day, in the records of the deletions; its beginning can stay as a boundary between keys or groups, and so can the whole name if it was erased below cluster level 31",
     },
     {
       place: 'database files',
-      text: 'deleted bytes, which no call returns, until LevelDB compacts them; there is no fixed time',
+      text: `the erased values, which no call returns, for up to ${DELETED_KEPT_MS_MAX / DAY_MS} days; a node that is down needs that long after it has caught up`,
+      untilMs: nowMs + DELETED_KEPT_MS_MAX,
     },
+    {
+      place: 'MANIFEST and LOG',
+      text: "the buyer's name or a passenger id, if it was in the first or last key of a LevelDB table; restart the node twice after the orders have left the database files",
+    },
+    {
+      place: 'payment differences',
+      text: "the buyer's name until the difference is closed, and your closing note until you delete it",
+    },
+    { place: 'waiting rooms', text: "a hash of the buyer's name, and order references, until the room ends" },
     {
       place: 'event queue',
       text: `if NATS is used, events with the buyer's name and passenger ids, for ${EVENT_KEPT_MS / DAY_MS} days after each was published`,
@@ -110,14 +124,18 @@ function remainsOf({ lastRunDate }: BuyerErasure, nowMs: number) {
       place: 'snapshots',
       text: 'everything, until those saved before now are deleted; erase the buyer again after a restore',
     },
-    { place: 'archives', text: "the buyer's name and orders, until you delete those files" },
+    { place: 'archives', text: "the buyer's name, passenger ids and orders, until you delete those files" },
     {
       place: 'exports',
-      text: "the buyer's name and orders, until you delete them from the files and the warehouse",
+      text: "the buyer's name, passenger ids and orders, until you delete them from the files, passenger lists and the warehouse",
     },
     {
       place: 'audit logs',
-      text: "the buyer's name, also in the record of this erasure, until the logs are rotated",
+      text: "the buyer's name, also in the record of this erasure, and passenger ids that staff searched for or refunded, until the logs are rotated",
+    },
+    {
+      place: 'service logs',
+      text: "the buyer's name and passenger ids in audit records that reached no node or were logged before release 0.9, until you delete those logs",
     },
     {
       place: 'continuous backup',

@@ -68,6 +68,18 @@ export const NODE_CHANGES: readonly Scene[] = [
     checks: UNNOTICED,
   },
   {
+    name: 'compact',
+    summary: 'every node compacts its databases in turn',
+    cluster: { nodes: 3 },
+    load: steadySale(),
+    steps: [
+      quiet('before'),
+      phase('compact', ...['n1', 'n2', 'n3'].map((node) => railkv(`node compact ${node}`))),
+      quiet('after'),
+    ],
+    checks: UNNOTICED,
+  },
+  {
     name: 'rolling',
     summary: 'every node is stopped with SIGTERM and restarted in turn',
     cluster: { nodes: 5, zones: 5 },
