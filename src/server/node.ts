@@ -36,7 +36,7 @@ import { NodeCore, type NodeRef } from './host/node/node-core.js';
 import { type Forwarding, peerHandlers } from './host/node/peer-events.js';
 import type { NodeConfig, ProcessStats } from './host/node-config.js';
 import { reportRefusal } from './host/peers/report-refusal.js';
-import type { UpkeepProgress } from './host/state/compactions.js';
+import type { UpkeepProgress } from './host/state/upkeep.js';
 import { type Services, THIS_NODE } from './node-api.js';
 import type { PeerTransport } from './peer-transport.js';
 import type { Answered } from './relay/method-shapes.js';

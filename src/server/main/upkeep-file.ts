@@ -7,7 +7,7 @@ import { rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe } from '../../env/describe.js';
 import type { Env } from '../../env/env.js';
-import type { Purge, UpkeepProgress } from '../host/state/compactions.js';
+import type { Purge, UpkeepProgress } from '../host/state/upkeep.js';
 
 const FILE = 'upkeep.json';
 /** The scrubber's position is saved at most this often, because it reads a small group within seconds. */

@@ -15,8 +15,8 @@ import { LOG_KEPT_MS_MAX } from '../../../rules/retention.js';
 import { StoreError } from '../../../store/store-error.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
-import type { UpkeepProgress } from './compactions.js';
 import type { LogReaders } from './log-readers.js';
+import type { UpkeepProgress } from './upkeep.js';
 
 /** Removing fewer entries than this is not worth a write, unless `logKeepEntries` is smaller still. */
 const TRUNCATE_ENTRIES_MIN = 128;

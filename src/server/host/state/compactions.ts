@@ -11,6 +11,7 @@ import { DELETED_KEPT_MS_MAX } from '../../../rules/retention.js';
 import type { NodeStore } from '../../../store/node-store.js';
 import type { NodeView } from '../node-view.js';
 import type { Checkpoints } from './checkpoints.js';
+import type { Purge, UpkeepProgress } from './upkeep.js';
 
 /** The longest time between two purges. The third period of the deadline is a margin for their duration. */
 const PERIOD_MS = DELETED_KEPT_MS_MAX / 3;
@@ -22,23 +23,6 @@ const LATE_PERIODS = 1.5;
 const DELAY_MS = 60_000;
 /** The time for the replicas to submit their truncations. */
 const TRUNCATION_MS = 1_000;
-
-export interface Purge {
-  /** The wall-clock time at which it began. */
-  readonly atMs: number;
-  /** The index that each replica had applied then. */
-  readonly applied: readonly (readonly [GroupId, LogIndex])[];
-}
-
-/** The progress of a node's background work, which outlasts its process. */
-export interface UpkeepProgress {
-  /** The group that the scrubber began last. */
-  readonly scrubGroup: GroupId;
-  /** The last purge that finished. */
-  readonly purge: Purge | undefined;
-  scrubbing(group: GroupId): void;
-  purged(purge: Purge): void;
-}
 
 export interface CompactionResult {
   /** False if the node stopped, or its disk had no space for the next step. */
