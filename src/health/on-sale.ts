@@ -35,7 +35,8 @@ export async function findBlocker(client: RailkvClient, search: SaleSearch): Pro
   const met = new Set<Blocker>(['no-runs']);
   let listed = 0;
   let read = 0;
-  for (const line of lines.slice(0, LINES_MAX))
+  const servedFirst = lines.toSorted((a, b) => (a.withdrawn ? 1 : 0) - (b.withdrawn ? 1 : 0));
+  for (const line of servedFirst.slice(0, LINES_MAX))
     for await (const { run, arrivalMs } of client.tickets.runs(line.line, call)) {
       listed += 1;
       if (listed > RUNS_LISTED_MAX || read === RUNS_READ_MAX) return undefined;

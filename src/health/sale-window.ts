@@ -33,8 +33,9 @@ export async function findEmptyDates(
 ): Promise<EmptyDates | undefined> {
   const first = addDays(dateIn('UTC', nowMs), DAYS_AHEAD_MIN);
   const dates = Array.from({ length: DAYS_CHECKED }, (_, day) => addDays(first, day));
-  const step = Math.ceil(lines.length / LINES_MAX);
-  const checked = lines.filter((_, at) => at % step === 0);
+  const served = lines.length > LINES_MAX ? lines.filter(({ withdrawn }) => !withdrawn) : lines;
+  const step = Math.ceil(served.length / LINES_MAX);
+  const checked = served.filter((_, at) => at % step === 0);
   const reads = dates.flatMap((date) => checked.map(({ line }) => ({ line, date })));
   const found = new Set<string>();
   await inParallel(reads, READS_IN_FLIGHT, async ({ line, date }) => {
@@ -42,7 +43,9 @@ export async function findEmptyDates(
     for await (const { cancelled } of client.tickets.runs(line, { ...call, date }))
       if (!cancelled) return void found.add(date);
   });
-  return found.size > 0 ? undefined : { first, last: addDays(first, DAYS_CHECKED - 1), isSample: step > 1 };
+  return found.size > 0
+    ? undefined
+    : { first, last: addDays(first, DAYS_CHECKED - 1), isSample: checked.length < lines.length };
 }
 
 export const windowShort = ({ first, last, isSample }: EmptyDates): Problem => ({

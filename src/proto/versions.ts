@@ -102,7 +102,7 @@ export const ENTRY_FORMAT_MAX = 22;
  *   A waiting room can cover single runs of other service dates.
  *   Stations store their language, and the translations of their name, their city and the signs of their trains.
  * - 16: the reports of groups can redraw the routing table after a recovery. A recovery may allow that below level 31.
- *   The settings can list the trusted agencies.
+ *   The settings can list the trusted agencies. A line stores the date until which it serves each station.
  */
 export const REDRAWING_PLACEMENT_FORMAT = 16;
 export const PLACEMENT_FORMAT = 16;
@@ -303,6 +303,7 @@ export const LEVEL_OF = {
   aisles: 31,
   sellers: 31,
   keySweeps: 31,
+  servedUntil: 31,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

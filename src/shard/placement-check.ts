@@ -132,8 +132,13 @@ export function checkRegisterLines(asked: pb.RegisterLinesRequest.$Properties): 
         coordinates,
         transfers,
         language,
+        servedUntil,
         translations = [],
       } = stationFromWire(station);
+      if (servedUntil !== undefined && !/^\d{4}-\d\d-\d\d$/.test(servedUntil))
+        return invalid(
+          `station ${station.code} of line ${line.line} has an invalid served_until: use YYYY-MM-DD`,
+        );
       if ((city !== undefined && !isIdentifier(city)) || (coordinates && !isOnEarth(coordinates)))
         return invalid(
           `station ${station.code} of line ${line.line} has an invalid city id or invalid coordinates`,

@@ -47,6 +47,7 @@ const NEEDED_FORMATS: readonly (readonly [format: number, isNeeded: IsNeeded])[]
     formatAt(LEVEL_OF.sellers),
     ({ bootstrap, setSettings }) => (bootstrap ?? setSettings?.settings)?.trustedAgencies,
   ],
+  [formatAt(LEVEL_OF.servedUntil), anyStation(({ servedUntil }) => servedUntil)],
   [versions.REDRAWING_PLACEMENT_FORMAT, ({ reportGroups }) => reportGroups?.redraw],
 ];
 
@@ -95,8 +96,8 @@ export function registrationAt(
 ): pb.RegisterLinesRequest.$Properties {
   const lines = (request.lines ?? []).map((line) => ({
     ...line,
-    stations: (line.stations ?? []).map(({ sharedNames, ...stored }) =>
-      level >= LEVEL_OF.translations ? stored : olderStation(level, stored),
+    stations: (line.stations ?? []).map(({ sharedNames, formerLines, closed, ...stored }) =>
+      level >= LEVEL_OF.servedUntil ? stored : olderStation(level, stored),
     ),
   }));
   return { ...request, lines };

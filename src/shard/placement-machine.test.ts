@@ -119,6 +119,22 @@ describe('registering lines', () => {
     expect(placementFormatOf({ registerLines: registrationAt(6, registerLines) })).toBe(1);
   });
 
+  it('keeps the date until which a line serves a station over a restart, and stores none below its level', () => {
+    const bucket = new MemoryBucket();
+    const machine = machineOn(bucket);
+    apply(machine, { bootstrap: BOOTSTRAP });
+    const stations = [{ code: 'M', name: 'M', servedUntil: '2030-01-01' }];
+    const registerLines = { lines: [{ line: 'a', name: 'A', stations }] };
+    apply(machine, { registerLines });
+    machine.flush();
+    const again = machineOn(bucket);
+    again.adopt(PLACEMENT_BUCKET, bucket.rows);
+    expect(again.listLines('2030-01-01').lines?.[0]?.withdrawn).toBeUndefined();
+    expect(again.listLines('2030-01-02').lines?.[0]?.withdrawn).toBe(true);
+    expect(placementFormatOf({ registerLines })).toBe(16);
+    expect(registrationAt(30, registerLines).lines?.[0]?.stations).toEqual([{ code: 'M', name: 'M' }]);
+  });
+
   it('keeps a city over a restart and a registration without one, and stores none below its level', () => {
     const bucket = new MemoryBucket();
     const machine = machineOn(bucket);

@@ -218,8 +218,9 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
   }
 
   /** @throws RailkvError INVALID_REQUEST if the request has more than `STATIONS_PER_QUERY_MAX` stations */
-  findStations(asked: pb.FindStationsRequest.$Properties): pb.FindStationsResponse.$Properties {
-    const { head, catalogue } = this.#state;
+  findStations(asked: pb.FindStationsRequest.$Properties, today = ''): pb.FindStationsResponse.$Properties {
+    const { head } = this.#state;
+    const catalogue = this.#state.catalogue.on(today);
     const stations = asked.stations ?? [];
     if (stations.length <= STATIONS_PER_QUERY_MAX)
       return {
@@ -238,10 +239,13 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     return this.#state.catalogue.line(line) !== undefined;
   }
 
-  listLines(): pb.ListLinesResponse.$Properties {
-    const lines = this.#state.catalogue
-      .lines()
-      .map(({ line, stations }) => ({ ...this.#line(line), stations: stations.size }));
+  listLines(today = ''): pb.ListLinesResponse.$Properties {
+    const catalogue = this.#state.catalogue.on(today);
+    const lines = catalogue.lines().map((each) => ({
+      ...this.#line(each.line),
+      stations: each.stations.size,
+      ...(catalogue.isWithdrawn(each) && { withdrawn: true }),
+    }));
     return { revision: this.revision, lines };
   }
 

@@ -148,14 +148,14 @@ export class PlacementState {
     state.#showHead();
     state.#showSettings();
     state.operators.restore(counters, operators);
-    for (const { line, name, stations } of lines) {
+    for (const { line, name, stations, servedUntil } of lines) {
       state.catalogue.enter(
         line,
         name,
-        stations.map((code) => {
+        stations.map((code, at) => {
           const station = names.get(code);
           if (station === undefined) fail(`line ${line} calls at ${code}, which has no row`);
-          return station;
+          return servedUntil[at] ? { ...station, servedUntil: servedUntil[at] } : station;
         }),
       );
     }
@@ -310,7 +310,9 @@ export class PlacementState {
         const line = this.catalogue.line(row.line);
         if (line === undefined) fail(`line ${row.line} is marked as changed but does not exist`);
         const stations = [...line.stations].sort(compareText);
-        return pb.LineRow.encode({ line: line.line, name: line.name, stations }).finish();
+        const servedUntil =
+          line.servedUntil.size > 0 ? stations.map((code) => line.servedUntil.get(code) ?? '') : [];
+        return pb.LineRow.encode({ line: line.line, name: line.name, stations, servedUntil }).finish();
       }
       case 'station': {
         const station = this.catalogue.station(row.code);

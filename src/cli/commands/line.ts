@@ -73,9 +73,9 @@ async function listLines(invocation: Invocation): Promise<Result> {
   const { colours } = invocation;
   const table = renderTable(
     ['LINE', 'NAME', right('GROUPS'), 'LEADER', right('ACK'), 'ON'],
-    found.map(({ line, name, parts }) => [
+    found.map(({ line, name, parts, withdrawn }) => [
       colours.bold(line),
-      name,
+      withdrawn ? `${name} (withdrawn)` : name,
       parts.map(({ group }) => group).join(' ') || '-',
       unique(parts.map((part) => leaderOf(part) ?? colours.red('none known'))),
       unique(parts.map((part) => `${part.ackQuorum} of ${votersOf(part)}`)),
@@ -180,9 +180,10 @@ async function showLine(invocation: Invocation, name: string): Promise<Result> {
   };
 }
 
-const lineJson = ({ line, name, parts }: LineView) => ({
+const lineJson = ({ line, name, parts, withdrawn }: LineView) => ({
   line,
   name,
+  ...(withdrawn && { withdrawn }),
   groups: parts.map((part) => ({
     group: part.group,
     holds: describeRange(part.range),

@@ -156,6 +156,7 @@ const NO_TRAINS: Record<NoTrains['reason'], string> = {
   'not-on-sale': 'this date is not on sale yet',
   'not-that-day': '',
   filtered: '',
+  'not-served': 'no train serves one of these stations at present',
 };
 
 /** Says why no train is left, and names the other dates and places to search. */

@@ -42,11 +42,16 @@ export function* registrationBatches(
     for (const station of stations) {
       const { code } = station;
       const sent: pb.Station.$Properties = sentStations.has(code)
-        ? { code, name: station.name }
+        ? { code, name: station.name, ...(station.servedUntil && { servedUntil: station.servedUntil }) }
         : wholeStationToWire(station);
-      const names = [sent.also, sent.city, sent.cityNames, sent.spellings, sent.language].flatMap(
-        (each) => each ?? [],
-      );
+      const names = [
+        sent.also,
+        sent.city,
+        sent.cityNames,
+        sent.spellings,
+        sent.language,
+        sent.servedUntil,
+      ].flatMap((each) => each ?? []);
       for (const { language, text, of } of sent.translations ?? [])
         names.push(language ?? '', text ?? '', of ?? '');
       const size =

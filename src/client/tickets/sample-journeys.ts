@@ -51,7 +51,8 @@ export async function sampleJourneys(
 
 /** Compares the lines by the trains of their last date, because the lines with the most stations are often rural ones with few trains. */
 async function busiestLines(tickets: Timetable, call: CallOptions): Promise<readonly Line[]> {
-  const lines = (await tickets.lines(call)).toSorted((a, b) => (b.stations ?? 0) - (a.stations ?? 0));
+  const size = ({ stations = 0, withdrawn }: Line): number => (withdrawn ? -1 : stations);
+  const lines = (await tickets.lines(call)).toSorted((a, b) => size(b) - size(a));
   if (lines.length <= LINES_MAX) return lines;
   const counted = await Promise.all(
     lines.slice(0, COMPARED_LINES_MAX).map(async (line) => {

@@ -282,6 +282,7 @@ export function lineFrom(line: pb.Line): Line {
     name: line.name,
     group: line.group,
     ...(line.stations ? { stations: line.stations } : {}),
+    ...(line.withdrawn ? { withdrawn: true } : {}),
   };
   if (!line.fares) return found;
   return { ...found, fares: line.fares === pb.LineFares.LINE_FARES_RECORDED ? 'recorded' : 'assumed' };

@@ -512,6 +512,8 @@ export interface Line {
   readonly fares?: 'recorded' | 'assumed';
   /** The number of stations that are registered for the line. Only `tickets.lines` returns it, and older nodes do not. */
   readonly stations?: number;
+  /** True if `servedUntil` has passed for all the line's stations. Only `tickets.lines` returns it. */
+  readonly withdrawn?: boolean;
 }
 
 /** A change to the cluster's record of which lines have fares. Lines that are not registered are ignored. */

@@ -3,12 +3,14 @@
  * gateway keeps a copy.
  *
  * A line is registered here before any of its runs is published, so a search over the listed lines misses no train. Nothing is
- * ever removed, so the catalogue may list too many lines for a station but never too few.
+ * ever removed, so the catalogue may list too many lines for a station but never too few. A line's `servedUntil` dates affect
+ * only suggestions, ranks and namesakes, because a run can be published after them without a registration.
  */
 
 import { compareText, partitionPoint } from '../../env/sorted.js';
 import type { pb } from '../../proto/index.js';
 import { nearNames } from './near-names.js';
+import { withoutFormerNames } from './present-names.js';
 import { sharedNamesOf } from './shared-names.js';
 import {
   ALTERNATIVE_NAMES_MAX,
@@ -37,6 +39,8 @@ export interface CatalogueLine {
   readonly name: string;
   /** The codes of the stations at which the line calls. */
   readonly stations: ReadonlySet<string>;
+  /** The last date on which the line serves a station, by its code. A station without one is served indefinitely. */
+  readonly servedUntil: ReadonlyMap<string, string>;
 }
 
 export type CatalogueStation = Station;
@@ -70,7 +74,10 @@ const unspaced = (folded: string): string => folded.replaceAll(' ', '');
 const form = (name: string): string => name.normalize('NFC');
 
 export class Catalogue {
-  readonly #lines = new Map<string, { line: string; name: string; stations: Set<string> }>();
+  readonly #lines = new Map<
+    string,
+    { line: string; name: string; stations: Set<string>; servedUntil: Map<string, string> }
+  >();
   readonly #stations = new Map<string, CatalogueStation>();
   readonly #linesAt = new Map<string, Set<string>>();
   /** Maps each exact station name to its codes. `#codesByFolded` does the same for folded names, which ignore case and accents. */
@@ -85,6 +92,45 @@ export class Catalogue {
   /** The results of `shown` by code, computed on demand, because every gateway looks up all stations again and again. */
   readonly #shown = new Map<string, CatalogueStation>();
 
+  #today = '';
+
+  /** Sets the date with which reads compare `servedUntil`. It never affects a registration, which must be deterministic. */
+  on(today: string): this {
+    if (today !== this.#today) this.#shown.clear();
+    this.#today = today;
+    return this;
+  }
+
+  isWithdrawn({ line, stations }: CatalogueLine): boolean {
+    for (const code of stations) if (!this.#hasLeft(line, code)) return false;
+    return stations.size > 0;
+  }
+
+  #hasLeft(line: string, code: string): boolean {
+    return (this.#lines.get(line)?.servedUntil.get(code) ?? this.#today) < this.#today;
+  }
+
+  #formerLines(code: string): readonly string[] {
+    return (
+      this.#stations.get(code)?.formerLines ??
+      [...(this.#linesAt.get(code) ?? NONE)].filter((line) => this.#hasLeft(line, code)).sort(compareText)
+    );
+  }
+
+  /** Returns the number of lines that still serve the station. */
+  #lineCount(code: string): number {
+    return (this.#linesAt.get(code)?.size ?? 0) - this.#formerLines(code).length;
+  }
+
+  #isOpen(code: string): boolean {
+    return this.#lineCount(code) > 0 || !this.#linesAt.get(code)?.size;
+  }
+
+  /** Returns the open stations of an index's entry. */
+  #open(codes: Iterable<string> = NONE): string[] {
+    return [...codes].filter((code) => this.#isOpen(code));
+  }
+
   /** Returns all lines, sorted by id. */
   lines(): CatalogueLine[] {
     return [...this.#lines.values()].sort((a, b) => compareText(a.line, b.line));
@@ -98,14 +144,17 @@ export class Catalogue {
     return this.#stations.get(code);
   }
 
-  /** Adds `sharedNames` to a station of this catalogue. They are never stored, because they depend on all other stations. */
+  /** Adds the fields that only lookups have. They are never stored, because they depend on the date and on all other stations. */
   shown(station: CatalogueStation): CatalogueStation {
     let shown = this.#shown.get(station.code);
     if (shown === undefined) {
       const called = (folded: string): CatalogueStation[] =>
-        [...(this.#codesByFolded.get(folded) ?? NONE)].flatMap((code) => this.#stations.get(code) ?? []);
+        this.#open(this.#codesByFolded.get(folded)).flatMap((code) => this.#stations.get(code) ?? []);
       const sharedNames = station.sharedNames ?? sharedNamesOf(station, called);
+      const formerLines = this.#formerLines(station.code);
       shown = sharedNames.length > 0 ? { ...station, sharedNames } : station;
+      if (formerLines.length > 0) shown = { ...shown, formerLines };
+      if (!this.#isOpen(station.code)) shown = { ...shown, closed: true };
       this.#shown.set(station.code, shown);
     }
     return shown;
@@ -117,7 +166,13 @@ export class Catalogue {
    * @param wider whether to return the stations of the likeliest place that the text names. It is ignored for a code.
    */
   find(codeOrName: string, wider = false): FoundStation[] {
-    return wider ? (this.#places(codeOrName)[0] ?? []) : this.#found(this.#exact(codeOrName), false);
+    return wider
+      ? (this.#places(codeOrName)[0] ?? [])
+      : this.#present(codeOrName, this.#found(this.#exact(codeOrName), false));
+  }
+
+  #present(text: string, matches: FoundStation[]): FoundStation[] {
+    return withoutFormerNames(text, matches, (code) => this.#isOpen(code));
   }
 
   #exact(text: string): ReadonlySet<string> {
@@ -153,8 +208,8 @@ export class Catalogue {
     if (city) return [this.#found(city, true)];
     const loose = looseName(text);
     for (const name of new Set([text, loose, text.replace(SUFFIX, ''), loose.replace(SUFFIX, '')])) {
-      const matches = this.#matches(name);
-      if (matches.length > 0) return byPlace(matches);
+      const matches = this.#present(name, this.#matches(name));
+      if (matches.length > 0) return byPlace(matches, (code) => this.#lineCount(code));
     }
     const containing = new Set<string>();
     for (const [name, codes] of this.#codesByFolded)
@@ -223,8 +278,8 @@ export class Catalogue {
   suggest(text: string, limit: number): readonly CatalogueStation[] {
     const folded = foldName(text);
     if (folded === '') return [];
-    const codesOf = (name: string): string[] => [...(this.#codesByFolded.get(name) ?? NONE)];
-    const lineCount = (code: string): number => this.#linesAt.get(code)?.size ?? 0;
+    const codesOf = (name: string): string[] => this.#open(this.#codesByFolded.get(name));
+    const lineCount = (code: string): number => this.#lineCount(code);
     const typed = unspaced(folded);
     const begun = new Set([
       ...this.#qualified(text),
@@ -234,7 +289,7 @@ export class Catalogue {
     ]);
     for (const [spelling, codes] of this.#codesBySpelling)
       if (spelling.startsWith(typed)) for (const code of codes) begun.add(code);
-    const completed = [...begun]
+    const completed = this.#open(begun)
       .map((code) => {
         const { name, city = '', cityNames = [] } = this.#stations.get(code)!;
         const lines = [...(this.#codesByCity.get(city) ?? [code])].reduce(
@@ -245,9 +300,11 @@ export class Catalogue {
       })
       .sort((a, b) => b.lines - a.lines || b.isCity - a.isCity || lineCount(b.code) - lineCount(a.code))
       .map(({ code }) => code);
+    const named = this.#open(this.find(text).map(({ station }) => station.code));
+    const whole = typedKeys(text).flatMap(codesOf);
     const codes =
       completed.length > 0
-        ? [...new Set([...typedKeys(text).flatMap(codesOf), ...completed])]
+        ? [...new Set([...whole.filter((code) => named.includes(code)), ...whole, ...completed])]
         : this.near(text, limit).map(({ code }) => code);
     return codes.slice(0, limit).flatMap((code) => this.#stations.get(code) ?? []);
   }
@@ -257,7 +314,7 @@ export class Catalogue {
     const called = [
       ...this.#codesByFolded,
       ...[...this.#codesBySpelling].filter(([name]) => name.length > INITIALS_MAX),
-    ].flatMap(([name, codes]) => [...codes].map((code) => ({ code, name })));
+    ].flatMap(([name, codes]) => this.#open(codes).map((code) => ({ code, name })));
     return nearNames(looseName(codeOrName), called, limit).flatMap(({ code }) => {
       const station = this.#stations.get(code);
       return station === undefined ? [] : [{ code, name: station.name }];
@@ -278,7 +335,12 @@ export class Catalogue {
   /** Adds stations to a line. An empty line or station name keeps the existing name, or defaults to the id if there is none. */
   enter(line: string, name: string, stations: readonly CatalogueStation[]): CatalogueChange {
     const held = this.#lines.get(line);
-    const entry = held ?? { line, name: '', stations: new Set<string>() };
+    const entry = held ?? {
+      line,
+      name: '',
+      stations: new Set<string>(),
+      servedUntil: new Map<string, string>(),
+    };
     let changed = held === undefined;
     const lineName = name || entry.name || line;
     if (entry.name !== lineName) {
@@ -292,18 +354,27 @@ export class Catalogue {
         entry.stations.add(station.code);
         changed = true;
       }
+      const [heldUntil, until] = [entry.servedUntil.get(station.code), station.servedUntil];
+      // An earlier date changes nothing, because an import may cover only some of the published dates.
+      if (until === undefined) changed = entry.servedUntil.delete(station.code) || changed;
+      else if (until > (heldUntil ?? '')) {
+        entry.servedUntil.set(station.code, until);
+        changed = true;
+      }
       this.#linesOf(station.code).add(line);
       if (this.#name(station)) named.push(station.code);
     }
+    if (changed) this.#shown.clear();
     return { line: changed, stations: named };
   }
 
   /** Adds a station as a lookup has returned it, to a copy of the catalogue that serves only lookups. */
   enterStation(station: CatalogueStation, lines: readonly string[]): void {
-    const { code, sharedNames } = station;
+    const { code, sharedNames, formerLines } = station;
     this.#name(station);
     // The copy may lack the other station of a shared name.
     if (sharedNames) this.#stations.set(code, { ...this.#stations.get(code)!, sharedNames });
+    if (formerLines) this.#stations.set(code, { ...this.#stations.get(code)!, formerLines });
     this.#linesAt.set(code, new Set(lines));
   }
 
@@ -375,9 +446,10 @@ export class Catalogue {
 
 /**
  * Divides matches into places, the one with the most lines first. Nearby cities form one place, because the feeds of two railways give
- * one city two ids. Stations without a city cannot be told apart, so they belong to the first place.
+ * one city two ids. Stations without a city cannot be told apart, so they belong to the first place. A place of closed stations
+ * is omitted if another place fits.
  */
-function byPlace(matches: readonly FoundStation[]): FoundStation[][] {
+function byPlace(matches: readonly FoundStation[], lineCount: (code: string) => number): FoundStation[][] {
   const places: FoundStation[][] = [];
   const placeOf = new Map<string, FoundStation[]>();
   for (const match of matches) {
@@ -392,9 +464,12 @@ function byPlace(matches: readonly FoundStation[]): FoundStation[][] {
     placeOf.set(city, place);
   }
   const size = (place: readonly FoundStation[]): number =>
-    place.reduce((sum, { lines }) => sum + lines.length, 0);
+    place.reduce((sum, { station }) => sum + lineCount(station.code), 0);
   const [likeliest = [], ...others] = places.sort((a, b) => size(b) - size(a));
-  return [[...likeliest, ...matches.filter(({ station }) => station.city === undefined)], ...others];
+  return [
+    [...likeliest, ...matches.filter(({ station }) => station.city === undefined)],
+    ...others.filter((place) => size(place) > 0),
+  ];
 }
 
 const NONE: ReadonlySet<string> = new Set();

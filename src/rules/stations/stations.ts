@@ -42,6 +42,15 @@ export interface Station {
   readonly translations?: readonly Translation[];
   /** The names under which another station is shown too. Only a lookup sets them, and `stationName` then adds the code. */
   readonly sharedNames?: readonly string[];
+  /**
+   * In a registration: the date (YYYY-MM-DD, UTC) after which the line no longer serves the station. It replaces only an earlier date.
+   * A registration without it means that the line serves the station indefinitely. It is stored from cluster level 31.
+   */
+  readonly servedUntil?: string;
+  /** The station's lines whose `servedUntil` has passed. Only a lookup sets them. Searches still ask these lines. */
+  readonly formerLines?: readonly string[];
+  /** True if all the station's lines are former lines. Only a lookup sets it. */
+  readonly closed?: boolean;
 }
 
 /** The fields that only searches use. A registration that has any of them replaces them all. */
@@ -95,6 +104,9 @@ export const stationFromWire = (station: pb.Station.$Properties): Station => ({
   ...(station.transfers && { transfers: transfersFromWire(station.transfers) }),
   ...languageFieldsOf(station),
   ...(station.sharedNames?.length ? { sharedNames: [...station.sharedNames] } : {}),
+  ...(station.servedUntil ? { servedUntil: station.servedUntil } : {}),
+  ...(station.formerLines?.length ? { formerLines: [...station.formerLines] } : {}),
+  ...(station.closed ? { closed: true } : {}),
 });
 
 export const stationToWire = ({
@@ -109,6 +121,9 @@ export const stationToWire = ({
   language,
   translations,
   sharedNames,
+  servedUntil,
+  formerLines,
+  closed,
 }: Station): pb.Station.$Properties => ({
   code,
   name,
@@ -121,6 +136,9 @@ export const stationToWire = ({
   ...(language && { language }),
   ...(translations && { translations: [...translations] }),
   ...(sharedNames && { sharedNames: [...sharedNames] }),
+  ...(servedUntil && { servedUntil }),
+  ...(formerLines && { formerLines: [...formerLines] }),
+  ...(closed && { closed }),
 });
 
 /** Includes the transfers, which `stationToWire` omits because they can be a hundred times the size of the rest. */

@@ -138,9 +138,16 @@ export class NodePlacementService implements PlacementService {
     const { value } = await readAt(core, replica, { level: request.level ?? null }, deadlineMs, (index) => ({
       missing: () => machine.missing(NOTHING),
       read: () => {
-        const name = JSON.stringify([request.stations, request.wider, request.suggestions]);
+        const today = this.#today();
+        const name = JSON.stringify([
+          request.stations,
+          request.wider,
+          request.suggestions,
+          request.transfers,
+          today,
+        ]);
         return this.answers.whole(machine, index, name, () =>
-          PLACEMENT.findStations.responseSerialize(machine.findStations(request)),
+          PLACEMENT.findStations.responseSerialize(machine.findStations(request, today)),
         );
       },
     }));
@@ -151,7 +158,11 @@ export class NodePlacementService implements PlacementService {
     const replica = placementHere(this.node.core);
     const { machine } = replica;
     while (machine.missing(NOTHING).length > 0) await replica.load(machine.missing(NOTHING));
-    return machine.listLines();
+    return machine.listLines(this.#today());
+  }
+
+  #today(): string {
+    return new Date(this.node.core.env.clock.wallMs()).toISOString().slice(0, 10);
   }
 }
 

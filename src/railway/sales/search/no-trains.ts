@@ -2,6 +2,7 @@
 import type { Offer, RailkvClient, ReadCallOptions } from '../../../client/index.js';
 import { inParallel } from '../../../env/in-parallel.js';
 import { dateIn } from '../../../text/time-zones.js';
+import type { Places } from './places.js';
 
 export const NO_TRAINS_REASONS = [
   'no-direct-train',
@@ -10,6 +11,7 @@ export const NO_TRAINS_REASONS = [
   'not-on-sale',
   'not-that-day',
   'filtered',
+  'not-served',
 ] as const;
 
 export interface NoTrains {
@@ -61,6 +63,7 @@ export interface EmptySearch {
   readonly date: string;
   /** The lines that serve both places. */
   readonly lines: readonly string[];
+  readonly places: Places;
   readonly departed: readonly Offer[];
   readonly hasCancelled: boolean;
   readonly datesOf: (line: string) => LineDates | Promise<LineDates>;
@@ -73,7 +76,10 @@ export async function explainNoTrains(
   probesMax = PROBES_MAX,
 ): Promise<NoTrains> {
   const { date, lines, departed } = search;
-  if (lines.length === 0) return { reason: 'no-direct-train' };
+  const ends = [search.places.from.stations, search.places.to.stations];
+  const isClosed = ends.some((stations) => stations.length > 0 && stations.every(({ closed }) => closed));
+  const never = isClosed ? 'not-served' : 'no-direct-train';
+  if (lines.length === 0) return { reason: never };
   const calendars: LineDates[] = [];
   await inParallel(lines, CONCURRENCY, async (line) => {
     calendars.push(await search.datesOf(line));
@@ -96,6 +102,11 @@ export async function explainNoTrains(
       return other > date ? { reason, nextDate: other } : { reason, lastDate: other };
     isServed ||= offers.length > 0;
   }
-  const isNeverServed = !isServed && dates.length > 0 && others.length <= probesMax;
-  return { reason: isNeverServed ? 'no-direct-train' : reason };
+  // The runs were searched first, because one can be published without a registration that reopens its line.
+  const isWithdrawn =
+    isClosed ||
+    (dates.length === 0 &&
+      lines.every((line) => ends.flat().some(({ formerLines }) => formerLines?.includes(line))));
+  const isNeverServed = !isServed && (isWithdrawn || (dates.length > 0 && others.length <= probesMax));
+  return { reason: isNeverServed ? never : reason };
 }

@@ -135,7 +135,7 @@ export async function explained(
   const { offers, cancelled, places, unanswered } = list;
   if (unanswered.length > 0 || offers.some(({ sale }) => sale !== 'departed')) return list;
   const lines = places.from.lines.filter((line) => places.to.lines.includes(line));
-  const search = { ...other, date, lines, departed: offers, hasCancelled: cancelled.length > 0 };
+  const search = { ...other, date, lines, places, departed: offers, hasCancelled: cancelled.length > 0 };
   const noTrains = await explainNoTrains(search, nowMs).catch(ignoreRefusal);
   return { ...list, ...(noTrains && { noTrains }) };
 }
@@ -147,10 +147,10 @@ const CONNECTION_PROBES_MAX = 3;
 export function explainNoConnections(
   other: OtherDates,
   date: string,
-  { from }: Places,
+  places: Places,
   nowMs: number,
 ): Promise<NoTrains> {
-  const search = { ...other, date, lines: from.lines, departed: [], hasCancelled: false };
+  const search = { ...other, date, lines: places.from.lines, places, departed: [], hasCancelled: false };
   return explainNoTrains(search, nowMs, CONNECTION_PROBES_MAX);
 }
 

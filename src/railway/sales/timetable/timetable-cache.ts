@@ -40,6 +40,8 @@ export interface CachedTimetable {
   /** The schedules that only cancelled or suspended runs have. */
   readonly idle: readonly TrainSchedule[];
   readonly lines: readonly string[];
+  /** The lines that the catalogue reports as withdrawn, and that have no train to come. */
+  readonly withdrawn: ReadonlySet<string>;
   /** The catalogue's entry for each station at which a train calls, also if that train is cancelled. */
   readonly registered: readonly { readonly station: Station; readonly lines: readonly string[] }[];
   /** The lines that have never been read. */
@@ -126,7 +128,8 @@ export class TimetableCache {
    */
   async read(quietSinceMs: (line: string) => number = () => Infinity): Promise<CachedTimetable> {
     const readMs = this.env.clock.monotonicMs();
-    const lines = (await this.source.tickets.lines(READ)).map(({ line }) => line).sort();
+    const listed = await this.source.tickets.lines(READ);
+    const lines = listed.map(({ line }) => line).sort();
     const unread: UnansweredLine[] = [];
     await inParallel(lines, CONCURRENCY, async (line) => {
       const lastMs = this.#lineReadMs.get(line) ?? -Infinity;
@@ -141,7 +144,13 @@ export class TimetableCache {
     const pages = lines.flatMap((line) => this.#pages.get(line) ?? []);
     const schedules = pages.flatMap((page) => page.schedules);
     const idle = pages.flatMap((page) => page.idleSchedules ?? []);
-    const registered = await this.#registered([...schedules, ...idle]);
+    const nowMs = this.env.clock.wallMs();
+    const coming = schedules.filter(({ dayStartsMs, stops }) =>
+      dayStartsMs.some((startMs) => startMs + 1_000 * stops.at(-1)!.arrivalS > nowMs),
+    );
+    const withdrawn = new Set(listed.flatMap(({ line, withdrawn }) => (withdrawn ? line : [])));
+    for (const { line } of coming) withdrawn.delete(line);
+    const registered = reopened(await this.#registered([...schedules, ...idle]), coming);
     const fingerprint = JSON.stringify([pages.map(({ hash }) => hash), registered]);
     // The catalogue adds the cities, the transfers and the alternative names.
     const stations = stationsOf(schedules);
@@ -150,7 +159,7 @@ export class TimetableCache {
       this.#cached?.fingerprint === fingerprint
         ? this.#cached.timetable
         : { schedules, stations: [...stations.values()] };
-    this.#cached = { timetable, idle, lines, registered, unread, fingerprint, readMs };
+    this.#cached = { timetable, idle, lines, withdrawn, registered, unread, fingerprint, readMs };
     return this.#cached;
   }
 
@@ -166,6 +175,26 @@ export class TimetableCache {
       );
     return found.flatMap(({ asked, station, lines }) => (station?.code === asked ? { station, lines } : []));
   }
+}
+
+/** Corrects the catalogue by the trains that are to come, because a run can be published without a registration. */
+function reopened(
+  registered: CachedTimetable['registered'],
+  coming: readonly TrainSchedule[],
+): CachedTimetable['registered'] {
+  const byLine = new Map<string, Set<string>>();
+  for (const { line, stops } of coming) {
+    const codes = byLine.get(line) ?? new Set<string>();
+    byLine.set(line, codes);
+    for (const { station } of stops) codes.add(station);
+  }
+  return registered.map((entry) => {
+    const { closed, formerLines = [], ...station } = entry.station;
+    const left = formerLines.filter((line) => !byLine.get(line)?.has(station.code));
+    return left.length === formerLines.length
+      ? entry
+      : { ...entry, station: { ...station, formerLines: left } };
+  });
 }
 
 function stationsOf(schedules: readonly TrainSchedule[]): Map<string, Station> {

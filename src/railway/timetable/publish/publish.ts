@@ -31,6 +31,7 @@ import { compareRun, type Verdict } from './plan-difference.js';
 import { PublishWindow, RUNS_IN_FLIGHT_MAX } from './publish-window.js';
 import { hasSameSchedule, nameOf } from './published-runs.js';
 import { type Coverage, coverRuns, departuresOf } from './room-cover.js';
+import { servedUntilOf } from './served-until.js';
 import { countRefused, newTally, type Tally } from './tally.js';
 
 /** The maximum number of lines that the placement driver accepts in one request. */
@@ -136,12 +137,14 @@ class Publication {
     lists: ReadonlyMap<string, readonly StationTransfer[]>,
   ): Promise<void> {
     const { client, linesPerGroup = 1 } = this.#options;
+    const untilOf = servedUntilOf(feed.runs());
     const lines = feed.timetable.lines.map(({ line, name, stations }) => ({
       line,
       name,
       stations: stations.map((station) => {
         const transfers = lists.get(station.code);
-        return transfers === undefined ? station : { ...station, transfers };
+        const servedUntil = untilOf(line, station.code);
+        return { ...station, ...(transfers && { transfers }), ...(servedUntil && { servedUntil }) };
       }),
     }));
     if (linesPerGroup > 1) lines.sort((a, b) => compareLines(a.line, b.line));

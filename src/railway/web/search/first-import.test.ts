@@ -1,4 +1,4 @@
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { Cluster } from '../../../../test/sim/cluster.js';
 import { lineEntry, publish, RUN } from '../../../../test/sim/sample-commands.js';
 import { connect } from '../../../../test/sim/split-world.js';
@@ -17,4 +17,23 @@ it('loads the first timetable within seconds, although it started on an empty cl
   await cluster.execute(group, publish(cluster.time.nowMs, RUN, 5));
   await cluster.run(3_000);
   expect(view.status.dates).toBe(1);
+});
+
+it('rarely polls a withdrawn line, but finds a run that is published there without a registration', async () => {
+  const cluster = await Cluster.start({ seed: 1, nodes: 1, replicas: 1, ackQuorum: 1 });
+  onTestFinished(() => cluster.shutDown());
+  const entry = lineEntry();
+  const stations = (entry.stations ?? []).map((station) => ({ ...station, servedUntil: '2000-01-01' }));
+  const [group = 0] = await cluster.registerLines([{ ...entry, stations }]);
+  const railkv = await connect(cluster, 'gateway');
+  const view = new SearchView({ railkv, clock: new NodeClock(cluster.time), log: silentLogger });
+  await cluster.finish(view.start());
+  await cluster.run(15_000);
+  const polls = vi.spyOn(railkv.itineraries, 'availability');
+  await cluster.run(20_000);
+  expect(polls).toHaveBeenCalledTimes(2);
+  await cluster.execute(group, publish(cluster.time.nowMs, RUN, 5));
+  await cluster.run(13_000);
+  expect(view.status.dates).toBe(1);
+  expect(view.timetable?.index.suggest(stations[0]!.code!)).not.toEqual([]);
 });

@@ -25,6 +25,8 @@ const LOAD = { timeoutMs: 5_000, limit: 256, groups: 32 } as const;
 const LAGGING_MS = 2_000;
 /** A group without a change for this long is polled only in every second round, because the requests are most of an idle node's cost. */
 const QUIET_MS = 10_000;
+/** A quiet group whose lines are all withdrawn is polled only this often. It cannot be left out, because the SDK may publish a run there. */
+const WITHDRAWN_POLL_MS = 10_000;
 const ROUTES_MS = 1_000;
 /** Nodes of 0.5 accept fewer dates. After a refusal, more are tried only after a while, because the nodes may have been upgraded. */
 const OLD_NODES = { datesMax: 128, forMs: 3_600_000 } as const;
@@ -39,6 +41,8 @@ export class SeatMirror implements DateContents {
   /** The nodes from which a page is being loaded. */
   readonly #loadingFrom = new Set<string>();
   #skipsQuiet = false;
+  #withdrawnPolledMs = -Infinity;
+  #dormant: ReadonlySet<FollowedGroup> = new Set();
   #isStopped = false;
 
   constructor(
@@ -58,6 +62,11 @@ export class SeatMirror implements DateContents {
     return sum;
   }
 
+  /** The groups that are polled in every round or every second one. */
+  get active(): FollowedGroup[] {
+    return this.groups.all.filter((group) => !this.#dormant.has(group));
+  }
+
   get datesMax(): number {
     const hasOldNodes = this.gateway.clock.monotonicMs() - this.#refusedDatesMs < OLD_NODES.forMs;
     return hasOldNodes ? OLD_NODES.datesMax : AVAILABILITY_MAX.dates;
@@ -73,14 +82,23 @@ export class SeatMirror implements DateContents {
   }
 
   /** Polls the groups that have no poll in progress. Each node is polled separately, so that a slow one delays only its own groups. */
-  poll(lines: readonly string[]): void {
+  poll(lines: readonly string[], withdrawn: ReadonlySet<string> = new Set()): void {
     if (!this.groups.assign(lines)) this.#needsRoutes = true;
     if (this.#needsRoutes && this.gateway.clock.monotonicMs() - this.#routedMs >= ROUTES_MS)
       void this.#readRoutes();
     this.#skipsQuiet = !this.#skipsQuiet;
     const [quietSinceMs, dates] = [this.gateway.clock.monotonicMs() - QUIET_MS, this.dates.all.length];
-    const isSkipped = ({ changedMs, isFailing, loaded }: FollowedGroup): boolean =>
-      this.#skipsQuiet && changedMs < quietSinceMs && !isFailing && loaded.size === dates;
+    const isQuiet = ({ changedMs, isFailing, loaded }: FollowedGroup): boolean =>
+      changedMs < quietSinceMs && !isFailing && loaded.size === dates;
+    const dormant = new Set([...withdrawn].flatMap((line) => this.groups.of(line)).filter(isQuiet));
+    for (const line of dormant.size > 0 ? lines : [])
+      if (!withdrawn.has(line)) for (const group of this.groups.of(line)) dormant.delete(group);
+    this.#dormant = dormant;
+    const nowMs = this.gateway.clock.monotonicMs();
+    const skipsDormant = nowMs - this.#withdrawnPolledMs < WITHDRAWN_POLL_MS;
+    if (!skipsDormant) this.#withdrawnPolledMs = nowMs;
+    const isSkipped = (group: FollowedGroup): boolean =>
+      dormant.has(group) ? skipsDormant : this.#skipsQuiet && isQuiet(group);
     const idle = this.groups.all.filter((group) => !group.isPolling && !isSkipped(group));
     for (const nodeId of new Set(idle.map((group) => group.nodeId))) {
       const ofNode = idle.filter((group) => group.nodeId === nodeId);

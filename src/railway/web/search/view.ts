@@ -108,7 +108,7 @@ export class SearchView {
 
   get status(): ViewStatus {
     const nowMs = this.gateway.clock.monotonicMs();
-    const polled = this.#seats.groups.all.filter(({ loaded }) => loaded.size > 0);
+    const polled = this.#seats.active.filter(({ loaded }) => loaded.size > 0);
     const followed = (this.timetable?.index.dates ?? []).flatMap((date) => this.#dates.get(date) ?? []);
     return {
       ageMs: polled.reduce((oldest, { freshMs }) => Math.max(oldest, nowMs - freshMs), 0),
@@ -197,7 +197,7 @@ export class SearchView {
     const { timetable } = this;
     if (timetable !== undefined)
       this.#dates.update(timetable.index, this.#seats, this.#starting !== undefined);
-    this.#seats.poll(timetable?.lines ?? []);
+    this.#seats.poll(timetable?.lines ?? [], timetable?.withdrawn);
     this.#handover.update(timetable?.lines ?? []);
     if (this.#starting === undefined) return;
     const elapsedMs = Math.round(this.gateway.clock.monotonicMs() - this.#starting.sinceMs);

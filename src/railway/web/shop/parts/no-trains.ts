@@ -16,6 +16,7 @@ const HEADINGS = {
   'not-on-sale': 'dayNotOnSale',
   'not-that-day': 'noTrains',
   filtered: 'noTrainFits',
+  'not-served': 'stationNotServed',
 } as const;
 
 /** The results of one search, before the buyer's filters. */
@@ -43,7 +44,7 @@ async function explain(
     : undefined;
   const found = other ?? direct.noTrains ?? { reason: 'not-that-day' };
   // The search for connections omits those that are sold out or have departed, so it cannot claim that none runs.
-  const isOnSale = found.reason !== 'past' && found.reason !== 'not-on-sale';
+  const isOnSale = !['past', 'not-on-sale', 'not-served'].includes(found.reason);
   return { ...found, heading: other && isOnSale ? texts.noJourneyLeft : texts[HEADINGS[found.reason]] };
 }
 

@@ -35,6 +35,7 @@ export const SEARCH_TEXTS = {
   moreTrains: both('More trains', '更多车次'),
   noTrains: both('No trains on this day', '当日没有可售车次'),
   noTrainEver: both('No direct train connects these stations', '两站之间没有直达车次'),
+  stationNotServed: both('No train serves one of these stations at present', '其中一个车站目前没有列车停靠'),
   dayHasPassed: both('This day has passed', '该日期已过'),
   lastTrainLeft: both('The last train of this day has left', '当日末班车已发车'),
   dayNotOnSale: both('This day is not on sale yet', '该日期尚未发售'),
