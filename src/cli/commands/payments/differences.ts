@@ -90,7 +90,7 @@ export function addClose(parent: Command, cli: Cli): void {
     )
     .argument(
       '<subject>',
-      'the reference of an order with a failed refund, or the id of a payment with a difference',
+      'the reference of an order with a failed refund, or the id in the column PAYMENT of railkv payments differences',
     )
     .requiredOption('--note <text>', 'how it was settled, in at most 200 characters');
   addExamples(

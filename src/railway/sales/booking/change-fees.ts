@@ -34,19 +34,21 @@ export function keptChangeFees(old: Order): ChangeFee[] {
 
 /**
  * Any number of processes may do this concurrently, because the store refunds a passenger's share once.
+ * @returns the reference of an archived order that may still keep a fee
  * @throws RailkvError SERVER_BUSY while a paid change has yet to end its old tickets, and thus to keep its fee.
  */
 export async function refundChangeFees(
   store: OrderSource & { readonly ledger: Pick<LedgerApi, 'review'> },
   refunded: Order,
   buyer: string,
-): Promise<void> {
+): Promise<string | undefined> {
   let [order, passengers] = [refunded, owedChangeFees(refunded)];
+  let sealed: string | undefined;
   for (let changes = 0; changes < CHANGES_MAX && passengers.length > 0; changes += 1) {
     const { reference } = order;
     const link = changedFrom(order);
     const old = link && (await findOrder(store, link.reference, buyer));
-    if (typeof old !== 'object') return;
+    if (typeof old !== 'object') return sealed ?? (old === 'archived' ? link?.reference : undefined);
     passengers = passengers.filter((id) => changedTo(old, id)?.reference === reference);
     if (passengers.length === 0 && link?.pending)
       throw new RailkvError('SERVER_BUSY', `the change ${reference} is being confirmed: try again`);
@@ -54,7 +56,9 @@ export async function refundChangeFees(
     if (changeFees.length > 0)
       await store.ledger.review(old.reference, { changeFees }, { buyer }).catch((error: unknown) => {
         if (!isRetired(error)) throw error;
+        sealed ??= old.reference;
       });
     order = old;
   }
+  return sealed;
 }

@@ -30,13 +30,27 @@ export type ClosedDifference = z.output<typeof closedSchema>;
 const PREFIX = serviceKey('differences/');
 
 export class DifferenceBook {
-  /** Both tables are keyed by the payment's id. */
+  /**
+   * Both tables are keyed by the payment's id. A difference that no comparison of a payment decides has a key of its own, such as
+   * `change-fee:TAG`, so that the next comparison does not remove it.
+   */
   readonly open: StoredRecords<OpenDifference>;
   readonly closed: StoredRecords<ClosedDifference>;
 
   constructor(kv: RecordStore) {
     this.open = new StoredRecords(kv, `${PREFIX}open/`, openSchema);
     this.closed = new StoredRecords(kv, `${PREFIX}closed/`, closedSchema);
+  }
+
+  /** Opens a difference under a key of its own. @returns false if an operator has closed it */
+  async raise(
+    key: string,
+    { what, ...rest }: Omit<OpenDifference, 'what'> & { what: string },
+  ): Promise<boolean> {
+    if ((await this.closed.get(key))?.what.includes(what)) return false;
+    const sinceMs = (await this.open.get(key))?.sinceMs ?? rest.sinceMs;
+    await this.open.put(key, { ...rest, what: [what], sinceMs });
+    return true;
   }
 
   /** Closes the given differences of a payment, in addition to those that were closed earlier. */

@@ -9,7 +9,9 @@ import { pb } from '../../../proto/index.js';
 import { NOTE_LENGTH_MAX } from '../../../proto/order-reports.js';
 import type { Caller } from '../../../proto/principal.js';
 import { DAY_MS } from '../../../rules/dates.js';
+import { tagOf } from '../../../rules/orders/order-tag.js';
 import type { LossNotice } from '../loss-notices.js';
+import type { Difference } from './comparison.js';
 import type { DifferenceBook } from './difference-book.js';
 import { CHARGEBACK } from './differences.js';
 import type { LostPeriod } from './lost-period.js';
@@ -22,6 +24,8 @@ import type { Takeover } from './takeover.js';
 
 /** How far back a recovered group is assumed to have lost sales. A primary is kept for at least this long. */
 const RECOVERY_LOSS_MS = 30 * DAY_MS;
+/** The beginning of the key of an orphan's difference. */
+const ORPHAN = 'orphan:';
 const LISTED = 100;
 const LISTED_MAX = 1_000;
 
@@ -101,10 +105,11 @@ export class OperatorCalls {
           needsArchive ||= differences.some(({ mayBeArchived }) => mayBeArchived);
           yield { compared, differences: differences.map((each) => ({ ...each })), done: false };
         }
-      if (!onlyLook && first.undecided.length > 0) {
+      if (!onlyLook) {
         const { differences, undecided } = await repairOrphans(payments, first.undecided, false);
         isComplete &&= undecided.length === 0;
-        yield { compared, differences: [...differences, ...undecided.map(differenceOf)], done: false };
+        const all = [...differences, ...(await this.#storeOrphans(undecided))];
+        if (all.length > 0) yield { compared, differences: all, done: false };
       }
     } catch (cause) {
       if (cause instanceof RailkvError) throw cause;
@@ -131,6 +136,19 @@ export class OperatorCalls {
       ...(recoveredGroups.length > 0 && { recoveredGroups, recoveryReconciled }),
       ...(lostPeriod && { lostSinceMs: Math.max(1, lostPeriod.sinceMs) }),
     };
+  }
+
+  /** Replaces the stored differences of orphans. @returns those that no operator has closed */
+  async #storeOrphans(undecided: readonly ListedOrder[]): Promise<Difference[]> {
+    const { book, clock } = this.parts;
+    const found = new Map(
+      undecided.map((each) => [ORPHAN + tagOf(`${each.buyer} ${each.reference}`), differenceOf(each)]),
+    );
+    for (const key of (await book.open.all()).keys())
+      if (key.startsWith(ORPHAN) && !found.has(key)) await book.open.delete(key);
+    for (const [key, { reference, buyer, what }] of found)
+      if (!(await book.raise(key, { reference, buyer, what, sinceMs: clock.wallMs() }))) found.delete(key);
+    return [...found.values()];
   }
 
   async #orphans(restored: LostPeriod | undefined, isRecovered: boolean): Promise<readonly ListedOrder[]> {

@@ -304,13 +304,51 @@ describe('reconciliation', () => {
     await bankAndOrdersAgree();
   });
 
-  it('leaves the payment of an archived order to an operator, and never refunds it', async () => {
-    await paid();
+  const archive = (): void => {
     orders.tickets.order = () => Promise.reject(new RailkvError('RUN_RETIRED', 'archived'));
-    const found = await reconciled();
-    expect(found).toMatchObject([{ reference, mended: false }]);
-    expect(found[0]?.what).toContain('--archive');
+  };
+  const listed = async () => (await service.listDifferences(OPERATOR, {})).differences ?? [];
+  async function closeAll(): Promise<void> {
+    for (const { payment = '' } of await listed())
+      await service.closeDifference(OPERATOR, { payment, note: 'done' });
+    expect([await reconciled(), await listed()]).toEqual([[], []]);
+  }
+
+  it('neither reports nor refunds the payment of an archived order', async () => {
+    await paid();
+    archive();
+    expect(await reconciled()).toEqual([]);
     for await (const payment of bank.provider.list(0)) expect(payment.refunds).toEqual([]);
+  });
+
+  it.each([
+    ['#1/2', 'paid twice'],
+    ['-by-hand', 'no such refund'],
+  ])(
+    'accepts the refund of an archived order, but reports a further one with the key %s',
+    async (key, what) => {
+      const payment = await paid();
+      await bank.provider.refund(payment, 100, `${payment}#1`);
+      archive();
+      expect(await reconciled()).toEqual([]);
+      await bank.provider.refund(payment, 100, payment + key);
+      expect(await reconciled()).toMatchObject([{ what: expect.stringContaining(what) }]);
+      await closeAll();
+    },
+  );
+
+  it('lists a payment that cannot be compared, until it is compared or closed', async () => {
+    await paid();
+    await reconciled();
+    const fault = new RailkvError('NO_LEADER', 'its group has no leader');
+    orders.failure = fault;
+    await reconciled();
+    expect(await listed()).toMatchObject([{ reference }]);
+    orders.failure = undefined;
+    expect([await reconciled(), await listed()]).toEqual([[], []]);
+    orders.failure = fault;
+    await reconciled();
+    await closeAll();
   });
 
   it('reports an order that cannot be compared, and continues', async () => {

@@ -11,7 +11,10 @@ import type { Env } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import type { Caller } from '../../../proto/principal.js';
-import { refundChangeFees } from '../../sales/booking/change-fees.js';
+import { tagOf } from '../../../rules/orders/order-tag.js';
+import { plural } from '../../../text/format.js';
+import { owedChangeFees, refundChangeFees } from '../../sales/booking/change-fees.js';
+import { findOrder } from '../../sales/booking/read.js';
 import { BookingReader } from '../../sales/booking/reader.js';
 import { storeWaivers } from '../../sales/booking/waivers.js';
 import { lossNotices } from '../loss-notices.js';
@@ -43,7 +46,7 @@ import { ProviderMonitor } from './provider-monitor.js';
 import { Reconciliation } from './reconciliation.js';
 import { ReconciliationShares } from './reconciliation-shares.js';
 import { Recoveries } from './recoveries.js';
-import { isOfLoss, isOfRecord } from './refund-keys.js';
+import { failedRecords, isOfLoss, isOfRecord } from './refund-keys.js';
 import { checkReturnUrl } from './return-url.js';
 import { type ProbeNode, Takeover } from './takeover.js';
 import { TaskErrors } from './task-errors.js';
@@ -110,6 +113,7 @@ export class ProviderPayments
   readonly reconciliations = new Map<string, Reconciliation>();
   readonly watch: MoneyWatch;
   readonly #takeover: Takeover;
+  readonly #book: DifferenceBook;
   readonly #operator: OperatorCalls;
   readonly #periodic: PeriodicReconciliation[] = [];
   readonly #counts = { settled: 0, failed: 0, webhooks: 0 };
@@ -131,6 +135,7 @@ export class ProviderPayments
     this.#taskErrors = new TaskErrors(store.kv, clock);
     this.#retries = new WebhookRetries(({ reference, buyer }) => payments.look(reference, buyer), clock);
     const common = { takeover, book: new DifferenceBook(store.kv), notices: lossNotices(store.kv), clock };
+    this.#book = common.book;
     const hasContact = parts.hasContact ?? (async () => false);
     const shares = providers.map((each) => {
       const reconciliation = new Reconciliation({
@@ -271,7 +276,11 @@ export class ProviderPayments
     }
     const isForeign = (refund: ProviderRefund): boolean =>
       !isOfRecord(payment, refund) && !isOfLoss(payment, refund);
-    if (payment.isDisputed || payment.refunds.some(isForeign))
+    // If the paid order is archived, only a comparison records that a refund has failed.
+    const hasFailed = async (): Promise<boolean> =>
+      failedRecords(payment).size > 0 &&
+      (await findOrder(this.parts.store, payment.order.reference, payment.order.buyer)) === 'archived';
+    if (payment.isDisputed || payment.refunds.some(isForeign) || (await hasFailed()))
       await this.reconciliations.get(providerOf(payment.id))?.compare(payment, 'orders');
   }
 
@@ -358,7 +367,12 @@ export class ProviderPayments
     if (reviewMs === undefined) return;
     if (waitUntilMs !== undefined) await this.payments.links.endIfNoChoiceLeft(order, buyer);
     await storeWaivers(store.ledger, new BookingReader(store, env.clock.wallMs(), { buyer }), order);
-    await refundChangeFees(store, order, buyer);
+    const archived = await refundChangeFees(store, order, buyer);
+    if (archived !== undefined) {
+      const what = `${plural(owedChangeFees(order).length, 'passenger')} may be owed a change fee, but the old order ${archived} is archived: look the fee up with railkv order --archive DIR, and refund it at the provider`;
+      const key = `change-fee:${tagOf(`${buyer} ${reference}`)}`;
+      await this.#book.raise(key, { reference, buyer, what, sinceMs: env.clock.wallMs() });
+    }
     await store.ledger.review(reference, { reviewMs }, { buyer });
   }
 

@@ -33,10 +33,14 @@ import { isOfLoss } from './refund-keys.js';
 import { Refunds } from './refunds.js';
 import type { BookingAndPayment, ChangeGuard, PaymentSteps } from './step-types.js';
 
+/** How many of a buyer's orders are searched for one that shares an archived order's payment. */
+const RECENT_ORDERS = 1_000;
+
 /** The buyers' order lists. */
 export interface OrderLists {
   /** Adds the order to its buyer's list unless it is there, and throws if that is not certain. */
   ensure(buyer: string, order: Order): Promise<void>;
+  list(buyer: string, before: 0, limit: number, call: object): Promise<{ references: readonly string[] }>;
 }
 
 /** The clusters whose payments this service may close or refund. */
@@ -245,6 +249,11 @@ export class Payments implements PaymentSteps {
       if (!isOrderGone(error) && !isRetired(error)) throw error;
     }
     return undefined;
+  }
+
+  /** The references of the buyer's newest orders. */
+  async recentOrders(buyer: string): Promise<readonly string[]> {
+    return (await this.lists?.list(buyer, 0, RECENT_ORDERS, {}))?.references ?? [];
   }
 
   /** Sends the store every update that the orders lack for this payment, and returns the updated booking. */

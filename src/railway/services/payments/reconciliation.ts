@@ -7,6 +7,7 @@ import { type Order, RailkvError } from '../../../client/index.js';
 import { describe } from '../../../env/describe.js';
 import type { Booking } from '../../sales/booking/money.js';
 import { isOrderGone, isRetired } from '../../sales/booking/read.js';
+import { archivedDifferences, settlingRefunds } from './archived-payments.js';
 import { type ChargebackRule, endDisputedTickets } from './chargebacks.js';
 import { AGREES, type Comparison, type Difference, type Finding, type Pass } from './comparison.js';
 import {
@@ -57,8 +58,7 @@ const CONCURRENCY = 32;
  */
 const PERMANENT: ReadonlySet<string> = new Set(['TOO_MANY_DEBTS', 'INVALID_REQUEST']);
 
-const archivedUnreconciled = (event: string): string =>
-  `the run was archived before the ${event} was reconciled: if railkv order --archive DIR does not find the order, refund the payment at the provider`;
+const uncomparedKey = (payment: string): string => `uncompared:${payment}`;
 
 export class Reconciliation {
   readonly #lost: LostPayments;
@@ -103,11 +103,9 @@ export class Reconciliation {
     let unread = 0;
     const found = await Promise.all(
       batch.map(async (payment) => {
-        const findings = await this.#compareAndStore(payment, pass).catch((error: unknown): Finding[] => {
+        const findings = await this.#compareAndStore(payment, pass).catch((error: unknown) => {
           unread += 1;
-          // The caller searches the archive for these orders, and the next pass may be able to compare this one.
-          const isInDoubt = pass.archivedRuns === undefined && pass.lostPeriod?.mayBeArchived(payment);
-          return [{ what: notCompared(error), mended: false, ...(isInDoubt && { mayBeArchived: true }) }];
+          return this.#uncompared(payment, pass, notCompared(error));
         });
         const { reference, buyer } = payment.order;
         return findings.map((finding) => ({ reference, buyer, payment: payment.id, ...finding }));
@@ -116,15 +114,31 @@ export class Reconciliation {
     return { payments: batch.length, unread, differences: found.flat() };
   }
 
+  /** Only an operator's pass stores the finding, because periodic reconciliation retries the payment by itself. */
+  async #uncompared(payment: ProviderPayment, pass: Pass, what: string): Promise<Finding[]> {
+    const { book, clock } = this.parts;
+    const { reference, buyer } = payment.order;
+    const isOpen =
+      pass.repairScope !== 'all' ||
+      // The outage that has prevented the comparison may prevent this write too.
+      (await book
+        .raise(uncomparedKey(payment.id), { reference, buyer, what, sinceMs: clock.wallMs() })
+        .catch(() => true));
+    // The caller searches the archive for these orders, and the next pass may be able to compare this one.
+    const isInDoubt = pass.archivedRuns === undefined && pass.lostPeriod?.mayBeArchived(payment);
+    return isOpen || isInDoubt ? [{ what, mended: false, ...(isInDoubt && { mayBeArchived: true }) }] : [];
+  }
+
   async #compareAndStore(payment: ProviderPayment, pass: Pass): Promise<readonly Finding[]> {
     const { book, clock } = this.parts;
     const { id, order } = payment;
-    const { findings, open } = await this.#compare(payment, pass).catch((error: unknown) => {
-      if (isRetired(error)) return this.#archived(payment, pass);
+    const { findings, open } = await this.#compare(payment, pass).catch(async (error: unknown) => {
+      if (isRetired(error)) return await this.#archived(payment, pass);
       if (!(error instanceof RailkvError && PERMANENT.has(error.reason))) throw error;
-      return this.#unlessClosed(payment, [notCompared(error)]);
+      return await this.#unlessClosed(payment, [notCompared(error)]);
     });
     if (pass.repairScope === 'nothing') return findings;
+    if (pass.open.has(uncomparedKey(id))) await book.open.delete(uncomparedKey(id));
     const known = pass.open.get(id);
     const sinceMs = known?.sinceMs ?? clock.wallMs();
     if (open !== undefined)
@@ -260,28 +274,22 @@ export class Reconciliation {
     );
   }
 
-  /**
-   * The payment stays open only if something has happened that the archive may not show. That includes a difference that was open
-   * when the run was archived, and an order that a restore or a recovery may have lost before this cluster archived its run.
-   */
-  async #archived(payment: ProviderPayment, { open, lostPeriod }: Pass): Promise<Comparison> {
-    if (payment.paid === undefined) return AGREES;
-    const last = payment.refunds.at(-1);
-    const event = lostPeriod?.isLostByRecovery(payment) ? 'recovery' : 'restore';
-    const mayBeLost = lostPeriod?.isUnreconciled(payment);
-    const unsettled = open.get(payment.id)?.what ?? (mayBeLost ? [archivedUnreconciled(event)] : []);
-    const found = new Set([
-      ...(payment.paid.amount > returnedBy(payment) ? unsettled : []),
-      ...(payment.isDisputed ? [CHARGEBACK] : []),
-      ...(last?.state === 'failed'
-        ? [
-            `the order is archived, and refund ${last.id} failed (${last.failure}): railkv order --archive DIR shows whether it was closed`,
-          ]
-        : []),
-    ]);
-    if (found.size > 0) return await this.#unlessClosed(payment, [...found]);
-    const advice = 'the order is archived: compare the payment manually with railkv order --archive DIR';
-    return { findings: [{ what: advice, mended: false }] };
+  async #archived(payment: ProviderPayment, pass: Pass): Promise<Comparison> {
+    const { payments, book, clock } = this.parts;
+    const found = await archivedDifferences(payments, payment, pass);
+    const what = settlingRefunds(payment, pass);
+    // Without this note, the next pass would report the refund that has ended the difference.
+    if (what.length > 0 && pass.repairScope !== 'nothing')
+      await book.close(payment.id, {
+        what,
+        note: 'refunded at the provider',
+        by: 'reconciliation',
+        atMs: clock.wallMs(),
+      });
+    return await this.#unlessClosed(
+      payment,
+      found.filter((each) => !what.includes(each)),
+    );
   }
 
   /** Reports the differences that no operator has closed. */
