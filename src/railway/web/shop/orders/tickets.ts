@@ -137,7 +137,10 @@ function tickets(
   const link = view.link(`/orders/${id}`);
   // The page has the tickets of one leg, so a longer journey is printed from its file.
   const isDirect = legsOf(placed).length < 2;
-  const hasUnused = journey?.some((leg) => countTickets(leg.order, 'sold') > 0) ?? true;
+  const hasUnused =
+    journey?.some(
+      (leg) => countTickets(leg.order, 'sold') > 0 && (leg.can.refund || !hasArrived(leg.order, view.nowMs)),
+    ) ?? true;
   return html`${!hasAlert && !hasArrived(order, view.nowMs) && html`<p class="lead">${barcodes ? texts.showTicket : texts.showId}</p>`}
 ${remarks(view, hasAlert ? onTime : order)}
 ${placed.tickets.map((ticket) => ticket.state === 'sold' && ticketCard(view, placed, ticket))}

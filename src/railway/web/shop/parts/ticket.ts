@@ -1,5 +1,7 @@
 /** The printable card of one ticket. Its QR code holds the signed barcode that `railkv check` verifies. */
 import { html } from 'hono/html';
+import { DAY_MS } from '../../../../rules/dates.js';
+import { hasArrived } from '../../../../rules/trains/expected-times.js';
 import { bookingCode } from '../../../sales/booking-code.js';
 import type { OrderView, TicketView } from '../../../sales/order-view.js';
 import { qrCode } from '../../../sales/ticket/qr-code.js';
@@ -10,7 +12,9 @@ import { badge, mark } from './layout.js';
 
 export function ticketCard(view: View, { order, currency }: OrderView, ticket: TicketView): Html {
   const { texts, format } = view;
-  const { barcode, fare } = ticket;
+  const { fare } = ticket;
+  // The code stays for a day, because the train may be later than reported, and the exit may have a gate.
+  const barcode = !hasArrived(order, view.nowMs - DAY_MS) && ticket.barcode;
   const passenger = view.passenger(ticket.passengerId);
   const price = currency === undefined ? '' : ` · ${format.money(fare, currency)}`;
   const fact = (name: string, value: string | number): Html =>
