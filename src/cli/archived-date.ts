@@ -1,19 +1,17 @@
 /** Keeps a command from reporting an archived train as one that never ran. */
 import type { RailkvClient } from '../client/index.js';
-import { archivedLines } from '../client/staff/archived-lines.js';
+import { hasArchivedRuns } from '../client/staff/archived-lines.js';
 import { CommandFailed } from '../text/command-failed.js';
 import type { Invocation } from './invocation.js';
 
 /** Whether runs of this date may have been archived, on the given line or otherwise on any line. */
 export async function isArchivedDate(
-  { tickets, cluster }: RailkvClient,
+  client: RailkvClient,
   date: string,
   line: string | undefined,
   { call, today }: Invocation,
 ): Promise<boolean> {
-  if (date >= today) return false;
-  const lines = line === undefined ? (await tickets.lines(call)).map((each) => each.line) : [line];
-  return (await archivedLines({ tickets, cluster }, lines, date, call)).length > 0;
+  return date < today && (await hasArchivedRuns(client, date, line, call));
 }
 
 export const trainArchived = (train: string, date: string): CommandFailed =>

@@ -7,6 +7,7 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vit
 // Import these up front, because simulated time would keep advancing while the CLI loaded them on demand.
 import '../../src/cli/commands/archive/archive.js';
 import '../../src/cli/commands/archive/archived-order.js';
+import '../../src/cli/commands/archive/archived-report.js';
 import '../../src/cli/commands/order.js';
 import '../../src/cli/commands/run/run.js';
 import '../../src/cli/commands/seats.js';
@@ -21,6 +22,7 @@ import { silentLogger } from '../../src/env/env.js';
 import { ArchiveFolder, type ArchiveWriter } from '../../src/ops/backup/archive-files.js';
 import { type ArchiveClient, archiveRuns, departedRuns } from '../../src/ops/backup/archiver.js';
 import { runKey, trainKey } from '../../src/proto/keys.js';
+import { bookingCode } from '../../src/railway/sales/booking-code.js';
 import { TimetableFollower } from '../../src/railway/timetable/follow/follower.js';
 import { stopTimes, writeFeed } from '../../src/railway/timetable/testing/feeds.js';
 import { addDays, DAY_MS } from '../../src/rules/dates.js';
@@ -144,6 +146,39 @@ const inArchive = async (reference: string): Promise<boolean> =>
   (await command('order', reference, '--archive', folder)).code === 0;
 
 describe('railkv archive', () => {
+  it('leaves the reports unchanged if they read the archive, also if a run is both stored and archived', async () => {
+    await twoDeparted();
+    const reports = async (...more: string[]): Promise<unknown[]> => {
+      const found = [];
+      for (const [by, day] of [
+        ['travel', 1],
+        ['sale', 0],
+        ['cash', 0],
+      ] as const) {
+        const { stdout } = await command('report', '--by', by, '--date', dateOf(day), '-o', 'json', ...more);
+        found.push(JSON.parse(stdout));
+      }
+      return found;
+    };
+    const before = await reports();
+    expect(before).toMatchObject(Array(3).fill({ runs: { length: 2 } }));
+    const killed = clientWith({ retire: () => Promise.reject(new Error('killed')) });
+    await expect(finish(archive(new ArchiveFolder(folder, 'former'), killed))).rejects.toThrow('killed');
+    expect(await reports('--archive', folder)).toEqual(before);
+    await command('archive', folder);
+    expect(await reports('--archive', folder)).toEqual(before);
+    expect((await command('report', '--archive', join(folder, 'none'))).code).toBe(2);
+  });
+
+  it('says that the date of a booking code is archived, and finds the code in the archive', async () => {
+    const [reference = ''] = await twoDeparted();
+    await command('archive', folder);
+    const search = ['order', bookingCode(reference.split('/')[3]!), '--date', dateOf(1), '--train'];
+    expect((await command(...search, 'G1')).stderr).toContain('have been archived');
+    expect((await command(...search, 'g1', '--archive', folder)).stdout).toContain(reference);
+    expect((await command(...search, 'G3', '--archive', folder)).stderr).toContain('ORDER_NOT_FOUND');
+  });
+
   it('moves departed runs to files in which their orders are found, without passenger ids', async () => {
     const [reference = ''] = await twoDeparted();
     expect((await command('archive', folder, '--dry-run')).stdout).toContain('would archive 2 runs');

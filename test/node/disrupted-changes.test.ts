@@ -2,12 +2,13 @@
 import { join } from 'node:path';
 import { describe, expect, vi } from 'vitest';
 import { type PlacedOrder, RailkvError } from '../../src/client/index.js';
+import { runsLinkedToYounger } from '../../src/ops/backup/linked-runs.js';
 import { viewOrder } from '../../src/railway/sales/order-view.js';
 import { readTemplates } from '../../src/railway/services/main/template-files.js';
 import { messagesOf } from '../../src/railway/services/notifications/message.js';
 import { keyOfRecord } from '../../src/railway/services/payments/refund-keys.js';
 import { projectRoot } from '../cluster/project-root.js';
-import { type BookingOffice, change, FARE, refusalOf, ride, scene } from './booking-office.js';
+import { type BookingOffice, change, FARE, refusalOf, ride, runOf, scene } from './booking-office.js';
 
 const FEE = FARE / 10;
 /** The nodes deliver a failed task again within this time. */
@@ -41,6 +42,66 @@ async function changed(office: BookingOffice, who = {}): Promise<[PlacedOrder, P
 }
 
 describe('a change fee', () => {
+  withFee(
+    'keeps every earlier run of its booking from the archive while the last run is young',
+    async (office) => {
+      const [, next] = await changed(office);
+      await office.delay('D1', 70);
+      await change(office, next.order.reference, ride('D3', 0, 1));
+      const kept = async (...trains: Parameters<typeof runOf>[0][]): Promise<number> =>
+        (await runsLinkedToYounger(office.operator, trains.map(runOf), {})).size;
+      expect([await kept('G1', 'D1'), await kept('G1', 'D1', 'D3')]).toEqual([2, 0]);
+    },
+  );
+
+  withFee(
+    'and the refund of the new order are no difference once the old order is archived',
+    async (office) => {
+      const old = await buy(office, 3);
+      const next = await change(office, old.order.reference, ride('G1', 0, 1));
+      await refund(office, next);
+      await office.pass(3_000);
+      const { payments, railkv } = office.services;
+      const read = railkv.tickets.order.bind(railkv.tickets);
+      const spy = vi
+        .spyOn(railkv.tickets, 'order')
+        .mockImplementation((reference, options) =>
+          reference === old.order.reference
+            ? Promise.reject(new RailkvError('RUN_RETIRED', 'archived'))
+            : read(reference, options),
+        );
+      const found = [];
+      for await (const { differences } of payments.reconcile(OLGA, {})) found.push(...(differences ?? []));
+      expect(spy.mock.calls.map(([reference]) => reference)).toContain(next.order.reference);
+      spy.mockRestore();
+      expect(found).toEqual([]);
+    },
+  );
+
+  withFee('becomes a difference if the old order is archived', async (office) => {
+    const [old, next] = await changed(office);
+    const { payments, orders } = office.services;
+    const { tickets } = office.services.railkv;
+    const read = tickets.order.bind(tickets);
+    const spy = vi
+      .spyOn(tickets, 'order')
+      .mockImplementation((reference, options) =>
+        reference === old.order.reference
+          ? Promise.reject(new RailkvError('RUN_RETIRED', 'archived'))
+          : read(reference, options),
+      );
+    await orders.refundInFull(
+      OLGA,
+      { reference: next.order.reference, buyer: 'alice', allPassengers: true, reason: 'claim' },
+      Infinity,
+    );
+    await office.pass(3_000);
+    spy.mockRestore();
+    expect((await payments.listDifferences(OLGA, {})).differences).toMatchObject([
+      { what: expect.stringContaining(`change fee, but the old order ${old.order.reference}`) },
+    ]);
+  });
+
   withFee(
     'returns for the one passenger whose new train is cancelled, and the message says so',
     async (office) => {

@@ -40,6 +40,7 @@ import { settled } from '../settled.js';
 import { payOrder } from './payments/pay.js';
 import {
   bookingCodeIn,
+  journeyOfCode,
   lookupOptions,
   orderOfAnyBuyer,
   orderOfBarcode,
@@ -74,6 +75,7 @@ export function addOrder(parent: Command, cli: Cli): void {
       'railkv order jinghu/G1/2026-12-01/4711',
       'railkv order jinghu/G1/2026-12-01/4711 --settle',
       'railkv order 7KQ2MX --train G1 --date tomorrow',
+      'railkv order 7KQ2MX --train G1 --date 2026-12-01 --archive /srv/railkv-archive',
     ],
     'The roles staff, clerk and operator find the order of any buyer. That search is audited. A barcode only finds its order: railkv check verifies it and records the check.',
   );
@@ -82,13 +84,14 @@ export function addOrder(parent: Command, cli: Cli): void {
       const scanned = values.settle === true ? undefined : scannedOrder(text);
       const reference = scanned?.reference ?? text;
       const code = scanned ? undefined : bookingCodeIn(reference, values);
-      if (code !== undefined)
-        return await showListed(await orderOfCode(code, values, invocation), invocation);
-      checkReference(reference);
+      if (code === undefined) checkReference(reference);
       if (values.archive !== undefined) {
         const { showArchived } = await import('./archive/archived-order.js');
-        return await showArchived(invocation, values.archive, reference, values.buyer ?? scanned?.buyer);
+        const wanted = code === undefined ? reference : { code, ...journeyOfCode(code, values) };
+        return await showArchived(invocation, values.archive, wanted, values.buyer ?? scanned?.buyer);
       }
+      if (code !== undefined)
+        return await showListed(await orderOfCode(code, values, invocation), invocation);
       const listed = scanned && (await orderOfBarcode(scanned, invocation));
       if (listed) return await showListed(listed, invocation);
       const client = await invocation.client();

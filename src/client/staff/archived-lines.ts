@@ -22,6 +22,17 @@ export interface ArchiveReader {
   readonly cluster: Pick<ClusterApi, 'routes'>;
 }
 
+/** Whether runs of this date may have been archived, on the given line or otherwise on any line. */
+export async function hasArchivedRuns(
+  reader: ArchiveReader & { readonly tickets: Pick<TicketsApi, 'lines'> },
+  date: string,
+  line: string | undefined,
+  options: ReadCallOptions,
+): Promise<boolean> {
+  const lines = line ? [line] : (await reader.tickets.lines(options)).map((each) => each.line);
+  return (await archivedLines(reader, lines, date, options)).length > 0;
+}
+
 /** Returns, sorted, those of the lines that have a retired run on `date` or a later date. */
 export async function archivedLines(
   { tickets, cluster }: ArchiveReader,

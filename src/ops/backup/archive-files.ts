@@ -36,11 +36,11 @@ export interface ArchiveWriter {
 /** Archiving stops before the next batch if less disk space than this is free. An archived order takes about 100 bytes. */
 const FREE_BYTES_MIN = 64 * 2 ** 20;
 /** How long after its date a run may still be on sale at its later stops, with a margin for delays and time zones. */
-const ON_SALE_MS_MAX = 1000 * STOP_TIME_S_MAX + 2 * DAY_MS;
+export const ON_SALE_MS_MAX = 1000 * STOP_TIME_S_MAX + 2 * DAY_MS;
 const FILE_NAME = /^(.*)\.([0-9a-f]{64})\.jsonl\.gz$/;
 
 /** Makes a name safe for any file system. Two names may give the same result, which is harmless because records name their run. */
-const slugOf = (name: string): string => name.replace(/[^\w-]/gu, '_');
+export const slugOf = (name: string): string => name.replace(/[^\w-]/gu, '_');
 
 export class ArchiveFolder implements ArchiveWriter {
   readonly #root: string;
@@ -185,12 +185,34 @@ export async function findArchived(
   { line, train, date, orderId }: RunKey & { readonly orderId: string },
 ): Promise<ArchivedOrder[]> {
   const found: ArchivedOrder[] = [];
-  for await (const { cluster, file, slug, hash } of filesIn(directory, (each) => each === slugOf(date)))
-    if (slug === slugOf(line))
-      await readOrders(file, hash, (order) => {
+  for await (const each of filesIn(directory, (name) => name === slugOf(date)))
+    if (each.slug === slugOf(line))
+      await readOrders(each, (order) => {
         if (order.orderId === orderId && order.run.train === train && order.run.line === line)
-          found.push({ cluster, file, order });
+          found.push({ cluster: each.cluster, file: each.file, order });
       });
+  return found;
+}
+
+/**
+ * Finds the matching orders of the runs that may travel on a date. It reads the neighbouring dates too, because a run's date can differ
+ * from the date of travel.
+ * @throws the errors of `findArchived`
+ */
+export async function findArchivedNear(
+  directory: string,
+  date: string,
+  matches: (order: ListedOrder) => boolean,
+): Promise<ArchivedOrder[]> {
+  const found: ArchivedOrder[] = [];
+  const isNear = (name: string): boolean => {
+    const earlierMs = Date.parse(date) - Date.parse(name);
+    return earlierMs >= -DAY_MS && earlierMs <= ON_SALE_MS_MAX;
+  };
+  for await (const each of filesIn(directory, isNear))
+    await readOrders(each, (order) => {
+      if (matches(order)) found.push({ cluster: each.cluster, file: each.file, order });
+    });
   return found;
 }
 
@@ -201,11 +223,8 @@ export async function findArchived(
  */
 export async function findArchivedShares(directory: string, sinceMs: number): Promise<ArchivedShare[]> {
   const shares = new Map<string, ArchivedShare>();
-  for await (const { file, hash } of filesIn(
-    directory,
-    (date) => Date.parse(date) + ON_SALE_MS_MAX >= sinceMs,
-  ))
-    await readOrders(file, hash, (order) => {
+  for await (const file of filesIn(directory, (date) => Date.parse(date) + ON_SALE_MS_MAX >= sinceMs))
+    await readOrders(file, (order) => {
       const { reference, money } = order;
       if (money?.payment === undefined || !isSecondarySoldSince(order, sinceMs)) return;
       const { payment, paid, debts } = money;
@@ -221,10 +240,17 @@ export async function hasArchiveFiles(directory: string): Promise<boolean> {
   return (await filesIn(directory, () => true).next()).done !== true;
 }
 
-async function* filesIn(
+export interface ArchiveFile {
+  readonly cluster: string;
+  readonly file: string;
+  readonly slug: string;
+  readonly hash: string;
+}
+
+export async function* filesIn(
   directory: string,
   isWanted: (date: string) => boolean,
-): AsyncGenerator<{ cluster: string; file: string; slug: string; hash: string }> {
+): AsyncGenerator<ArchiveFile> {
   // Skip names that cannot be a cluster's folder, such as `lost+found` at the root of a file system, which only root can read.
   for (const cluster of (await namesIn(directory)).filter((name) => name === slugOf(name)))
     for (const date of (await namesIn(join(directory, cluster))).filter(isWanted))
@@ -234,10 +260,17 @@ async function* filesIn(
       }
 }
 
-async function readOrders(file: string, hash: string, take: (order: ListedOrder) => void): Promise<void> {
-  await verify(file, hash, (record) => {
+const readOrders = (file: ArchiveFile, take: (order: ListedOrder) => void): Promise<void> =>
+  readRecords(file, (record) => {
     if ('order' in record) take(record.order);
-  }).catch((error: unknown) => {
+  });
+
+/** @throws the errors of `findArchived` */
+export async function readRecords(
+  { file, hash }: ArchiveFile,
+  take: (record: ArchiveRecord) => void,
+): Promise<void> {
+  await verify(file, hash, take).catch((error: unknown) => {
     throw error instanceof CommandFailed ? error : unreadable(file, error);
   });
 }

@@ -17,6 +17,7 @@ import { DAY_MS } from '../../rules/dates.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { dateIn } from '../../text/time-zones.js';
 import type { ArchiveRecord, ArchiveWriter, LineDay } from './archive-files.js';
+import { nameOfRun, runsLinkedToYounger } from './linked-runs.js';
 
 /** The most runs in one file. It also bounds how many runs stay sealed if a write fails. */
 const BATCH_RUNS_MAX = 64;
@@ -31,7 +32,7 @@ export interface Batch extends LineDay {
   readonly runs: RunKey[];
 }
 
-/** A run that the store refused to seal. `cause` is the metadata of RUN_IN_USE. */
+/** A run that has to stay in the store. `cause` is the metadata of RUN_IN_USE, or `linked`. */
 export interface KeptRun extends RunKey {
   readonly cause: string;
   readonly message: string;
@@ -72,6 +73,7 @@ export async function departedRuns(
   return batches.sort((a, b) => a.date.localeCompare(b.date));
 }
 
+/** @param batches The result of `departedRuns`. */
 export async function archiveRuns(
   client: ArchiveClient,
   writer: ArchiveWriter,
@@ -81,7 +83,19 @@ export async function archiveRuns(
   const result: Archived = { runs: 0, orders: 0, files: 0, bytes: 0, kept: [] };
   const { call } = options;
 
+  const linked = await runsLinkedToYounger(
+    client,
+    batches.flatMap(({ runs }) => runs),
+    call,
+  );
+
   const seal = async (run: RunKey): Promise<RunKey[]> => {
+    const young = linked.get(nameOfRun(run));
+    if (young !== undefined) {
+      const message = `the run has to stay in the store, because it shares a booking with ${young}, which is not old enough`;
+      result.kept.push({ ...run, cause: 'linked', message });
+      return [];
+    }
     try {
       await client.tickets.seal(run, call);
       return [run];

@@ -42,6 +42,13 @@ export async function ordersOfReference(
   return found;
 }
 
+const isOfDate = ({ run, from, departureMs }: ListedOrder, date: string): boolean =>
+  run.date === date || dateIn(from.timezone ?? 'UTC', departureMs) === date;
+
+/** @param date The date of travel, or the run's service date. */
+export const hasBookingCode = (order: ListedOrder, code: string, date: string): boolean =>
+  bookingCode(order.orderId) === code && isOfDate(order, date);
+
 /** A booking code needs its train, because all orders of every matching run are read. */
 export type OrderSearch = { readonly date: string } & (
   | { readonly code: string; readonly train: string }
@@ -65,9 +72,8 @@ export async function searchOrders(
     for await (const summary of runsOfDay(tickets, line, date, call))
       if (train === undefined || mayBeCalled(summary, train)) runs.push(summary.run);
   });
-  const matches = ({ run, orderId, from, departureMs }: ListedOrder): boolean =>
-    ('passenger' in search || bookingCode(orderId) === search.code) &&
-    (run.date === date || dateIn(from.timezone ?? 'UTC', departureMs) === date);
+  const matches = (order: ListedOrder): boolean =>
+    'passenger' in search ? isOfDate(order, date) : hasBookingCode(order, search.code, date);
   const options = 'passenger' in search ? { ...call, passenger: search.passenger } : call;
   const found: ListedOrder[] = [];
   let done = 0;

@@ -40,7 +40,7 @@ export function addArchive(parent: Command, cli: Cli) {
       'railkv archive /srv/railkv-archive --keep 35d',
       'railkv order jinghu/G1/2026-12-01/4711 --archive /srv/railkv-archive',
     ],
-    'A run stays in the store while it has a pending payment, refund or notification, and for 30 days after its last refund. The command can be interrupted and repeated at any time. It needs the role operator.',
+    'A run stays in the store while it has a pending payment, refund or notification, for 30 days after its last refund, and while it shares a booking with a run that is younger than --keep. The command can be interrupted and repeated at any time. It needs the role operator.',
   );
   command.action((directory, values) =>
     cli.run(command, values.dryRun ? 'reads' : 'changes', (invocation) =>
@@ -101,7 +101,7 @@ async function archive(
     lists.dropped === 0 ? [] : [`dropped ${plural(lists.dropped, 'reference')} from the buyers' order lists`];
   return {
     human: `${[summary, ...dropped, ...keptLines(kept)].join('\n')}\n`,
-    ...(kept.some(({ cause }) => cause !== 'refund' && cause !== 'recent') && {
+    ...(kept.some(({ cause }) => !['refund', 'recent', 'linked'].includes(cause)) && {
       next: 'see which tasks are pending: railkv status',
     }),
     json: {
@@ -129,7 +129,7 @@ function dryRunResult(directory: string, batches: readonly Batch[], keep: string
     human:
       runs === 0
         ? `no run arrived more than ${keep} ago\n`
-        : `would archive ${plural(runs, 'run')} from ${from} to ${to} in ${directory}, except any with pending tasks or recent refunds\n`,
+        : `would archive ${plural(runs, 'run')} from ${from} to ${to} in ${directory}, except any with pending tasks, recent refunds or links to younger runs\n`,
     json: { directory, dryRun: true, runs, from: from ?? null, to: to ?? null },
   };
 }

@@ -5,9 +5,11 @@ import type { ListedOrder } from '../../../client/index.js';
 import { parseBookingCode } from '../../../railway/sales/booking-code.js';
 import { ordersOfReference, searchOrders } from '../../../railway/sales/order-lookup.js';
 import { hasReason } from '../../../railway/sales/public-error.js';
+import { addDays } from '../../../rules/dates.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
+import { isArchivedDate } from '../../archived-date.js';
 import { checkDate, TRAVEL_DATE_HELP } from '../../dates.js';
 import type { Invocation } from '../../invocation.js';
 import { type buyerOption, type OptionsOf, optionGroup } from '../../options.js';
@@ -16,10 +18,7 @@ import { dayOf } from './reading-runs.js';
 export const lookupOptions = optionGroup((command: Command) =>
   command
     .addOption(
-      new Option('--train <number>', 'for a booking code, the train as on the ticket').conflicts([
-        'settle',
-        'archive',
-      ]),
+      new Option('--train <number>', 'for a booking code, the train as on the ticket').conflicts('settle'),
     )
     .option('--date <date>', `for a booking code, the ${TRAVEL_DATE_HELP} (default: today)`),
 );
@@ -36,22 +35,40 @@ export function bookingCodeIn(text: string, { train, date }: LookupFlags): strin
   );
 }
 
-export async function orderOfCode(
+/** Returns the train and the date as they were typed. @throws UsageError */
+export function journeyOfCode(
   code: string,
-  { train, date: typed = 'today', buyer }: LookupFlags,
-  invocation: Invocation,
-): Promise<ListedOrder> {
+  { train, date = 'today' }: LookupFlags,
+): { train: string; typed: string } {
   if (train === undefined)
     throw new UsageError(
       `the booking code ${code} identifies an order only together with its train`,
       'add --train NUMBER and --date DATE, or give the order reference: LINE/TRAIN/DATE/ID',
     );
-  checkDate(typed);
+  checkDate(date);
+  return { train, typed: date };
+}
+
+export async function orderOfCode(
+  code: string,
+  flags: LookupFlags,
+  invocation: Invocation,
+): Promise<ListedOrder> {
+  const { train, typed } = journeyOfCode(code, flags);
   const client = await invocation.client();
   const { date } = await dayOf(client, typed, undefined, invocation);
-  const order = single(await searchOrders(client, { code, train, date }, invocation.call), buyer);
+  const order = single(await searchOrders(client, { code, train, date }, invocation.call), flags.buyer);
   // The order is read again by its reference, because the audit record of the search names only the run.
   if (order !== undefined) return await orderOfReference(order.reference, { buyer: order.buyer }, invocation);
+  // An overnight train has the date of the day before.
+  if (date < invocation.today && (await isArchivedDate(client, addDays(date, -1), undefined, invocation)))
+    throw new CommandFailed(
+      'ORDER_NOT_FOUND',
+      `runs that travel on ${date} have been archived, and no order on ${train} in the store has the booking code ${code}`,
+      {
+        next: `search the archive: railkv order ${code} --train ${shellWord(train)} --date ${date} --archive DIR`,
+      },
+    );
   throw new CommandFailed('ORDER_NOT_FOUND', `no order on ${train} of ${date} has the booking code ${code}`, {
     next: 'compare the code, --train and --date with the ticket, or give the reference at its bottom',
   });

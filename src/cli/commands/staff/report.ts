@@ -23,7 +23,7 @@ import { dayOf, readRuns } from './reading-runs.js';
 
 const LINES_NAMED_MAX = 5;
 
-const NOTES = `A report by travel or sale shows the orders as they are now, so a later refund changes it. A report by cash shows the money that was received and refunded on the day. Revenue is the fares of the sold tickets plus the fees that were kept from refunded ones. LOAD is the share of seats sold, weighted by running time, and PEAK is that share on the fullest segment. The table leaves out runs without tickets or money; JSON and CSV have them. Archived runs are not included, and a warning says so. The command needs the role staff, operator or service. An agency may run it too, and gets only its own sales.`;
+const NOTES = `A report by travel or sale shows the orders as they are now, so a later refund changes it. A report by cash shows the money that was received and refunded on the day. Revenue is the fares of the sold tickets plus the fees that were kept from refunded ones. LOAD is the share of seats sold, weighted by running time, and PEAK is that share on the fullest segment. The table leaves out runs without tickets or money; JSON and CSV have them. Archived runs are included only with --archive, and a warning says if some are missing. The command needs the role staff, operator or service. An agency may run it too, and gets only its own sales.`;
 
 export function addReport(parent: Command, cli: Cli) {
   const own = parent
@@ -39,11 +39,13 @@ export function addReport(parent: Command, cli: Cli) {
         .default('travel'),
     )
     .option('--line <line>', 'only this line')
-    .option('--per-seller', 'give the table or the CSV a row for each seller, instead of each run');
+    .option('--per-seller', 'give the table or the CSV a row for each seller, instead of each run')
+    .option('--archive <directory>', 'also count the retired runs in the files of railkv archive');
   const lines = [
     'railkv report --date tomorrow',
     'railkv report --by sale --line jinghu',
     'railkv report --by cash --per-seller',
+    'railkv report --date 2026-12-01 --archive /srv/railkv-archive',
     'railkv report --date 2026-12-01 -o csv > 2026-12-01.csv',
   ];
   const command = csvOutputOption(connectionOptions(timezoneOption(own)));
@@ -59,33 +61,43 @@ async function report(values: OptionsOf<typeof addReport>, invocation: Invocatio
   const client = await invocation.client();
   const { date, timezone } = await dayOf(client, values.date, line, invocation);
   const day = localDay(date, timezone);
+  const { reports, lines: archived } =
+    values.archive === undefined
+      ? { reports: client.staff, lines: new Set<string>() }
+      : await (await import('../archive/archived-report.js')).openReports(invocation, values.archive, {
+          by,
+          line,
+          date,
+          day,
+        });
+  const missing = (lines: readonly string[]): string[] => lines.filter((each) => !archived.has(each));
   if (by === 'cash') {
-    const cash = await readRuns(line, invocation, (options) =>
-      client.staff.cashReport({ ...options, ...day }),
-    );
+    const cash = await readRuns(line, invocation, (options) => reports.cashReport({ ...options, ...day }));
     const heading = `money moved on ${date} (${timezone})`;
     return {
       human: isCsv ? cashCsv(cash, perSeller, invocation) : cashText(heading, cash, perSeller, invocation),
-      aside: archivedWarning(cash.archivedLines) + undatedWarning(cash),
-      json: { date, by, timezone, ...cashJson(cash), archivedLines: [...cash.archivedLines] },
+      aside: archivedWarning(missing(cash.archivedLines)) + undatedWarning(cash),
+      json: { date, by, timezone, ...cashJson(cash), archivedLines: missing(cash.archivedLines) },
     };
   }
   const period = by === 'travel' ? { date } : { placedFromMs: day.fromMs, placedUntilMs: day.untilMs };
-  const sales = await readRuns(line, invocation, (options) => client.staff.report({ ...options, ...period }));
+  const sales = await readRuns(line, invocation, (options) => reports.report({ ...options, ...period }));
   const heading = by === 'travel' ? `travel on ${date}` : `orders placed on ${date} (${timezone})`;
   return {
     human: isCsv
       ? (perSeller ? sellersCsv : csvOf)(sales, invocation)
       : textOf(heading, sales, perSeller, invocation),
-    aside: archivedWarning(sales.archivedLines) || (sales.runs.length === 0 ? `no run has ${heading}\n` : ''),
-    json: { date, by, timezone, ...reportJson(sales), archivedLines: [...sales.archivedLines] },
+    aside:
+      archivedWarning(missing(sales.archivedLines)) ||
+      (sales.runs.length === 0 ? `no run has ${heading}\n` : ''),
+    json: { date, by, timezone, ...reportJson(sales), archivedLines: missing(sales.archivedLines) },
   };
 }
 
 function archivedWarning(lines: readonly string[]): string {
   if (lines.length === 0) return '';
   const which = lines.length > LINES_NAMED_MAX ? plural(lines.length, 'line') : lines.join(', ');
-  return `warning: the report may be incomplete, because it leaves out the archived runs of ${which}\n`;
+  return `warning: the report may be incomplete, because it leaves out the archived runs of ${which}: pass their folder with --archive DIR\n`;
 }
 
 const QUARTER_HOUR_MS = 15 * 60_000;

@@ -10,6 +10,7 @@ import {
   type RunDetail,
   type RunKey,
 } from '../../../client/index.js';
+import { hasArchivedRuns } from '../../../client/staff/archived-lines.js';
 import { inParallel } from '../../../env/in-parallel.js';
 import { type DoctorReport, runChecks } from '../../../health/doctor/diagnosis.js';
 import { examine } from '../../../health/doctor/examination.js';
@@ -60,6 +61,7 @@ export class Lookups {
   /** Returns the date of a run on this rail line that has not arrived yet. Only the line's first RUNS_MAX runs are searched. */
   readonly comingDate: (line: string) => Promise<Reading<string | undefined>>;
   readonly runs: (query: RunQuery) => Promise<Reading<FoundRuns>>;
+  readonly isArchived: (date: string, line: string) => Promise<Reading<boolean>>;
   readonly runDetails: (runs: readonly RunKey[]) => Promise<Reading<readonly (RunDetail | undefined)[]>>;
   readonly gateways: () => Promise<Reading<readonly GatewayLoad[]>>;
   readonly rooms: () => Promise<Reading<readonly RoomView[]>>;
@@ -78,6 +80,7 @@ export class Lookups {
     this.explanation = this.#shared((group) => railkv.operations.explainGroup(group, CALL));
     this.comingDate = this.#shared((line) => this.#findComingDate(line));
     this.runs = this.#shared((query) => findRuns(railkv.tickets, query, STALE), RUN_LISTS_MS);
+    this.isArchived = this.#shared((date, line) => hasArchivedRuns(railkv, date, line, STALE), RUN_LISTS_MS);
     this.runDetails = this.#shared(async (runs) =>
       this.#inEnglish(await readDetails(railkv.tickets, runs, STALE)),
     );

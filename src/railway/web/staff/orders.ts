@@ -9,6 +9,7 @@ import {
   RailkvError,
   type Ticket,
 } from '../../../client/index.js';
+import { addDays } from '../../../rules/dates.js';
 import { forwarded } from '../../../rules/orders/order-links.js';
 import { expectedMs } from '../../../rules/trains/expected-times.js';
 import { isCalendarDate } from '../../../text/dates.js';
@@ -73,11 +74,18 @@ export async function findOrders(page: Page, railkv: RailkvClient): Promise<Resp
   if (found instanceof RailkvError)
     return page.render(texts.findOrder, html`${form}${page.failure(found)}`, statusOf(found));
   if (found.length === 1) return page.redirect('/orders/order', addressOf(found[0]!));
-  const none = notice('bad', search.by === 'byTicket' ? texts.noOrder : texts.noOrderOfPassenger);
   return page.render(
     texts.findOrder,
-    html`${form}${found.length === 0 ? none : await orderList(page, texts.ordersFound(found.length), found)}`,
+    html`${form}${found.length === 0 ? await noOrder(page, search) : await orderList(page, texts.ordersFound(found.length), found)}`,
   );
+}
+
+async function noOrder({ texts, timetable }: Page, { by, text, date }: Search): Promise<Html> {
+  const usesDate = by !== 'byTicket' || parseBookingCode(text) !== undefined;
+  // An overnight train has the date of the day before.
+  if (usesDate && date < (await timetable.today()) && (await timetable.isArchived(addDays(date, -1))))
+    return notice('warn', texts.noOrderButArchived);
+  return notice('bad', by === 'byTicket' ? texts.noOrder : texts.noOrderOfPassenger);
 }
 
 type Faults = Partial<Record<keyof Search, string>>;

@@ -57,6 +57,10 @@ export const TEXTS_IN = byLanguage({
     (first, last, all) => `第 ${first} 至 ${last} 趟，共 ${all} 趟`,
   ),
   noTrains: both('No train runs on this date.', '当日没有列车。'),
+  dateArchived: both(
+    'Trains of this date are archived, and are not listed. An operator can read their orders.',
+    '该日期的车次已归档，不在列表中显示。订单请联系管理员查询。',
+  ),
   noTrainsToday: both(
     'No train runs today, so the list shows a later day.',
     '今日没有列车，以下为之后某日的列车。',
@@ -279,6 +283,10 @@ export const TEXTS_IN = byLanguage({
   noOrder: both(
     'No order was found. Compare your input with the ticket.',
     '未找到订单，请对照车票核对输入内容。',
+  ),
+  noOrderButArchived: both(
+    'Trains of this date are archived, so the ticket may be genuine although it was not found. An operator can search the archive by booking code, train and date.',
+    '该日期的车次已归档，未找到订单不代表车票无效。管理员可按预订码、车次和日期查询归档。',
   ),
   noOrderOfPassenger: both(
     'No valid ticket of this passenger was found for that journey. To find a refunded ticket, use its booking code.',

@@ -1,5 +1,6 @@
 /** The cached reads of the timetable that all staff share. They are the only calls that the site makes with its own certificate. */
 import { type Line, type Station, stationName } from '../../../client/index.js';
+import { hasArchivedRuns } from '../../../client/staff/archived-lines.js';
 import { inParallel } from '../../../env/in-parallel.js';
 import { isolate } from '../../../text/isolate.js';
 import { dateIn } from '../../../text/time-zones.js';
@@ -35,11 +36,19 @@ export class Timetable {
     this.#runs = new LoadCache(clock, { ...CACHE, bytesOf: ({ runs }) => ITEM_BYTES * runs.length });
     this.#lines = new LoadCache(clock, { ...CACHE, bytesOf: (lines) => ITEM_BYTES * lines.length });
     this.#stations = new LoadCache(clock, { ...CACHE, bytesOf: () => ITEM_BYTES });
-    this.#facts = new LoadCache(clock, { ...CACHE, bytesOf: () => 0 });
+    this.#facts = new LoadCache(clock, { ...CACHE, bytesOf: () => ITEM_BYTES });
   }
 
   runs(query: RunQuery): Promise<FoundRuns> {
     return this.#runs.get(JSON.stringify(query), () => findRuns(this.gateway.railkv.tickets, query, {}));
+  }
+
+  /** Whether runs of this date have been archived. It is false if that cannot be read. */
+  async isArchived(date: string, line = ''): Promise<boolean> {
+    if (date >= (await this.today())) return false;
+    const load = async (): Promise<string | undefined> =>
+      (await hasArchivedRuns(this.gateway.railkv, date, line, {})) ? date : undefined;
+    return (await optional(this.#facts.get(`archived ${date} ${line}`, load))) !== undefined;
   }
 
   /** Returns the id and the name of each line. */

@@ -27,6 +27,7 @@ export async function showTrains(page: Page, { tickets }: TrainReader): Promise<
   const form = await searchForm(page, query);
   if (!isCalendarDate(date)) return page.render(texts.trains, html`<h1>${texts.trains}</h1>${form}`, 400);
   const { runs, notices } = await runsOf(page, query);
+  const isArchived = await timetable.isArchived(date, query.line);
   const asked = Math.floor(Number(page.query('from')));
   const from = asked > 0 && asked < runs.length ? asked : 0;
   const shown = runs.slice(from, from + PAGE_SIZE);
@@ -45,7 +46,7 @@ export async function showTrains(page: Page, { tickets }: TrainReader): Promise<
 <div class="row"><p class="hint">${texts.trainRange(from + 1, from + shown.length, runs.length)}</p>${from > 0 && turn(from - PAGE_SIZE, texts.previous)}${from + PAGE_SIZE < runs.length && turn(from + PAGE_SIZE, texts.next)}</div>`;
   return page.render(
     texts.trains,
-    html`<div class="row"><h1>${texts.trains}</h1><b>${format.date(date)}</b></div>${isLater && notice('plain', texts.noTrainsToday)}${form}${notices}${runs.length > 0 ? list : await noTrains(page, query)}`,
+    html`<div class="row"><h1>${texts.trains}</h1><b>${format.date(date)}</b></div>${isLater && notice('plain', texts.noTrainsToday)}${form}${notices}${isArchived && notice('plain', texts.dateArchived)}${runs.length > 0 ? list : !isArchived && (await noTrains(page, query))}`,
   );
 }
 

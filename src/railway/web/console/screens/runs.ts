@@ -45,10 +45,14 @@ export async function runsScreen(page: Page): Promise<Screen> {
   const { items, pager } = paged(page, reading.value?.runs ?? []);
   const details = await page.lookups.runDetails(items.map(({ run }) => run));
   const rows = items.map((summary, at) => ({ ...summary, detail: details.value?.[at] }));
+  const isArchived =
+    date < dateIn('UTC', page.nowMs) && (await page.lookups.isArchived(date, line)).value === true;
   const body = whenRead(reading, ({ runs, unanswered }) => [
+    isArchived && html`<p class="note">Runs of this date are archived, and are not listed.</p>`,
     runs.length > 0
       ? runList(page, date, rows)
-      : empty(text === '' ? 'No run is published for this date.' : `No run of this date matches “${text}”.`),
+      : !isArchived &&
+        empty(text === '' ? 'No run is published for this date.' : `No run of this date matches “${text}”.`),
     pager,
     runs.length === RUNS_MAX &&
       html`<p class="note">Only ${count(RUNS_MAX)} runs are listed. Search for a train, or choose a line.</p>`,

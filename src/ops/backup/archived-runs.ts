@@ -1,0 +1,105 @@
+/** Adds the runs of an archive to those of the store, so that the SDK's reports count both. */
+import { LRUCache } from 'lru-cache';
+import type { ListedOrder, Order, RailkvClient, RunDetail, RunKey, RunSummary } from '../../client/index.js';
+import { ManyRuns } from '../../client/staff/many-runs.js';
+import { type ArchiveFile, filesIn, readRecords, slugOf } from './archive-files.js';
+import { nameOfRun } from './linked-runs.js';
+
+/** A report reads the runs of a file one after another, so few files have to stay in memory. */
+const CACHED_FILES = 8;
+
+export interface ArchiveSelection {
+  readonly line: string | undefined;
+  readonly hasDate: (date: string) => boolean;
+  /** If present, a run counts only if this accepts one of its orders. */
+  readonly hasOrder?: (order: Order) => boolean;
+}
+
+interface ArchivedRun {
+  readonly detail: Omit<RunDetail, 'asOf'>;
+  readonly file: ArchiveFile;
+}
+
+export interface ArchiveReports {
+  readonly reports: Pick<ManyRuns, 'report' | 'cashReport'>;
+  /** The lines that have a file of a selected date. */
+  readonly lines: ReadonlySet<string>;
+}
+
+/**
+ * Each run counts once. The store's version is preferred, and then the one that this cluster has archived.
+ * @throws the errors of `findArchived`
+ */
+export async function reportsWithArchive(
+  { tickets, staff, cluster }: RailkvClient,
+  directory: string,
+  clusterId: string,
+  { line: onlyLine, hasDate, hasOrder }: ArchiveSelection,
+): Promise<ArchiveReports> {
+  const byLine = new Map<string, Map<string, ArchivedRun>>();
+  for await (const file of filesIn(directory, hasDate)) {
+    if (onlyLine !== undefined && file.slug !== slugOf(onlyLine)) continue;
+    let select: (() => void) | undefined;
+    await readRecords(file, (record) => {
+      if ('run' in record) {
+        const { run } = record.run;
+        const runs = byLine.get(run.line) ?? new Map<string, ArchivedRun>();
+        byLine.set(run.line, runs);
+        const isPreferred = !runs.has(nameOfRun(run)) || file.cluster === slugOf(clusterId);
+        select = isPreferred ? () => runs.set(nameOfRun(run), { detail: record.run, file }) : undefined;
+        if (hasOrder === undefined) select?.();
+      } else if (hasOrder?.(record.order)) select?.();
+    });
+  }
+
+  const archived = (run: RunKey): ArchivedRun | undefined => byLine.get(run.line)?.get(nameOfRun(run));
+  const cache = new LRUCache<string, Promise<ListedOrder[]>>({ max: CACHED_FILES });
+  const reports = new ManyRuns(
+    {
+      lines: (options) => tickets.lines(options),
+      async *runs(line, options) {
+        const runs = byLine.get(line);
+        for await (const summary of tickets.runs(line, options)) {
+          runs?.delete(nameOfRun(summary.run));
+          yield summary;
+        }
+        for (const { detail } of runs?.values() ?? []) yield summaryOf(detail);
+      },
+      // A report does not read `asOf`.
+      run: async (run, options) => (archived(run)?.detail as RunDetail) ?? (await tickets.run(run, options)),
+    },
+    {
+      async *orders(run, options) {
+        const file = archived(run)?.file;
+        if (file === undefined) return yield* staff.orders(run, options);
+        const orders = cache.get(file.file) ?? ordersIn(file);
+        cache.set(file.file, orders);
+        yield* (await orders).filter((order) => nameOfRun(order.run) === nameOfRun(run));
+      },
+    },
+    cluster,
+  );
+  return { reports, lines: new Set(byLine.keys()) };
+}
+
+async function ordersIn(file: ArchiveFile): Promise<ListedOrder[]> {
+  const orders: ListedOrder[] = [];
+  await readRecords(file, (record) => {
+    if ('order' in record) orders.push(record.order);
+  });
+  return orders;
+}
+
+function summaryOf({ run, stops, dayStartMs, planVersion, cancelled }: ArchivedRun['detail']): RunSummary {
+  const [first, last] = [stops[0]!, stops.at(-1)!];
+  return {
+    run,
+    fromName: first.name,
+    toName: last.name,
+    departureMs: dayStartMs + 1000 * first.departureS,
+    arrivalMs: dayStartMs + 1000 * last.arrivalS,
+    stops: stops.length,
+    planVersion,
+    ...(cancelled && { cancelled }),
+  };
+}
