@@ -91,7 +91,8 @@ export class FareWatch implements Worker, HasFaults {
   async #poll(): Promise<void> {
     const { tickets, pricing, tariff, clock } = this.parts;
     const { fares: table, isSample } = tariff();
-    const lines = (await tickets.lines()).length;
+    const listed = await tickets.lines();
+    const lines = listed.length;
     const beganMs = clock.monotonicMs();
     if (this.#checked?.table !== table) this.#lines.clear();
     if (this.#checked?.table !== table || this.#checked.lines !== lines) this.#changedMs = beganMs;
@@ -99,7 +100,8 @@ export class FareWatch implements Worker, HasFaults {
     this.#checked = { table, lines };
     try {
       const fares = await pricing.refresh(table);
-      const report = await checkLines(fares, (line) => this.#checkLine(fares, line));
+      const withdrawn = new Set(listed.flatMap((each) => (each.withdrawn ? each.line : [])));
+      const report = await checkLines(fares, (line) => this.#checkLine(fares, line, withdrawn.has(line)));
       // Fare rows that match no train are not a fault before the first import, or if they belong to the sample fares, whose
       // timetable may not have been imported.
       this.#report(faultsOf(lines === 0 || isSample === true ? { ...report, unmatchedRows: [] } : report));
@@ -110,9 +112,14 @@ export class FareWatch implements Worker, HasFaults {
     }
   }
 
-  /** Checks the last run of each schedule, so that the cost does not grow with the dates. An unchanged line reads no run. */
-  async #checkLine(fares: Fares, line: string): Promise<LineReport> {
+  /**
+   * Checks the last run of each schedule, so that the cost does not grow with the dates. An unchanged line reads no run. A withdrawn
+   * line without runs is read only when its report expires. It cannot be left out, because the SDK may publish a run there.
+   */
+  async #checkLine(fares: Fares, line: string, isWithdrawn: boolean): Promise<LineReport> {
     const { tickets, schedules, clock } = this.parts;
+    const known = this.#lines.get(line);
+    if (isWithdrawn && known?.report.runs === 0 && clock.monotonicMs() < known.untilMs) return known.report;
     const current = (await schedules.read(line, {})).filter(
       ({ dayStartsMs, stops }) =>
         (dayStartsMs.at(-1) ?? 0) + 1_000 * (stops.at(-1)?.arrivalS ?? 0) > clock.wallMs(),
@@ -120,7 +127,6 @@ export class FareWatch implements Worker, HasFaults {
     if (current[0]) this.#checkZone(current[0].timezone);
     const runs = current.map(({ train, dates }) => ({ line, train, date: dates.at(-1)! }));
     const key = JSON.stringify([fares.hash, runs, current.map(({ id }) => id)]);
-    const known = this.#lines.get(line);
     if (known?.key === key && clock.monotonicMs() < known.untilMs) return known.report;
     const whole = await checkLine(fares, plansOf(tickets, runs));
     const report = { ...whole, unpriced: examplesOf(whole.unpriced) };

@@ -62,7 +62,7 @@ function startWatch(isSample: boolean, dates = ['2030-01-01']) {
     log: { ...silentLogger, warn },
   });
   watch.start();
-  return { tickets, clock, watch, warn };
+  return { tickets, schedules, clock, watch, warn };
 }
 
 it('the periodic check warns once if the daily limits have the default time zone, and the trains another', async () => {
@@ -82,6 +82,23 @@ it('the periodic check reads one run of a schedule, and none while the timetable
   dates.push('2030-01-03');
   await clock.advance(300_000);
   expect(reads.mock.calls.map(([{ date }]) => date)).toEqual(['2030-01-02', '2030-01-03']);
+  await watch.stop();
+});
+
+it('the periodic check reads a withdrawn line only hourly, until the line returns', async () => {
+  const { tickets, schedules, clock, watch } = startWatch(false, []);
+  const listed = await tickets.lines();
+  const lines = vi.spyOn(tickets, 'lines');
+  lines.mockResolvedValue(listed.map((each) => ({ ...each, withdrawn: true })));
+  await clock.advance(5_000);
+  const reads = vi.spyOn(schedules, 'read');
+  await clock.advance(3_500_000);
+  expect(reads).not.toHaveBeenCalled();
+  await clock.advance(600_000);
+  expect(reads).toHaveBeenCalledOnce();
+  lines.mockResolvedValue(listed);
+  await clock.advance(65_000);
+  expect(reads.mock.calls.length).toBeGreaterThan(1);
   await watch.stop();
 });
 
