@@ -170,6 +170,16 @@ describe('railkv archive', () => {
     expect((await command('report', '--archive', join(folder, 'none'))).code).toBe(2);
   });
 
+  it('leaves the report for each seller unchanged if it reads the archive', async () => {
+    await twoDeparted();
+    const report = async (...more: string[]): Promise<string> =>
+      (await command('report', '--date', dateOf(1), '--per-seller', '-o', 'csv', ...more)).stdout;
+    const before = await report();
+    await command('archive', folder);
+    expect(await report()).not.toBe(before);
+    expect(await report('--archive', folder)).toBe(before);
+  });
+
   it('says that the date of a booking code is archived, and finds the code in the archive', async () => {
     const [reference = ''] = await twoDeparted();
     await command('archive', folder);

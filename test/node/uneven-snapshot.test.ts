@@ -1,5 +1,5 @@
 /** Tests reconciliation after the restore of a snapshot that saved a secondary's group after its sale, and its primary's group before. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { silentLogger } from '../../src/env/env.js';
 import type { pb } from '../../src/proto/index.js';
 import { ProviderPayments } from '../../src/railway/services/payments/payments-service.js';
@@ -77,7 +77,7 @@ const SCENARIOS: readonly Scenario[] = [
   ],
 ];
 
-async function restore(sale: Sale, [, amount, refunded, , snapshot]: Scenario): Promise<string> {
+async function restoredService(sale: Sale, [, amount, refunded, , snapshot]: Scenario) {
   const {
     buyer,
     world: { store, bank, clock, cluster },
@@ -111,6 +111,12 @@ async function restore(sale: Sale, [, amount, refunded, , snapshot]: Scenario): 
       found.push(...(differences ?? []));
     return found;
   };
+  return { service, reconcile, id };
+}
+
+async function restore(sale: Sale, scenario: Scenario): Promise<string> {
+  const { service, reconcile, id } = await restoredService(sale, scenario);
+  const [[, amount], { provider }] = [scenario, sale.world.bank];
   const restored = await sale.states();
   expect(await reconcile(true)).not.toEqual([]);
   expect(await sale.states()).toBe(restored);
@@ -133,4 +139,28 @@ describe('after the restore of a sold secondary whose primary has not paid for i
       await world.close();
     }
   });
+
+  it.each(['closed', 'paid'])(
+    'an orphan whose payment is not listed is a difference until it is %s',
+    async (end) => {
+      const world = await World.open(...RIGS.find(([name]) => name === 'sandbox')!);
+      const check = async (sale: Sale): Promise<void> => {
+        const { service, reconcile } = await restoredService(sale, SCENARIOS[1]!);
+        const listed = async () => (await service.listDifferences(OPERATOR, {})).differences ?? [];
+        const list = vi.spyOn(world.bank.provider, 'list').mockImplementation(async function* () {});
+        expect(await reconcile(false)).toMatchObject([{ reference: sale.reference('b'), mended: false }]);
+        const open = await listed();
+        expect(open).toMatchObject([{ payment: expect.stringMatching(/^orphan:/) }]);
+        if (end === 'paid') list.mockRestore();
+        else await service.closeDifference(OPERATOR, { payment: open[0]!.payment!, note: 'done' });
+        expect((await reconcile(false)).filter(({ mended }) => !mended)).toEqual([]);
+        expect(await listed()).toEqual([]);
+      };
+      try {
+        await world.cluster.finish(check(await world.sale()), 30 * MINUTE_MS);
+      } finally {
+        await world.close();
+      }
+    },
+  );
 });

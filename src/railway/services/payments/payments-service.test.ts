@@ -337,6 +337,31 @@ describe('reconciliation', () => {
     },
   );
 
+  it('lists a failed refund of an archived order as soon as its webhook arrives', async () => {
+    const payment = await paid('unreturnable');
+    await bank.provider.refund(payment, 100, `${payment}#1`);
+    archive();
+    await bank.bank.forward(4 * 1_440 * MINUTE_MS);
+    await service.takeWebhook(webhookOf(payment));
+    expect(await listed()).toMatchObject([{ payment, what: expect.stringMatching(/archived.*failed/) }]);
+    await closeAll();
+  });
+
+  it('lists money that was received beyond the price of an archived order, and never refunds it', async () => {
+    const id = await paid();
+    const payment = (await bank.provider.get(id))!;
+    vi.spyOn(bank.provider, 'list').mockImplementation(async function* () {
+      yield { ...payment, paid: { ...payment.paid!, amount: payment.amount + 100 } };
+    });
+    archive();
+    await reconciled();
+    expect(await listed()).toMatchObject([
+      { payment: id, what: expect.stringMatching(/1\.00.*bought nothing/) },
+    ]);
+    await closeAll();
+    expect((await bank.provider.get(id))?.refunds).toEqual([]);
+  });
+
   it('lists a payment that cannot be compared, until it is compared or closed', async () => {
     await paid();
     await reconciled();

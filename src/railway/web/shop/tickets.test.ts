@@ -1,5 +1,5 @@
 /** Tests the pages and files of sold and ended orders: what they say first, and what a buyer can keep. */
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { runOf } from '../../../../test/sim/split-world.js';
 import {
   FARE,
@@ -8,6 +8,7 @@ import {
   type SimGateway,
   simGateway,
 } from '../../../../test/web/sim-gateway.js';
+import { DAY_MS } from '../../../rules/dates.js';
 import { bookingCode } from '../../sales/booking-code.js';
 import type { Brand } from '../../sales/brand.js';
 import { offerIdOf } from '../../sales/ids.js';
@@ -78,6 +79,21 @@ describe('a ticket to keep', () => {
       `attachment; filename="ticket-${JOURNEY.date}-${code}.html"`,
     );
     expect(await response.text()).toContain('海岸铁路');
+  });
+
+  it('offers no refund after the journey, and loses its QR code a day later', async () => {
+    const { id, order } = await buy('G1', 'A1111111');
+    const offered = async (): Promise<boolean[]> => {
+      const { text, markup } = await alice.open(`/en/orders/${id}`);
+      expect(text).toContain(`Booking code ${bookingCode(order.orderId)}`);
+      return [text.includes('Refund tickets'), markup.includes('class="qr"')];
+    };
+    expect(await offered()).toEqual([true, true]);
+    const now = vi.spyOn(sim.gateway.clock, 'wallMs');
+    now.mockReturnValue(order.arrivalMs + 60_000);
+    expect(await offered()).toEqual([false, true]);
+    now.mockReturnValue(order.arrivalMs + 60_000 + DAY_MS);
+    expect(await offered()).toEqual([false, false]);
   });
 
   it('has a calendar entry with the times in UTC', async () => {
