@@ -22,11 +22,30 @@ const ABOUT_EXTRA_REFUND = /paid twice|the order has no such refund/;
 const archivedUnreconciled = (event: string): string =>
   `the run was archived before the ${event} was reconciled: if railkv order --archive DIR does not find the order, refund the payment at the provider`;
 
+/** A provider lists payments by time, and those of one order are close together. */
+const RECENT_ORDERS_MAX = 100_000;
+
+/** Finds the second charges among the payments of a pass. Only the store's order would otherwise show them. */
+export class SecondCharges {
+  readonly paidBefore = new WeakMap<ProviderPayment, string>();
+  #recent = new Map<string, string>();
+  #older = new Map<string, string>();
+
+  note(payment: ProviderPayment): void {
+    if ((payment.paid?.amount ?? 0) <= returnedBy(payment)) return;
+    const order = `${payment.order.buyer} ${payment.order.reference}`;
+    const earlier = this.#recent.get(order) ?? this.#older.get(order) ?? payment.id;
+    if (earlier !== payment.id) this.paidBefore.set(payment, earlier);
+    this.#recent.set(order, earlier);
+    if (this.#recent.size === RECENT_ORDERS_MAX) [this.#older, this.#recent] = [this.#recent, new Map()];
+  }
+}
+
 /** The differences include those that were open when the run was archived. */
 export async function archivedDifferences(
   payments: Payments,
   payment: ProviderPayment,
-  { open, lostPeriod, repairScope }: Pass,
+  { open, lostPeriod, repairScope, paidBefore }: Pass,
 ): Promise<string[]> {
   if (payment.paid === undefined) return [];
   const event = lostPeriod?.isLostByRecovery(payment) ? 'recovery' : 'restore';
@@ -35,6 +54,7 @@ export async function archivedDifferences(
   const balance = payment.paid.amount - returnedBy(payment);
   const dateMs = Date.parse(parseOrderReference(payment.order.reference)?.date ?? '');
   const surplus = payment.paid.atMs > dateMs + RUN_MS_MAX ? balance : balance - payment.amount;
+  const earlier = paidBefore?.get(payment);
   const { stored, found } = await compareStoredOrders(payments, payment, repairScope !== 'nothing');
   const isOfArchived = (refund: ProviderRefund): boolean =>
     !stored.has(recordKeyOf(payment, refund)?.order ?? '');
@@ -47,6 +67,9 @@ export async function archivedDifferences(
             `the order is archived, and ${amountIn(payment, surplus)} was received that bought nothing: refund it at the provider`,
           ]
         : []),
+      ...(earlier === undefined
+        ? []
+        : [`the order is archived, and was paid by ${earlier} too: refund one of the two at the provider`]),
       ...found,
       ...refundDifferences(payment, isOfArchived, balance),
     ]),

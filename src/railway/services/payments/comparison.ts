@@ -1,7 +1,9 @@
 /** The types with which reconciliation describes a pass, and the result for one payment. */
+
 import type { ArchivedShare } from '../../../client/index.js';
 import type { OpenDifference } from './difference-book.js';
 import type { LostPeriod } from './lost-period.js';
+import type { ProviderPayment } from './provider.js';
 
 export interface Finding {
   /** A human-readable description. */
@@ -43,4 +45,6 @@ export interface Pass {
   /** The differences that were open when the pass began, by payment. */
   readonly open: ReadonlyMap<string, OpenDifference>;
   readonly lostPeriod: LostPeriod | undefined;
+  /** For a payment whose order an earlier one of the pass has paid too, the id of that one. */
+  readonly paidBefore?: WeakMap<ProviderPayment, string>;
 }

@@ -347,6 +347,18 @@ describe('reconciliation', () => {
     await closeAll();
   });
 
+  it('lists a second charge of an archived order, although each payment has the right amount', async () => {
+    const payment = (await bank.provider.get(await paid()))!;
+    vi.spyOn(bank.provider, 'list').mockImplementation(async function* () {
+      yield* [payment, { ...payment, id: 'second' }];
+    });
+    archive();
+    await reconciled();
+    expect(await listed()).toMatchObject([
+      { payment: 'second', what: expect.stringContaining(`paid by ${payment.id} too`) },
+    ]);
+  });
+
   it('lists money that was received beyond the price of an archived order, and never refunds it', async () => {
     const id = await paid();
     const payment = (await bank.provider.get(id))!;

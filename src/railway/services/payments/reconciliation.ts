@@ -7,7 +7,7 @@ import { type Order, RailkvError } from '../../../client/index.js';
 import { describe } from '../../../env/describe.js';
 import type { Booking } from '../../sales/booking/money.js';
 import { isOrderGone, isRetired } from '../../sales/booking/read.js';
-import { archivedDifferences, settlingRefunds } from './archived-payments.js';
+import { archivedDifferences, SecondCharges, settlingRefunds } from './archived-payments.js';
 import { type ChargebackRule, endDisputedTickets } from './chargebacks.js';
 import { AGREES, type Comparison, type Difference, type Finding, type Pass } from './comparison.js';
 import {
@@ -70,14 +70,17 @@ export class Reconciliation {
   /** Compares the selected payments, and yields the results batch by batch. */
   async *run({ sinceMs, only, recovered, ...options }: ReconcileOptions): AsyncGenerator<Compared> {
     const { provider, payments, book, takeover } = this.parts;
+    const charges = new SecondCharges();
     const pass = {
       ...options,
+      paidBefore: charges.paidBefore,
       open: await book.open.all(),
       lostPeriod: await takeover.lostPeriod(recovered),
     };
     let batch: ProviderPayment[] = [];
     for await (const payment of provider.list(sinceMs, only)) {
       if (!(payments.isOurs(payment) || hasUnknownOrder(payment)) || only?.(payment.id) === false) continue;
+      charges.note(payment);
       batch.push(payment);
       if (batch.length < CONCURRENCY) continue;
       yield await this.#compareAll(batch, pass);
