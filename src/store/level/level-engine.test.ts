@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { readdirSync, renameSync } from 'node:fs';
+import { readdirSync, renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { AbstractIterator } from 'abstract-level';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -36,6 +36,22 @@ it('keeps the newest value of a key that is overwritten and compacted while a sn
     'z old',
   ]);
   await snapshot.close();
+});
+
+it('deletes the tables that a compaction has replaced as soon as the snapshot that kept them is closed', async () => {
+  const directory = temporaryFolder();
+  const engine = await openLevelEngine(directory, { create: true, compress: false });
+  onTestFinished(() => engine.close());
+  const all = { gte: Uint8Array.of(0), lt: Uint8Array.of(0xff) };
+  await engine.write([{ type: 'put', key: bytes('k'), value: randomBytes(1 << 20) }], { sync: false });
+  await engine.compact(all);
+  await engine.write([{ type: 'del', key: bytes('k') }], { sync: false });
+  const snapshot = engine.snapshot();
+  await snapshot.scan({}, 1, 1);
+  await engine.compact(all);
+  await snapshot.close();
+  const sizes = readdirSync(directory).map((name) => statSync(join(directory, name)).size);
+  expect(Math.max(...sizes)).toBeLessThan(1 << 20);
 });
 
 /** Writes the keys a0 to a9, b0 to b9 and c0 to c9 into three tables, and opens the database again so that no table is open. */

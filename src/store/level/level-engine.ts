@@ -114,9 +114,14 @@ async function reading<T>(location: string, read: Promise<T>): Promise<T> {
   }
 }
 
+/** No stored key is this high, so compacting it only writes the write buffer. */
+const NO_KEY = Uint8Array.of(0xff, 0xff);
+
 export class LevelEngine implements Engine {
   /** The number of writes that were passed to LevelDB, and the number that have ended. */
   readonly #writes = { begun: 0, ended: 0 };
+  /** The number of compactions that have ended. */
+  #compactions = 0;
 
   constructor(
     private readonly database: Database,
@@ -202,6 +207,7 @@ export class LevelEngine implements Engine {
 
   snapshot({ provisional = false }: SnapshotOptions = {}): EngineSnapshot {
     const { ended } = this.#writes;
+    const compactions = this.#compactions;
     const view = new LevelView(this.database, () => this.#writes.begun === ended, provisional);
     const scan = (range: Range, limit: number, bytesMax = Number.POSITIVE_INFINITY): Promise<Pair[]> =>
       reading(this.database.location, view.scan(range, limit, bytesMax));
@@ -209,7 +215,12 @@ export class LevelEngine implements Engine {
       scan,
       keys: async (range, limit) => (await scan(range, limit)).map(({ key }) => key),
       getMany: (keys) => reading(this.database.location, view.getMany(keys)),
-      close: () => reading(this.database.location, view.close()),
+      close: async () => {
+        await reading(this.database.location, view.close());
+        // The view has kept the tables that were replaced meanwhile. LevelDB deletes unused files only when it writes a table.
+        if (this.#compactions !== compactions && this.database.status === 'open')
+          await this.database.compactRange(NO_KEY, NO_KEY);
+      },
     };
   }
 
@@ -221,6 +232,7 @@ export class LevelEngine implements Engine {
     if (Buffer.compare(gte, OVERLAP_KEY) <= 0 && Buffer.compare(OVERLAP_KEY, lt) < 0)
       await this.write([{ type: 'del', key: OVERLAP_KEY }], { sync: false });
     await this.database.compactRange(gte, lt);
+    this.#compactions += 1;
   }
 
   async close(): Promise<void> {
