@@ -207,6 +207,11 @@ export class RailNode implements NodeRef<keyof NodeCore> {
     return this.#core === undefined ? 'the node is starting' : this.#core.notReady();
   }
 
+  /** Call it periodically. @returns The reason why a rolling restart must not stop the next node, or undefined. */
+  rolloutBlocker(): string | undefined {
+    return this.notReady() ?? this.core.rollout.blocker();
+  }
+
   mayBePaid(): boolean {
     return this.core.view.mayBePaid;
   }

@@ -1,6 +1,6 @@
 /**
- * The HTTP listener of a process. It serves /metrics, /healthz (liveness), /readyz (readiness) and, in service processes, the
- * webhooks of payment providers. A listener that faces the internet serves only the webhooks, and can use TLS.
+ * The HTTP listener of a process. It serves /metrics, /healthz (liveness), /readyz (readiness), a node's /rolloutz and, in service
+ * processes, the webhooks of payment providers. A listener that faces the internet serves only the webhooks, and can use TLS.
  *
  * Health checks respond under any load of webhooks, for two reasons. POSTs in progress have their own limit, and at the
  * connection limit a new connection replaces the least recently used one that has no POST in progress.
@@ -20,6 +20,8 @@ export interface HttpParts {
   metrics?(): Promise<{ readonly contentType: string; readonly text: string }>;
   /** Returns why the process is not ready, or undefined when it is. If this member is absent, the server has no /readyz. */
   notReady?(): string | undefined;
+  /** Returns why the next node must not be stopped, or undefined. If this member is absent, the server has no /rolloutz. */
+  rolloutBlocker?(): string | undefined;
   /** Handles a POST, or returns undefined for an unknown path. If this member is absent, the server rejects all POSTs. */
   posted?(post: Post): Promise<PostResponse> | undefined;
   /** If present, the server speaks HTTPS. */
@@ -171,11 +173,12 @@ export class HttpServer {
       return;
     }
     const { parts } = this;
-    if (path === '/healthz') send(200, 'ok\n');
-    else if (path === '/readyz' && parts.notReady !== undefined) {
-      const why = parts.notReady();
+    const sendProbe = (why: string | undefined): void =>
       send(why === undefined ? 200 : 503, `${why ?? 'ready'}\n`);
-    } else if (path === '/metrics' && parts.metrics !== undefined)
+    if (path === '/healthz') send(200, 'ok\n');
+    else if (path === '/readyz' && parts.notReady !== undefined) sendProbe(parts.notReady());
+    else if (path === '/rolloutz' && parts.rolloutBlocker !== undefined) sendProbe(parts.rolloutBlocker());
+    else if (path === '/metrics' && parts.metrics !== undefined)
       try {
         const { contentType, text } = await parts.metrics();
         send(200, text, contentType);

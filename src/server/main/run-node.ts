@@ -75,6 +75,8 @@ export interface ServedNode {
   stop(): Promise<void>;
   /** @returns The reason why the node cannot serve yet, or undefined if it is ready. */
   notReady(): string | undefined;
+  /** @returns The reason why a rolling restart must not stop the next node, or undefined. */
+  rolloutBlocker?(): string | undefined;
   /** Whether the running node cannot serve typed calls, or has a peer that serves them better. */
   isCutOff?(): boolean;
   /** The time by this node's clock or, if that is suspect, by its peers' clocks. */
@@ -239,6 +241,7 @@ class NodeRun {
     this.#http = new HttpServer({
       metrics: async () => ({ contentType: this.#metrics.contentType, text: await this.#scrape() }),
       notReady: () => this.#notReady(),
+      rolloutBlocker: () => this.#notReady() ?? this.#node.rolloutBlocker?.(),
     });
   }
 
@@ -343,6 +346,7 @@ class NodeRun {
       this.#node.peersWallMs?.() ?? this.env.clock.wallMs(),
       this.#node.mayBePaid?.() ?? false,
     );
+    this.#node.rolloutBlocker?.(); // The check measures how long a fault lasts, also between two probes.
     this.#readinessTimer = this.env.clock.after(READINESS_MS, () => this.#watchReadiness());
   }
 

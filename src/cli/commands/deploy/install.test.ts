@@ -179,16 +179,16 @@ describe('railkv install', () => {
   });
 });
 
-/** Every unit has the state in the file `state`. A restart changes the invocation id, and copies `after` to `readyz`. */
+/** Every unit has the state in the file `state`. A restart changes the invocation id, and copies `after` to `readyz` and `next` to `rolloutz`. */
 const SYSTEMCTL = `#!/bin/sh
 cd "$(dirname "$0")"
 case $1 in
   show) echo "ActiveState=$(cat state)"; echo "InvocationID=$(cat invocation)" ;;
-  restart) echo "$*" >> systemctl.log; echo $$ > invocation; cp after readyz ;;
+  restart) echo "$*" >> systemctl.log; echo $$ > invocation; cp after readyz; cp next rolloutz 2>/dev/null || true ;;
 esac
 `;
 
-/** Installs a machine, and then stands in for its nodes, which respond to /readyz with the file `readyz`. */
+/** Installs a machine, and then stands in for its nodes, which respond to a probe with the file of its name, or else with 404. */
 async function running() {
   const machine = await deployed();
   const { site, addresses, install } = machine;
@@ -199,9 +199,10 @@ async function running() {
   writeFileSync(site.path('journalctl'), '#!/bin/sh\necho the last words\n', { mode: 0o755 });
   set({ systemctl: SYSTEMCTL, state: 'active', invocation: '1', readyz: 'ready', after: 'ready' });
   for (const address of [addresses[2], addresses[5]]) {
-    const server = createServer((_, response) => {
-      const text = site.read('readyz');
-      response.writeHead(text === 'ready' ? 200 : 503, { connection: 'close' }).end(text);
+    const server = createServer(({ url = '' }, response) => {
+      const text = existsSync(site.path(url.slice(1))) ? site.read(url.slice(1)) : undefined;
+      const status = text === undefined ? 404 : text === 'ready' ? 200 : 503;
+      response.writeHead(status, { connection: 'close' }).end(text);
     }).listen(Number(address?.split(':')[1]), '127.0.0.1');
     await once(server, 'listening');
     onTestFinished(() => void server.close());
@@ -231,6 +232,22 @@ describe('railkv install with running units', () => {
     set({ after: 'no majority' });
     expect((await install(['--restart'])).stderr).toContain('is not ready after 120 s: no majority');
     expect(site.read('systemctl.log')).toBe('restart railkv@n1.service\n');
+  });
+
+  it.each([
+    ['this release', { rolloutz: 'ready' }],
+    ['release 0.8, which has no /rolloutz', {}],
+  ])('restarts nothing further until a node of %s has caught up', async (_, before) => {
+    const { site, install, set } = await running();
+    set({ ...before, next: 'not caught up' });
+    expect((await install(['--restart'])).stderr).toContain('is not ready after 120 s: not caught up');
+    expect(site.read('systemctl.log')).toBe('restart railkv@n1.service\n');
+  });
+
+  it('restarts the nodes of a cluster that had no quorum before', async () => {
+    const { install, set } = await running();
+    set({ rolloutz: 'no contact', next: 'no contact' });
+    expect((await install(['--restart'])).code).toBe(EXIT.ok);
   });
 
   it('fails if a job reports a fault of its own', async () => {

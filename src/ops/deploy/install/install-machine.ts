@@ -166,7 +166,7 @@ export async function installMachine(options: InstallOptions): Promise<InstallRe
   const restarted = options.restarts && target.hasSystemd ? running : [];
   const probes = {
     ...manifest.probes,
-    ...Object.fromEntries(manifest.nodes.map((node) => [unitOf(node), `http://${node.http}/readyz`])),
+    ...Object.fromEntries(manifest.nodes.map((node) => [unitOf(node), `http://${node.http}/rolloutz`])),
   };
   const plan = {
     units,

@@ -55,6 +55,7 @@ import { NodeTicker } from './node-ticker.js';
 import { OwnCondition } from './own-condition.js';
 import { Preloader } from './preloader.js';
 import { ReplicaRegistry } from './replica-registry.js';
+import { RolloutCheck } from './rollout-check.js';
 
 export interface NodeCoreParts {
   readonly config: NodeConfig;
@@ -95,6 +96,7 @@ export class NodeCore implements NodeComponents {
   readonly oldCopies: OldCopies;
   readonly neighbours: Neighbours;
   readonly isolation: Isolation;
+  readonly rollout = new RolloutCheck(this);
 
   readonly checks: CommandChecks;
   readonly deadlines: HoldDeadlines;
