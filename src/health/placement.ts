@@ -36,9 +36,11 @@ export const ifAvailable = (
 
 export const OPERATORS_COUNTED = 1_000;
 
+/** Asks again after a timeout, because one silent address uses up a short call. The client then avoids that address. */
 export async function askPlacement(
   client: RailkvClient,
   call: { readonly timeoutMs?: number },
+  attempts = 2,
 ): Promise<PlacementStatus | PlacementUnavailable> {
   const timeoutMs = call.timeoutMs ?? NODE_TIMEOUT_MS;
   try {
@@ -62,6 +64,8 @@ export async function askPlacement(
     };
   } catch (error) {
     if (!(error instanceof RailkvError)) throw error;
+    if (error.reason === 'DEADLINE_EXCEEDED' && attempts > 1)
+      return await askPlacement(client, call, attempts - 1);
     return { silence: error.message };
   }
 }
