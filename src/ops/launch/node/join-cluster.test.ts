@@ -1,3 +1,4 @@
+import { mkdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { type CallOptions, type RailkvClient, RailkvError } from '../../../client/index.js';
 import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
@@ -103,6 +104,21 @@ describe('a machine that joins', () => {
     expect(asked).toEqual([]);
     await joinCluster({ ...parts, settings: { ...parts.settings, peer: '127.0.0.1:3' } });
     expect(asked).toEqual(['127.0.0.1:3']);
+  });
+
+  it('waits only briefly for the seeds at a later start', async () => {
+    const parts: JoinParts = {
+      ...partsOf(clusterThatTakes(0)),
+      makeStore: async (_, directory) => mkdirSync(directory),
+    };
+    await joinCluster(parts);
+    let waitedMs: number | undefined;
+    const connect = (timeoutMs?: number): Promise<never> => {
+      waitedMs = timeoutMs;
+      return Promise.reject(new RailkvError('UNREACHABLE', 'no seed responded in time'));
+    };
+    expect((await joinCluster({ ...parts, connect })).node.phase).toBe('made');
+    expect(waitedMs).toBeLessThan(5_000);
   });
 
   it('keeps its identity while the outcome of its join request is unknown', async () => {

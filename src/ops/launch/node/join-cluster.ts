@@ -43,7 +43,7 @@ export interface JoinParts {
   readonly data: string;
   readonly settings: NodeSettings;
   /** Connects to the seed addresses in --join. Undefined if that option was not given. */
-  readonly connect: (() => Promise<RailkvClient>) | undefined;
+  readonly connect: ((timeoutMs?: number) => Promise<RailkvClient>) | undefined;
   readonly version: string;
   /** Throws if the node cannot listen on one of its addresses. */
   readonly checkPorts: (node: ListeningNode) => Promise<void>;
@@ -72,6 +72,8 @@ const TAKE_OVER = { tries: 20, pauseMs: 2_000 };
  * joined. All of these requests are idempotent.
  */
 const CALL_OPTIONS = { timeoutMs: 60_000 };
+/** A node that has joined waits only this long for the seeds, because its health checks do not respond meanwhile. */
+const RESTART_CHECK_MS = 3_000;
 
 /**
  * Starts or resumes the join, or checks the options of a node that has already joined.
@@ -270,7 +272,7 @@ async function checkSameCluster(
   if (connect === undefined) return new Map();
   let client: RailkvClient;
   try {
-    client = await connect();
+    client = await connect(RESTART_CHECK_MS);
   } catch (error) {
     if (error instanceof RailkvError) return new Map();
     throw error;

@@ -54,13 +54,13 @@ const CONNECT_MS = 15_000;
 export const connectorOf = (
   { seeds, securityOf }: JoinRequest,
   host: Launcher,
-): (() => Promise<RailkvClient>) | undefined =>
+): ((timeoutMs?: number) => Promise<RailkvClient>) | undefined =>
   seeds &&
-  (() =>
+  ((timeoutMs = CONNECT_MS) =>
     host.connect({
       seeds,
       caller: host.defaultCaller(),
-      readTimeoutMs: CONNECT_MS,
+      readTimeoutMs: timeoutMs,
       ...securityOf(host),
     }));
 
