@@ -69,7 +69,12 @@ export async function waitForCluster(
     try {
       const client = await connect();
       try {
-        const { clusterId, nodes } = await client.cluster.describe();
+        const { clusterId, nodes, revision } = await client.cluster.describe();
+        if (revision === 0)
+          throw new RailkvError(
+            'UNREACHABLE',
+            'the node has no state of group 0 yet: is a majority of the nodes up?',
+          );
         return { railkv: client, clusterId, nodes };
       } catch (error) {
         await client.close();
