@@ -80,6 +80,7 @@ const endingAfter = (ms: number) => ({ testTimeout: ms, hookTimeout: ms });
 
 const shared = {
   setupFiles: ['test/fixed-seed.ts'],
+  env: { RAILKV_SHUTDOWN_DELAY: '0s' },
   // Loading the product again for each file would take longer than the tests of most files. No test replaces a module.
   isolate: false,
   restoreMocks: true,

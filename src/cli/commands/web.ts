@@ -10,7 +10,7 @@ A listener that other machines can reach needs a secure cluster and an https URL
 certificate of the role shop, and the console and the staff site with one of the role reader.
 The staff site (docs/staff.md) is served only with --staff, web.staff or --only staff. Its URL then ends the ready line.
 When it is ready, it prints "ready: shop URL console URL metrics URL" on standard error. The log goes to standard output, one JSON
-object per line. SIGTERM finishes the requests in progress and then exits.`;
+object per line. After SIGTERM it fails /readyz, serves on for 8 s, finishes the requests in progress and exits.`;
 
 export function addWeb(parent: Command, cli: Cli): void {
   const command = parent

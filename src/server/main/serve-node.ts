@@ -24,7 +24,10 @@ export async function exitOnSignalDuring<T>(start: Promise<T>, { asked }: StopSi
   }
 }
 
-type Stoppable = Pick<RunningNode, 'env' | 'stop'>;
+type Stoppable = Pick<RunningNode, 'env' | 'stop'> & {
+  /** Fails /readyz, and serves on. */
+  drain?(): void;
+};
 
 /** The log messages of a shutdown. */
 const NODE = { stops: 'the node is stopping: draining calls in progress', stopped: 'the node has stopped' };
@@ -33,8 +36,11 @@ export const SERVICES = {
   stopped: 'the services have stopped',
 };
 
-/** The first signal starts a graceful shutdown. A second one exits immediately, with the usual exit code for that signal. */
-export function serveUntilStopped(node: Stoppable, signals: StopSignals, words = NODE): Serving {
+/**
+ * The first signal starts a graceful shutdown. A second one exits immediately, with the usual exit code for that signal.
+ * @param delayMs How long the process drains before that shutdown. Only SIGTERM waits, because Ctrl-C must be quick.
+ */
+export function serveUntilStopped(node: Stoppable, signals: StopSignals, words = NODE, delayMs = 0): Serving {
   let stopping = false;
   let resolve: () => void = () => {};
   const stopped = new Promise<void>((settle) => {
@@ -53,7 +59,12 @@ export function serveUntilStopped(node: Stoppable, signals: StopSignals, words =
       (error: unknown) => node.env.fatal('graceful shutdown failed', error),
     );
   };
-  void signals.asked.then(stop);
+  void signals.asked.then((signal) => {
+    if (signal !== 'SIGTERM' || delayMs === 0 || stopping) return stop(signal);
+    node.env.log.info({ delayMs }, 'draining: /readyz fails, and requests are still served');
+    node.drain?.();
+    node.env.clock.after(delayMs, () => stop(signal));
+  });
   void signals.insisted.then((signal) => process.exit(exitCodeOfSignal(signal)));
   endOnUncaught(node);
   return { stopped, stop };

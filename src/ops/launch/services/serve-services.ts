@@ -35,6 +35,7 @@ import { brandOf, shopUrlOf } from '../brand.js';
 import type { ConnectionValues, Launcher } from '../launcher.js';
 import { packageRoot } from '../package-root.js';
 import { findSeeds } from '../seeds.js';
+import { shutdownDelayMs } from '../shutdown-delay.js';
 import { credentialsOfServices } from './credentials.js';
 import { isSampleFares, recordFaresAfterFailedStart } from './fare-record.js';
 import { openSandbox } from './sandbox.js';
@@ -98,6 +99,7 @@ async function serveWith(
       `${set.client} is not a loopback address, and services without certificates do not use TLS`,
       'use 127.0.0.1, [::1] or localhost, or give them certificates: docs/security.md',
     );
+  const delayMs = shutdownDelayMs(terminal.env);
   const seeds = findSeeds({ cluster, config, env: terminal.env });
   const isSample = isSampleFares(set.tariff?.fares ?? '', host.main);
   const tariff = set.tariff && (await TariffFiles.open({ ...set.tariff, isSample }, env));
@@ -135,7 +137,7 @@ async function serveWith(
   tariff?.start();
   try {
     const running = await exitOnSignalDuring(started, signals);
-    serving = serveUntilStopped(running, signals, SERVICES);
+    serving = serveUntilStopped(running, signals, SERVICES, delayMs);
     await serving.stopped;
   } finally {
     credentials.stop();

@@ -22,6 +22,7 @@ import { onParentGone } from '../../local-cluster/parent-pipe.js';
 import type { Launcher } from '../launcher.js';
 import { findSeeds } from '../seeds.js';
 import { presentTls } from '../services/credentials.js';
+import { shutdownDelayMs } from '../shutdown-delay.js';
 import { credentialsOfSite } from './credentials.js';
 import { type Site, type WebSettings, type WebValues, webSettingsOf } from './settings.js';
 
@@ -34,6 +35,7 @@ const SHUTDOWN = {
 export async function serveWeb(values: WebValues, { terminal }: Launcher, caller: string): Promise<void> {
   const file = readClusterFile(values.config);
   const settings = webSettingsOf(values, file, terminal.env);
+  const delayMs = shutdownDelayMs(terminal.env);
   const seeds = findSeeds({ cluster: values.cluster, config: file.path, env: terminal.env });
   const env = realEnv(file.config.logLevel, 'web');
   warnOfReadableSecrets(env.log, secretFilesOf(file.config, 'web'));
@@ -114,7 +116,7 @@ export async function serveWeb(values: WebValues, { terminal }: Launcher, caller
       env,
     );
     const gateway = await exitOnSignalDuring(started, signals);
-    serving = serveUntilStopped(gateway, signals, SHUTDOWN);
+    serving = serveUntilStopped(gateway, signals, SHUTDOWN, delayMs);
     void gateway.ready.then(() => terminal.err(`ready: ${Object.entries(gateway.urls).flat().join(' ')}\n`));
     await serving.stopped;
   } finally {

@@ -199,7 +199,8 @@ describe('a service process', () => {
     ends.push(() => authority.remove());
     const ca = authority.read('client-ca.crt');
     const tls = { cert: authority.path('n1.client.crt'), key: authority.path('n1.client.key') };
-    const { addresses } = await run({ webhookListener: { address: '127.0.0.1:0', tls } });
+    const running = await run({ webhookListener: { address: '127.0.0.1:0', tls } });
+    const { addresses } = running;
     const send = (method: string, path: string): Promise<string> =>
       new Promise((resolve, reject) => {
         const headers = { 'webhook-signature': 'good' };
@@ -211,6 +212,9 @@ describe('a service process', () => {
           .on('error', reject)
           .end();
       });
+    expect(await send('POST', '/webhooks/alipay')).toBe('200 success');
+    running.drain();
+    expect((await fetch(`http://${addresses.http}/readyz`)).status).toBe(503);
     expect(await send('POST', '/webhooks/alipay')).toBe('200 success');
     for (const path of ['/metrics', '/readyz']) expect(await send('GET', path)).toBe('404 not found\n');
     const unreadable = { address: '127.0.0.1:0', tls: { ...tls, key: tls.cert } };

@@ -97,6 +97,8 @@ export interface RunningServices {
   readonly env: Env;
   /** The bound addresses. */
   readonly addresses: { readonly client: string; readonly http: string; readonly webhooks?: string };
+  /** Fails /readyz and gRPC health, and withdraws the address from buyers, but serves on. */
+  drain(): void;
   /** Shuts down after finishing or handing back the tasks in progress. A second call waits for the same shutdown. */
   stop(): Promise<void>;
 }
@@ -163,6 +165,7 @@ class ServicesRun {
   /** A subscription that registers this process with the nodes, which direct buyers to it for as long as it is open. */
   #registration: Subscription | undefined;
   #notReady: string | undefined = 'the cluster has not answered yet';
+  #deregistered: Promise<void> | undefined;
   #stopped: Promise<void> | undefined;
 
   constructor(
@@ -277,6 +280,7 @@ class ServicesRun {
     return {
       env,
       addresses: { client, http, ...(webhooks && { webhooks }) },
+      drain: () => this.#drain(),
       stop: () => this.stop(),
     };
   }
@@ -305,6 +309,11 @@ class ServicesRun {
     };
   }
 
+  #drain(): void {
+    this.#notReady = 'the services are shutting down';
+    this.#deregistered ??= this.#registration?.stop();
+  }
+
   stop(): Promise<void> {
     this.#stopped ??= this.#close();
     return this.#stopped;
@@ -315,10 +324,10 @@ class ServicesRun {
    * client.
    */
   async #close(): Promise<void> {
-    this.#notReady = 'the services are shutting down';
+    this.#drain();
     this.#watch?.stop();
     this.#servingTimer?.cancel();
-    await this.#registration?.stop();
+    await this.#deregistered;
     await Promise.all([this.#listener?.stop(), ...this.#working.map((worker) => worker.stop?.())]);
     await this.#audit?.stop();
     await this.#railkv?.close();

@@ -90,12 +90,15 @@ export interface RunningGateway {
   };
   /** Resolves when the view has loaded its first dates, unless the gateway stops first. The listeners serve before that. */
   readonly ready: Promise<void>;
+  /** Fails /readyz, and serves on. */
+  drain(): void;
   /** Finishes the requests in progress, and closes the listeners and the connections to the cluster. */
   stop(): Promise<void>;
 }
 
 /** How long a shutdown waits for requests in progress. It exceeds the SDK's timeout for a command, so that every order gets its response. */
 const DRAIN_MS = 12_000;
+const SHUTTING_DOWN = 'the gateway is shutting down';
 
 /**
  * Starts the gateway, waiting indefinitely for the nodes of the cluster.
@@ -153,7 +156,7 @@ class GatewayRun {
     // `railkv install` recognises a process that is starting by the end of this text.
     this.#notReady = 'the first dates are loading, because the gateway is starting';
     const ready = Promise.resolve(this.#viewLoaded).then(() => {
-      this.#notReady = undefined;
+      if (this.#notReady !== SHUTTING_DOWN) this.#notReady = undefined;
     });
     env.log.info(
       { shop: shop?.address, console: console?.address, staff: staff?.address, http },
@@ -169,6 +172,7 @@ class GatewayRun {
       env,
       urls,
       ready,
+      drain: () => this.#drain(),
       stop: () => this.stop(),
     };
   }
@@ -280,8 +284,13 @@ class GatewayRun {
     });
   }
 
+  #drain(): void {
+    this.#notReady = SHUTTING_DOWN;
+    for (const listener of this.#listeners) listener.drain();
+  }
+
   async stop(): Promise<void> {
-    this.#notReady = 'the gateway is shutting down';
+    this.#drain();
     this.#poller?.stop();
     this.#view?.stop();
     for (const watch of this.#watches) watch.stop();

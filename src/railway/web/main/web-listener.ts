@@ -237,9 +237,14 @@ export class WebListener {
     if (this.server instanceof SecureServer) this.server.setSecureContext(certificate);
   }
 
+  /** Closes each connection after its next response, so that clients that keep theirs alive move to other gateways. */
+  drain(): void {
+    this.#isClosing = true;
+  }
+
   /** Stops accepting connections, and gives the requests in progress `graceMs` to finish. */
   async close(graceMs: number): Promise<void> {
-    this.#isClosing = true;
+    this.drain();
     for (const each of [this.server, ...this.#acceptors]) each.close();
     const untilMs = this.clock.monotonicMs() + graceMs;
     // The loop waits at least once, so that responses that have just ended are written to their sockets.
