@@ -2,6 +2,7 @@
 import { afterEach, expect, it } from 'vitest';
 import { Cluster } from '../sim/cluster.js';
 import { LINE, lineEntry } from '../sim/sample-commands.js';
+import { Crowd, connect, onSale } from '../sim/split-world.js';
 
 let cluster: Cluster;
 
@@ -68,4 +69,15 @@ it('fails again on a node that is cut off', async () => {
   await expectPassing('n1', 'n2');
   cluster.network.heal();
   await passes('n3');
+});
+
+it('keeps passing during a sale, also when a peer stops', async () => {
+  cluster = (await onSale({})).cluster;
+  for (const { id } of cluster.nodes) await passes(id);
+  const crowd = new Crowd(cluster, [await connect(cluster, 'c0')], 100);
+  await expectPassing('n1', 'n2', 'n3');
+  await cluster.finish(cluster.node('n1').stop());
+  await expectPassing('n2', 'n3');
+  await crowd.end();
+  expect(crowd.count).toBeGreaterThan(50);
 });
