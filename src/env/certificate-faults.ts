@@ -33,8 +33,14 @@ export interface CertificateNeeds {
 
 const USAGE_OIDS = { server: '1.3.6.1.5.5.7.3.1', client: '1.3.6.1.5.5.7.3.2' } as const;
 
+/** A name in a certificate never has the final dot of an absolute DNS name. */
+export const withoutFinalDot = (host: string): string => host.replace(/\.$/, '');
+
+/** Removes a wildcard that TLS libraries accept: the whole first label, before at least two others. */
+export const withoutWildcard = (host: string): string => host.replace(/^\*\.(?=[^.]+\.[^.])(?![\d.]+$)/, '');
+
 export const coversHost = (certificate: X509Certificate, host: string): boolean =>
-  (isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host)) !== undefined;
+  (isIP(host) === 0 ? certificate.checkHost(withoutFinalDot(host)) : certificate.checkIP(host)) !== undefined;
 
 /** Returns advice if the PEM text is an encrypted key, because OpenSSL's own errors do not mention encryption. */
 export const encryptedKeyFault = (pem: string, name: string): string | undefined =>
@@ -80,7 +86,7 @@ export function chainFaults(
   for (const host of hosts.filter((each) => !coversHost(certificate, each)))
     add(
       `host ${host}`,
-      `is not valid for ${host}, so clients that dial it would reject it: issue it again for that host (--host ${host})`,
+      `is not valid for ${host}, so clients that dial it would reject it: ${ca === undefined ? 'get one with that name from its issuer, or restart the process if you have dropped the name on purpose' : `issue it again for that host (--host ${host})`}`,
     );
   return faults;
 }

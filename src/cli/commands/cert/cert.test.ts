@@ -4,6 +4,7 @@ import { cpSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { lacksProgram } from '../../../../test/prerequisites.js';
+import { coversHost } from '../../../env/certificate-faults.js';
 import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { principalOfNames } from '../../../proto/principal.js';
@@ -54,6 +55,21 @@ describe('railkv cert', () => {
     expect(client.subjectAltName).toContain('IP Address:2001:DB8:0:0:0:0:0:7');
   });
 
+  it('accepts a wildcard, and drops the final dot of a name', async () => {
+    await run('node', 'n5', '--host', '*.rail.example', 'n5.example.', '--dir', dir);
+    expect(cert('n5.client.crt').subjectAltName).toContain('DNS:*.rail.example, DNS:n5.example');
+    for (const host of ['a.rail.example', '*.rail.example', 'n5.example', 'n5.example.'])
+      expect(coversHost(cert('n5.client.crt'), host), host).toBe(true);
+  });
+
+  it.skipIf(lacksProgram('openssl version'))('shows a certificate without a subject', async () => {
+    const request = 'req -x509 -newkey ed25519 -nodes -subj / -addext subjectAltName=DNS:tickets.example';
+    execFileSync('openssl', [...request.split(' '), '-keyout', at('bare.key'), '-out', at('bare.crt')], {
+      stdio: 'ignore',
+    });
+    expect((await run('show', at('bare.crt'))).stdout).toMatch(/subject +-\nissuer +-\nnames +DNS:tickets/);
+  });
+
   it.each([
     ['64:ff9b::10.0.0.1', '64:ff9b::a00:1'],
     ['::ffff:10.0.0.1', '::ffff:a00:1'],
@@ -80,6 +96,9 @@ describe('railkv cert', () => {
     ['10.0.0.1:7201', 'leave the port out: 10.0.0.1'],
     ['[2001:db8::7]:7201', 'leave the port out: 2001:db8::7'],
     ['n1.example:7201', 'leave the port out: n1.example'],
+    ['*.example', 'a wildcard'],
+    ['n*.rail.example', 'a wildcard'],
+    ['10.0.0.1.', 'give the address'],
     ['10.0.0', 'give the address that clients connect to, without the port'],
   ])('refuses --host %s, which no client could check', async (host, next) => {
     const ran = await run('node', 'n9', '--host', host, '--dir', dir);

@@ -3,6 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import type { Command } from '@commander-js/extra-typings';
+import { withoutWildcard } from '../../../env/certificate-faults.js';
 import { makeCaller, makeNode, type Validity } from '../../../ops/deploy/pki/authority.js';
 import { hostsToKeep } from '../../../ops/deploy/pki/renewal.js';
 import { certificateIn, checkReplacesCertificates } from '../../../ops/deploy/pki/replacing.js';
@@ -16,7 +17,7 @@ import { certOptions, roleOption, validityOf, writeAndReport } from './cert-opti
 
 /** Host name syntax from RFC 1123. The last label may not be a number, so that a mistyped IP address is rejected. */
 const LABEL = '[A-Za-z0-9](?:[A-Za-z0-9-]{0,61}[A-Za-z0-9])?';
-const HOST_NAME = new RegExp(`^(?=.{1,253}$)(?:${LABEL}\\.)*(?!\\d+$)${LABEL}$`);
+const HOST_NAME = new RegExp(`^(?=.{1,253}$)(?:${LABEL}\\.)*(?!\\d+\\.?$)${LABEL}\\.?$`);
 
 const LOOPBACK = ['127.0.0.1', '::1', 'localhost'];
 
@@ -87,13 +88,15 @@ function notesOn(files: readonly NewFile[], { nowMs, lengthMs }: Validity): stri
 
 /** @throws UsageError if `host` is neither an IP address nor a host name */
 function checkHost(host: string): void {
-  if ((isIP(host) !== 0 && !host.includes('%')) || HOST_NAME.test(host)) return;
+  if ((isIP(host) !== 0 && !host.includes('%')) || HOST_NAME.test(withoutWildcard(host))) return;
   const withoutPort = /^\[?(.+?)\]?:\d+$/.exec(host)?.[1];
   throw new UsageError(
     `'${host}' is not a valid IP address or host name`,
-    withoutPort === undefined
-      ? 'give the address that clients connect to, without the port'
-      : `leave the port out: ${withoutPort}`,
+    withoutPort !== undefined
+      ? `leave the port out: ${withoutPort}`
+      : host.includes('*')
+        ? 'write a wildcard as the first of at least three labels, such as *.nodes.example'
+        : 'give the address that clients connect to, without the port',
   );
 }
 

@@ -102,8 +102,8 @@ function showCertificate(
   return {
     rows: [
       ['is', is],
-      ['subject', oneLine(certificate.subject)],
-      ['issuer', oneLine(certificate.issuer)],
+      ['subject', oneLine(certificate.subject) || '-'],
+      ['issuer', oneLine(certificate.issuer) || '-'],
       ['names', certificate.subjectAltName ?? '-'],
       ['from', new Date(Date.parse(certificate.validFrom)).toISOString()],
       ['until', until(expiresMs, nowMs)],
@@ -161,4 +161,5 @@ function until(expiresMs: number, nowMs: number): string {
   return `${new Date(expiresMs).toISOString()} (${left})`;
 }
 
-const oneLine = (name: string): string => name.replaceAll('\n', ', ');
+/** Node.js returns undefined for an empty name, despite its types. */
+const oneLine = (name = ''): string => name.replaceAll('\n', ', ');

@@ -1,4 +1,5 @@
 /** Tests that no command loses a secret of a deployment, and that the rotations of the manual pass `railkv deploy`. */
+import { X509Certificate } from 'node:crypto';
 import { appendFileSync, cpSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { EXIT } from '../../../proto/exit-codes.js';
@@ -194,4 +195,28 @@ describe('railkv deploy', () => {
       { name: 'certificate of operator', why: 'it named the role reader instead of the role operator' },
     ]);
   });
+});
+
+it("railkv deploy refuses a gateway's key that belongs to another certificate", async () => {
+  const { site, write, refusal } = await deployed();
+  const pair = (key: string): string =>
+    FILE.replace('web:\n', `web:\n  cert: ${A}/operator.crt\n  key: ${A}/${key}\n`);
+  write('cluster.yaml', pair('n1.client.key'));
+  expect(await refusal()).toMatch(/n1\.client\.key is not the key of/);
+  write('cluster.yaml', pair('operator.key'));
+  await site.deploy();
+});
+
+it('railkv deploy issues a wildcard and an absolute name once, and keeps those certificates', async () => {
+  const site = new TrialSite(
+    FILE.replace(/^ *backup:.*\n/gm, '').replace(
+      'deploy:\n',
+      "deploy:\n  certificateHosts: ['*.rail.example', nodes.example.]\n",
+    ),
+  );
+  await site.deploy();
+  const issued = site.read(`${A}/n1.client.crt`);
+  expect(new X509Certificate(issued).subjectAltName).toContain('DNS:*.rail.example, DNS:nodes.example');
+  await site.deploy();
+  expect(site.read(`${A}/n1.client.crt`)).toBe(issued);
 });

@@ -6,6 +6,7 @@
 import { createHash, type KeyObject, randomBytes, sign, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import ipaddr from 'ipaddr.js';
+import { withoutFinalDot } from '../../../env/certificate-faults.js';
 import {
   bits,
   boolean,
@@ -81,7 +82,9 @@ function extensionsOf({ usages, uris = [], hosts = [] }: CertificateRequest, spk
   const names = [
     ...uris.map((uri) => implicit(6, Buffer.from(uri, 'ascii'))),
     ...hosts.map((host) =>
-      isIP(host) === 0 ? implicit(2, Buffer.from(host, 'ascii')) : implicit(7, addressBytes(host)),
+      isIP(host) === 0
+        ? implicit(2, Buffer.from(withoutFinalDot(host), 'ascii'))
+        : implicit(7, addressBytes(host)),
     ),
   ];
   return [

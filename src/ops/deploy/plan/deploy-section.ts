@@ -2,6 +2,7 @@
 import { isIP } from 'node:net';
 import { z } from 'zod';
 import { parseAddress } from '../../../edge/address.js';
+import { withoutWildcard } from '../../../env/certificate-faults.js';
 import { BANK_URL_RULE, isBankUrl } from '../../../railway/config/services-section.js';
 import { address, file } from '../../../server/config/field-schemas.js';
 
@@ -53,7 +54,12 @@ const deploySection = z.strictObject({
   backup: entry({}).optional(),
   snapshots: entry({}).optional(),
   archive: entry({}).optional(),
-  certificateHosts: z.array(z.string(HOST).refine(isHost, HOST), 'must be a list of host names').default([]),
+  certificateHosts: z
+    .array(
+      z.string(HOST).refine((name) => isHost(withoutWildcard(name)), HOST),
+      'must be a list of host names',
+    )
+    .default([]),
   acceptDataLoss: z.boolean('must be true or false').default(false),
 });
 

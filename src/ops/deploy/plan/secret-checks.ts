@@ -6,6 +6,9 @@
 import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { certificatesOf } from '../../../env/certificate-chain.js';
+import { encryptedKeyFault, keyFault } from '../../../env/certificate-faults.js';
+import { describe } from '../../../env/describe.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { readKeyFile } from '../../../text/text-file.js';
 import { UsageError } from '../../../text/usage-error.js';
@@ -179,6 +182,26 @@ export function checkSecrets(
       `run the command without --accept-secret ${needless}`,
     );
   for (const secret of secrets) checkPair(secret, authority);
+  for (const section of ['web', 'services.payments']) checkPublicCertificate(deployment, section);
+}
+
+/** Checks that the key of a public listener belongs to its certificate, because the process would not start otherwise. */
+function checkPublicCertificate(deployment: Deployment, section: string): void {
+  const files = sourceFilesOf(deployment).filter(({ variable }) => variable === undefined);
+  const [cert, key] = ['cert', 'key'].map(
+    (name) => files.find((file) => file.key.join('.') === `${section}.${name}`)?.path,
+  );
+  if (cert === undefined || key === undefined || !existsSync(cert) || !existsSync(key)) return;
+  let fault: string | undefined;
+  try {
+    const pem = readKeyFile(key);
+    fault =
+      encryptedKeyFault(pem, key) ??
+      keyFault(certificatesOf(readKeyFile(cert)), createPrivateKey(pem), { cert, key });
+  } catch (error) {
+    fault = `${cert} or ${key} is unusable: ${describe(error)}`;
+  }
+  if (fault !== undefined) throw unusable(fault, `correct ${section}.cert and ${section}.key`);
 }
 
 /** A passenger key may be any text, but a generated one is never a PEM key or the zeros that a crash can leave. */
