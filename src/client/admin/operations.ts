@@ -7,6 +7,7 @@ import type { CallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { Placement } from '../routing/placement.js';
 import type { JoiningNode, NodeChangeOptions, OperationsApi, PlacementOperator } from './operations-api.js';
+import { checkSettingNames } from './setting-names.js';
 
 export class Operations implements OperationsApi {
   constructor(
@@ -118,6 +119,7 @@ export class Operations implements OperationsApi {
     settings: pb.PlacementSettings.$Properties,
     options: CallOptions = {},
   ): Promise<pb.PlacementSettings.$Properties> {
+    checkSettingNames(settings, this.context.env);
     return requireSettings((await this.#call(PLACEMENT.setSettings, { settings }, options)).settings);
   }
 

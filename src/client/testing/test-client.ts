@@ -16,11 +16,16 @@ export interface TestClient {
 }
 
 export async function testClient(
-  options: Partial<ConnectOptions> & { seed?: number } = {},
+  options: Partial<ConnectOptions> & { seed?: number; warn?: (message: string) => void } = {},
 ): Promise<TestClient> {
   const clock = new VirtualClock();
   const cluster = new FakeCluster(clock);
-  const env = { clock, random: seededRandom(options.seed ?? 1), log: silentLogger };
+  const env = {
+    clock,
+    random: seededRandom(options.seed ?? 1),
+    log: silentLogger,
+    ...(options.warn && { warn: options.warn }),
+  };
   const connecting = connectOver(cluster, env, { seeds: NODES.map(addressOf), caller: 'alice', ...options });
   const railkv = await clock.run(connecting);
   return { clock, cluster, railkv, run: (promise) => clock.run(promise) };

@@ -42,7 +42,7 @@ export const decommissionOptions = optionGroup((command: Command) =>
   operatorOptions(command)
     .option(
       '--lost',
-      'the disk is permanently lost: replace its replicas without waiting for downAfter; refused while the node is reachable',
+      'the disk is permanently lost: replace its replicas without waiting for the setting downAfterMs; refused while the node is reachable',
     )
     .option('-y, --yes', 'do not ask for confirmation'),
 );
