@@ -1,4 +1,5 @@
 // Buys a seat for each passenger id on standard input, at any node: java Buy NODES DATE
+// For a secure cluster, name files in RAILKV_CA and RAILKV_TOKEN, and set RAILKV_NAME to a name in every node's certificate.
 // docs/grpc.md has the commands that build it.
 import static io.grpc.Status.Code.*;
 import static java.util.concurrent.TimeUnit.SECONDS;
@@ -8,8 +9,11 @@ import google.rpc.ErrorDetails.ErrorInfo;
 import io.grpc.*;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.MetadataUtils;
+import java.io.File;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.*;
 import railkv.v1.SalesGrpc;
 import railkv.v1.SalesOuterClass.BuyTicketsRequest;
@@ -38,7 +42,8 @@ public class Buy {
           .map(node -> new EquivalentAddressGroup(new InetSocketAddress(node.getHost(), node.getPort())))
           .toList();
       return new NameResolver() {
-        @Override public String getServiceAuthority() { return "cluster"; }
+        // TLS checks the certificate of every node for this name.
+        @Override public String getServiceAuthority() { return System.getenv().getOrDefault("RAILKV_NAME", "cluster"); }
         @Override public void shutdown() {}
         @Override public void start(Listener2 listener) {
           listener.onResult(ResolutionResult.newBuilder().setAddresses(nodes)
@@ -72,10 +77,15 @@ public class Buy {
   public static void main(String[] args) throws Exception {
     if (args.length != 2) throw new IllegalArgumentException("usage: java Buy NODES DATE");
     NameResolverRegistry.getDefaultRegistry().register(new NodeList());
-    var channel = ManagedChannelBuilder.forTarget("railkv:///" + args[0]).usePlaintext()
+    String ca = System.getenv("RAILKV_CA"), token = System.getenv("RAILKV_TOKEN");
+    var transport = ca == null
+        ? InsecureChannelCredentials.create()
+        : TlsChannelCredentials.newBuilder().trustManager(new File(ca)).build();
+    var channel = Grpc.newChannelBuilder("railkv:///" + args[0], transport)
         .keepAliveTime(10, SECONDS).keepAliveTimeout(3, SECONDS).build();
     var caller = new Metadata();
-    caller.put(Metadata.Key.of("x-railkv-caller", Metadata.ASCII_STRING_MARSHALLER), "alice");
+    caller.put(Metadata.Key.of(token == null ? "x-railkv-caller" : "authorization", Metadata.ASCII_STRING_MARSHALLER),
+        token == null ? "alice" : "Bearer " + Files.readString(Path.of(token)).strip());
     var sales = SalesGrpc.newBlockingStub(channel).withInterceptors(MetadataUtils.newAttachHeadersInterceptor(caller));
 
     for (var lines = new Scanner(System.in); lines.hasNextLine(); ) {
@@ -88,7 +98,7 @@ public class Buy {
         var ticket = order.getTickets(0);
         System.out.printf("%s %s %d-%s%n", order.getReference(), order.getState(), ticket.getCoach(), ticket.getSeat());
       } catch (StatusRuntimeException error) {
-        System.out.println(passenger + " failed: " + reason(error));
+        System.out.println(passenger + " failed: " + reason(error) + ": " + error.getStatus().getDescription());
       }
     }
     channel.shutdown();

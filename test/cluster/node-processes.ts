@@ -26,6 +26,8 @@ export interface ClusterOptions {
   readonly flags?: readonly string[];
   /** Returns the labels of the node with index `at`. Absent: each node has its own zone. */
   readonly labels?: (at: number) => NodeLabels;
+  /** Returns the loopback address of the client listener of the node with index `at`. Absent: 127.0.0.1. */
+  readonly clientHost?: (at: number) => string;
   /** The text that replaces `insecure: true` in cluster.yaml. */
   readonly security?: string;
   /** Creates the data directories that the cluster file names. It is awaited instead of `railkv init`. */
@@ -78,7 +80,7 @@ export class NodeProcesses {
     const nodes = Array.from({ length: options.nodes }, (_, i) => ({
       id: `n${i + 1}`,
       peer: `127.0.0.1:${ports[i * 3]}`,
-      client: `127.0.0.1:${ports[i * 3 + 1]}`,
+      client: `${options.clientHost?.(i) ?? '127.0.0.1'}:${ports[i * 3 + 1]}`,
       http: `127.0.0.1:${ports[i * 3 + 2]}`,
     }));
     const lines = [

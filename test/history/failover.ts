@@ -1,7 +1,7 @@
 /** Runs a client program of docs/grpc.md through faults, and measures its pauses. */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Watched } from '../cluster/faults/command-line.js';
+import { railkv, type Watched } from '../cluster/faults/command-line.js';
 import { projectRoot } from '../cluster/project-root.js';
 import { type Fault, FaultyCluster } from './faulty-cluster.js';
 
@@ -26,12 +26,44 @@ export interface Visitor {
   beforeFault?(): void;
 }
 
+const hostOf = (at: number): string => `127.0.0.${11 + at}`;
+
+/** Issues certificates that each name only their own node, and `certs/alice.token`. Returns the options of the cluster. */
+async function secure(directory: string) {
+  const commands = [
+    'ca --cluster-name test',
+    ...[0, 1, 2].map((at) => `node n${at + 1} --host ${hostOf(at)}`),
+    'client operator --role operator',
+    'token alice --role seller --for 8h --out certs/alice.token',
+  ];
+  for (const command of commands) {
+    const { code, err } = await railkv(['cert', ...command.split(' '), '--dir', 'certs'], { cwd: directory })
+      .ended;
+    if (code !== 0) throw new Error(`railkv cert ${command} exited with ${code}: ${err}`);
+  }
+  const files = (use: string): string =>
+    `${use}: { ca: certs/${use}-ca.crt, cert: 'certs/{node}.${use}.crt', key: 'certs/{node}.${use}.key' }`;
+  return {
+    clientHost: hostOf,
+    security: `security: { ${files('peer')}, ${files('client')}, tokens: certs/token.pub }`,
+  };
+}
+
 /** Starts three nodes that sell the sample timetable on `DATE`. */
-export async function startSale(directory: string): Promise<FaultyCluster> {
+export async function startSale(directory: string, { tls = false } = {}): Promise<FaultyCluster> {
   console.log(`the nodes' logs are in ${join(directory, 'logs')}`);
-  const cluster = await FaultyCluster.start(directory);
+  const cluster = await FaultyCluster.start(directory, undefined, tls ? await secure(directory) : {});
   const feed = join(projectRoot, 'examples/sample-feed');
-  await cluster.cli('timetable', 'import', feed, '--from', DATE, '--days', '1');
+  await cluster.cli(
+    'timetable',
+    'import',
+    feed,
+    '--from',
+    DATE,
+    '--days',
+    '1',
+    ...(tls ? ['--ca', 'certs/client-ca.crt', '--cert', 'certs/operator.crt'] : []),
+  );
   return cluster;
 }
 

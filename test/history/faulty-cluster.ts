@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { railkv } from '../cluster/faults/command-line.js';
-import { NodeProcesses } from '../cluster/node-processes.js';
+import { type ClusterOptions, NodeProcesses } from '../cluster/node-processes.js';
 import { PeerLinks } from './peer-links.js';
 
 export const FAULTS = ['killed', 'frozen', 'cut off'] as const;
@@ -16,9 +16,21 @@ export class FaultyCluster {
   ) {}
 
   /** @param dist The build to run, by default the project's own. */
-  static async start(directory: string, dist?: string): Promise<FaultyCluster> {
+  static async start(
+    directory: string,
+    dist?: string,
+    more: Partial<ClusterOptions> = {},
+  ): Promise<FaultyCluster> {
     const flags = ['--import', new URL('redirect-peers.js', import.meta.url).href];
-    const nodes = await NodeProcesses.create({ directory, nodes: 3, replicas: 3, ackQuorum: 2, dist, flags });
+    const nodes = await NodeProcesses.create({
+      directory,
+      nodes: 3,
+      replicas: 3,
+      ackQuorum: 2,
+      dist,
+      flags,
+      ...more,
+    });
     const links = new PeerLinks();
     await links.listen(nodes.nodes, directory);
     // A frozen node cannot notice that its parent has exited.

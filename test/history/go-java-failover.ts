@@ -6,17 +6,17 @@ import { execFileSync, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { connect, RailkvError } from '../../src/client/index.js';
+import { connect, type RailkvClient, RailkvError } from '../../src/client/index.js';
 import { Watched } from '../cluster/faults/command-line.js';
 import { grpcExample } from '../cluster/grpc-examples.js';
 import { developmentCommand } from '../command-line.js';
 import { DATE, MANUAL_ENV, report, runFaults, startSale } from './failover.js';
 import { missingForGoAndJava } from './go-java-requirements.js';
 
-/** `build` and `run` identify code blocks of the manual. Java is not cut off, because Debian's grpc-java has no health checks. */
+/** `build` and `run` identify code blocks of the manual. Java is not cut off, because Debian's grpc-java has no health checks. It has no TLS either. */
 const LANGUAGES = [
-  { name: 'Go', build: '--go_out', run: './buy ', faults: ['killed', 'cut off'] },
-  { name: 'Java', build: '--java_out', run: ' Buy ', faults: ['killed'] },
+  { name: 'Go', build: '--go_out', run: './buy ', faults: ['killed', 'cut off'], tls: true },
+  { name: 'Java', build: '--java_out', run: ' Buy ', faults: ['killed'], tls: false },
 ] as const;
 /** The number of purchases that a program is working through when a fault begins. */
 const BURST = 20;
@@ -39,19 +39,16 @@ const cwd = mkdtempSync(join(tmpdir(), 'railkv-programs-'));
 process.once('exit', () => rmSync(cwd, { recursive: true }));
 for (const { build } of LANGUAGES)
   execFileSync('bash', ['-ec', grpcExample(build, [])], { cwd, env: MANUAL_ENV, stdio: 'inherit' });
-const cluster = await startSale(mkdtempSync(join(tmpdir(), 'railkv-go-java-')));
-const { seeds } = cluster.nodes;
-const client = await connect({ seeds, caller: 'alice' });
-const { offers } = await client.tickets.search({ from: 'VNP', to: 'AOH', date: DATE });
-const offer = offers.find(({ run }) => run.train === 'G1')!;
-const held = await client.tickets.buy({ offer, class: 'second', passengers: [HOLDER], noPrice: true });
 
 const problems: string[] = [];
-/** The order that was acknowledged for each seat, such as 4-1A. */
-const owners = new Map(held.tickets.map(({ coach, seat }) => [`${coach}-${seat}`, held.reference]));
 
 /** Checks the line that a program printed for a passenger against the earlier lines, and against the stored order. */
-async function check(passenger: string, line: string): Promise<void> {
+async function check(
+  client: RailkvClient,
+  owners: Map<string, string>,
+  passenger: string,
+  line: string,
+): Promise<void> {
   const [reference = '', state, seat = ''] = line.split(' ');
   if (state !== 'sold') {
     problems.push(`${passenger} got no seat: ${line}`);
@@ -68,10 +65,20 @@ async function check(passenger: string, line: string): Promise<void> {
     problems.push(`"${line}" was acknowledged, but the cluster returns "${stored}"`);
 }
 
-for (const { name, run, faults } of LANGUAGES) {
-  const program = new Watched(
-    spawn('bash', ['-c', `exec ${grpcExample(run, seeds)}`], { cwd, env: MANUAL_ENV }),
-  );
+for (const { name, run, faults, tls } of LANGUAGES) {
+  const directory = mkdtempSync(join(tmpdir(), 'railkv-go-java-'));
+  const cluster = await startSale(directory, { tls });
+  const files = { ca: join(directory, 'certs/client-ca.crt'), token: join(directory, 'certs/alice.token') };
+  const env = { ...MANUAL_ENV, ...(tls && { RAILKV_CA: files.ca, RAILKV_TOKEN: files.token }) };
+  const { seeds } = cluster.nodes;
+  const client = await connect({ seeds, caller: 'alice', ...(tls && { files }) });
+  const { offers } = await client.tickets.search({ from: 'VNP', to: 'AOH', date: DATE });
+  const offer = offers.find(({ run }) => run.train === 'G1')!;
+  const held = await client.tickets.buy({ offer, class: 'second', passengers: [HOLDER], noPrice: true });
+  /** The order that was acknowledged for each seat, such as 4-1A. */
+  const owners = new Map(held.tickets.map(({ coach, seat }) => [`${coach}-${seat}`, held.reference]));
+
+  const program = new Watched(spawn('bash', ['-c', `exec ${grpcExample(run, seeds)}`], { cwd, env }));
   const passengers: string[] = [];
   const send = (): string => {
     const passenger = `${name}${passengers.length + 1}`;
@@ -97,14 +104,14 @@ for (const { name, run, faults } of LANGUAGES) {
   const lines = out.split('\n');
   const [repeated, rejected] = lines.slice(passengers.length);
   if (repeated !== lines[0]) problems.push(`${name} printed "${repeated}" when it repeated "${lines[0]}"`);
-  if (rejected !== `${HOLDER} failed: PASSENGER_HOLDS_TRAIN`)
+  if (!rejected?.startsWith(`${HOLDER} failed: PASSENGER_HOLDS_TRAIN: `))
     problems.push(`${name} printed "${rejected}" for a passenger who has a ticket`);
-  for (const [at, passenger] of passengers.entries()) await check(passenger, lines[at] ?? '');
+  for (const [at, passenger] of passengers.entries()) await check(client, owners, passenger, lines[at] ?? '');
   console.log(
     `${name} made ${passengers.length} purchases, with ${err.match(/retrying /g)?.length ?? 0} retries`,
   );
+  await client.close();
+  await cluster.end();
 }
 
-await client.close();
-await cluster.end();
 report(problems);
