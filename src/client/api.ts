@@ -37,6 +37,7 @@ import type { Amendment, Backdating, Cancellation, SuspensionRequest } from './t
 import type { Amended, AmendmentPreview, SaleTimes } from './types/amendment-types.js';
 import type { DelayReport } from './types/delay-types.js';
 import type { ReplicaChunk } from './types/export-types.js';
+import type { GatewayReport } from './types/gateway-types.js';
 import type { RecoveryRequest } from './types/recovery-types.js';
 import type { BlockRequest, SeatMap } from './types/seat-types.js';
 import type {
@@ -459,6 +460,12 @@ export interface ClusterApi {
    * @throws RailkvError PLAN_STALE, INVALID_REQUEST, WRONG_CLUSTER or CHANGE_PENDING.
    */
   recover(node: string, request: RecoveryRequest, options?: CallOptions): Promise<number>;
+
+  /**
+   * Sends a gateway's report to every node, for `railkv status`. It is not retried, because a gateway repeats it every few seconds.
+   * @returns The number of nodes that have stored it. A node before release 0.9 does not.
+   */
+  reportGateway(report: GatewayReport, options?: CallOptions): Promise<number>;
 
   /**
    * Ends the stop of sales that a recovery has set in one group. `payments.reconcile` and `payments.resumeSales` do this for all groups.

@@ -45,6 +45,7 @@ export type * from './types/amendment-requests.js';
 export type * from './types/amendment-types.js';
 export type * from './types/delay-types.js';
 export type * from './types/export-types.js';
+export type { GatewayReport, ReportedGateway } from './types/gateway-types.js';
 export type * from './types/link-types.js';
 export type * from './types/money-types.js';
 export type * from './types/recovery-types.js';

@@ -1,4 +1,4 @@
-/** Turns the credential reports of nodes and service processes into problems: expiring certificates, and files that were not used in full. */
+/** Turns the credential reports of nodes, service processes and gateways into problems: expiring certificates, and files that were not used in full. */
 import type {
   CertificateInUse,
   CredentialFinding,
@@ -8,7 +8,8 @@ import type {
 import { DAY_MS } from '../rules/dates.js';
 import { escapeControls } from '../text/escape.js';
 import { plural } from '../text/format.js';
-import { CERTIFICATE_DAYS, type NodeView } from './cluster-view.js';
+import { CERTIFICATE_DAYS, type ClusterView, clusterTimeMs, type NodeView } from './cluster-view.js';
+import { gatewaysOf } from './gateways.js';
 import type { Problem } from './problem.js';
 import { advice } from './step.js';
 
@@ -66,6 +67,31 @@ export function serviceCredentialProblems(
     },
   ];
 }
+
+export const gatewayCredentialProblems = (view: ClusterView): Problem[] =>
+  gatewaysOf(view.nodes).flatMap(({ name: subject, caller, credentials }) => {
+    const name = escapeControls(`the gateway ${caller} at ${subject}`);
+    const expiring = credentials.certificates.flatMap((each): Problem[] => {
+      const expiry = expiryOf(each.notAfterMs, { certificates: [each], findings: [] }, clusterTimeMs(view));
+      if (expiry === undefined) return [];
+      const [affected, renewal] =
+        each.use === 'https'
+          ? ["visitors' connections", 'renew it at its issuer']
+          : [
+              'its connections to the cluster',
+              'run railkv deploy again, or railkv cert client NAME --role ROLE --force',
+            ];
+      return [
+        {
+          kind: 'gateway-certificate',
+          subject,
+          message: `a certificate of ${name} ${expiry.when}: ${affected} ${expiry.days < 0 ? '' : 'will then '}fail`,
+          next: `${expiry.ca ? `renew the CA ${expiry.ca}` : renewal}, and replace the files, which the gateway loads without a restart`,
+        },
+      ];
+    });
+    return [...credentials.findings.map((finding) => findingProblem(finding, subject, name)), ...expiring];
+  });
 
 interface Expiry {
   readonly days: number;

@@ -53,6 +53,7 @@ export const PROBLEM_KINDS = [
   'service-missing',
   'job-overdue',
   'service-certificate',
+  'gateway-certificate',
   'no-fares',
   'fares-differ',
   'free-fare-unlimited',

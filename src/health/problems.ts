@@ -7,7 +7,7 @@ import { backupProblems } from './backup.js';
 import { isCallerRefused } from './caller-refused.js';
 import { type ClusterView, clusterLevel, type NodeView } from './cluster-view.js';
 import { loweredConnections } from './connections.js';
-import { nodeCredentialProblems } from './credentials.js';
+import { gatewayCredentialProblems, nodeCredentialProblems } from './credentials.js';
 import { shortOfSpace } from './disk-space.js';
 import { groupProblems } from './group-problems.js';
 import { leaderZoneProblems } from './leader-zones.js';
@@ -71,6 +71,7 @@ export const problemsOf = (view: SalesView, placement?: PlacementStatus): Proble
   ...nodeProblems(view, placement),
   ...stalledProblems(view, placement?.replication),
   ...salesProblems(view),
+  ...gatewayCredentialProblems(view),
   ...withdrawalProblems(view),
   ...outboxProblems(view),
   ...backupProblems(view),

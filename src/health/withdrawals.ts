@@ -1,6 +1,7 @@
-/** Finds the processes that do not refuse the same withdrawn holders as the others. Gateways report their lists only as metrics. */
+/** Finds the processes that do not refuse the same withdrawn holders as the others. */
 import type { WithdrawalSummary } from '../client/index.js';
 import { plural } from '../text/format.js';
+import { gatewaysOf } from './gateways.js';
 import type { Problem } from './problem.js';
 import type { SalesView } from './sales.js';
 
@@ -15,33 +16,50 @@ const describeList = ({ holders, latestMs }: WithdrawalSummary): string =>
     ? 'no withdrawn holder'
     : `${plural(holders, 'withdrawn holder')} up to ${new Date(latestMs).toISOString()}`;
 
-/** The caller's own list counts only if it is the newest, because a person's copy of the CA folder is often out of date. */
+/**
+ * Returns the list with the latest withdrawal, unless that was lifted. A list counts as lifted if more processes have another one, and
+ * all their files are younger. The times alone do not prove it, because installing an old list also makes a young file.
+ * @param caller It does not count as a process, because a person's copy of the CA folder is often out of date.
+ */
+function newestOf(processes: readonly Holder[], caller: Holder) {
+  const known = [...processes, caller].flatMap(({ name, list }) => {
+    if (list === undefined) return [];
+    const same = processes.flatMap((each) => (each.list?.checksum === list.checksum ? each.list : []));
+    const times = [list, ...same].map(({ modifiedMs = 0, latestMs }) => Math.max(modifiedMs, latestMs));
+    return { name, list, sharing: same.length, firstMs: Math.min(...times), lastMs: Math.max(...times) };
+  });
+  return known
+    .filter(
+      ({ sharing, lastMs }) => !known.some((other) => other.sharing > sharing && other.firstMs > lastMs),
+    )
+    .sort((a, b) => b.list.latestMs - a.list.latestMs || b.sharing - a.sharing)[0];
+}
+
 export function withdrawalProblems({ nodes, services, callerWithdrawals }: SalesView): Problem[] {
   const processes: Holder[] = [
     ...nodes.flatMap(({ node, status }) => (status ? { name: node.nodeId, list: status.withdrawn } : [])),
     ...services.flatMap(({ address, status }) =>
       status ? { name: `services at ${address}`, list: status.withdrawn } : [],
     ),
+    ...gatewaysOf(nodes).flatMap(({ name, withdrawn }) =>
+      withdrawn ? { name: `gateway at ${name}`, list: withdrawn } : [],
+    ),
   ];
-  const sharing = ({ checksum }: WithdrawalSummary): number =>
-    processes.filter(({ list }) => list?.checksum === checksum).length;
-  const [newest] = [...processes, { name: 'this machine', list: callerWithdrawals }]
-    .flatMap(({ name, list }) => (list === undefined ? [] : { name, list }))
-    .sort((a, b) => b.list.latestMs - a.list.latestMs || sharing(b.list) - sharing(a.list));
+  const newest = newestOf(processes, { name: 'this machine', list: callerWithdrawals });
   if (newest === undefined || newest.list.holders === 0) return [];
   const expected = `${newest.name} has ${describeList(newest.list)}`;
   return processes
     .filter(({ list }) => list?.checksum !== newest.list.checksum)
     .map(({ name, list }) => ({
       kind: 'withdrawals-differ',
-      subject: name.replace('services at ', ''),
+      subject: name.replace(/^\w+ at /, ''),
       ...(list === undefined
         ? {
             message: `the release of ${name} is too old to refuse withdrawn holders, but ${expected}`,
             next: 'upgrade it to 0.8 or later; until then, only a new CA and token key end their access there: docs/security.md#withdrawing-access',
           }
         : {
-            message: `the withdrawn.txt of ${name} differs, so a withdrawn holder may keep access there: it has ${describeList(list)}, and ${expected}`,
+            message: `the withdrawn.txt of ${name} differs, so a withdrawn holder may keep access there, or a lifted withdrawal still apply: it has ${describeList(list)}, and ${expected}`,
             next: 'run railkv deploy and install the folder of its machine, or copy withdrawn.txt beside its client-ca.crt',
           }),
     }));

@@ -293,6 +293,11 @@ export const ADMIN = {
   mark: unary('Admin/Mark', pb.MarkRequest, pb.MarkResponse, ADMINISTERS),
   // It returns every command, including passenger data.
   readLog: unary('Admin/ReadLog', pb.ReadLogRequest, pb.ReadLogResponse, ADMINISTERS),
+  reportGateway: unary('Admin/ReportGateway', pb.GatewayReport, pb.ReportGatewayResponse, {
+    roles: ['shop', 'reader', 'operator'],
+    audited: 'never',
+    work: 'settle',
+  }),
 } as const;
 
 /** The outbox API, through which the payment and notification services get pending payments, refunds and notifications from nodes. */

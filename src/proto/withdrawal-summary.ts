@@ -9,6 +9,8 @@ export interface WithdrawalSummary {
   readonly latestMs: number;
   /** Equal for processes that have the same list. */
   readonly checksum: number;
+  /** When the file was written, in milliseconds since the epoch. Absent without a file, and before release 0.9. */
+  readonly modifiedMs?: number;
 }
 
 /** Returns the field `withdrawn` of a status, or no field if the process has reported no list. */
@@ -17,6 +19,11 @@ export const withdrawnFromWire = (
 ): { readonly withdrawn?: WithdrawalSummary } =>
   wire
     ? {
-        withdrawn: { holders: wire.holders ?? 0, latestMs: wire.latestMs ?? 0, checksum: wire.checksum ?? 0 },
+        withdrawn: {
+          holders: wire.holders ?? 0,
+          latestMs: wire.latestMs ?? 0,
+          checksum: wire.checksum ?? 0,
+          ...(wire.modifiedMs ? { modifiedMs: wire.modifiedMs } : {}),
+        },
       }
     : {};

@@ -24,6 +24,7 @@ import type {
 import { probeNode } from '../routing/node-probe.js';
 import type { Placement } from '../routing/placement.js';
 import type { ReplicaChunk } from '../types/export-types.js';
+import type { GatewayReport } from '../types/gateway-types.js';
 import type { RecoveryRequest } from '../types/recovery-types.js';
 import { changeGroup } from './change-group.js';
 import { serviceStatus } from './service-status.js';
@@ -206,6 +207,25 @@ export class ClusterCalls implements ClusterApi {
     const attempt = deadline.attempt(this.context.metadata);
     return (await this.context.transport.unary(address, ADMIN.recover, recoveryToWire(order), attempt))
       .changed;
+  }
+
+  async reportGateway(
+    { name, credentials, withdrawn }: GatewayReport,
+    options: CallOptions = {},
+  ): Promise<number> {
+    const { directory, transport, metadata } = this.context;
+    const request = {
+      name,
+      credentials: { certificates: [...credentials.certificates], findings: [...credentials.findings] },
+      withdrawn: withdrawn ?? null,
+    };
+    const deadline = this.context.readDeadline(options);
+    const results = await Promise.allSettled(
+      [...directory.nodes.values()].map(async (address) =>
+        transport.unary(address, ADMIN.reportGateway, request, deadline.attempt(metadata)),
+      ),
+    );
+    return results.filter(({ status }) => status === 'fulfilled').length;
   }
 
   async endLoss(

@@ -11,6 +11,7 @@ import { withdrawnFromWire } from '../../proto/withdrawal-summary.js';
 import { conditionFromWire, type StatedCondition } from '../../rules/cluster/node-condition.js';
 import { trustedAgenciesFromWire } from '../../rules/orders/sellers.js';
 import type { ReplicaChunk } from '../types/export-types.js';
+import type { ReportedGateway } from '../types/gateway-types.js';
 import type {
   BackupStatus,
   Cluster,
@@ -182,6 +183,7 @@ export function nodeStatusFrom(status: pb.NodeStatusResponse): NodeStatus {
       },
     }),
     ...withdrawnFromWire(status.withdrawn),
+    ...(status.gateways.length > 0 && { gateways: status.gateways.map(gatewayFrom) }),
     ...(status.unpaidAgencies.length > 0 && { unpaidAgencies: [...status.unpaidAgencies] }),
     ...(status.memoryWarning ? { memoryWarning: status.memoryWarning } : {}),
     ...(status.overload && {
@@ -345,3 +347,11 @@ function deployedOf({
     })),
   };
 }
+
+const gatewayFrom = ({ name, caller, ageMs, credentials, withdrawn }: pb.GatewayReport): ReportedGateway => ({
+  name,
+  caller,
+  ageMs,
+  credentials: credentials ? credentialReportFrom(credentials) : { certificates: [], findings: [] },
+  ...withdrawnFromWire(withdrawn),
+});

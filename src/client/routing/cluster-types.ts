@@ -8,6 +8,7 @@ import type { WithdrawalSummary } from '../../proto/withdrawal-summary.js';
 import type { LeaderZone } from '../../rules/cluster/leader-zones.js';
 import type { StatedCondition } from '../../rules/cluster/node-condition.js';
 import type { KeyRange } from '../../rules/cluster/range-map.js';
+import type { ReportedGateway } from '../types/gateway-types.js';
 
 export type { Epoch, KeyRange, LeaderZone, SalesMode };
 
@@ -374,6 +375,8 @@ export interface NodeStatus {
   readonly memoryWarning?: string;
   /** Up to 16 agencies whose purchases without a payment the node has accepted since its start, in the sales mode `paid`. */
   readonly unpaidAgencies?: readonly string[];
+  /** The gateways that have reported to the node within the last 10 seconds. Absent if there is none. */
+  readonly gateways?: readonly ReportedGateway[];
   /** The list of withdrawn holders that the process uses. Absent without TLS, and before release 0.8. */
   readonly withdrawn?: WithdrawalSummary;
   /** Absent unless the node has refused requests as busy within the last 10 seconds. */

@@ -1,6 +1,7 @@
 /** Lists the checks of `railkv doctor`, most important first, and runs them. */
 
 import { backupProblems } from '../backup.js';
+import { gatewayCredentialProblems } from '../credentials.js';
 import { outboxProblems } from '../outbox.js';
 import { nodeProblems } from '../problems.js';
 import { stalledProblems } from '../replication.js';
@@ -29,6 +30,7 @@ const CHECKS: readonly Check[] = [
     run: (examination) => [
       ...nodeProblems(examination.view, examination.placement),
       ...backupProblems(examination.view),
+      ...gatewayCredentialProblems(examination.view),
       ...withdrawalProblems(examination.view),
       ...checkMemory(examination),
     ],

@@ -9,8 +9,10 @@ export function ownWithdrawals(
   env: SecuritySource['env'],
 ): WithdrawalSummary | undefined {
   const path = findCa({ ca, cluster, config, env, cert: undefined, key: undefined, token: undefined });
+  if (path === undefined) return undefined;
+  const file = withdrawalsBeside(path);
   try {
-    return path === undefined ? undefined : summarise(readWithdrawals(withdrawalsBeside(path)));
+    return summarise(readWithdrawals(file), file);
   } catch {
     return undefined;
   }

@@ -25,6 +25,7 @@ import { type RecoveringCore, recoverReplicas } from '../recovery/recover-replic
 import { isBehindPlacement } from '../recovery/repair-group.js';
 import type { Traffic } from '../traffic/traffic.js';
 import { type CompactCore, compact } from './compact.js';
+import { GatewayReports } from './gateway-reports.js';
 import { type ChangingCore, changeGroup } from './group-change.js';
 import { type LogCore, mark, readLog } from './log-reads.js';
 import { confirm } from './reads.js';
@@ -57,6 +58,7 @@ function owedStatus(core: AdminCore): pb.OwedFigures.$Properties {
 const CATCH_UP_MS = 5_000;
 
 export class NodeAdminService implements AdminService {
+  readonly #gateways = new GatewayReports();
   #recovering = false;
 
   constructor(
@@ -123,6 +125,7 @@ export class NodeAdminService implements AdminService {
       overload,
       loweredConnections: processStats.loweredConnections ?? null,
       withdrawn: processStats.withdrawn ?? null,
+      gateways: this.#gateways.list(core.env.clock.monotonicMs()),
       unpaidAgencies: [...core.checks.payments.unpaidAgencies],
       memoryWarning: processStats.memoryWarning ?? '',
       owed: owedStatus(core),
@@ -212,6 +215,14 @@ export class NodeAdminService implements AdminService {
 
   async readLog(_: Caller, request: pb.ReadLogRequest.$Properties): Promise<pb.ReadLogResponse.$Properties> {
     return readLog(this.node.core, request);
+  }
+
+  async reportGateway(
+    caller: Caller,
+    report: pb.GatewayReport.$Properties,
+  ): Promise<pb.ReportGatewayResponse.$Properties> {
+    this.#gateways.add(caller.id, report, this.node.core.env.clock.monotonicMs());
+    return {};
   }
 
   compact(): AsyncIterable<pb.CompactProgress.$Properties> {

@@ -129,7 +129,7 @@ export class CredentialFiles extends CredentialWatch {
           env.log.warn({ file: withdrawn }, 'the list of withdrawn holders is empty');
         const holders = liftedNames(current?.list ?? list, list);
         if (holders.length > 0) env.log.warn({ holders }, 'withdrawals were lifted');
-        return { list, summary: summarise(list) };
+        return { list, summary: summarise(list, withdrawn) };
       });
       this.watch('withdrawn', this.#withdrawalFile);
     } catch (error) {

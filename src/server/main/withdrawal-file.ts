@@ -1,6 +1,6 @@
 /** Reads the list of withdrawn holders. The file need not exist, and a process finds it when it appears. */
 import { createHash } from 'node:crypto';
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import {
   formatWithdrawals,
@@ -37,9 +37,10 @@ export function readWithdrawals(path: string, current: Withdrawals = NO_WITHDRAW
 /** Whether the file exists although it lists no name. railkv never writes such a file. */
 export const isEmptied = (path: string, list: Withdrawals): boolean => list.size === 0 && existsSync(path);
 
-export function summarise(list: Withdrawals): WithdrawalSummary {
+export function summarise(list: Withdrawals, path: string): WithdrawalSummary {
   let latestMs = 0;
   for (const fromMs of list.values()) latestMs = Math.max(latestMs, fromMs);
   const checksum = createHash('sha256').update(formatWithdrawals(list)).digest().readUInt32BE();
-  return { holders: list.size, latestMs, checksum };
+  const file = statSync(path, { throwIfNoEntry: false });
+  return { holders: list.size, latestMs, checksum, ...(file && { modifiedMs: Math.floor(file.mtimeMs) }) };
 }

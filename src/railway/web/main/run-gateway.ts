@@ -34,6 +34,7 @@ import { refusalPage } from '../shop/pages/errors.js';
 import { staffApp } from '../staff/app.js';
 import { readAssets } from './asset-files.js';
 import { siteConnections } from './connection-limits.js';
+import { reportCredentials } from './credential-reporter.js';
 import { metricsAt } from './metrics-source.js';
 import { registerViewMetrics } from './view-metrics.js';
 import { type ListenerLimits, type Mount, WebListener } from './web-listener.js';
@@ -121,6 +122,8 @@ class GatewayRun {
   readonly #listeners: WebListener[] = [];
   readonly #clients: Pick<RailkvClient, 'close'>[] = [];
   readonly #watches: ClusterWatch[] = [];
+  /** The connection of the first site. */
+  #railkv: RailkvClient | undefined;
   #view: SearchView | undefined;
   #viewLoaded: Promise<void> | undefined;
   #poller: ClusterPoller | undefined;
@@ -153,6 +156,8 @@ class GatewayRun {
     const console =
       options.console && (await this.#serve(options.console, (gateway) => this.#console(gateway)));
     const staff = options.staff && (await this.#serveStaff(options.staff));
+    if (this.#railkv)
+      this.#clients.push(reportCredentials(this.#railkv, http, options.credentials, env.clock));
     // `railkv install` recognises a process that is starting by the end of this text.
     this.#notReady = 'the first dates are loading, because the gateway is starting';
     const ready = Promise.resolve(this.#viewLoaded).then(() => {
@@ -186,6 +191,7 @@ class GatewayRun {
     const { clock, log } = this.env;
     const railkv = await site.connect();
     this.#clients.push(railkv);
+    this.#railkv ??= railkv;
     const watch = new ClusterWatch(railkv.cluster, this.env);
     this.#watches.push(watch);
     watch.start();
