@@ -105,7 +105,7 @@ it('keeps the list in use if its file vanishes or is empty', async () => {
 });
 
 it('lifts the last withdrawal as the manual says, and logs an empty list and each lifted name', async () => {
-  await cert('client', 'gateway', '--role', 'shop', '--host', '127.0.0.1');
+  await cert('client', 'gateway', '--role', 'shop');
   const token = (await cert('token', 'admin-2', '--role', 'clerk')).stdout.trim();
   const warn = vi.fn();
   const env = { clock: { wallMs: () => nowMs }, log: { ...silentLogger, warn } } as unknown as Env;

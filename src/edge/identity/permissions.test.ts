@@ -61,7 +61,7 @@ describe('the permission tables', () => {
     expect(mayCall('buyer', KV.scan.path)).toBe(false);
   });
 
-  it('let a shop only search at nodes', () => {
+  it('let a shop only search and report its credentials at nodes', () => {
     const methods = Object.values(CLIENT_SERVICES).flatMap((service) =>
       Object.entries<{ path: string }>(service),
     );
@@ -81,6 +81,7 @@ describe('the permission tables', () => {
       'queryLine',
       'queryStream',
       'readAvailability',
+      'reportGateway',
       'runs',
       'search',
     ]);

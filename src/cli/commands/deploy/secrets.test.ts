@@ -199,11 +199,11 @@ describe('railkv deploy', () => {
 
 it("railkv deploy refuses a gateway's key that belongs to another certificate", async () => {
   const { site, write, refusal } = await deployed();
-  const pair = (key: string): string =>
-    FILE.replace('web:\n', `web:\n  cert: ${A}/operator.crt\n  key: ${A}/${key}\n`);
-  write('cluster.yaml', pair('n1.client.key'));
-  expect(await refusal()).toMatch(/n1\.client\.key is not the key of/);
-  write('cluster.yaml', pair('operator.key'));
+  write('web.crt', site.read(`${A}/operator.crt`));
+  write('web.key', site.read(`${A}/n1.client.key`));
+  write('cluster.yaml', FILE.replace('web:\n', 'web:\n  cert: web.crt\n  key: web.key\n'));
+  expect(await refusal()).toMatch(/web\.key is not the key of/);
+  write('web.key', site.read(`${A}/operator.key`));
   await site.deploy();
 });
 
