@@ -28,6 +28,8 @@ interface Scene {
   /** The directions in which nothing arrives, as `FROM>TO`. */
   readonly drops?: readonly string[];
   readonly silentMs?: number;
+  /** The uptime of n3. The other nodes have run for an hour. */
+  readonly uptimeMs?: number;
   /** Nodes whose disks are full. With two or more, the leader refuses new data. */
   readonly full?: readonly string[];
   readonly stopped?: readonly string[];
@@ -82,8 +84,10 @@ function clusterOf(scene: Scene) {
       ...{ group, range: RANGES[group] ?? range, leader: replica === 1 },
       ...{ recoveryEpoch: 1, sinceMs: NOW_MS, resumed: false },
     }));
+    const uptimeMs = (id === 'n3' && scene.uptimeMs) || 3_600_000;
+    const disconnectedServices = Object.keys(disconnected);
     return Promise.resolve(
-      sampleNode(id, groups, { losses, peers, disconnectedServices: Object.keys(disconnected), ...disk }),
+      sampleNode(id, groups, { losses, peers, uptimeMs, disconnectedServices, ...disk }),
     );
   };
   return {
@@ -184,6 +188,31 @@ describe('status on a network with faults', () => {
   it('ignores a short gap between heartbeats, but not a peer that has never connected', async () => {
     expect((await statusIn({ drops: ['n2>n1'], silentMs: 1_500 })).found).toEqual([]);
     expect((await statusIn({ drops: ['n2>n1'], silentMs: 0 })).found).toEqual(['network-partition n1, n2']);
+  });
+
+  it.each([
+    [['n1>n3', 'n2>n3', 'n3>n1', 'n3>n2'], 0],
+    [['n1>n3'], 0],
+    [['n3>n1', 'n3>n2'], 50_000],
+  ])('says that a node which has just started is connecting, for %j', async (drops, silentMs) => {
+    const { found, code } = await statusIn({ drops, silentMs, uptimeMs: 40_000 });
+    expect(found).toEqual(['node-connecting n3']);
+    expect(code).toBe(EXIT.attention);
+  });
+
+  it('reports a link that has broken since the start of a node, or that stays down', async () => {
+    const drops = ['n3>n1', 'n3>n2'];
+    expect((await statusIn({ drops, uptimeMs: 40_000 })).found).toEqual(['node-isolated n3']);
+    expect((await statusIn({ drops, silentMs: 0, uptimeMs: 100_000 })).found).toEqual(['node-isolated n3']);
+  });
+
+  it('reports no network fault while the services have not found a restarted node', async () => {
+    const services = { 's:1': { faults: [lost('n3')] } };
+    expect((await statusIn({ services, uptimeMs: 40_000 })).found).toEqual(['node-connecting s:1']);
+    expect((await statusIn({ services, hidden: ['n3'] })).found).toEqual([
+      'node-silent n3',
+      'node-silent s:1',
+    ]);
   });
 
   it('does not report a stopped node as a network fault', async () => {

@@ -6,6 +6,9 @@ import { advice, type Step } from './step.js';
 /** A shorter gap between heartbeats is not reported, because a busy process can pause for that long. */
 const SILENCE_MS = 3_000;
 
+/** A node has this long after its start to connect, because its peers may have cached its old address, and retry with a backoff. */
+const CONNECTING_MS = 90_000;
+
 /** The links between the nodes of a cluster, as far as the nodes that responded know them. */
 export class Network {
   readonly #nodes: ReadonlyMap<string, NodeView>;
@@ -45,10 +48,29 @@ export class Network {
     return !this.connects(a, b) && !this.staysApart(a, b);
   }
 
+  /** Whether the node has started so recently that other processes may not have found it yet. */
+  hasJustStarted(nodeId: string): boolean {
+    return this.#uptimeMs(nodeId) < CONNECTING_MS;
+  }
+
+  /** Whether the node has just started, and its link to the peer lacks only directions that have not worked since then. */
+  isConnecting(nodeId: string, peer: string): boolean {
+    if (!this.hasJustStarted(nodeId) || !this.isBroken(nodeId, peer)) return false;
+    const hasBroken = (from: string, to: string): boolean => {
+      const silentMs = this.#peer(from, to)?.silentMs ?? 0;
+      return this.drops(from, to) && silentMs > 0 && silentMs < this.#uptimeMs(nodeId);
+    };
+    return !hasBroken(nodeId, peer) && !hasBroken(peer, nodeId);
+  }
+
   /** Returns the step that repairs the links between these nodes. */
   repairOf(nodes: readonly string[]): Step {
     const addresses = nodes.flatMap((id) => this.#nodes.get(id)?.node.peerAddress ?? []);
     return { action: 'repair-network', nodes, addresses };
+  }
+
+  #uptimeMs(nodeId: string): number {
+    return this.#nodes.get(nodeId)?.status?.uptimeMs ?? Number.POSITIVE_INFINITY;
   }
 
   #peer(from: string, to: string) {
@@ -56,14 +78,19 @@ export class Network {
   }
 }
 
-/** Reports each isolated node, and each broken link between two other nodes. A node that is not running is reported elsewhere. */
+/**
+ * Reports each isolated node, each broken link between two other nodes, and each node that is still connecting after its start.
+ * A node that is not running is reported elsewhere.
+ */
 export function networkProblems(view: ClusterView): Problem[] {
   const network = new Network(view);
   const running = view.nodes.map(({ node }) => node).filter(({ nodeId }) => network.isRunning(nodeId));
   const othersOf = (id: string) => running.map(({ nodeId }) => nodeId).filter((other) => other !== id);
+  const isFaulty = (a: string, b: string): boolean =>
+    network.isBroken(a, b) && !network.isConnecting(a, b) && !network.isConnecting(b, a);
   // If only two nodes are running, neither is more isolated than the other, so their link is reported instead.
   const isolated = running.filter(
-    ({ nodeId }) => running.length > 2 && othersOf(nodeId).every((other) => network.isBroken(nodeId, other)),
+    ({ nodeId }) => running.length > 2 && othersOf(nodeId).every((other) => isFaulty(nodeId, other)),
   );
   const rest = running.filter((node) => !isolated.includes(node));
   const pairs = rest.flatMap((a, at) => rest.slice(at + 1).map((b) => [a, b] as const));
@@ -77,7 +104,7 @@ export function networkProblems(view: ClusterView): Problem[] {
       }),
     ),
     ...pairs
-      .filter(([a, b]) => network.isBroken(a.nodeId, b.nodeId))
+      .filter(([a, b]) => isFaulty(a.nodeId, b.nodeId))
       .map(
         ([a, b]): Problem => ({
           kind: 'network-partition',
@@ -86,6 +113,21 @@ export function networkProblems(view: ClusterView): Problem[] {
           ...advice(network.repairOf([a.nodeId, b.nodeId])),
         }),
       ),
+    ...running.flatMap(({ nodeId }): Problem[] => {
+      const peers = othersOf(nodeId).filter((peer) => network.isConnecting(nodeId, peer));
+      if (peers.length === 0) return [];
+      const { step, next } = advice(network.repairOf([nodeId, ...peers]));
+      const message = `${nodeId} has just started, and is still connecting: ${describeLoss(network, nodeId, peers)}`;
+      return [
+        {
+          kind: 'node-connecting',
+          subject: nodeId,
+          message,
+          step,
+          next: `wait a minute; if it lasts, ${next}`,
+        },
+      ];
+    }),
   ];
 }
 

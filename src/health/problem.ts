@@ -24,6 +24,7 @@ export const PROBLEM_KINDS = [
   'node-slow',
   'node-behind',
   'node-silent',
+  'node-connecting',
   'node-isolated',
   'network-partition',
   'node-overloaded',

@@ -31,7 +31,12 @@ import { withdrawalProblems } from './withdrawals.js';
 /** A cache is reported as too small once the node spends this fraction of its time reloading rows. Eviction alone is normal. */
 const RELOAD_SHARE_MAX = 0.2;
 
-const WHILE_CONNECTING: readonly string[] = ['node-isolated', 'network-partition', 'node-behind'];
+const WHILE_CONNECTING: readonly string[] = [
+  'node-connecting',
+  'node-isolated',
+  'network-partition',
+  'node-behind',
+];
 
 const NOTES: readonly string[] = [
   'versions-differ',

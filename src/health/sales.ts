@@ -19,10 +19,10 @@ import { type EmptyDates, findEmptyDates, windowShort } from './sale-window.js';
 import {
   askDisconnected,
   askServices,
+  classifyLostNodes,
   isMissing,
   isServed,
   serviceProblems,
-  withoutStoppedNodes,
 } from './services.js';
 import { findSuspended, suspensionProblems } from './suspended-runs.js';
 
@@ -62,7 +62,7 @@ export async function viewSales(
     findJobs(client, view, call),
     isLevelHeld(client, call),
   ]);
-  const services = [...listed, ...disconnected].map((each) => withoutStoppedNodes(each, view));
+  const services = [...listed, ...disconnected].map((each) => classifyLostNodes(each, view));
   let known: Omit<SalesView, 'lines' | 'blocker'> = { ...view, services, givenUp, jobs, levelHeld };
   let lines: readonly Line[] | undefined;
   try {

@@ -49,12 +49,25 @@ export async function askDisconnected(
   );
 }
 
-/** Removes a process's reports that it cannot reach a node that has stopped, because the node itself is reported. */
-export function withoutStoppedNodes(service: ServiceView, view: ClusterView): ServiceView {
+/**
+ * Classifies a process's reports that it cannot reach a node. A stopped node is left out, because it is reported itself. The network
+ * is not blamed if the caller cannot reach the node either, or if the process has not found it since its recent start.
+ */
+export function classifyLostNodes(service: ServiceView, view: ClusterView): ServiceView {
   const { status } = service;
   if (status?.faults === undefined) return service;
   const network = new Network(view);
-  const faults = status.faults.filter(({ node }) => node === undefined || network.isRunning(node));
+  const faults = status.faults.flatMap((fault) => {
+    if (fault.node === undefined) return fault;
+    if (!network.isRunning(fault.node)) return [];
+    const own = view.nodes.find(({ node }) => node.nodeId === fault.node)?.status;
+    if (own === undefined) return { ...fault, kind: 'node-silent' };
+    const isConnecting =
+      network.hasJustStarted(fault.node) && !own.disconnectedServices?.includes(service.address);
+    return isConnecting
+      ? { ...fault, kind: 'node-connecting', next: `wait a minute; if it lasts, ${fault.next}` }
+      : fault;
+  });
   return { ...service, status: { ...status, faults } };
 }
 

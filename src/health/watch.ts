@@ -6,7 +6,7 @@ import { type RailkvClient, RailkvError } from '../client/index.js';
 import { viewCluster } from './cluster-view.js';
 import { askGivenUp, outboxProblems } from './outbox.js';
 import type { Problem } from './problem.js';
-import { askServices, serviceProblems, withoutStoppedNodes } from './services.js';
+import { askServices, classifyLostNodes, serviceProblems } from './services.js';
 
 const POLL_MS = 2_000;
 
@@ -56,7 +56,7 @@ async function problemsNow(client: RailkvClient): Promise<Problem[] | undefined>
     askServices(client, view.cluster.services, {}),
     askGivenUp(client, view, {}),
   ]);
-  const services = asked.map((service) => withoutStoppedNodes(service, view));
+  const services = asked.map((service) => classifyLostNodes(service, view));
   return [...serviceProblems(services), ...outboxProblems({ ...view, services, givenUp })];
 }
 
