@@ -16,6 +16,8 @@ export interface CertificateInUse {
   readonly file: string;
   /** The earliest expiry in its chain, in milliseconds since the epoch. */
   readonly notAfterMs: number;
+  /** The start of the validity that ends at `notAfterMs`. It is absent if the process runs a release before 0.9. */
+  readonly notBeforeMs?: number;
   /** The subject of the CA that expires at that time. It is empty if the certificate itself expires first. */
   readonly limitedBy: string;
 }
@@ -43,6 +45,13 @@ export const FINDING_STATES: readonly CredentialFinding['state'][] = [
   'doubtful',
   'ignored',
 ];
+
+/** Whether a certificate has less than `warningMs` left, and also less than a third of its lifetime, when automatic issuers renew it. */
+export const expiresSoon = (
+  { notAfterMs, notBeforeMs = 0 }: Pick<CertificateInUse, 'notAfterMs' | 'notBeforeMs'>,
+  nowMs: number,
+  warningMs: number,
+): boolean => notAfterMs - nowMs < Math.min(warningMs, (notAfterMs - notBeforeMs) / 3);
 
 /** A finding is listed once, although the sites of a gateway each read the same token keys. */
 export function mergeReports(reports: readonly (CredentialReport | undefined)[]): CredentialReport {

@@ -13,6 +13,7 @@ import {
   firstToExpire,
   isRoot,
   notAfterMs,
+  notBeforeMs,
   parseCertificates,
   subjectOf,
 } from './certificate-chain.js';
@@ -124,7 +125,8 @@ export class TlsFiles {
         add(own.cert, this.#excused.includes(check) ? 'doubtful' : 'faulty', why);
     const first = firstToExpire(chain);
     const limitedBy = first === chain.links[0] ? '' : subjectOf(first);
-    return { certificates: [{ use, file: own.cert, notAfterMs: notAfterMs(first), limitedBy }], findings };
+    const validity = { notBeforeMs: notBeforeMs(first), notAfterMs: notAfterMs(first) };
+    return { certificates: [{ use, file: own.cert, ...validity, limitedBy }], findings };
   }
 
   #adopt(): TlsTexts {

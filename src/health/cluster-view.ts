@@ -55,9 +55,6 @@ export interface ClusterView {
 
 export const NODE_TIMEOUT_MS = 2_000;
 
-/** A certificate's expiry is reported this many days ahead, because the person who renews certificates may be on holiday. */
-export const CERTIFICATE_DAYS = 14;
-
 /**
  * @param detail With `groups: false` the view omits the Raft groups, which makes the call cheap in a large cluster.
  * @throws RailkvError if the list of nodes cannot be read, or if every node rejects the caller.

@@ -5,13 +5,17 @@ import type {
   CredentialReport,
   ServiceStatus,
 } from '../client/index.js';
+import { expiresSoon } from '../env/credential-report.js';
 import { DAY_MS } from '../rules/dates.js';
 import { escapeControls } from '../text/escape.js';
 import { plural } from '../text/format.js';
-import { CERTIFICATE_DAYS, type ClusterView, clusterTimeMs, type NodeView } from './cluster-view.js';
+import { type ClusterView, clusterTimeMs, type NodeView } from './cluster-view.js';
 import { gatewaysOf } from './gateways.js';
 import type { Problem } from './problem.js';
 import { advice } from './step.js';
+
+/** A certificate's expiry is reported at most this many days ahead, because the person who renews certificates may be on holiday. */
+const CERTIFICATE_DAYS = 14;
 
 export const RENEW_SERVICE =
   'run railkv deploy again, or railkv cert client NAME --role service --force, and replace the files, which the process loads without a restart: docs/security.md#rotating-certificates-and-cas';
@@ -103,11 +107,24 @@ interface Expiry {
   readonly ca: string;
 }
 
+/** Returns the earliest of the certificates that expire soon. An older process states only `untilMs`, which is 0 without TLS. */
+export function firstDue(
+  untilMs: number,
+  report: CredentialReport | undefined,
+  nowMs: number,
+  warningDays: number,
+): Pick<CertificateInUse, 'notAfterMs'> | undefined {
+  return (report?.certificates ?? (untilMs === 0 ? [] : [{ notAfterMs: untilMs }]))
+    .filter((each) => expiresSoon(each, nowMs, warningDays * DAY_MS))
+    .sort((a, b) => a.notAfterMs - b.notAfterMs)[0];
+}
+
 /** @param untilMs The earliest expiry among the certificates of a process, or 0 if it has none. */
 function expiryOf(untilMs: number, report: CredentialReport | undefined, nowMs: number): Expiry | undefined {
-  const days = Math.floor((untilMs - nowMs) / DAY_MS);
-  if (untilMs === 0 || days >= CERTIFICATE_DAYS) return undefined;
-  const first = report?.certificates.find(({ notAfterMs }) => notAfterMs === untilMs);
+  const due = firstDue(untilMs, report, nowMs, CERTIFICATE_DAYS);
+  if (due === undefined) return undefined;
+  const days = Math.floor((due.notAfterMs - nowMs) / DAY_MS);
+  const first = report?.certificates.find((each) => each === due);
   const ca = escapeControls(first?.limitedBy ?? '');
   const detail =
     first === undefined ? '' : ` (${escapeControls(first.file)}${ca && `, through its CA ${ca}`})`;
@@ -115,7 +132,7 @@ function expiryOf(untilMs: number, report: CredentialReport | undefined, nowMs: 
     days,
     first,
     ca,
-    when: `${days < 0 ? 'has expired' : `expires in ${plural(days, 'day')}`}${detail}`,
+    when: `${days < 0 ? 'has expired' : `expires in ${days === 0 ? 'less than a day' : plural(days, 'day')}`}${detail}`,
   };
 }
 

@@ -125,7 +125,7 @@ function sentenceOf(step: Step): string {
       if (step.ca !== undefined)
         return `renew the CA ${step.ca}, and replace the certificates of ${nodes} and their chains: docs/security.md#using-your-own-ca`;
       return step.host === undefined
-        ? `create a new one and replace the file: railkv cert node ${shellWord(first)} --force`
+        ? `renew it at its issuer and replace the file; if railkv issued it: railkv cert node ${shellWord(first)} --force`
         : `run railkv deploy and install the folder of ${first}, or replace its files: railkv cert node ${shellWord(first)} --host ${shellWord(step.host)} --force`;
     case 'share-credentials':
       return `give ${nodes} the same CAs and token key as the other nodes: docs/security.md`;

@@ -122,8 +122,27 @@ describe('the nodes in railkv status', () => {
     expect(rowOf(ran.stdout, 'n2')).toContain(' 13 days ');
     expect(rowOf(ran.stdout, 'n3')).toContain(' expired ');
     expect(ran.stdout).toContain('problem: a certificate of n2 expires in 13 days');
-    expect(ran.stdout).toContain('next: create a new one and replace the file: railkv cert node n3 --force');
+    expect(ran.stdout).toContain('railkv cert node n3 --force');
     expect(ran.stdout).not.toContain('a certificate of n1');
+  });
+
+  it.each([
+    [6.9, EXIT.ok],
+    [2.4, EXIT.ok],
+    [2.3, EXIT.attention],
+  ])('with a lifetime of 7 days and %d days left give the exit code %d', async (days, code) => {
+    const notAfterMs = NOW + days * DAY_MS;
+    const own = {
+      use: 'peer',
+      file: 'a.crt',
+      notAfterMs,
+      notBeforeMs: notAfterMs - 7 * DAY_MS,
+      limitedBy: '',
+    };
+    const status = {
+      n1: { certificateUntilMs: notAfterMs, credentials: { certificates: [own], findings: [] } },
+    };
+    expect((await runWith(['status'], clusterOf({ nodes: {}, status }))).code).toBe(code);
   });
 
   it('are reported with a step for a refused file and an expiring CA, and with a note for an ignored part', async () => {

@@ -1,6 +1,8 @@
 /** Formats the placement driver's view of a node as text and JSON. */
 
-import type { NodeInfo, RailkvClient } from '../../client/index.js';
+import type { NodeInfo, NodeStatus, RailkvClient } from '../../client/index.js';
+import { certificateDaysLeft } from '../../health/cluster-view.js';
+import { firstDue } from '../../health/credentials.js';
 import { healthOf, labelsOf, lifecycleOf, type StateWord, stateOf } from '../../health/node-state.js';
 import { plural } from '../../text/format.js';
 import type { Colours } from './colour.js';
@@ -19,12 +21,16 @@ export function movingOf({ copiesArriving, copiesLeaving }: NodeInfo): string {
   return parts.filter(Boolean).join(' ') || '-';
 }
 
-/** A certificate that expires in fewer than this many days is highlighted as a warning. */
+/** A certificate is highlighted at most this many days before its expiry. */
 const CERTIFICATE_DAYS = 30;
 
-export function formatCertificateDays(daysLeft: number, colours: Colours): string {
+/** Returns undefined if the node did not respond, or has no certificate. */
+export function formatCertificateDays(status: NodeStatus | undefined, colours: Colours): string | undefined {
+  const daysLeft = status && certificateDaysLeft(status);
+  if (status === undefined || daysLeft === undefined) return undefined;
   if (daysLeft < 0) return colours.red('expired');
-  return daysLeft < CERTIFICATE_DAYS ? colours.yellow(plural(daysLeft, 'day')) : plural(daysLeft, 'day');
+  const due = firstDue(status.certificateUntilMs, status.credentials, status.wallClockMs, CERTIFICATE_DAYS);
+  return due ? colours.yellow(plural(daysLeft, 'day')) : plural(daysLeft, 'day');
 }
 
 export function paintHealth(health: string, colours: Colours): string {

@@ -118,8 +118,7 @@ export const credentialsJson = (report: CredentialReport | undefined): Json =>
       };
 
 function certificateCell({ view: { status } }: Row, colours: Colours): string {
-  const days = status && certificateDaysLeft(status);
-  return days === undefined ? NOTHING : formatCertificateDays(days, colours);
+  return formatCertificateDays(status, colours) ?? NOTHING;
 }
 
 export function nodeJson(

@@ -113,9 +113,10 @@ function conditionField(wire: pb.NodeCondition.$Properties | null | undefined): 
 
 /** A state that this version does not know counts as doubtful. */
 export const credentialReportFrom = ({ certificates, findings }: pb.CredentialReport): CredentialReport => ({
-  certificates: certificates.map(({ use, file, notAfterMs, limitedBy }) => ({
+  certificates: certificates.map(({ use, file, notBeforeMs, notAfterMs, limitedBy }) => ({
     use,
     file,
+    ...(notBeforeMs > 0 && { notBeforeMs }),
     notAfterMs,
     limitedBy,
   })),

@@ -19,6 +19,16 @@ export function registerCredentialMetrics(
     },
   });
   new Gauge({
+    name: 'railkv_certificate_start_timestamp_seconds',
+    help: 'The start of the validity that ends at railkv_certificate_expiry_timestamp_seconds',
+    labelNames: ['use'],
+    registers,
+    collect() {
+      for (const { use, notBeforeMs = 0 } of read()?.certificates ?? [])
+        this.set({ use }, notBeforeMs / 1_000);
+    },
+  });
+  new Gauge({
     name: 'railkv_credential_findings',
     help: 'Credential files that this process has refused, or that are faulty, doubtful or partly ignored',
     labelNames: ['use', 'state'],

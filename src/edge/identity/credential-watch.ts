@@ -1,12 +1,12 @@
 /** Polls the credential files of a process, logs what it reloads, refuses or ignores, and keeps the process's credential report. */
-import { type CredentialReport, mergeReports } from '../../env/credential-report.js';
+import { type CredentialReport, expiresSoon, mergeReports } from '../../env/credential-report.js';
 import type { Env } from '../../env/env.js';
 import { FILES_POLL_MS, type ReloadResult } from '../../env/file-set.js';
 import { PeriodicTask } from '../../env/periodic-task.js';
 import type { WithdrawalSummary } from '../../proto/withdrawal-summary.js';
 import { DAY_MS } from '../../rules/dates.js';
 
-/** A warning is logged once a day when a certificate expires in fewer than this many days. */
+/** A warning is logged once a day when a certificate expires in fewer than this many days, and in less than a third of its lifetime. */
 const WARN_DAYS = 30;
 
 /** A `FileSet` or `TlsFiles`. */
@@ -81,9 +81,11 @@ export class CredentialWatch {
       if (state === 'ignored') log.warn({ use, why }, 'a part of a credential file is ignored');
       else log.warn({ use, why }, 'a credential in use fails a check, so connections may fail');
     }
-    for (const { use, notAfterMs, limitedBy } of certificates) {
+    for (const certificate of certificates) {
+      const { use, notAfterMs, limitedBy } = certificate;
       const daysLeft = Math.floor((notAfterMs - clock.wallMs()) / DAY_MS);
-      if (daysLeft >= WARN_DAYS || !isNew(`${use} ${daysLeft}`)) continue;
+      if (!expiresSoon(certificate, clock.wallMs(), WARN_DAYS * DAY_MS) || !isNew(`${use} ${daysLeft}`))
+        continue;
       const fields = { use, until: new Date(notAfterMs).toISOString(), ...(limitedBy && { limitedBy }) };
       const renewal = limitedBy ? 'renew the CA in its chain, and then the certificate' : this.renewal;
       if (daysLeft < 0) log.error(fields, 'a certificate has expired: new connections fail');

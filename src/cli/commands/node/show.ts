@@ -1,7 +1,7 @@
 /** Implements `railkv node list` and `railkv node show`. */
 
 import type { Command } from '@commander-js/extra-typings';
-import type { NodeInfo, RailkvClient } from '../../../client/index.js';
+import type { NodeInfo, NodeStatus, RailkvClient } from '../../../client/index.js';
 import { certificateDaysLeft, NODE_TIMEOUT_MS } from '../../../health/cluster-view.js';
 import { formatLabels, healthOf, labelsOf, stateOf } from '../../../health/node-state.js';
 import { describeProgress, subjectOf } from '../../../health/operators.js';
@@ -45,11 +45,9 @@ async function listNodes(invocation: Invocation, values: OptionsOf<typeof addLis
     client.operations.operators({ limit: OPERATORS_COUNTED }, invocation.call),
   ]);
   const nodes = wanted === undefined ? listed.nodes : labelled(listed.nodes, wanted);
-  const days = new Map(
+  const statuses = new Map(
     await Promise.all(
-      nodes.map(
-        async (info) => [nodeIdOf(info), await certificateDaysOf(client, info, invocation.call)] as const,
-      ),
+      nodes.map(async (info) => [nodeIdOf(info), await ownStatusOf(client, info, invocation.call)] as const),
     ),
   );
   const { asideColours: colours } = invocation;
@@ -63,12 +61,12 @@ async function listNodes(invocation: Invocation, values: OptionsOf<typeof addLis
     ...nodes.flatMap(({ node, notes }) => (notes ?? []).map((note) => `${node?.nodeId ?? ''}: ${note}\n`)),
   ].join('');
   return {
-    human: renderNodes(nodes, days, invocation),
+    human: renderNodes(nodes, statuses, invocation),
     aside: `${plural(nodes.length, 'node')}\n${aside === '' ? '' : `\n${aside}`}`,
     json: {
       nodes: nodes.map((info) => ({
         ...nodeJson(info),
-        certificateDaysLeft: days.get(nodeIdOf(info)) ?? null,
+        certificateDaysLeft: daysLeftOf(statuses.get(nodeIdOf(info))),
       })),
       maintenance: maintenance?.on ?? false,
       operators: running.operators.length,
@@ -79,17 +77,18 @@ async function listNodes(invocation: Invocation, values: OptionsOf<typeof addLis
 
 const nodeIdOf = ({ node }: NodeInfo): string => node?.nodeId ?? '';
 
-/** @param days The days until each node's certificate expires. The column is shown only if some node has a certificate. */
+const daysLeftOf = (status: NodeStatus | undefined): number | null =>
+  (status && certificateDaysLeft(status)) ?? null;
+
+/** The column of the certificates is shown only if some node has a certificate. */
 function renderNodes(
   nodes: readonly NodeInfo[],
-  days: ReadonlyMap<string, number | undefined>,
+  statuses: ReadonlyMap<string, NodeStatus | undefined>,
   { colours, terminal }: Invocation,
 ): string {
-  const secure = nodes.some((info) => days.get(nodeIdOf(info)) !== undefined);
-  const certificate = (info: NodeInfo): string => {
-    const left = days.get(nodeIdOf(info));
-    return left === undefined ? '-' : formatCertificateDays(left, colours);
-  };
+  const secure = [...statuses.values()].some((status) => daysLeftOf(status) !== null);
+  const certificate = (info: NodeInfo): string =>
+    formatCertificateDays(statuses.get(nodeIdOf(info)), colours) ?? '-';
   return renderTable(
     [
       'NODE',
@@ -143,24 +142,23 @@ function labelled(nodes: readonly NodeInfo[], [key, value]: readonly [string, st
 
 const GROUPS_SHOWN = 10;
 
-/** Returns the days until the node's certificate expires, by the node's own clock, or undefined if the node does not respond. */
-async function certificateDaysOf(
+/** Returns the node's own status, or undefined if the node does not respond. */
+async function ownStatusOf(
   client: RailkvClient,
   info: NodeInfo,
   call: { readonly timeoutMs?: number },
-): Promise<number | undefined> {
+): Promise<NodeStatus | undefined> {
   if (info.heard !== true || stateOf(info.node) === 'removed') return undefined;
   const timeoutMs = call.timeoutMs ?? NODE_TIMEOUT_MS;
-  return await client.cluster
-    .nodeStatus(nodeIdOf(info), { timeoutMs })
-    .then(certificateDaysLeft, ignoreRefusal);
+  return await client.cluster.nodeStatus(nodeIdOf(info), { timeoutMs }).catch(ignoreRefusal);
 }
 
 export async function showNode(invocation: Invocation, id: string): Promise<Result> {
   const client = await invocation.client();
   const { node: info, operators, leaving } = await client.operations.node(id, invocation.call);
-  const daysLeft = info ? await certificateDaysOf(client, info, invocation.call) : undefined;
+  const status = info ? await ownStatusOf(client, info, invocation.call) : undefined;
   const { colours } = invocation;
+  const certificate = formatCertificateDays(status, colours);
   const node = info?.node;
   const known: Partial<NonNullable<typeof info>> = info ?? {};
   const removed = stateOf(node) === 'removed';
@@ -186,9 +184,7 @@ export async function showNode(invocation: Invocation, id: string): Promise<Resu
           ? '-'
           : 'not reported',
     ],
-    ...(daysLeft === undefined
-      ? []
-      : [['certificate', formatCertificateDays(daysLeft, colours)] as [string, string]]),
+    ...(certificate === undefined ? [] : [['certificate', certificate] as [string, string]]),
     ...(known.notes ?? []).map((note): [string, string] => ['note', note]),
   ];
   const moving = operators.map(
@@ -212,7 +208,7 @@ export async function showNode(invocation: Invocation, id: string): Promise<Resu
     ...(rest > 0 && { aside: `  and ${plural(rest, 'group')} more\n` }),
     json: {
       ...nodeJson(known),
-      certificateDaysLeft: daysLeft ?? null,
+      certificateDaysLeft: daysLeftOf(status),
       operators: operators.map(operatorJson),
       leaving: leaving.map(impactJson),
     },
