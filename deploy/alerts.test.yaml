@@ -40,13 +40,13 @@ tests:
     interval: 30s
     input_series:
       - *polled
-      - { series: 'railkv_problems{job="railkv-web", instance="w1", kind="node-silent"}', values: 1x20 }
-      - { series: 'railkv_problems{job="railkv-web", instance="w2", kind="node-silent"}', values: 1x20 }
+      - { series: 'railkv_problems{job="railkv-web", instance="w1", kind="replica-damaged"}', values: 1x20 }
+      - { series: 'railkv_problems{job="railkv-web", instance="w2", pod="w2", kind="replica-damaged"}', values: 1x20 }
     promql_expr_test:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 10m
         exp_samples:
-          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvProblem", job="railkv-web", kind="node-silent", severity="critical"}', value: 1 }
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvProblem", job="railkv-web", kind="replica-damaged", severity="critical"}', value: 1 }
 
   - name: a certificate that expires soon only warns
     interval: 30s
@@ -87,6 +87,9 @@ tests:
       - *polled
       - { series: 'railkv_certificate_expiry_timestamp_seconds{instance="s1", use="service"}', values: 604800x20 }
       - { series: 'railkv_certificate_expiry_timestamp_seconds{instance="w1", use="shop"}', values: 2592000x20 }
+      # This one has just been issued for a week.
+      - { series: 'railkv_certificate_expiry_timestamp_seconds{instance="w1", use="https"}', values: 604800x20 }
+      - { series: 'railkv_certificate_start_timestamp_seconds{instance="w1", use="https"}', values: 0x20 }
     promql_expr_test:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 10m
@@ -149,7 +152,7 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 10m
         exp_samples:
-          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvTargetDown", instance="n2", job="railkv-node", severity="critical"}', value: 1 }
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvTargetDown", instance="n2", job="railkv-node", severity="warning"}', value: 1 }
 
   - name: the disk of a node hangs
     interval: 30s
@@ -353,3 +356,121 @@ tests:
         eval_time: 10m
         exp_samples:
           - { labels: 'ALERTS{alertstate="firing", alertname="RailkvRoomStandsStill", room="spring", severity="critical"}', value: 1 }
+
+  - name: a stale console and a node's old backup report raise no alert, although each target has labels of its own
+    interval: 30s
+    input_series:
+      - { series: 'railkv_status_age_seconds{namespace="a", instance="w1", pod="w1"}', values: 5x20 }
+      - { series: 'railkv_status_age_seconds{namespace="a", instance="w2", pod="w2"}', values: 0+30x20 }
+      - { series: 'railkv_passengers_can_buy{namespace="a", instance="w2", pod="w2"}', values: 1x5 0x14 }
+      - { series: 'railkv_problems{namespace="a", instance="w2", pod="w2", kind="sales-refused"}', values: 0x5 1x14 }
+      - { series: 'railkv_backup_lag_seconds{namespace="a", instance="n1", pod="n1"}', values: 2x20 }
+      - { series: 'railkv_backup_lag_seconds{namespace="a", instance="n2", pod="n2"}', values: 900x20 }
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[10m])
+        eval_time: 10m
+        exp_samples: []
+
+  - name: the console of one namespace is gone
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'up{job="railkv-node", namespace="a", instance="n1", pod="n1"}', values: 1x20 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvStatusUnknown", namespace="a", severity="critical"}', value: 1 }
+
+  - name: an empty cluster, a gateway that drains and one refused visitor raise no alert
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_passengers_can_buy{instance="w1"}', values: 0x20 }
+      - { series: 'railkv_notes{instance="w1", kind="nothing-on-sale"}', values: 1x20 }
+      - { series: 'railkv_web_view_dates{instance="w2"}', values: 3x9 stale _ 3x8 }
+      - { series: 'railkv_web_shop_serving{instance="w2"}', values: 1x9 stale _ 0 1x7 }
+      - { series: 'railkv_web_ready{instance="w2"}', values: 1x8 0 stale _ 0 1x7 }
+      - { series: 'railkv_web_visitors{instance="w2", request="read", outcome="refused"}', values: 1x20 }
+      - { series: 'railkv_web_visitors{instance="w2", request="read", outcome="served"}', values: 0x20 }
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[10m])
+        eval_time: 10m
+        exp_samples: []
+
+  - name: a dead node that harms no passenger only warns
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_problems{instance="w1", kind="node-silent"}', values: 1x20 }
+      - { series: 'railkv_passengers_can_buy{instance="w1"}', values: 1x20 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvMinorProblem", kind="node-silent", severity="warning"}', value: 1 }
+
+  - name: some lines do not sell
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_passengers_can_buy{instance="w1"}', values: 0.5x20 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvPassengersCannotBuy", severity="critical", cause="cluster"}', value: 1 }
+
+  - name: the last shop has disappeared from service discovery
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_web_view_dates{instance="w2"}', values: 3 3 stale }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvPassengersCannotBuy", severity="critical", cause="no-shop"}', value: 1 }
+
+  - name: one of two shops is cut off from the nodes, and so is the only shop of another cluster
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_web_view_dates{instance="w1"}', values: 3x20 }
+      - { series: 'railkv_web_view_dates{instance="w2"}', values: 3x20 }
+      - { series: 'railkv_web_shop_serving{instance="w2"}', values: 0x20 }
+      - { series: 'railkv_web_ready{instance="w2"}', values: 0x20 }
+      - { series: 'railkv_web_view_dates{cluster="b", instance="w3"}', values: 3x20 }
+      - { series: 'railkv_web_shop_serving{cluster="b", instance="w3"}', values: 0x20 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvGatewayNotReady", instance="w2", severity="warning"}', value: 1 }
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvPassengersCannotBuy", severity="critical", cause="no-shop", cluster="b"}', value: 1 }
+
+  - name: a shop refuses the changes of its visitors
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_web_visitors{instance="w1", request="read", outcome="served"}', values: 900x20 }
+      - { series: 'railkv_web_visitors{instance="w1", request="read", outcome="refused"}', values: 5x20 }
+      - { series: 'railkv_web_visitors{instance="w1", request="change", outcome="served"}', values: 0x20 }
+      - { series: 'railkv_web_visitors{instance="w1", request="change", outcome="refused"}', values: 5x20 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvPassengersCannotBuy", severity="critical", cause="refusals", instance="w1"}', value: 1 }
+
+  - name: a shop refuses most requests of what looks like one visitor
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_web_request_seconds_count{instance="w1", app="shop", route="refused", status="429"}', values: 0+900x30 }
+      - { series: 'railkv_web_request_seconds_count{instance="w1", app="shop", route="GET /", status="200"}', values: 0+100x30 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 12m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvRequestsRefused", instance="w1", severity="warning"}', value: 1 }

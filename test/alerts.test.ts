@@ -43,6 +43,10 @@ describe('every alert', () => {
       );
   });
 
+  it('that combines targets lists the labels that it keeps, because a target may have further labels', () => {
+    for (const { expr } of ALERTS) expect(expr).not.toMatch(/without \([^)]*instance/);
+  });
+
   it('names only kinds of problems that exist', () => {
     const kinds = ALERTS.flatMap(({ expr }) => /kind[=!~]+"([^"]*)"/.exec(expr)?.[1]?.split('|') ?? []);
     expect(kinds).toContain('certificate');
@@ -57,6 +61,11 @@ describe('the dashboard', () => {
       Array.from({ length: w * h }, (_, at) => `${x + (at % w)} ${y + Math.floor(at / w)}`),
     );
     expect(new Set(cells).size).toBe(cells.length);
+  });
+
+  it('has only tiles with instant queries, because a range query would show an old value', () => {
+    for (const { title, targets } of PANELS.filter(({ type }) => type === 'stat'))
+      expect(targets, title).toMatchObject([{ instant: true }]);
   });
 
   it('is checked by a reader of PromQL that finds every metric and label', () => {

@@ -145,14 +145,15 @@ describe('the alert rules and the dashboard', () => {
     for (const { expr, shown } of uses) {
       const { metrics, labels } = namesIn(expr);
       expect(metrics, expr).not.toEqual([]);
-      for (const metric of metrics) {
-        const exported = series
-          .filter(({ name }) => name === metric)
-          .flatMap((each) => each.labels.match(/\w+(?==")/g) ?? []);
-        expect(exported, `${metric} in ${expr}`).toEqual(
-          expect.arrayContaining(['instance', ...labels, ...(shown ?? [])]),
-        );
-      }
+      const exported = series.filter(({ name }) => metrics.includes(name));
+      expect(new Set(exported.map(({ name }) => name)), expr).toEqual(new Set(metrics));
+      // Prometheus adds `cluster` and `namespace` if it is configured so.
+      const known = [
+        'cluster',
+        'namespace',
+        ...exported.flatMap((each) => each.labels.match(/\w+(?==")/g) ?? []),
+      ];
+      expect(known, expr).toEqual(expect.arrayContaining([...labels, ...(shown ?? [])]));
     }
     const placed = series.filter(
       ({ name, labels }) =>

@@ -25,9 +25,14 @@ export interface Alert {
 
 export interface Panel {
   readonly id: number;
+  readonly type: string;
   readonly title: string;
   readonly gridPos: Readonly<Record<'x' | 'y' | 'w' | 'h', number>>;
-  readonly targets?: readonly { readonly expr: string; readonly legendFormat: string }[];
+  readonly targets?: readonly {
+    readonly expr: string;
+    readonly legendFormat: string;
+    readonly instant?: boolean;
+  }[];
 }
 
 export const ALERTS = (parse(readDeployed('alerts.yaml')) as { groups: { rules: Alert[] }[] }).groups.flatMap(

@@ -1,5 +1,6 @@
 /** Exports the problems that the console's poll finds as Prometheus metrics, so that one alert rule covers all that `railkv status` checks. */
 import { Gauge, type Registry } from 'prom-client';
+import type { Availability } from '../../../health/availability.js';
 import { PROBLEM_KINDS } from '../../../health/problem.js';
 import { needsAttention } from '../../../health/problems.js';
 import type { ClusterPoller } from './poller.js';
@@ -30,6 +31,27 @@ export function registerProblemMetrics(poller: ClusterPoller, registry: Registry
     'railkv_notes',
     'Notes of railkv status, which do not need attention, by kind',
     (each) => !needsAttention(each),
+  );
+  const fromAvailability = (name: string, help: string, read: (availability: Availability) => number) =>
+    new Gauge({
+      name,
+      help,
+      registers,
+      collect() {
+        const status = poller.status.value;
+        if (status === undefined) this.remove({});
+        else this.set(read(status.availability));
+      },
+    });
+  fromAvailability(
+    'railkv_passengers_can_buy',
+    'The first line of railkv status: 1 if passengers can buy, 0.5 if only in part, and 0 if not',
+    ({ canBuy }) => ({ yes: 1, partly: 0.5, no: 0 })[canBuy],
+  );
+  fromAvailability(
+    'railkv_single_points_of_failure',
+    'Nodes and service processes whose failure alone would stop sales',
+    ({ singlePointsOfFailure }) => singlePointsOfFailure.length,
   );
   new Gauge({
     name: 'railkv_status_age_seconds',

@@ -45,6 +45,23 @@ export class ClientAddresses {
   }
 }
 
+/** The private and loopback networks, as `ClientAddresses.of` writes them. */
+const PRIVATE =
+  /^(?:(?:10|127|192\.168|172\.(?:1[6-9]|2\d|3[01])|100\.(?:6[4-9]|[7-9]\d|1[01]\d|12[0-7]))\.|f[cd]..:|::\/)/;
+const ADDRESS_LENGTH_MAX = 48;
+
+/**
+ * Returns a name for a visitor in the metrics, which no limit may use. A client with a private address that forwards for others is
+ * probably a proxy that is missing from `trustedProxies`, so the end of its header distinguishes the visitors.
+ */
+export function visitorOf(client: string, forwardedFor: string | undefined): string {
+  if (forwardedFor === undefined || !PRIVATE.test(client)) return client;
+  return forwardedFor
+    .slice(forwardedFor.lastIndexOf(',') + 1)
+    .slice(-ADDRESS_LENGTH_MAX)
+    .trim();
+}
+
 /** Some proxies append the client's port: `192.0.2.1:4711` or `[2001:db8::1]:4711`. */
 const WITH_PORT = /^(?:\[(.+)\]|([\d.]+))(?::\d+)?$/;
 

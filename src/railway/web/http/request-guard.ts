@@ -9,8 +9,9 @@ import { isLoopback } from '../../../edge/address.js';
 import { TokenBuckets } from '../../../edge/admission/token-bucket.js';
 import type { Clock } from '../../../env/env.js';
 import { RailkvError, type Reason } from '../../../proto/errors.js';
-import { ClientAddresses } from './client-address.js';
+import { ClientAddresses, visitorOf } from './client-address.js';
 import { RESPONSE_HEADER_BYTES_MAX } from './header-limit.js';
+import { RecentVisitors } from './recent-visitors.js';
 
 export const BODY_BYTES_MAX = 16 * 1024;
 /** The maximum number of addresses whose rate is tracked. The least recently seen address is evicted first. */
@@ -119,6 +120,7 @@ export const isSafeMethod = (method: string): boolean =>
   method === 'GET' || method === 'HEAD' || method === 'OPTIONS';
 
 export class RequestGuard {
+  readonly visitors: Readonly<Record<'read' | 'change', RecentVisitors>>;
   readonly #addresses: ClientAddresses;
   readonly #buckets: TokenBuckets;
   readonly #tooFast: Refusal;
@@ -131,6 +133,7 @@ export class RequestGuard {
     const rate = settings.requestsPerAddress;
     this.#addresses = new ClientAddresses(settings.trustedProxies);
     this.#buckets = new TokenBuckets(rate, rate * BURST_SECONDS, ADDRESSES_MAX, () => clock.monotonicMs());
+    this.visitors = { read: new RecentVisitors(clock), change: new RecentVisitors(clock) };
     this.#public = new URL(settings.publicUrl);
     this.#tooFast = refusal(
       'rate',
@@ -144,8 +147,20 @@ export class RequestGuard {
    * Returns why the request is refused, or undefined if it may proceed.
    * @param forPrograms Whether the path belongs to the API, whose callers need not be browsers.
    */
-  check({ method, peer, headers }: RequestHead, forPrograms: boolean): Refusal | undefined {
-    const client = this.#addresses.of(peer, headers['x-forwarded-for']?.toString());
+  check(head: RequestHead, forPrograms: boolean): Refusal | undefined {
+    const forwardedFor = head.headers['x-forwarded-for']?.toString();
+    const client = this.#addresses.of(head.peer, forwardedFor);
+    const refused = this.#refusalOf(head, client, forPrograms);
+    const visitors = this.visitors[isSafeMethod(head.method) ? 'read' : 'change'];
+    visitors.record(visitorOf(client, forwardedFor), refused !== undefined);
+    return refused;
+  }
+
+  #refusalOf(
+    { method, peer, headers }: RequestHead,
+    client: string,
+    forPrograms: boolean,
+  ): Refusal | undefined {
     if (this.#buckets.take(client) > 0) return this.#tooFast;
     if (this.settings.loopback && !this.#isOwnHost(String(headers.host), peer)) return WRONG_HOST;
     if (Number(headers['content-length']) > BODY_BYTES_MAX) return BODY_TOO_LARGE;

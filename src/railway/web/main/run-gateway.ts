@@ -36,6 +36,7 @@ import { readAssets } from './asset-files.js';
 import { siteConnections } from './connection-limits.js';
 import { reportCredentials } from './credential-reporter.js';
 import { metricsAt } from './metrics-source.js';
+import { registerShopMetrics } from './shop-metrics.js';
 import { registerViewMetrics } from './view-metrics.js';
 import { type ListenerLimits, type Mount, WebListener } from './web-listener.js';
 import { WebMetrics } from './web-metrics.js';
@@ -137,10 +138,12 @@ class GatewayRun {
     this.#assets = { name: 'assets', prefix: '/assets', app: assetsApp(readAssets(options.brand)) };
     const { registry } = this.#metrics;
     registerCredentialMetrics(registry, options.credentials);
+    const notReady = (): string | undefined =>
+      this.#notReady ?? this.#watches.find(({ notReady }) => notReady !== undefined)?.notReady;
+    this.#metrics.watchReadiness(() => notReady() === undefined);
     this.#http = new HttpServer({
       metrics: async () => ({ contentType: registry.contentType, text: await registry.metrics() }),
-      notReady: () =>
-        this.#notReady ?? this.#watches.find(({ notReady }) => notReady !== undefined)?.notReady,
+      notReady,
     });
   }
 
@@ -149,8 +152,8 @@ class GatewayRun {
     const http = await this.#http.listen(options.http);
     const shop =
       options.shop &&
-      (await this.#serve(options.shop, (gateway, watch) =>
-        this.#shop({ ...gateway, brand: options.brand }, watch),
+      (await this.#serve(options.shop, (gateway, watch, listener) =>
+        this.#shop({ ...gateway, brand: options.brand }, watch, listener),
       ));
     await shop?.expectCrowds();
     const console =
@@ -184,7 +187,7 @@ class GatewayRun {
 
   async #serve(
     site: SiteOptions,
-    mountsOf: (gateway: Gateway, watch: ClusterWatch) => readonly Mount[],
+    mountsOf: (gateway: Gateway, watch: ClusterWatch, listener: WebListener) => readonly Mount[],
   ): Promise<WebListener> {
     const { trustedProxies, certificate } = this.options;
     const limits = { ...this.options.limits, connections: this.#fitConnections(site) };
@@ -201,7 +204,10 @@ class GatewayRun {
     certificate?.onChange((renewed) => listener.setCertificate(renewed));
     const { publicUrl, basePath } = listener;
     const newKey = (): string => randomBytes(12).toString('hex');
-    listener.mount([this.#assets, ...mountsOf({ railkv, clock, log, publicUrl, basePath, newKey }, watch)]);
+    listener.mount([
+      this.#assets,
+      ...mountsOf({ railkv, clock, log, publicUrl, basePath, newKey }, watch, listener),
+    ]);
     return listener;
   }
 
@@ -218,11 +224,15 @@ class GatewayRun {
     return allowed;
   }
 
-  #shop(gateway: Gateway, watch: ClusterWatch): Mount[] {
+  #shop(gateway: Gateway, watch: ClusterWatch, { visitors }: WebListener): Mount[] {
     const blocker = (): Refusal | undefined => (watch.notReady === undefined ? undefined : NO_CLUSTER);
     const { identity, auth } = shopIdentity(gateway, this.options, (result) => this.#metrics.signIn(result));
     this.#view = new SearchView(gateway, this.options.limits.viewMemory);
-    this.#viewLoaded = this.#view.start(this.options.limits.viewWait);
+    let isLoaded = false;
+    this.#viewLoaded = this.#view.start(this.options.limits.viewWait).then(() => {
+      isLoaded = true;
+    });
+    registerShopMetrics(this.#metrics.registry, visitors, () => isLoaded && blocker() === undefined);
     const catalogue = new Catalogue(gateway, this.#view);
     registerViewMetrics(catalogue, this.#metrics.registry);
     const sales = new Sales(gateway, catalogue, (name) => this.#metrics.shed(name));

@@ -248,6 +248,12 @@ describe('the listener', () => {
     expect(await metrics()).toContain('railkv_web_refusals_total{cause="connections"}');
   });
 
+  it('counts a refusal as a response of its application', async () => {
+    const { send, metrics } = await serve({ shop: { blocker: () => NO_CLUSTER } });
+    await send('/');
+    expect(await metrics()).toContain('request_seconds_count{app="shop",route="refused",status="503"} 1');
+  });
+
   it('labels the metrics with the pattern of a route, never with a path', async () => {
     const { send, metrics } = await serve();
     for (const path of ['/orders/1', '/orders/2?a=b', '/invented']) await send(path);

@@ -81,7 +81,7 @@ export interface Mount {
 }
 
 export interface ListenerEvents {
-  /** @param route The method and the route's pattern, such as `GET /v1/orders/:id`, or `other`. */
+  /** @param route The method and the route's pattern, such as `GET /v1/orders/:id`, or else `other` or `refused`. */
   responded(app: string, route: string, status: number, elapsedMs: number): void;
   /** A response was sent from the replay cache. */
   replayed(app: string, route: string): void;
@@ -134,6 +134,7 @@ export class WebListener {
   readonly #inProgress: ClassShares<Work>;
   #acceptors: readonly { close(): void }[] = [];
   #connections = 0;
+  #refusedConnections = 0;
   #isClosing = false;
   #nextWarningMs = Number.NEGATIVE_INFINITY;
 
@@ -198,6 +199,8 @@ export class WebListener {
     server.on('connection', (socket) => {
       if (this.#connections >= limits.connections) {
         events.refused('connections');
+        // Each connection counts as a visitor, because this limit refuses every new one, and a proxy has one address for all.
+        this.visitors.read.record(`connection ${this.#refusedConnections++}`, true);
         return void socket.destroy();
       }
       this.#connections += 1;
@@ -205,6 +208,10 @@ export class WebListener {
     });
     // A failed accept, as when the process has no file descriptor left, loses one connection and must not end the process.
     server.on('error', () => events.refused('connections'));
+  }
+
+  get visitors(): RequestGuard['visitors'] {
+    return this.#guard.visitors;
   }
 
   /** A request goes to the first mount that owns its path. */
@@ -352,6 +359,8 @@ export class WebListener {
   ): void {
     const { cause } = refusal;
     this.events.refused(cause);
+    // Overload has a counter of its own, and must not look like a failure.
+    if (cause !== 'busy') this.events.responded(mount?.name ?? 'none', 'refused', refusal.status, 0);
     if (cause === 'host')
       this.#warn(
         { host: request.headers.host?.slice(0, 255), publicUrl: this.publicUrl },

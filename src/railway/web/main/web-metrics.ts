@@ -41,11 +41,23 @@ export class WebMetrics implements ListenerEvents {
 
   constructor() {
     for (const work of [...ROUTE_CLASSES, 'sold-out', 'room-poll'] as const) this.shed(work, 0);
+    this.#refusals.inc({ cause: 'cluster' }, 0);
     for (const result of SIGN_IN_RESULTS) this.#signIns.inc({ result }, 0);
     collectDefaultMetrics({ register: this.registry });
     // promtool rejects gauges whose names end in `_total`. The gauges without that suffix have the same counts, by type.
     for (const kind of ['handles', 'requests', 'resources'])
       this.registry.removeSingleMetric(`nodejs_active_${kind}_total`);
+  }
+
+  watchReadiness(isReady: () => boolean): void {
+    new Gauge({
+      name: 'railkv_web_ready',
+      help: '1 while /readyz succeeds',
+      registers: [this.registry],
+      collect() {
+        this.set(Number(isReady()));
+      },
+    });
   }
 
   /** Exports the counters of the caches for public reads, which are read at each scrape. */
