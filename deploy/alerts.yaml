@@ -57,7 +57,7 @@ groups:
       - alert: RailkvProblem
         expr: >-
           max by (cluster, namespace, job, kind) (
-            railkv_problems{kind!~"node-isolated|network-partition|node-unreachable|provider-unreachable|backup-behind|node-silent|node-connecting|node-behind|service-silent|cache-too-small|certificate|service-certificate|credential-refused|clock|job-overdue|service-missing|messages-late|messages-given-up|mail-failing|queue-unreachable|queue-refuses"}
+            railkv_problems{kind!~"node-isolated|network-partition|node-unreachable|provider-unreachable|backup-behind|node-silent|node-connecting|node-behind|service-silent|cache-too-small|certificate|service-certificate|gateway-certificate|credential-refused|clock|job-overdue|service-missing|messages-late|messages-given-up|mail-failing|queue-unreachable|queue-refuses"}
             unless ignoring (kind) railkv_status_age_seconds > 60
           ) > 0
         for: 1m
@@ -70,7 +70,7 @@ groups:
       - alert: RailkvMinorProblem
         expr: >-
           max by (cluster, namespace, job, kind) (
-            railkv_problems{kind=~"node-silent|node-connecting|node-behind|service-silent|cache-too-small|certificate|service-certificate|credential-refused|clock|job-overdue|service-missing|messages-late|messages-given-up|mail-failing|queue-unreachable|queue-refuses"}
+            railkv_problems{kind=~"node-silent|node-connecting|node-behind|service-silent|cache-too-small|certificate|service-certificate|gateway-certificate|credential-refused|clock|job-overdue|service-missing|messages-late|messages-given-up|mail-failing|queue-unreachable|queue-refuses"}
             unless ignoring (kind) railkv_status_age_seconds > 60
           ) > 0
         for: 5m
