@@ -50,6 +50,7 @@ export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, () 
     start: async () => (await import('./commands/start/start.js')).addStart,
     deploy: async () => (await import('./commands/deploy/deploy.js')).addDeploy,
     install: async () => (await import('./commands/deploy/install.js')).addInstall,
+    kubernetes: async () => (await import('./commands/deploy/kubernetes.js')).addKubernetes,
     init: async () => (await import('./commands/init.js')).addInit,
     cert: async () => (await import('./commands/cert/cert.js')).addCert,
     config: async () => (await import('./commands/config/config.js')).addConfig,

@@ -210,6 +210,8 @@ export const TICKET_LIST_FORMAT = 1;
 export const MACHINE_FORMAT = 1;
 /** The format of the deployment.json in which `railkv deploy` records its decisions. There has been only one. */
 export const DEPLOYMENT_FORMAT = 1;
+/** The format of the Secret in which the Helm chart records its nodes. There has been only one. */
+export const NODE_RECORD_FORMAT = 1;
 
 // --- cluster levels, which enable features ---
 

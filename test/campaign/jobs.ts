@@ -21,6 +21,8 @@ export interface JobOptions {
   readonly feed?: string;
   readonly from?: string;
   readonly baseImage?: string;
+  readonly context?: string;
+  readonly image?: string;
   /** Only the planted bugs that have changed since this commit are run. Absent: all. */
   readonly plantedSince?: string | undefined;
 }
@@ -134,7 +136,8 @@ function job(name: string, command: string, paths: readonly string[], more: Part
 const lacking = (what: string | undefined): Partial<Job> => (what === undefined ? {} : { lacks: what });
 
 /** The seeds follow from the commit, so that each commit gets new ones and a repeated job gets the same. */
-export function jobsOf(commit: string, { older, plantedSince, baseImage = BASE_IMAGE }: JobOptions): Job[] {
+export function jobsOf(commit: string, options: JobOptions): Job[] {
+  const { older, plantedSince, baseImage = BASE_IMAGE, context, image } = options;
   const first = Number.parseInt(commit.slice(0, 7), 16);
   const needsOlder = lacking(older === undefined ? '--older' : undefined);
   const olderPath = shellWord(older ?? '');
@@ -184,6 +187,14 @@ export function jobsOf(commit: string, { older, plantedSince, baseImage = BASE_I
       `node dist/test/containers/main.js --base-image ${shellWord(baseImage)}`,
       ['deploy/', 'compose', '.dockerignore', 'docs/containers', 'test/containers/', 'test/hosts/'],
       lacking(missingForContainers(baseImage)),
+    ),
+    ...['sale', 'volumes'].map((part) =>
+      job(
+        `kubernetes/${part}`,
+        `node dist/test/kubernetes/main.js ${part} --context ${shellWord(context ?? '')} ${image ? `--image ${shellWord(image)}` : ''}`,
+        ['deploy/', ...src('ops/deploy/', 'ops/launch/'), 'test/kubernetes/'],
+        lacking(context === undefined ? '--context' : undefined),
+      ),
     ),
     job('history/keys', HISTORY, [...CONSENSUS, ...src('store/tickets/keys/'), 'test/history/']),
     job('history/stale-control', `${HISTORY} --stale-read --operations 5000`, ['test/history/'], {

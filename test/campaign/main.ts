@@ -74,6 +74,11 @@ const program = developmentCommand('npm run campaign --')
     '--base-image <image>',
     'the base of the container image, which Podman must have (default: node:24-slim)',
   )
+  .option('--context <name>', 'the kubectl context in which the kubernetes jobs create their namespaces')
+  .option(
+    '--image <repository>',
+    'the image in that cluster, with the tags a and b (default: localhost/railkv)',
+  )
   .option('--again', 'also repeat the jobs that have passed')
   .option(
     '--accept-earlier',

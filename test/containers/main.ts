@@ -2,7 +2,8 @@
 import { Argument } from 'commander';
 import { developmentCommand } from '../command-line.js';
 import { eventually } from '../eventually.js';
-import { PARTS, type Step } from './parts.js';
+import { type Step, step } from '../step.js';
+import { PARTS } from './parts.js';
 import { Reader } from './reader.js';
 import { BASE_IMAGE, missingForContainers } from './requirements.js';
 
@@ -17,13 +18,6 @@ const program = developmentCommand('npm run containers --')
   .option('--no-build', 'use the image railkv that Podman has')
   .parse();
 const { baseImage, build } = program.opts<{ baseImage: string; build: boolean }>();
-
-const step: Step = async (name, work) => {
-  const startMs = performance.now();
-  const result = await work();
-  const seconds = Math.round((performance.now() - startMs) / 1_000);
-  console.log(`HOLDS  ${name}${typeof result === 'string' ? `: ${result}` : ''} (${seconds} s)`);
-};
 
 async function runPart(reader: Reader, part: (reader: Reader, step: Step) => Promise<void>): Promise<void> {
   try {

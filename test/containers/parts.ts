@@ -6,10 +6,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { shellWord } from '../../src/text/shell-word.js';
 import { projectRoot } from '../cluster/project-root.js';
 import { eventually } from '../eventually.js';
+import type { Step } from '../step.js';
 import { Buyers, connectFromHost, payInBrowser } from './buyers.js';
 import { blocksOf, IMAGE, type Reader } from './reader.js';
-
-export type Step = (name: string, work: () => Promise<unknown>) => Promise<void>;
 
 const ADMIN = 'docker compose exec admin railkv';
 const CONTAINERS = '$(docker compose ps --quiet)';

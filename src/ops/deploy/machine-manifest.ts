@@ -12,6 +12,8 @@ export const PLACES = {
   bank: '/var/lib/railkv-bank',
   backups: '/var/backups/railkv',
   program: '/opt/railkv',
+  /** Only the Job of the Helm chart has this folder, with the operator's own secrets. */
+  secrets: '/secrets',
   command: '/usr/local/bin/railkv',
 } as const;
 

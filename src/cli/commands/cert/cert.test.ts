@@ -183,6 +183,12 @@ describe('railkv cert', () => {
     expect((await run('show', at('company/bob.token'))).stdout).toContain('of cluster rail');
   });
 
+  it("signs a token without the CA's key", async () => {
+    for (const name of ['token.key', 'client-ca.crt']) cpSync(at(name), at(`signer/${name}`));
+    await run('token', 'bob', '--role', 'seller', '--dir', at('signer'), '--out', at('signer/bob.token'));
+    expect((await run('show', at('signer/bob.token'))).stdout).toContain('of cluster main');
+  });
+
   it('prints a token, or writes it where only its owner reads it', async () => {
     const printed = await run('token', 'bob', '--role', 'seller', '--dir', dir);
     expect(printed.stdout.trim().split('.')).toHaveLength(3);

@@ -147,7 +147,7 @@ async function isRunning(clusterId: string, out: string, { host }: Invocation): 
   }
 }
 
-async function checkFares({ config, processes, base }: Deployment): Promise<void> {
+export async function checkFares({ config, processes, base }: Deployment): Promise<void> {
   const fares = config.services?.fares;
   if (fares === undefined || processes.services.length === 0) return;
   await loadFares(resolve(base, fares)).catch((error: unknown) => {

@@ -93,7 +93,7 @@ export async function planData(node: ManifestNode, sources: DataSources): Promis
 }
 
 /** @returns the id of the cluster whose data is in the directory, or undefined if it is empty or holds an unfinished join */
-async function clusterIn(directory: string): Promise<string | undefined> {
+export async function clusterIn(directory: string): Promise<string | undefined> {
   if (!holdsAnything(directory)) return undefined;
   if (!holdsJoinedNode(directory))
     return (
@@ -131,13 +131,18 @@ export async function installInitialData(
   target.makePrivateDirectory(partial);
   cpSync(join(folder, initialDataOf(manifest.clusterId, node.id)), partial, { recursive: true });
   target.chownToServiceUser(partial);
-  syncTree(partial);
   const aside =
     replaces && `${directory}.replaced-${new Date(nowMs).toISOString().replaceAll(/[-:]|\.\d+/g, '')}`;
   if (aside !== undefined) renameSync(directory, aside);
+  await placeDirectory(partial, directory);
+  return aside;
+}
+
+/** Gives a complete copy of a data directory its name, after making it durable. */
+export async function placeDirectory(partial: string, directory: string): Promise<void> {
+  syncTree(partial);
   renameSync(partial, directory);
   await syncDirectory(dirname(directory));
-  return aside;
 }
 
 function syncTree(path: string): void {

@@ -146,13 +146,17 @@ export function makeToken(
 /** Only a CA that railkv has created is known to name the cluster. */
 function clusterOf(directory: string): string {
   const subject = certificateIn(join(directory, 'client-ca.crt'))?.subject;
-  if (subject !== undefined && !isOwnAuthority(subject) && !existsSync(join(directory, 'client-ca.key')))
+  // A token needs only the cluster's name, so the CA's key may be kept elsewhere.
+  if (subject !== undefined && isOwnAuthority(subject)) return organizationOf(subject);
+  if (subject !== undefined && !existsSync(join(directory, 'client-ca.key')))
     throw new UsageError(
       `railkv did not create client-ca.crt in ${directory}, so it does not name the cluster`,
       'pass cluster.name with --cluster-name',
     );
   return openAuthority(directory, 'client-ca').cluster;
 }
+
+const organizationOf = (subject: string): string => /^O=(.+)$/m.exec(subject)?.[1] ?? '';
 
 export const isOwnAuthority = (subject: string): boolean => /^CN=railkv (peer|client)-ca$/m.test(subject);
 
@@ -177,7 +181,7 @@ function openAuthority(directory: string, name: AuthorityName): Authority {
     readPem(join(directory, `${name}.crt`), 'the CA certificate', next),
   );
   const key = createPrivateKey(readPem(join(directory, `${name}.key`), 'the CA key', next));
-  const cluster = /^O=(.+)$/m.exec(certificate.subject)?.[1] ?? '';
+  const cluster = organizationOf(certificate.subject);
   if (!certificate.checkPrivateKey(key))
     throw new UsageError(`${name}.key in ${directory} is not the key of ${name}.crt`, next);
   if (!NAME_SHAPE.test(cluster))

@@ -24,6 +24,8 @@ export interface MachineSources {
   readonly authorityPath: string;
   /** The package's folder deploy/, which has the units. */
   readonly templates: string;
+  /** Whether every machine has the public files, such as the fares, at the same paths, so that they need no copy. */
+  readonly sharesFiles?: boolean;
 }
 
 /** Whether gateways serve HTTPS with a certificate of the cluster's own CA, because neither a certificate nor a proxy is configured. */
@@ -262,6 +264,7 @@ export class MachineContents {
       this.#add(`etc/secrets/${name}`, content, true);
       return `secrets/${name}`;
     }
+    if (this.sources.sharesFiles && !file.path.startsWith(`${PLACES.secrets}/`)) return file.path;
     if (statSync(file.path).isDirectory()) {
       for (const path of filesIn(file.path).filter((each) => !/(^|\/)\./.test(each)))
         this.#add(`etc/files/${name}/${path}`, readFileSync(join(file.path, path)));

@@ -56,6 +56,8 @@ export interface DeployOptions {
   readonly acceptedSecrets: readonly string[];
   readonly withProgram: boolean;
   readonly isDryRun: boolean;
+  /** See `MachineSources`. */
+  readonly sharesFiles?: boolean;
   /** Creates the data directories from a snapshot. The restored cluster replaces the recorded one. */
   readonly restore?: CreateData | undefined;
   /** Is called before a restore replaces the recorded cluster, and throws to prevent that. */
@@ -122,6 +124,7 @@ export async function writeDeployment(options: DeployOptions): Promise<DeployRep
     ...{ deployment, record, authority, authorityPath, output, program, isDryRun, createsData },
     templates: join(packageRoot, 'deploy'),
     nowMs: validity.nowMs,
+    sharesFiles: options.sharesFiles === true,
   };
   const contents = machinesOf(deployment).map((name) => new MachineContents(name, sources));
   if (!isDryRun) {

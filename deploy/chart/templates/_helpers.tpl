@@ -1,0 +1,210 @@
+{{/* Most of these templates take a list of the root context and the component's name. */}}
+
+{{- define "railkv.labels" -}}
+app.kubernetes.io/name: railkv
+app.kubernetes.io/instance: {{ (first .).Release.Name }}
+app.kubernetes.io/component: {{ last . }}
+{{- end }}
+
+{{- define "railkv.domain" -}}
+{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{/* Is not empty if the services and the shop run. */}}
+{{- define "railkv.sells" -}}
+{{- $services := .Values.config.services | default dict }}
+{{- if and $services.fares (or $services.payments .Values.sandboxBank.enabled) }}true{{ end }}
+{{- end }}
+
+{{/* The cluster file for railkv deploy, as JSON. The Job adds the nodes, because only its record knows their ids. */}}
+{{- define "railkv.clusterFile" -}}
+{{- $name := .Release.Name }}
+{{- $domain := include "railkv.domain" . }}
+{{- $hosts := concat (list (printf "%s.%s" $name $domain) "localhost") .Values.certificates.hosts }}
+{{- $console := dict "host" "console" "console" "0.0.0.0:7501" "http" "0.0.0.0:7502" }}
+{{- $deploy := dict "acceptDataLoss" .Values.acceptDataLoss "certificateHosts" $hosts "gateways" (list $console) }}
+{{- $cluster := dict "name" $name "trustedAgencies" list "replicas" (min 3 (int .Values.nodes.count)) }}
+{{- $web := dict "consoleUrl" "https://localhost:7501" }}
+{{- if include "railkv.sells" . }}
+  {{- $services := list }}
+  {{- range until (int .Values.services.count) }}
+    {{- $host := printf "%s-services-%d.%s-services.%s" $name . $name $domain }}
+    {{- $services = append $services (dict "host" (printf "services-%d" .) "client" (printf "%s:7401" $host) "http" (printf "%s:7402" $host)) }}
+  {{- end }}
+  {{- $_ := set $console "staff" "0.0.0.0:7503" }}
+  {{- $_ = set $deploy "services" $services }}
+  {{- $_ = set $deploy "gateways" (list $console (dict "host" "shop" "shop" "0.0.0.0:7500" "http" "0.0.0.0:7502")) }}
+  {{- $_ = set $cluster "sales" "paid" }}
+  {{- $web = merge $web (dict "publicUrl" "https://localhost:7500" "staffUrl" "https://localhost:7503") }}
+  {{- if .Values.sandboxBank.enabled }}
+    {{- $_ = set $deploy "bank" (dict "host" "bank" "listen" (printf "%s-bank.%s:7600" $name $domain) "publicUrl" .Values.sandboxBank.publicUrl) }}
+  {{- end }}
+{{- end }}
+{{- with .Values.timetable }}
+  {{- $_ := set $deploy "timetable" (merge (dict "host" "timetable") .) }}
+{{- end }}
+{{- mergeOverwrite (dict "cluster" $cluster "web" $web "deploy" $deploy) (deepCopy .Values.config) | toJson }}
+{{- end }}
+
+{{/* The fields that every pod has. They meet the restricted Pod Security level. */}}
+{{- define "railkv.pod" -}}
+securityContext:
+  { runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001, fsGroupChangePolicy: OnRootMismatch, seccompProfile: { type: RuntimeDefault } }
+enableServiceLinks: false
+terminationGracePeriodSeconds: 60
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ . | quote }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "railkv.container" -}}
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag }}"
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
+{{- end }}
+
+{{/* Takes the port. Only readiness differs between the processes, because one that waits for the others is alive. */}}
+{{- define "railkv.liveness" -}}
+startupProbe: { httpGet: { path: /healthz, port: {{ . }} }, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 150 }
+livenessProbe: { httpGet: { path: /healthz, port: {{ . }} }, periodSeconds: 10, timeoutSeconds: 10, failureThreshold: 6 }
+{{- end }}
+
+{{/*
+The template of a pod that is no node. It takes a dict with the root context as `root`, and these keys:
+`name` of the component, `args` of pod.sh, `resources`, and optionally `port` and `job` for probes and metrics, `env`, and `mount` for a claim.
+*/}}
+{{- define "railkv.process" -}}
+{{- $root := .root }}
+metadata:
+  labels:
+    {{- include "railkv.labels" (list $root .name) | nindent 4 }}
+    {{- with .job }}
+    railkv/job: {{ . }}
+    {{- end }}
+  annotations:
+    {{- $file := include "railkv.clusterFile" $root | fromJson }}
+    railkv/config: {{ omit $file "cluster" | toJson | sha256sum }}
+spec:
+  {{- include "railkv.pod" $root | nindent 2 }}
+  automountServiceAccountToken: false
+  topologySpreadConstraints:
+    - maxSkew: 1
+      topologyKey: kubernetes.io/hostname
+      whenUnsatisfiable: ScheduleAnyway
+      labelSelector:
+        matchLabels: {{- include "railkv.labels" (list $root .name) | nindent 10 }}
+  containers:
+    - name: {{ .name }}
+      {{- include "railkv.container" $root | nindent 6 }}
+      command: [/bin/sh, /opt/railkv/deploy/pod.sh, run]
+      args: {{ toJson .args }}
+      workingDir: /etc/railkv
+      env:
+        - { name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
+        {{- range $name, $value := .env }}
+        - { name: {{ $name }}, value: {{ $value | quote }} }
+        {{- end }}
+      resources: {{ toJson .resources }}
+      {{- with .port }}
+      ports: [{ name: metrics, containerPort: {{ . }} }]
+      {{- include "railkv.liveness" . | nindent 6 }}
+      readinessProbe: { httpGet: { path: /readyz, port: {{ . }} }, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 2 }
+      {{- end }}
+      volumeMounts:
+        - { name: secret, mountPath: /secret, readOnly: true }
+        - { name: config, mountPath: /etc/railkv }
+        - { name: tmp, mountPath: /tmp }
+        {{- if $root.Values.files }}
+        - { name: files, mountPath: /files, readOnly: true }
+        {{- end }}
+        {{- with .mount }}
+        - { name: data, mountPath: {{ . }} }
+        {{- end }}
+  volumes:
+    - { name: secret, secret: { secretName: {{ $root.Release.Name }}-{{ .name }}, defaultMode: 288 } }
+    - { name: config, emptyDir: { medium: Memory } }
+    - { name: tmp, emptyDir: {} }
+    {{- with $root.Values.files }}
+    - {{ merge (dict "name" "files") . | toJson }}
+    {{- end }}
+{{- end }}
+
+{{/* The template of a node's pod. It does not depend on the number of nodes or on their ids, so a change of those restarts no node. */}}
+{{- define "railkv.nodePod" -}}
+metadata:
+  labels:
+    {{- include "railkv.labels" (list . "node") | nindent 4 }}
+    railkv/job: railkv-node
+  annotations:
+    kubectl.kubernetes.io/default-container: node
+    railkv/config: {{ pick .Values.config "limits" "logLevel" | toJson | sha256sum }}
+spec:
+  {{- include "railkv.pod" . | nindent 2 }}
+  serviceAccountName: {{ .Release.Name }}-node
+  automountServiceAccountToken: false
+  nodeSelector: {{ toJson .Values.nodes.nodeSelector }}
+  tolerations: {{ toJson .Values.nodes.tolerations }}
+  {{- if not .Values.acceptDataLoss }}
+  affinity:
+    podAntiAffinity:
+      requiredDuringSchedulingIgnoredDuringExecution:
+        - topologyKey: kubernetes.io/hostname
+          labelSelector:
+            matchLabels: {{- include "railkv.labels" (list . "node") | nindent 14 }}
+  {{- end }}
+  topologySpreadConstraints:
+    - maxSkew: 1
+      topologyKey: topology.kubernetes.io/zone
+      whenUnsatisfiable: ScheduleAnyway
+      labelSelector:
+        matchLabels: {{- include "railkv.labels" (list . "node") | nindent 10 }}
+  initContainers:
+    # Only this container can read the record, which has the initial data and the join tokens.
+    - name: volume
+      {{- include "railkv.container" . | nindent 6 }}
+      command: [/bin/sh, /opt/railkv/deploy/pod.sh, volume, node-, {{ .Release.Name | quote }}]
+      resources: {{ toJson .Values.nodes.resources }}
+      volumeMounts:
+        - { name: data, mountPath: /var/lib/railkv }
+        - { name: config, mountPath: /etc/railkv }
+        - { name: secret, mountPath: /secret, readOnly: true }
+        - { name: api, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true }
+        - { name: private, mountPath: /tmp }
+  containers:
+    - name: node
+      {{- include "railkv.container" . | nindent 6 }}
+      command: [/bin/sh, -c, 'exec railkv serve --config /etc/railkv/cluster.yaml --node "`cat /etc/railkv/node`"']
+      resources: {{ toJson .Values.nodes.resources }}
+      ports:
+        - { name: peer, containerPort: 7101 }
+        - { name: client, containerPort: 7201 }
+        - { name: metrics, containerPort: 7301 }
+      {{- include "railkv.liveness" 7301 | nindent 6 }}
+      readinessProbe: { httpGet: { path: /rolloutz, port: 7301 }, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 3 }
+      volumeMounts:
+        - { name: data, mountPath: /var/lib/railkv }
+        - { name: config, mountPath: /etc/railkv, readOnly: true }
+        - { name: tmp, mountPath: /tmp }
+    # This shell hands the node its own renewed certificates, so that the node never sees the keys of the others.
+    - name: certificates
+      {{- include "railkv.container" . | nindent 6 }}
+      command: [/bin/sh, /opt/railkv/deploy/pod.sh, run, node-]
+      resources: { requests: { cpu: 5m, memory: 16Mi }, limits: { memory: 64Mi } }
+      volumeMounts:
+        - { name: config, mountPath: /etc/railkv }
+        - { name: secret, mountPath: /secret, readOnly: true }
+  volumes:
+    - { name: secret, secret: { secretName: {{ .Release.Name }}-node, defaultMode: 288 } }
+    - { name: config, emptyDir: { medium: Memory } }
+    - { name: private, emptyDir: { medium: Memory } }
+    - { name: tmp, emptyDir: {} }
+    - name: api
+      projected:
+        sources:
+          - serviceAccountToken: { path: token }
+          - configMap: { name: kube-root-ca.crt, items: [{ key: ca.crt, path: ca.crt }] }
+          - downwardAPI: { items: [{ path: namespace, fieldRef: { fieldPath: metadata.namespace } }] }
+{{- end }}

@@ -1,0 +1,45 @@
+{{- $others := .Values.others.resources }}
+{{- $sells := include "railkv.sells" . }}
+{{- $gateway := dict "port" 7502 "job" "railkv-web" }}
+{{- $web := list "web" "--config" "cluster.yaml" }}
+{{- $sites := dict "console" 7501 }}
+{{- if $sells }}{{ $_ := set $sites "staff" 7503 }}{{ end }}
+{{- $all := list (merge (dict "name" "console" "args" (prepend $web "console") "resources" $others "ports" $sites) $gateway) }}
+{{- $all = append $all (dict "name" "admin" "args" (list "admin") "resources" $others "env" (dict "RAILKV_CERT" "certs/operator.crt")) }}
+{{- if $sells }}
+{{- $shop := dict "name" "shop" "args" (prepend $web "shop") "resources" .Values.shop.resources "count" .Values.shop.count "ports" (dict "shop" 7500) }}
+{{- $all = append $all (merge $shop $gateway) }}
+{{- end }}
+{{- if .Values.timetable }}
+{{- $follow := list "timetable" "timetable" "follow" "--config" "cluster.yaml" }}
+{{- $all = append $all (dict "name" "timetable" "args" $follow "resources" $others "strategy" "Recreate" "env" (dict "RAILKV_JOB" "timetable")) }}
+{{- end }}
+{{- range $all }}
+{{- $labels := include "railkv.labels" (list $ .name) }}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: {{ $.Release.Name }}-{{ .name }}
+  labels: {{- $labels | nindent 4 }}
+spec:
+  replicas: {{ .count | default 1 }}
+  strategy: { type: {{ .strategy | default "RollingUpdate" }} }
+  selector:
+    matchLabels: {{- $labels | nindent 6 }}
+  template: {{- include "railkv.process" (set . "root" $) | nindent 4 }}
+{{- if .ports }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $.Release.Name }}-{{ .name }}
+  labels: {{- $labels | nindent 4 }}
+spec:
+  selector: {{- $labels | nindent 4 }}
+  ports:
+    {{- range $site, $port := .ports }}
+    - { name: {{ $site }}, port: {{ $port }} }
+    {{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,74 @@
+# The values of the chart. docs/kubernetes.md shows how to use them.
+
+image:
+  # Both are required. Build the image from deploy/Containerfile, at release 0.9 or later.
+  repository: ''
+  tag: ''
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# Lets several nodes share a machine, whose loss can then lose acknowledged sales. Set it only for a trial.
+acceptDataLoss: false
+
+# Sections of the cluster file, as in docs/configuration.md: cluster, limits, logLevel, services, web and brand.
+# The services and the shop start once services.fares is set, together with services.payments or sandboxBank.enabled.
+config: {}
+
+# The source of a volume with your fares, rules, timetable and brand, such as { configMap: { name: railway } }. It is mounted at /files.
+files: {}
+# The name of a Secret with your passwords and API keys. Name its files as /secrets/KEY in `config`. Each pod gets only those that it needs.
+secretFiles: ''
+
+nodes:
+  count: 3
+  # The ids of nodes whose volumes are lost. Each is decommissioned, and its pod joins under a new id.
+  lost: []
+  # Lets an upgrade restart the nodes although one is not ready, which can stop the sales.
+  restartWhileDown: false
+  storage: { size: 20Gi, className: '' }
+  # The resources follow docs/sizing.md. CPU has no limit, because throttling delays heartbeats.
+  resources: { requests: { cpu: '2', memory: 4Gi }, limits: { memory: 4Gi } }
+  nodeSelector: {}
+  tolerations: []
+
+services:
+  count: 2
+  resources: { requests: { cpu: '1', memory: 1Gi }, limits: { memory: 1Gi } }
+
+shop:
+  count: 2
+  resources: { requests: { cpu: '1', memory: 1Gi }, limits: { memory: 1Gi } }
+
+# The resources of each other pod: the console with the staff site, the timetable's import, the sandbox bank, the Jobs and the pod `admin`.
+others:
+  resources: { requests: { cpu: 50m, memory: 256Mi }, limits: { memory: 1Gi } }
+
+# Keeps a timetable on sale, as deploy.timetable does: { feed: /files/gtfs.zip, days: 14, layout: /files/layout.yaml, options: [] }
+timetable: {}
+
+# A bank that takes no real money.
+sandboxBank:
+  enabled: false
+  publicUrl: http://localhost:7600
+
+certificates:
+  # Further names under which clients dial the nodes and the services.
+  hosts: []
+  # Renews all certificates at each upgrade, instead of only those with less than a third of their year left.
+  renew: false
+
+# Publishes the shop and the payment provider's webhooks at the host of config.web.publicUrl. It needs config.web.trustedProxies.
+ingress:
+  enabled: false
+  className: ''
+  annotations: {}
+  tlsSecret: ''
+
+# The objects of the Prometheus Operator.
+prometheus:
+  enabled: false
+  labels: {}
+  # The alert rules: --set-file prometheus.rules=deploy/alerts.yaml
+  rules: ''
+
+clusterDomain: cluster.local

@@ -1,0 +1,151 @@
+/** Runs the chart's Job and init container against a Kubernetes API in memory. */
+import { existsSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { projectRoot } from '../../../../test/cluster/project-root.js';
+import type { RailkvClient } from '../../../client/index.js';
+import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
+import type { Kubernetes, Secret } from './api.js';
+import { readNodeRecord } from './node-record.js';
+import { prepareRelease } from './prepare-release.js';
+import { prepareVolume } from './prepare-volume.js';
+import type { Release } from './release.js';
+
+const reason = (code: string) => expect.objectContaining({ reason: code });
+
+class Namespace {
+  readonly secrets = new Map<string, Secret>();
+  readonly decommissioned: string[] = [];
+  readonly joined: string[] = [];
+  ready = ['rail-0', 'rail-1', 'rail-2'];
+  /** The number of writes that succeed before the writer dies. */
+  writesLeft = Number.POSITIVE_INFINITY;
+
+  readonly api: Kubernetes = {
+    secret: async (name) => this.secrets.get(name),
+    writeSecret: async (name, files, version) => {
+      if (this.writesLeft-- <= 0) throw new Error('killed');
+      if (this.secrets.get(name)?.version !== version) return false;
+      this.secrets.set(name, { files, version: `${version}+` });
+      return true;
+    },
+    annotations: async () => ({ 'railkv/pod-template': 'first' }),
+    pods: async () => this.ready.map((name) => ({ name, isReady: true })),
+    claims: async () => [],
+  };
+
+  revise(changes: Partial<Release> = {}) {
+    const operations = {
+      decommission: async (id: string) => void this.decommissioned.push(id),
+      nodes: async () => ({ nodes: ['n1', 'n2', 'n3'].map((nodeId) => ({ node: { nodeId } })) }),
+    };
+    return prepareRelease({
+      api: this.api,
+      release: {
+        ...{ name: 'rail', domain: 'rail.test', count: 3, lost: [], template: 'first' },
+        ...{
+          checksRestart: true,
+          renews: false,
+          file: { cluster: { name: 'rail' }, deploy: {} },
+          ...changes,
+        },
+      },
+      work: temporaryFolder(),
+      launcher: {
+        connect: async () => ({ operations, close() {} }) as unknown as RailkvClient,
+        terminal: { env: {}, err() {}, pause: async () => {} },
+      },
+      deploy: {
+        packageRoot: projectRoot,
+        version: '0.9.0',
+        validity: { nowMs: Date.now(), lengthMs: 365 * 86_400_000 },
+        checkContents: async () => {},
+      },
+    });
+  }
+
+  start(pod: number, data = temporaryFolder()): Promise<string> {
+    const join = async (id: string): Promise<void> => void this.joined.push(id);
+    return prepareVolume({ api: this.api, release: 'rail', pod, data, isConfigured: () => true, join });
+  }
+}
+
+async function installed(): Promise<Namespace> {
+  const space = new Namespace();
+  await space.revise();
+  return space;
+}
+
+describe('the volume of a node', () => {
+  it('gets an id only once, also after its data is deleted or the release is installed again', async () => {
+    const space = await installed();
+    const data = temporaryFolder();
+    expect([await space.start(1, data), await space.start(1, data)]).toEqual(['n2', 'n2']);
+    expect((await readNodeRecord(space.api, 'rail'))?.nodes[1]).not.toHaveProperty('initial');
+    await space.revise();
+    await expect(space.start(1)).rejects.toEqual(reason('NODE_DIRECTORY_MISSING'));
+    rmSync(join(data, 'n2'), { recursive: true });
+    await expect(space.start(1, data)).rejects.toEqual(reason('NODE_DIRECTORY_MISSING'));
+  });
+
+  it('is the only one with its id, if two start at once', async () => {
+    const space = await installed();
+    const volumes = [temporaryFolder(), temporaryFolder()];
+    await Promise.allSettled(volumes.map((data) => space.start(0, data)));
+    expect(volumes.filter((data) => existsSync(join(data, 'n1')))).toHaveLength(1);
+  });
+
+  it('continues after a crash between its writes, which admits no other volume', async () => {
+    const space = await installed();
+    const data = temporaryFolder();
+    space.writesLeft = 1;
+    await expect(space.start(0, data)).rejects.toThrow('killed');
+    space.writesLeft = Number.POSITIVE_INFINITY;
+    await expect(space.start(0)).rejects.toEqual(reason('NODE_DIRECTORY_MISSING'));
+    expect(await space.start(0, data)).toBe('n1');
+  });
+
+  it('joins under a new id, once its node is declared lost', async () => {
+    const space = await installed();
+    await space.start(1);
+    await space.revise({ lost: ['n2'] });
+    await space.revise({ lost: ['n2'] });
+    expect(await space.start(1)).toBe('n2-2');
+    expect(space).toMatchObject({ decommissioned: ['n2'], joined: ['n2-2'] });
+  });
+});
+
+describe('a revision of the release', () => {
+  it.each([0, 1, 2])('can be repeated if its first Job died after %i writes', async (writes) => {
+    const space = new Namespace();
+    space.writesLeft = writes;
+    await expect(space.revise()).rejects.toThrow('killed');
+    space.writesLeft = Number.POSITIVE_INFINITY;
+    const { clusterId } = await space.revise();
+    expect((await readNodeRecord(space.api, 'rail'))?.clusterId).toBe(clusterId);
+    expect(await space.start(0)).toBe('n1');
+  });
+
+  it.each(['rail-authority', 'rail-record'])('creates no new cluster after the loss of %s', async (name) => {
+    const space = await installed();
+    await space.start(0);
+    space.secrets.delete(name);
+    await expect(space.revise()).rejects.toEqual(reason('NOT_FOUND'));
+    expect(space.secrets.has(name)).toBe(false);
+  });
+
+  it('restarts no node while one is missing, unless that is overridden', async () => {
+    const space = await installed();
+    space.ready = ['rail-1', 'rail-2'];
+    await expect(space.revise({ template: 'second' })).rejects.toEqual(reason('WOULD_STOP_SALES'));
+    await space.revise({ template: 'second', checksRestart: false });
+    await space.revise({ count: 4 });
+  });
+
+  it('drops no node that is a member', async () => {
+    const space = await installed();
+    const before = new Map(space.secrets);
+    await expect(space.revise({ count: 2 })).rejects.toThrow('n3 is not decommissioned');
+    expect(space.secrets).toEqual(before);
+  });
+});

@@ -1,0 +1,107 @@
+/**
+ * Gives a node's volume its data directory, in the init container of its pod. An id goes to at most one volume, because a second, empty
+ * volume would vote without the sales that the first has acknowledged.
+ *
+ * The volume first claims the id in the record, then gets its data, and then deletes that data from the record. Each step can be
+ * repeated after a crash, and the node starts only after the last.
+ */
+import { randomUUID } from 'node:crypto';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { readIfThere, writeDurably } from '../../../server/main/durable-file.js';
+import { CommandFailed } from '../../../text/command-failed.js';
+import { clusterIn, placeDirectory } from '../../deploy/install/node-data.js';
+import type { Kubernetes } from './api.js';
+import { missingRecord, type RecordedNode, readNodeRecord, updateNodeRecord } from './node-record.js';
+
+export interface VolumeOptions {
+  readonly api: Kubernetes;
+  readonly release: string;
+  readonly pod: number;
+  /** The mount point of the volume. */
+  readonly data: string;
+  /** Whether the pod's cluster file lists the node. A changed Secret takes about a minute to reach a pod. */
+  readonly isConfigured: (id: string) => boolean;
+  readonly join: (id: string, token: string) => Promise<void>;
+}
+
+/** @returns the node's id  @throws CommandFailed if the node must not start yet */
+export async function prepareVolume(options: VolumeOptions): Promise<string> {
+  const { api, release, pod, data } = options;
+  const record = await readNodeRecord(api, release);
+  if (record === undefined) throw missingRecord(release);
+  const id = record.nodes[pod]?.id;
+  if (id === undefined)
+    throw new CommandFailed(
+      'NODE_NOT_FOUND',
+      `pod ${pod} is no node of this cluster, which has ${record.nodes.length}`,
+      {
+        next: 'undo kubectl scale, and add nodes with helm upgrade and the value nodes.count',
+      },
+    );
+  if (!options.isConfigured(id))
+    throw new CommandFailed('NOT_FOUND', `the files of ${id} have not reached this pod yet`, {
+      next: 'wait for about a minute',
+    });
+  const update = async (change: (node: RecordedNode) => RecordedNode): Promise<RecordedNode> => {
+    const { nodes } = await updateNodeRecord(api, release, (now) => {
+      if (now === undefined) throw missingRecord(release);
+      if (now.nodes[pod]?.id !== id) throw new CommandFailed('NODE_REMOVED', `${id} has just been replaced`);
+      return { ...now, nodes: now.nodes.map((node, at) => (at === pod ? change(node) : node)) };
+    });
+    return nodes[pod]!;
+  };
+
+  const directory = join(data, id);
+  const present = await clusterIn(directory);
+  if (present !== undefined && present !== record.clusterId)
+    throw new CommandFailed(
+      'WRONG_CLUSTER',
+      `the volume has the data of cluster ${present}, but the Secrets are those of ${record.clusterId}`,
+      {
+        next: "restore that cluster's Secrets, or give the pod its own volume",
+      },
+    );
+  const volume = nameOfVolume(data);
+  if (present === undefined) {
+    const node = await update((each) => {
+      if ((each.volume ?? volume) !== volume || (each.initial ?? each.token) === undefined)
+        throw lostVolume(id, release);
+      return { ...each, volume };
+    });
+    if (node.token !== undefined) await options.join(id, node.token);
+    else await installFiles(directory, node.initial ?? {});
+  }
+  await update(({ joins }) => ({ id, joins, volume }));
+  return id;
+}
+
+function nameOfVolume(data: string): string {
+  const path = join(data, 'volume-name');
+  if (readIfThere(path) === undefined) writeDurably(path, randomUUID());
+  return readIfThere(path) ?? '';
+}
+
+async function installFiles(directory: string, files: Readonly<Record<string, string>>): Promise<void> {
+  const partial = `${directory}.partial`;
+  rmSync(partial, { recursive: true, force: true });
+  for (const [name, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(partial, name)), { recursive: true, mode: 0o700 });
+    writeFileSync(join(partial, name), content, { encoding: 'base64', mode: 0o600 });
+  }
+  await placeDirectory(partial, directory);
+}
+
+const lostVolume = (id: string, release: string): CommandFailed =>
+  new CommandFailed(
+    'NODE_DIRECTORY_MISSING',
+    `${id} has started before, and this volume lacks its data. It does not start again, because it has lost its votes and the sales that it acknowledged.`,
+    {
+      next: [
+        'choose one of these',
+        "  - the old volume still exists: bind the pod's claim to it again",
+        `  - the data is lost: helm upgrade ${release} CHART --reuse-values --set 'nodes.lost={${id}}'`,
+        '  - most nodes have lost their data: follow docs/kubernetes.md#after-the-loss-of-a-volume',
+      ].join('\n'),
+    },
+  );

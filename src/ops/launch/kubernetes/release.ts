@@ -1,0 +1,49 @@
+/** The description of a revision that the chart passes to its Job, in deploy/chart/templates/hooks.yaml. */
+import { z } from 'zod';
+import { UsageError } from '../../../text/usage-error.js';
+
+export const RELEASE_VARIABLE = 'RAILKV_RELEASE';
+
+const shape = z.object({
+  name: z.string(),
+  /** The DNS name of the nodes' headless Service. */
+  domain: z.string(),
+  count: z.int().min(1),
+  lost: z.array(z.string()),
+  /** The hash of the nodes' pod template. */
+  template: z.string(),
+  /** Whether a change of the template is refused while a node is missing. */
+  checksRestart: z.boolean(),
+  renews: z.boolean(),
+  /** The cluster file without its nodes. */
+  file: z.record(z.string(), z.unknown()),
+});
+
+export type Release = Readonly<z.infer<typeof shape>>;
+
+export function readRelease(text: string | undefined): Release {
+  try {
+    return shape.parse(JSON.parse(text ?? ''));
+  } catch {
+    throw new UsageError(
+      `${RELEASE_VARIABLE} does not describe a release`,
+      'use the chart of the same version as the image',
+    );
+  }
+}
+
+export const nodeSelector = ({ name }: Release): string =>
+  `app.kubernetes.io/instance=${name},app.kubernetes.io/component=node`;
+
+/** Returns the entry of a pod's node in the cluster file. Each pod counts as a machine. */
+export function nodeEntry({ name, domain }: Release, id: string, pod: number) {
+  const host = `${name}-${pod}.${domain}`;
+  return {
+    id,
+    host: `node-${pod}`,
+    peer: `${host}:7101`,
+    client: `${host}:7201`,
+    http: '0.0.0.0:7301',
+    listen: '0.0.0.0',
+  };
+}

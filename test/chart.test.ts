@@ -1,0 +1,84 @@
+/** Lints and renders the Helm chart. `npm run kubernetes` installs it. */
+import { execFileSync } from 'node:child_process';
+import { describe, expect, it } from 'vitest';
+import { type parse, parseAllDocuments } from 'yaml';
+import { projectRoot } from './cluster/project-root.js';
+import { lacksProgram } from './prerequisites.js';
+
+const IMAGE = ['--set', 'image.repository=localhost/railkv,image.tag=a'];
+const SAMPLE = ['--values', 'deploy/chart/sample-values.yaml'];
+const EVERYTHING = [
+  ...SAMPLE,
+  ...[
+    '--set',
+    'ingress.enabled=true,prometheus.enabled=true',
+    '--set-file',
+    'prometheus.rules=deploy/alerts.yaml',
+  ],
+  ...['--set', 'config.web.publicUrl=https://tickets.example.com,config.web.trustedProxies={10.0.0.0/8}'],
+];
+
+type Rendered = ReturnType<typeof parse>;
+
+const helm = (...args: string[]) =>
+  execFileSync('helm', args, { cwd: projectRoot, encoding: 'utf8', stdio: 'pipe' });
+const render = (...args: string[]): Rendered[] =>
+  parseAllDocuments(helm('template', 'rail', 'deploy/chart', ...IMAGE, ...args)).flatMap(
+    (each) => each.toJS() ?? [],
+  );
+const named = (objects: Rendered[], kind: string) =>
+  objects
+    .filter((each) => each.kind === kind)
+    .map((each) => each.metadata.name)
+    .sort();
+const nodesOf = (objects: Rendered[]) =>
+  objects.find(({ kind, metadata }) => kind === 'StatefulSet' && metadata.name === 'rail');
+
+describe.skipIf(lacksProgram('command -v helm'))('the Helm chart', () => {
+  it.each([[[]], [SAMPLE], [EVERYTHING]])('passes helm lint with %j', (values) => {
+    expect(helm('lint', '--strict', 'deploy/chart', ...IMAGE, ...values)).toContain('0 chart(s) failed');
+  });
+
+  it('runs three nodes on separate machines, and the console, with the image alone', () => {
+    const objects = render();
+    expect(named(objects, 'StatefulSet')).toEqual(['rail']);
+    expect(named(objects, 'Deployment')).toEqual(['rail-admin', 'rail-console']);
+    const { replicas, template } = nodesOf(objects).spec;
+    expect(replicas).toBe(3);
+    expect(
+      template.spec.affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution,
+    ).toHaveLength(1);
+  });
+
+  it('uses the rollout probe only for readiness, which takes no node or service process out of DNS', () => {
+    const objects = render(...SAMPLE);
+    const [node] = nodesOf(objects).spec.template.spec.containers;
+    const paths = [node.readinessProbe, node.startupProbe, node.livenessProbe].map(
+      ({ httpGet }) => httpGet.path,
+    );
+    expect(paths).toEqual(['/rolloutz', '/healthz', '/healthz']);
+    const headless = objects.filter(
+      ({ spec }) => spec?.clusterIP === 'None' && spec.publishNotReadyAddresses,
+    );
+    expect(named(headless, 'Service')).toEqual(['rail', 'rail-services']);
+  });
+
+  it('renders no Secret, and lets no account delete anything', () => {
+    const objects = render(...EVERYTHING);
+    expect(named(objects, 'Secret')).toEqual([]);
+    expect(objects.flatMap(({ rules = [] }) => rules.flatMap(({ verbs }: Rendered) => verbs))).not.toContain(
+      'delete',
+    );
+    for (const kind of ['Ingress', 'PodMonitor', 'PrometheusRule'])
+      expect(named(objects, kind)).toEqual(['rail']);
+  });
+
+  it('restarts no node for a new node, a replacement or a renewal', () => {
+    const changed = render('--set', 'nodes.count=5,nodes.lost={n2},certificates.renew=true');
+    expect(nodesOf(changed).spec.template).toEqual(nodesOf(render()).spec.template);
+  });
+
+  it.each(['image.tag=', 'nodes.cuont=5', 'nodes.count=0'])('refuses %s', (value) => {
+    expect(() => render('--set', value)).toThrow(/schema/);
+  });
+});
