@@ -56,6 +56,10 @@ async function startSale(space: Namespace, step: Step) {
     await space.upgrade(`${SAMPLE} --wait`);
     assert.equal(JSON.parse(await space.run('railkv sales -o json')).sales, 'paid');
   });
+  await step('a ticket with the CLI', async () => {
+    const journey = "--train G105 --from 'Beijing South' --to 'Shanghai Hongqiao' --date +4d";
+    assert.match(await space.run(`railkv buy ${journey} --class second --passenger P1`), /^sold +CNY/);
+  });
   const token = (await space.run('railkv cert token searcher --role agency --dir certs')).trim();
   const secret = await space.run(
     `kubectl get secret ${RELEASE}-authority -o jsonpath='{.data.bank\\.secret}' | base64 -d`,

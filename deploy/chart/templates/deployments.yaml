@@ -5,7 +5,12 @@
 {{- $sites := dict "console" 7501 }}
 {{- if $sells }}{{ $_ := set $sites "staff" 7503 }}{{ end }}
 {{- $all := list (merge (dict "name" "console" "args" (prepend $web "console") "resources" $others "ports" $sites) $gateway) }}
-{{- $all = append $all (dict "name" "admin" "args" (list "admin") "resources" $others "env" (dict "RAILKV_CERT" "certs/operator.crt")) }}
+{{- $env := dict "RAILKV_CERT" "certs/operator.crt" }}
+{{- $bank := (urlParse .Values.sandboxBank.publicUrl).host }}
+{{- if and .Values.sandboxBank.enabled (contains ":" $bank) }}
+{{- $_ := set $env "RAILKV_ADDRESS_MAP" (printf "%s=%s-bank.%s:7600" $bank .Release.Name (include "railkv.domain" .)) }}
+{{- end }}
+{{- $all = append $all (dict "name" "admin" "args" (list "admin") "resources" $others "env" $env) }}
 {{- if $sells }}
 {{- $shop := dict "name" "shop" "args" (prepend $web "shop") "resources" .Values.shop.resources "count" .Values.shop.count "ports" (dict "shop" 7500) }}
 {{- $all = append $all (merge $shop $gateway) }}
