@@ -50,7 +50,6 @@ export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, () 
     start: async () => (await import('./commands/start/start.js')).addStart,
     deploy: async () => (await import('./commands/deploy/deploy.js')).addDeploy,
     install: async () => (await import('./commands/deploy/install.js')).addInstall,
-    kubernetes: async () => (await import('./commands/deploy/kubernetes.js')).addKubernetes,
     init: async () => (await import('./commands/init.js')).addInit,
     cert: async () => (await import('./commands/cert/cert.js')).addCert,
     config: async () => (await import('./commands/config/config.js')).addConfig,
@@ -73,6 +72,7 @@ export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, () 
     operator: async () => (await import('./commands/operator/operator.js')).addOperator,
     maintenance: async () => (await import('./commands/maintenance.js')).addMaintenance,
     level: async () => (await import('./commands/level.js')).addLevel,
+    kubernetes: async () => (await import('./commands/deploy/kubernetes.js')).addKubernetes,
   },
   'Back up, repair': {
     backup: async () => (await import('./commands/backup/backup.js')).addBackup,
