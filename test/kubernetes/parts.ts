@@ -122,7 +122,7 @@ async function sale(space: Namespace, step: Step): Promise<void> {
   });
   await selling('a growth to five nodes, with renewed certificates', async () => {
     const certificate = (): Promise<string> =>
-      space.run(`kubectl exec ${RELEASE}-1 -c node -- cat /etc/railkv/certs/n2.crt`);
+      space.run(`kubectl exec ${RELEASE}-1 -c node -- cat /etc/railkv/certs/n2.peer.crt`);
     const before = await certificate();
     await withoutRestart(space, async () => {
       await space.upgrade('--set nodes.count=5,certificates.renew=true --wait');
