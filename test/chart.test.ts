@@ -78,6 +78,30 @@ describe.skipIf(lacksProgram('command -v helm'))('the Helm chart', () => {
     expect(nodesOf(changed).spec.template).toEqual(nodesOf(render()).spec.template);
   });
 
+  it('lets every other pod, including the Jobs, run on tainted machines', () => {
+    const objects = render(
+      ...SAMPLE,
+      '--set',
+      'others.tolerations[0].key=rail,others.nodeSelector.pool=rail',
+    );
+    const others = objects.filter((each) => each.spec?.template && each !== nodesOf(objects));
+    expect(named(others, 'Job')).toHaveLength(3);
+    for (const { spec } of others)
+      expect(spec.template.spec).toMatchObject({
+        tolerations: [{ key: 'rail' }],
+        nodeSelector: { pool: 'rail' },
+      });
+  });
+
+  it('keeps a numeric namespace a string', () => {
+    const subjects = render('--namespace', '2027').flatMap(({ subjects = [] }) => subjects);
+    expect(subjects.map(({ namespace }) => namespace)).toEqual(['2027', '2027']);
+  });
+
+  it.each(['rail.prod', '1rail', 'on', 'a'.repeat(41)])('refuses the release name %s', (name) => {
+    expect(() => helm('template', name, 'deploy/chart', ...IMAGE)).toThrow(/name of the release/);
+  });
+
   it.each(['image.tag=', 'nodes.cuont=5', 'nodes.count=0'])('refuses %s', (value) => {
     expect(() => render('--set', value)).toThrow(/schema/);
   });

@@ -42,6 +42,9 @@ shop:
 # The resources of each other pod: the console with the staff site, the timetable's import, the sandbox bank, the Jobs and the pod `admin`.
 others:
   resources: { requests: { cpu: 50m, memory: 256Mi }, limits: { memory: 1Gi } }
+  # These two apply to every pod except the nodes, so also to the services and the shop.
+  nodeSelector: {}
+  tolerations: []
 
 # Keeps a timetable on sale, as deploy.timetable does: { feed: /files/gtfs.zip, days: 14, layout: /files/layout.yaml, options: [] }
 timetable: {}

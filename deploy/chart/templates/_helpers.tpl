@@ -60,6 +60,12 @@ imagePullSecrets:
 {{- end }}
 {{- end }}
 
+{{/* The machines on which a pod that is no node may run. */}}
+{{- define "railkv.placement" -}}
+nodeSelector: {{ .Values.others.nodeSelector | default dict | toJson }}
+tolerations: {{ .Values.others.tolerations | default list | toJson }}
+{{- end }}
+
 {{- define "railkv.container" -}}
 image: "{{ .Values.image.repository }}:{{ .Values.image.tag }}"
 imagePullPolicy: {{ .Values.image.pullPolicy }}
@@ -89,6 +95,7 @@ metadata:
     railkv/config: {{ omit $file "cluster" | toJson | sha256sum }}
 spec:
   {{- include "railkv.pod" $root | nindent 2 }}
+  {{- include "railkv.placement" $root | nindent 2 }}
   automountServiceAccountToken: false
   topologySpreadConstraints:
     - maxSkew: 1

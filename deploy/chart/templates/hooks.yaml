@@ -30,7 +30,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata: {{ toJson $account }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $account.name }} }
-subjects: [{ kind: ServiceAccount, name: {{ $account.name }}, namespace: {{ .Release.Namespace }} }]
+subjects: [{ kind: ServiceAccount, name: {{ $account.name }}, namespace: {{ .Release.Namespace | quote }} }]
 {{- $release := dict "name" $name "domain" (printf "%s.%s" $name (include "railkv.domain" .)) "count" (int .Values.nodes.count) "lost" .Values.nodes.lost }}
 {{- $_ := set $release "template" (include "railkv.nodePod" . | sha256sum) }}
 {{- $_ = set $release "renews" .Values.certificates.renew }}
@@ -55,6 +55,7 @@ spec:
       labels: {{- include "railkv.labels" (list $ "hook") | nindent 8 }}
     spec:
       {{- include "railkv.pod" $ | nindent 6 }}
+      {{- include "railkv.placement" $ | nindent 6 }}
       serviceAccountName: {{ $account.name }}
       restartPolicy: Never
       containers:

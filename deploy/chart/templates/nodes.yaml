@@ -1,5 +1,9 @@
 {{- $name := .Release.Name }}
 {{- if gt (len $name) 40 }}{{ fail "the name of the release is too long for the names of its pods: use at most 40 characters" }}{{ end }}
+{{- /* Helm allows more names than a Service does, and YAML reads a name such as "on" as a boolean. */}}
+{{- if not (and (regexMatch "^[a-z][-a-z0-9]*$" $name) (kindIs "string" (first (fromYamlArray (printf "[%s]" $name))))) }}
+{{- fail (printf "%q cannot be the name of the release: use a name such as rail, which begins with a letter, has no dot, and is not a YAML keyword" $name) }}
+{{- end }}
 {{- $labels := include "railkv.labels" (list . "node") }}
 {{- $pod := include "railkv.nodePod" . }}
 # Readiness only paces a rolling update. The nodes must reach each other before they are ready, and clients choose their node themselves.
@@ -64,4 +68,4 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata: { name: {{ $name }}-node }
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}-node }
-subjects: [{ kind: ServiceAccount, name: {{ $name }}-node, namespace: {{ .Release.Namespace }} }]
+subjects: [{ kind: ServiceAccount, name: {{ $name }}-node, namespace: {{ .Release.Namespace | quote }} }]
