@@ -281,7 +281,11 @@ export const PLACEMENT_OPERATIONS = {
 export const PLACEMENT = { ...PLACEMENT_CATALOGUE, ...PLACEMENT_OPERATIONS } as const;
 
 export const ADMIN = {
-  nodeStatus: unary('Admin/NodeStatus', pb.NodeStatusRequest, pb.NodeStatusResponse, INSPECTS),
+  // The payment service finds the possible losses of a recovery in the nodes' status.
+  nodeStatus: unary('Admin/NodeStatus', pb.NodeStatusRequest, pb.NodeStatusResponse, {
+    ...INSPECTS,
+    roles: [...WATCHERS, 'service'],
+  }),
   // It returns every row, including passenger data.
   scanReplica: serverStream('Admin/ScanReplica', pb.ScanReplicaRequest, pb.SnapshotChunk, ADMINISTERS),
   changeGroup: unary('Admin/ChangeGroup', pb.ChangeGroupRequest, pb.ChangeGroupResponse, ADMINISTERS),

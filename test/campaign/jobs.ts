@@ -188,7 +188,7 @@ export function jobsOf(commit: string, options: JobOptions): Job[] {
       ['deploy/', 'compose', '.dockerignore', 'docs/containers', 'test/containers/', 'test/hosts/'],
       lacking(missingForContainers(baseImage)),
     ),
-    ...['sale', 'volumes'].map((part) =>
+    ...['sale', 'volumes', 'recovery'].map((part) =>
       job(
         `kubernetes/${part}`,
         `node dist/test/kubernetes/main.js ${part} --context ${shellWord(context ?? '')} ${image ? `--image ${shellWord(image)}` : ''}`,

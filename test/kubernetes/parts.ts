@@ -9,8 +9,10 @@ const SAMPLE = `--values ${CHART}/sample-values.yaml`;
 /** Only the values that three nodes need to fit on one small machine. */
 const SMALL =
   '--set acceptDataLoss=true,nodes.resources.requests.cpu=150m,nodes.resources.requests.memory=512Mi';
+const BUY =
+  "railkv buy --train G105 --from 'Beijing South' --to 'Shanghai Hongqiao' --date +4d --class second --passenger";
 const UNINSTALL = `helm uninstall ${RELEASE} --wait
-  kubectl wait --for delete pod --selector app.kubernetes.io/name=railkv --timeout 5m`;
+  kubectl wait --for delete pod --selector 'app.kubernetes.io/name=railkv,app.kubernetes.io/component!=hook' --timeout 5m`;
 
 async function loseVolumes(space: Namespace, pods: readonly number[]): Promise<void> {
   const names = pods.map((pod) => `${RELEASE}-${pod}`);
@@ -57,8 +59,7 @@ async function startSale(space: Namespace, step: Step) {
     assert.equal(JSON.parse(await space.run('railkv sales -o json')).sales, 'paid');
   });
   await step('a ticket with the CLI', async () => {
-    const journey = "--train G105 --from 'Beijing South' --to 'Shanghai Hongqiao' --date +4d";
-    assert.match(await space.run(`railkv buy ${journey} --class second --passenger P1`), /^sold +CNY/);
+    assert.match(await space.run(`${BUY} P1`), /^sold +CNY/);
   });
   const token = (await space.run('railkv cert token searcher --role agency --dir certs')).trim();
   const secret = await space.run(
@@ -170,4 +171,25 @@ async function volumes(space: Namespace, step: Step): Promise<void> {
   });
 }
 
-export const PARTS = { sale, volumes };
+async function recovery(space: Namespace, step: Step): Promise<void> {
+  await step('the sample railway', async () => {
+    await space.install(`${SAMPLE} --wait`);
+    await space.waitFor('a ticket', () => space.run(`${BUY} P1`));
+  });
+  await step('a recovery from two lost volumes', async () => {
+    await loseVolumes(space, [1, 2]);
+    await expectRefusal(space, [1, 2]);
+    await space.waitFor('a plan', () => space.run('railkv recover plan --lost n2,n3'));
+    await space.run('railkv recover apply recovery-plan-1.json --yes');
+    await space.upgrade("--set 'nodes.lost={n2,n3}' --wait");
+    await space.ready(3);
+  });
+  await step('a reconciliation, after which tickets are sold again', async () => {
+    await assert.rejects(space.run(`${BUY} P2`), /SALE_CLOSED/);
+    await space.run('railkv payments reconcile');
+    assert.match(await space.run(`${BUY} P3`), /^sold +CNY/);
+    await space.waitFor('a status without problems', () => space.run('railkv status'));
+  });
+}
+
+export const PARTS = { sale, volumes, recovery };

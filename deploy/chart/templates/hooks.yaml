@@ -48,6 +48,7 @@ metadata:
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
     helm.sh/hook-output-log-policy: hook-failed
 spec:
+  ttlSecondsAfterFinished: 86400
   # A refusal is final, whereas the last step may have to wait for the nodes.
   backoffLimit: {{ if eq (index . 1) "finish" }}5{{ else }}0{{ end }}
   template:

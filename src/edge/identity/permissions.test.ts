@@ -5,7 +5,7 @@ import type { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { lineKey, plainKey } from '../../proto/keys.js';
 import { type CallerRole, ROLES } from '../../proto/principal.js';
-import { CLIENT_SERVICES, KV, ORDER_SERVICES, PEER, RPCS, TICKETS } from '../../proto/services.js';
+import { ADMIN, CLIENT_SERVICES, KV, ORDER_SERVICES, PEER, RPCS, TICKETS } from '../../proto/services.js';
 import { plainKeyRange, plainPrefixRange } from '../../rules/cluster/changes.js';
 import { fieldOf } from '../admission/command-kind.js';
 import { authoriseCall, authoriseCommand, authoriseKey, authoriseRange } from './permissions.js';
@@ -50,6 +50,11 @@ describe('the permission tables', () => {
       for (const { path } of Object.values(methods)) expect(mayCall('operator', path), path).toBe(true);
     expect(mayCall('reader', TICKETS.executeStream.path)).toBe(false);
     expect(mayCall('reader', TICKETS.getOrder.path)).toBe(false);
+  });
+
+  it('let the payment service find and end the possible losses of a recovery', () => {
+    for (const { path } of [ADMIN.nodeStatus, ADMIN.endLoss])
+      expect(mayCall('service', path), path).toBe(true);
   });
 
   it('let every role but keys find a train, and a railway publish but not buy', () => {
