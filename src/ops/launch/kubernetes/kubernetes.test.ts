@@ -142,6 +142,14 @@ describe('a revision of the release', () => {
     await space.revise({ count: 4 });
   });
 
+  it('refers to the values if the configuration is invalid', async () => {
+    const revision = new Namespace().revise({ file: { cluster: { name: 'rail', replicas: 'many' } } });
+    await expect(revision).rejects.toMatchObject({
+      message: expect.not.stringContaining('values.yaml'),
+      next: expect.stringContaining("the chart's values"),
+    });
+  });
+
   it('drops no node that is a member', async () => {
     const space = await installed();
     const before = new Map(space.secrets);

@@ -9,6 +9,7 @@ import type { RailkvClient } from '../../../client/index.js';
 import { salesToWire } from '../../../proto/placement-names.js';
 import { NODE_RECORD_FORMAT } from '../../../proto/versions.js';
 import { CommandFailed } from '../../../text/command-failed.js';
+import { UsageError } from '../../../text/usage-error.js';
 import { filesIn } from '../../deploy/folder-files.js';
 import { initialDataOf } from '../../deploy/machine-manifest.js';
 import { makeToken } from '../../deploy/pki/authority.js';
@@ -70,6 +71,13 @@ export async function prepareRelease(parts: ReleaseParts): Promise<DeployReport>
       sharesFiles: true,
     },
     confirmReplacing: async () => {},
+  }).catch((error: unknown) => {
+    if (!(error instanceof UsageError)) throw error;
+    // The file exists only in this Job.
+    throw new UsageError(
+      error.message.replaceAll(file, 'config'),
+      error.next.replaceAll(file, "the chart's values"),
+    );
   });
   const { clusterId, bootstrap } = readRecord(authority)!;
 
