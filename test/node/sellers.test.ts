@@ -274,3 +274,25 @@ describe('a buyer', () => {
     expect(await look('o-1', ALICE)).toBe('held');
   });
 });
+
+describe('a buyer', () => {
+  it('gets no free ticket after a crash that follows the change to the mode paid', async () => {
+    await onSale();
+    await cluster.run(120_000); // the checkpoint of group 0 has the mode open
+    const { services } = await cluster.waitForLeader(0);
+    await cluster.finish(
+      services.operations.setSettings(
+        { id: 'olga', role: 'operator' },
+        { settings: { sales: pb.SalesMode.SALES_MODE_PAID } },
+        Infinity,
+      ),
+    );
+    await cluster.run(200);
+    const nodes = cluster.live();
+    for (const node of nodes) node.kill();
+    await cluster.finish(Promise.all(nodes.map((node) => node.start())));
+    await cluster.until(() => nodes.every((node) => node.replica(group) !== undefined), 'the replicas run');
+    nodes[0]!.replica(group)!.campaign();
+    expect(reasonOf(await hold('o-1', ALICE))).toBe('PAYMENT_REQUIRED');
+  });
+});

@@ -39,6 +39,8 @@ export interface AgentNode extends PlacementNode {
   readonly registry: { has(group: GroupId): boolean; open(group: GroupId): HostedReplica };
   /** Connects to the nodes that the view lists. */
   readonly neighbours: { follow(view: PlacementView): void };
+  readonly checkpoints: { writeOut(replica: HostedReplica): Promise<void> };
+  readonly disk: { readonly mayCompact: boolean };
 }
 
 const isNew = ({ epoch }: PlacedGroup): boolean => compareEpochs(epoch, FIRST_EPOCH) === 'same';
@@ -52,6 +54,7 @@ export class PlacementAgent {
   #first: string | undefined;
   #pullAgain = false;
   #syncedRevision = 0;
+  #sales: PlacementView['sales'] | undefined;
   readonly #creating = new Map<GroupId, Promise<void>>();
   #stopped = false;
 
@@ -67,7 +70,17 @@ export class PlacementAgent {
   applied({ bootstrapped, view }: PlacementMachine): void {
     if (!bootstrapped || view.revision < this.#pulled.revision) return;
     this.node.view = view;
+    this.#storeSalesMode(view);
     if (view.revision > this.#syncedRevision) this.#sync(view.groupsOn(this.node.config.nodeId));
+  }
+
+  /** After a crash, the node has the sales mode of its last checkpoint until group 0 has a leader, so an old one would give tickets away. */
+  #storeSalesMode({ sales }: PlacementView): void {
+    const { placement, checkpoints, disk } = this.node;
+    this.#sales ??= sales;
+    if (sales === this.#sales || placement === undefined || !disk.mayCompact) return;
+    this.#sales = sales;
+    void checkpoints.writeOut(placement);
   }
 
   /** Called when the local replica of group 0 closes. Its view is kept, and is updated by pulling from then on. */
