@@ -22,6 +22,8 @@ x-stateless: &stateless
   <<: *container
   tmpfs: [/var/lib/railkv]
   volumes: ['site:/site']
+  # No load balancer has to notice a shutdown, so Ctrl-C need not wait.
+  environment: { RAILKV_SHUTDOWN_DELAY: 0s }
 
 services:
   # This container runs `railkv deploy`, prints the links, and stays for your commands. Only it has the CAs' keys.
