@@ -104,7 +104,7 @@ async function compose(reader: Reader, step: Step): Promise<void> {
   await step('an image of the next release', async () => {
     const next = `FROM ${IMAGE}\\nUSER 0\\nRUN cd /opt/railkv && npm pkg set version=99.0.0\\nUSER 10001\\n`;
     await reader.run(`mkdir ../next && printf '${next}' > ../next/Containerfile
-      podman build --isolation chroot --format docker -t ${IMAGE} ../next && docker compose up -d`);
+      podman build --pull=never --isolation chroot --format docker -t ${IMAGE} ../next && docker compose up -d`);
     await eventually('the new version', async () =>
       (await nodes()).every(({ version }) => version === '99.0.0'),
     );
