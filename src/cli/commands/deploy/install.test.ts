@@ -188,7 +188,7 @@ case $1 in
 esac
 `;
 
-/** Installs a machine, and then stands in for its nodes, which respond to a probe with the file of its name, or else with 404. */
+/** Installs a machine with fake nodes. A fake node serves each probe from the file with that name, and returns 404 if there is none. */
 async function running() {
   const machine = await deployed();
   const { site, addresses, install } = machine;
