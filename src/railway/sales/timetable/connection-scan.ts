@@ -3,18 +3,19 @@
  * Algorithm (Dibbelt, Pajor, Strasser and Wagner, 2018).
  *
  * Round k scans the hops from the latest to the earliest, and computes for each station its *profile*: the best ways from there to the
- * destination with at most k changes. A passenger who alights continues with a profile of round k - 1.
+ * destination with at most k changes. A passenger who alights continues with a profile of round k - 1. Each round computes the
+ * origin's profile first, because its arrivals bound the much larger scan for the other stations.
  */
 
 import type { PlannedLeg } from '../../../client/itineraries/leg-check.js';
 import { addDays, daysAround } from '../../../rules/dates.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { msToReach, timesAfter } from '../rules/transfer-rules.js';
-import { CLOSED, type DayIndex } from './day-index.js';
+import type { DayIndex } from './day-index.js';
 import { passedOver } from './end-stops.js';
-import { afterOneRide, hopsBetween } from './hop-selection.js';
+import { HopSelection, type Start } from './hop-selection.js';
 import type { Transfer } from './network.js';
-import { type Obstacles, OpenRides, type Party, type Restriction, SOME } from './open-rides.js';
+import { NONE, type Obstacles, OpenRides, type Party, type Restriction, SOME } from './open-rides.js';
 
 export interface ScanQuery extends Obstacles {
   /** Station codes. */
@@ -56,8 +57,23 @@ interface Boarding {
 /** Both the departures and the arrivals of a profile fall strictly. */
 type Profile = Boarding[];
 
+/** The ways to the destination after a change. The lists are by station. */
+interface Onward {
+  readonly profiles: readonly (Profile | undefined)[];
+  /**
+   * All boardings at the stations of `dependsOnTrain`, latest first. A profile is not enough there, because a passenger may be unable to
+   * change to its best train.
+   */
+  readonly boardings: readonly (readonly Boarding[] | undefined)[];
+  /** The least time from an arrival to the destination. */
+  readonly leastS: Int32Array;
+}
+
 /** Later than any time of an index. It is an integer, because Infinity would slow the arithmetic of the scan. */
 const NEVER_S = 2 ** 29;
+/** The bound while no itinerary is known. A station from which the destination is never reached does not meet it. */
+const LATEST_S = NEVER_S - 1;
+const NO_BOARDINGS: readonly Boarding[] = [];
 /** The most scans that one search spends on itineraries that board a run twice. See `optimalItineraries`. */
 const SCANS_MAX = 15;
 
@@ -119,17 +135,17 @@ function optimalItineraries(index: DayIndex, query: ScanQuery, party: Party | un
 function optimalBoardings(index: DayIndex, query: ScanQuery, rides: OpenRides): Boarding[] {
   const scan = new Scan(index, query, rides);
   const found: Boarding[] = [];
-  let onward: readonly Profile[] = index.network.transfers.map(() => []);
+  let onward = scan.onwardOf([], []);
   let withFewerChanges: Profile = [];
   for (let changes = 0; changes <= query.changes; changes += 1) {
-    const { origin, stations } = scan.round(onward, withFewerChanges, query.changes - changes);
+    const origin = scan.fromOrigin(onward, withFewerChanges);
     for (const boarding of origin.slice(Math.max(0, positionFrom(origin, index.dayEndS)))) {
       const { departureS, exit } = boarding;
       if (1_000 * (exit.arrivalS - departureS) > index.network.rules.longestJourney) continue;
       if ((firstFrom(withFewerChanges, departureS)?.exit.arrivalS ?? Infinity) > exit.arrivalS)
         found.push(boarding);
     }
-    onward = stations;
+    if (changes < query.changes) onward = scan.fromStations(onward, origin, query.changes - changes);
     withFewerChanges = origin;
   }
   return found;
@@ -155,91 +171,138 @@ function unbeaten(found: readonly Leg[][]): Leg[][] {
 }
 
 class Scan {
+  /** The departures from the origin's stations, latest first. */
+  readonly #departures: { readonly hop: number; readonly at: number; readonly run: number }[] = [];
   /** Flags by station number. */
-  readonly #isOrigin: Uint8Array;
   readonly #isDestination: Uint8Array;
   /** Flags by hop. */
-  readonly #skipsOrigin: Uint8Array | undefined;
   readonly #skipsDestination: Uint8Array | undefined;
-  /**
-   * All boardings of the previous round at the stations of `dependsOnTrain`, latest first. A profile is not enough there, because a
-   * passenger may be unable to change to its best train.
-   */
-  #boardings: readonly (readonly Boarding[] | undefined)[] = [];
+  /** The best exit of each run during a pass over the hops. */
+  readonly #exits: (Exit | undefined)[];
 
   constructor(
     private readonly index: DayIndex,
     query: ScanQuery,
     private readonly rides: OpenRides,
   ) {
-    const { network } = index;
-    const flags = (codes: readonly string[]): Uint8Array => {
-      const set = new Uint8Array(network.numbers.size);
-      for (const number of codes.map((code) => network.numbers.get(code)))
-        if (number !== undefined) set[number] = 1;
-      return set;
-    };
-    this.#isOrigin = flags(query.from);
-    this.#isDestination = flags(query.to);
-    this.#skipsOrigin = passedOver(index, 'from', query.from, query.fromRanks);
+    const { network, byRun, byStation } = index;
+    const numbersOf = (codes: readonly string[]): Set<number> =>
+      new Set(codes.flatMap((code) => network.numbers.get(code) ?? []));
+    const skipsOrigin = passedOver(index, 'from', query.from, query.fromRanks);
+    for (const station of numbersOf(query.from))
+      for (let next = byStation.starts[station]!; next < byStation.starts[station + 1]!; next += 1) {
+        const at = byStation.at[next]!;
+        const run = byStation.run[next]!;
+        const hop = byRun.hops[at]!;
+        if (rides.ofRun[run] !== NONE && skipsOrigin?.[hop] !== 1) this.#departures.push({ hop, at, run });
+      }
+    if (query.from.length > 1) this.#departures.sort((a, b) => a.hop - b.hop);
+    this.#isDestination = new Uint8Array(network.numbers.size);
+    for (const station of numbersOf(query.to)) this.#isDestination[station] = 1;
     this.#skipsDestination = passedOver(index, 'to', query.to, query.toRanks);
+    this.#exits = new Array<Exit | undefined>(index.runs.length).fill(undefined);
   }
 
   /**
-   * @param onward The profiles of the previous round, by station.
-   * @param known The origin's profile of the previous round. A passenger on a hop has left the origin before that hop, and on the index's
-   *   date. A change after the hop is therefore useless if it arrives later than the next known itinerary.
-   * @param ridesBefore The most rides before a boarding of this round. No later round reads the profile of a station beyond their reach.
-   * @returns The profile of each station, and the joint profile of the origin's stations.
+   * Returns the joint profile of the origin's stations.
+   * @param known The origin's profile of the previous round.
    */
-  round(
-    onward: readonly Profile[],
-    known: Profile,
-    ridesBefore: number,
-  ): { origin: Profile; stations: Profile[] } {
-    const { network, runs, departureS, arrivalS, from, to, run, stop, dayEndS } = this.index;
-    const { ofRun } = this.rides;
+  fromOrigin(onward: Onward, known: Profile): Profile {
+    const selection = new HopSelection(this.index, this.rides.ofRun, onward.leastS);
+    selection.addStarts(this.#starts(known));
     const origin: Profile = [];
-    const stations = network.transfers.map((): Profile => []);
-    const exits = new Array<Exit | undefined>(runs.length).fill(undefined);
-    const boardings = stations.map((_, at): Boarding[] | undefined =>
-      network.dependsOnTrain[at] ? [] : undefined,
-    );
-    const allExits = new Map<number, ExitList>();
-    const boards = this.#reachable(ridesBefore);
-    const { alights, leastS } = this.#leadingOn(onward);
-    let boundS = firstFrom(known, dayEndS)?.exit.arrivalS ?? NEVER_S;
+    for (const boarding of this.#boardings(selection, onward, known)) extend(origin, boarding);
+    return origin;
+  }
+
+  /**
+   * Returns the profiles of the stations, as far as a later round can use them to improve on the origin's profile.
+   * @param ridesBefore The most rides before a boarding of this round.
+   */
+  fromStations(onward: Onward, origin: Profile, ridesBefore: number): Onward {
+    const { network, from, dayEndS } = this.index;
+    const selection = new HopSelection(this.index, this.rides.ofRun, onward.leastS);
+    if (ridesBefore === 1) selection.addChanges(this.#starts(origin));
+    else selection.addAll(firstFrom(origin, dayEndS)?.exit.arrivalS ?? LATEST_S);
+    const profiles = new Array<Profile | undefined>(network.numbers.size).fill(undefined);
+    const boardings = profiles.slice();
+    for (const boarding of this.#boardings(selection, onward, origin)) {
+      const station = from[boarding.hop]!;
+      profiles[station] ??= [];
+      extend(profiles[station], boarding);
+      if (network.dependsOnTrain[station] === 0) continue;
+      boardings[station] ??= [];
+      boardings[station].push(boarding);
+    }
+    return this.onwardOf(profiles, boardings);
+  }
+
+  onwardOf(profiles: Onward['profiles'], boardings: Onward['boardings']): Onward {
+    const { transfers } = this.index.network;
+    const leastS = new Int32Array(transfers.length).fill(NEVER_S);
+    const fastestS = leastS.slice();
+    for (let station = 0; station < profiles.length; station += 1)
+      for (const { departureS, exit } of profiles[station] ?? NO_BOARDINGS)
+        fastestS[station] = Math.min(fastestS[station]!, exit.arrivalS - departureS);
+    for (let station = 0; station < transfers.length; station += 1)
+      if (this.#isDestination[station] === 1) leastS[station] = 0;
+      else if (profiles.length > 0)
+        for (const { to, neededS } of transfers[station]!)
+          leastS[station] = Math.min(leastS[station]!, neededS + fastestS[to]!);
+    return { profiles, boardings, leastS };
+  }
+
+  /** Bounds each departure from the origin by the next known itinerary. A departure after the date matters only if it beats all others. */
+  #starts(known: Profile): Start[] {
+    const { departureS, dayEndS } = this.index;
+    const starts: Start[] = [];
+    let boundS = firstFrom(known, dayEndS)?.exit.arrivalS ?? LATEST_S;
     let next = 0;
-    const hops = hopsBetween(this.index, ofRun, boards, alights, boundS);
-    for (let at = 0; at < hops.length; at += 1) {
-      const hop = hops[at]!;
+    for (const { hop, at, run } of this.#departures) {
+      for (; next < known.length && known[next]!.departureS >= departureS[hop]!; next += 1)
+        boundS = Math.min(boundS, known[next]!.exit.arrivalS);
+      if (departureS[hop]! <= boundS) starts.push({ at, run, boundS });
+    }
+    return starts;
+  }
+
+  /**
+   * Returns the selected boardings with their best exits, latest first.
+   * @param known A profile of the origin. A passenger on a hop has left the origin before that hop, and on the index's date. A change
+   *   after the hop is therefore useless if it arrives later than the next known itinerary.
+   */
+  #boardings({ events }: HopSelection, onward: Onward, known: Profile): Boarding[] {
+    const { departureS, arrivalS, to, run, stop, dayEndS } = this.index;
+    const { ofRun } = this.rides;
+    const exits = this.#exits;
+    const allExits = new Map<number, ExitList>();
+    const boardings: Boarding[] = [];
+    let boundS = firstFrom(known, dayEndS)?.exit.arrivalS ?? LATEST_S;
+    let next = 0;
+    for (let at = 0; at < events.length; at += 1) {
+      const hop = events[at]! >>> 1;
       const train = run[hop]!;
       for (; next < known.length && known[next]!.departureS >= departureS[hop]!; next += 1)
         boundS = Math.min(boundS, known[next]!.exit.arrivalS);
-      const end = to[hop]!;
       const isPartlyFull = ofRun[train] === SOME;
-      if (isPartlyFull) exits[train] = undefined;
-      if (end !== CLOSED && this.#isDestination[end] === 1 && this.#skipsDestination?.[hop] !== 1)
-        exits[train] = { hop, arrivalS: arrivalS[hop]!, moves: 0, transferS: 0, next: undefined };
-      else if (
-        end !== CLOSED &&
-        arrivalS[hop]! + leastS[end]! <= Math.min(boundS, exits[train]?.arrivalS ?? NEVER_S)
-      )
-        exits[train] = this.#bestExit(hop, exits[train], onward);
       let exit = exits[train];
-      if (isPartlyFull && exit !== undefined && exit.arrivalS <= boundS)
+      if (events[at]! % 2 === 1) {
+        if (isPartlyFull) exit = this.#bestOpenExit(train, stop[hop]!, allExits.get(train));
+        if (exit !== undefined && exit.arrivalS <= boundS)
+          boardings.push({ hop, departureS: departureS[hop]!, exit });
+        continue;
+      }
+      const end = to[hop]!;
+      if (this.#isDestination[end] === 1 && this.#skipsDestination?.[hop] !== 1)
+        exit = { hop, arrivalS: arrivalS[hop]!, moves: 0, transferS: 0, next: undefined };
+      else if (arrivalS[hop]! + onward.leastS[end]! <= Math.min(boundS, exit?.arrivalS ?? NEVER_S))
+        exit = this.#bestExit(hop, exit, onward);
+      if (!isPartlyFull) exits[train] = exit;
+      else if (exit !== undefined && exit.arrivalS <= boundS)
         allExits.set(train, { exit, toStop: stop[hop]! + 1, later: allExits.get(train) });
-      const start = from[hop]!;
-      if (start === CLOSED || boards[start] === 0) continue;
-      if (isPartlyFull) exit = this.#bestOpenExit(train, stop[hop]!, allExits.get(train));
-      if (exit === undefined || exit.arrivalS > boundS) continue;
-      extend(stations[start]!, hop, departureS[hop]!, exit);
-      boardings[start]?.push({ hop, departureS: departureS[hop]!, exit });
-      if (this.#isOrigin[start] === 1 && this.#skipsOrigin?.[hop] !== 1)
-        extend(origin, hop, departureS[hop]!, exit);
     }
-    this.#boardings = boardings;
-    return { origin, stations };
+    for (let at = 0; at < events.length; at += 1) exits[run[events[at]! >>> 1]!] = undefined;
+    return boardings;
   }
 
   /** Returns the best exit that ends an open ride from a stop. A tie goes to the earlier exit. */
@@ -253,46 +316,21 @@ class Scan {
     return best;
   }
 
-  /** Two rides reach nearly every station, so those stations are not computed. */
-  #reachable(rides: number): Uint8Array {
-    if (rides === 0) return this.#isOrigin;
-    return rides === 1
-      ? afterOneRide(this.index, this.rides.ofRun, this.#isOrigin)
-      : this.#isOrigin.slice().fill(1);
-  }
-
-  /** Returns the stations at which alighting is useful, and for each the least time to the destination after a change there. */
-  #leadingOn(onward: readonly Profile[]): { alights: Uint8Array; leastS: Int32Array } {
-    const { transfers } = this.index.network;
-    const alights = this.#isDestination.slice();
-    const fastestS = new Int32Array(alights.length).fill(NEVER_S);
-    const leastS = fastestS.slice();
-    for (let station = 0; station < alights.length; station += 1)
-      for (const { departureS, exit } of onward[station]!)
-        fastestS[station] = Math.min(fastestS[station]!, exit.arrivalS - departureS);
-    for (let station = 0; station < alights.length; station += 1) {
-      for (const { to, neededS } of transfers[station]!)
-        leastS[station] = Math.min(leastS[station]!, neededS + fastestS[to]!);
-      if (leastS[station]! < NEVER_S) alights[station] = 1;
-    }
-    return { alights, leastS };
-  }
-
   /** Compares staying on the run with changing after this hop. A tie goes to the change, so that no passenger rides out and back. */
-  #bestExit(hop: number, staying: Exit | undefined, onward: readonly Profile[]): Exit | undefined {
+  #bestExit(hop: number, staying: Exit | undefined, onward: Onward): Exit | undefined {
     const { network, to, run } = this.index;
     const alightsS = this.index.arrivalS[hop]! + this.rides.lateS[run[hop]!]!;
     let best = staying;
     for (const transfer of network.transfers[to[hop]!]!) {
       let transferS = transfer.neededS;
-      let next = firstFrom(onward[transfer.to]!, alightsS + transferS);
+      let next = firstFrom(onward.profiles[transfer.to] ?? NO_BOARDINGS, alightsS + transferS);
       if (
         next !== undefined &&
         network.dependsOnTrain[transfer.to] === 1 &&
         (transfer.byTrain !== undefined || run[next.hop] === run[hop]) &&
         next.exit.arrivalS <= (best?.arrivalS ?? NEVER_S)
       )
-        [next, transferS] = this.#changeByTrain(run[hop]!, alightsS, transfer);
+        [next, transferS] = this.#changeByTrain(run[hop]!, alightsS, transfer, onward);
       if (next === undefined) continue;
       const { arrivalS } = next.exit;
       const moves = next.exit.moves + (transfer.to === to[hop] ? 0 : 1);
@@ -311,11 +349,12 @@ class Scan {
     train: number,
     alightsS: number,
     { to: station, byTrain, neededS: usualS }: Transfer,
+    onward: Onward,
   ): [Boarding | undefined, number] {
     const { runs, run } = this.index;
     const { schedule, date } = runs[train]!;
     const times = byTrain && timesAfter(byTrain, { line: schedule.line, train: schedule.train, date });
-    const boardings = this.#boardings[station] ?? [];
+    const boardings = onward.boardings[station] ?? NO_BOARDINGS;
     let found: [Boarding | undefined, number] = [undefined, 0];
     for (let at = positionFrom(boardings, alightsS); at >= 0; at -= 1) {
       const next = boardings[at]!;
@@ -333,17 +372,17 @@ class Scan {
 }
 
 /** Adds a boarding that departs no later than all others of the profile, unless one of them arrives as early. */
-function extend(profile: Profile, hop: number, departureS: number, exit: Exit): void {
+function extend(profile: Profile, boarding: Boarding): void {
   if (profile.length > 0) {
     const earliest = profile[profile.length - 1]!;
-    if (earliest.exit.arrivalS <= exit.arrivalS) return;
-    if (earliest.departureS === departureS) profile.pop();
+    if (earliest.exit.arrivalS <= boarding.exit.arrivalS) return;
+    if (earliest.departureS === boarding.departureS) profile.pop();
   }
-  profile.push({ hop, departureS, exit });
+  profile.push(boarding);
 }
 
 /** Returns the first boarding at or after a time, which is also the one that arrives first. */
-function firstFrom(profile: Profile, timeS: number): Boarding | undefined {
+function firstFrom(profile: readonly Boarding[], timeS: number): Boarding | undefined {
   const at = positionFrom(profile, timeS);
   return at < 0 ? undefined : profile[at];
 }

@@ -33,13 +33,15 @@ export interface DayIndex {
   /** The index of the hop's first stop in its run. */
   readonly stop: Int32Array;
   /** The hops again, run by run in order of travel. Those of run r begin at `starts[r]`, and `hops` has their positions above. */
-  readonly byRun: Readonly<Record<'starts' | 'from' | 'to' | 'hops', Int32Array>>;
+  readonly byRun: Readonly<Record<'starts' | 'from' | 'to' | 'arrivalS' | 'hops', Int32Array>>;
+  /** The departures, station by station and latest first. Those of station s begin at `starts[s]`, and `at` has their positions in `byRun`. */
+  readonly byStation: Readonly<Record<'starts' | 'departureS' | 'run' | 'at', Int32Array>>;
   /** The runs that call at each station. */
   readonly calling: readonly Int32Array[];
 }
 
 /** The estimated size in memory. */
-export const bytesOf = ({ runs, run }: DayIndex): number => 2_048 + 80 * runs.length + 10 * run.byteLength;
+export const bytesOf = ({ runs, run }: DayIndex): number => 2_048 + 80 * runs.length + 14 * run.byteLength;
 
 export function buildDayIndex(network: Network, date: string): DayIndex {
   const { schedules } = network.timetable;
@@ -84,6 +86,12 @@ export function buildDayIndex(network: Network, date: string): DayIndex {
   const column = (values: readonly number[]): Int32Array => order.map((hop) => values[hop]!);
   const positions = new Int32Array(order.length);
   for (let at = 0; at < order.length; at += 1) positions[order[at]!] = at;
+  const departures = network.transfers.map((): number[] => []);
+  for (const at of order) if (hops.from[at] !== CLOSED) departures[hops.from[at]!]!.push(at);
+  const stationStarts = [0];
+  for (const { length } of departures) stationStarts.push(stationStarts.at(-1)! + length);
+  const stationOrder = new Int32Array(stationStarts.at(-1)!);
+  for (const [station, each] of departures.entries()) stationOrder.set(each, stationStarts[station]);
   return {
     network,
     date,
@@ -99,7 +107,14 @@ export function buildDayIndex(network: Network, date: string): DayIndex {
       starts: new Int32Array(starts),
       from: new Int32Array(hops.from),
       to: new Int32Array(hops.to),
+      arrivalS: new Int32Array(hops.arrivalS),
       hops: positions,
+    },
+    byStation: {
+      starts: new Int32Array(stationStarts),
+      departureS: stationOrder.map((at) => hops.departureS[at]!),
+      run: stationOrder.map((at) => hops.run[at]!),
+      at: stationOrder,
     },
     calling: calling.map((each) => new Int32Array(each)),
   };

@@ -1,73 +1,106 @@
 /**
- * Selects the hops that a round of the connection scan can use. Most runs neither start at a station that the passenger can reach, nor lead
- * to one from which the journey continues. Sets of stations are flags by station number. `open` is `OpenRides.ofRun`.
+ * Selects the boardings and alightings that a round of the connection scan needs. Most rides cannot improve the result, because the
+ * passenger cannot reach them in time, or because a known itinerary arrives first.
+ *
+ * The *bound* of a boarding is the latest useful arrival at the destination. If a known itinerary leaves at 9:00 and arrives at 11:00,
+ * the bound is 11:00 for every boarding that a passenger can only reach by leaving the origin at 9:00 or earlier.
  */
 import { CLOSED, type DayIndex } from './day-index.js';
 import { NONE } from './open-rides.js';
 
-const has = (stations: Uint8Array, station: number): boolean => station !== CLOSED && stations[station] === 1;
-
-/** Returns the stations, and those at which a passenger can board after one ride from them, whatever the times. */
-export function afterOneRide(index: DayIndex, open: Uint8Array, stations: Uint8Array): Uint8Array {
-  const { starts, from, to } = index.byRun;
-  const reached = new Uint8Array(stations.length);
-  for (const run of runsAt(index, open, stations))
-    for (let at = starts[run]!, isAboard = false; at < starts[run + 1]!; at += 1) {
-      isAboard ||= has(stations, from[at]!);
-      if (isAboard && to[at] !== CLOSED) reached[to[at]!] = 1;
-    }
-  const onward = stations.slice();
-  for (let station = 0; station < reached.length; station += 1)
-    if (reached[station] === 1)
-      for (const transfer of index.network.transfers[station]!) onward[transfer.to] = 1;
-  return onward;
+/** A departure from the origin. */
+export interface Start {
+  /** The position in `DayIndex.byRun`. */
+  readonly at: number;
+  readonly run: number;
+  readonly boundS: number;
 }
 
-/** Returns the hops that begin or end a ride from one set of stations to the other, in the index's order. Rides after `untilS` are left out. */
-export function hopsBetween(
-  index: DayIndex,
-  open: Uint8Array,
-  boards: Uint8Array,
-  alights: Uint8Array,
-  untilS: number,
-): number[] {
-  const { starts, from, to, hops } = index.byRun;
-  const bits = new Int32Array((hops.length + 31) >>> 5);
-  for (const run of runsAt(
-    index,
-    open,
-    callsAt(index, boards) < callsAt(index, alights) ? boards : alights,
-  )) {
-    let first = starts[run]!;
-    let last = starts[run + 1]! - 1;
-    if (first > last || index.departureS[hops[first]!]! > untilS) continue;
-    while (first <= last && !has(boards, from[first]!)) first += 1;
-    while (first <= last && !has(alights, to[last]!)) last -= 1;
-    for (let at = first; at <= last; at += 1)
-      if (has(boards, from[at]!) || has(alights, to[at]!)) bits[hops[at]! >>> 5]! |= 1 << hops[at]!;
+/** The boardings of a run must be added in the order of falling bounds, so that each of its hops is examined only once. */
+export class HopSelection {
+  /** One bit for each value of `events`. */
+  readonly #bits: Int32Array;
+  /** By run, counted from its last hop: the number of examined hops, and the number of hops from the last selected alighting, or 0. */
+  readonly #examined: Uint16Array;
+  readonly #lastAlighting: Uint16Array;
+
+  /**
+   * @param open See `OpenRides.ofRun`.
+   * @param leastS The least time from an arrival at each station to the destination.
+   */
+  constructor(
+    private readonly index: DayIndex,
+    private readonly open: Uint8Array,
+    private readonly leastS: Int32Array,
+  ) {
+    this.#bits = new Int32Array((index.run.length + 15) >>> 4);
+    this.#examined = new Uint16Array(index.runs.length);
+    this.#lastAlighting = new Uint16Array(index.runs.length);
   }
-  const selected: number[] = [];
-  for (let word = 0; word < bits.length; word += 1)
-    for (let rest = bits[word]!; rest !== 0; rest &= rest - 1)
-      selected.push(32 * word + 31 - Math.clz32(rest & -rest));
-  return selected;
-}
 
-function callsAt({ calling }: DayIndex, stations: Uint8Array): number {
-  let calls = 0;
-  for (let station = 0; station < stations.length; station += 1)
-    calls += stations[station]! * calling[station]!.length;
-  return calls;
-}
-
-function runsAt({ runs, calling }: DayIndex, open: Uint8Array, stations: Uint8Array): number[] {
-  const isCalling = new Uint8Array(runs.length);
-  for (let station = 0; station < stations.length; station += 1) {
-    const here = calling[station]!;
-    if (stations[station] === 1) for (let at = 0; at < here.length; at += 1) isCalling[here[at]!] = 1;
+  /** The selection in the index's order: `2 * hop` for alighting after a hop, and `2 * hop + 1` for boarding before it. */
+  get events(): number[] {
+    const bits = this.#bits;
+    const events: number[] = [];
+    for (let word = 0; word < bits.length; word += 1)
+      for (let rest = bits[word]!; rest !== 0; rest &= rest - 1)
+        events.push(32 * word + 31 - Math.clz32(rest & -rest));
+    return events;
   }
-  const found: number[] = [];
-  for (let run = 0; run < isCalling.length; run += 1)
-    if (isCalling[run] === 1 && open[run] !== NONE) found.push(run);
-  return found;
+
+  /** Selects first rides. @param starts Latest first. */
+  addStarts(starts: readonly Start[]): void {
+    for (const { at, run, boundS } of starts) this.#add(at, run, boundS);
+  }
+
+  /** Selects the rides to which a passenger can change after a first ride. @param starts Latest first. */
+  addChanges(starts: readonly Start[]): void {
+    const { byRun, byStation, network } = this.index;
+    // A station's departures before its cursor have been added for a later start, whose bound is at least as late.
+    const cursors = byStation.starts.slice();
+    for (const { at: first, run, boundS } of starts)
+      for (let at = first; at < byRun.starts[run + 1]! && byRun.arrivalS[at]! <= boundS; at += 1) {
+        if (byRun.to[at] === CLOSED) continue;
+        for (const { to, neededS } of network.transfers[byRun.to[at]!]!) {
+          const readyS = byRun.arrivalS[at]! + neededS;
+          const end = byStation.starts[to + 1]!;
+          let next = cursors[to]!;
+          for (; next < end && byStation.departureS[next]! >= readyS; next += 1)
+            if (byStation.departureS[next]! <= boundS)
+              this.#add(byStation.at[next]!, byStation.run[next]!, boundS);
+          cursors[to] = next;
+        }
+      }
+  }
+
+  /** Selects rides from any station, because two rides reach nearly every station. */
+  addAll(boundS: number): void {
+    const { byRun, calling } = this.index;
+    for (let station = 0; station < calling.length; station += 1)
+      if (this.leastS[station]! <= boundS)
+        for (const run of calling[station]!)
+          for (let at = byRun.starts[run]!; at < byRun.starts[run + 1]!; at += 1)
+            if (byRun.from[at] !== CLOSED) this.#add(at, run, boundS);
+  }
+
+  /** Selects the alightings after a boarding that may meet its bound, and the boarding if there are any. */
+  #add(first: number, run: number, boundS: number): void {
+    if (this.open[run] === NONE) return;
+    const { starts, to, arrivalS, hops } = this.index.byRun;
+    const end = starts[run + 1]!;
+    const examinedFrom = end - this.#examined[run]!;
+    let last = this.#lastAlighting[run]!;
+    for (let at = first; at < examinedFrom && arrivalS[at]! <= boundS; at += 1)
+      if (to[at] !== CLOSED && arrivalS[at]! + this.leastS[to[at]!]! <= boundS) {
+        this.#select(2 * hops[at]!);
+        if (last === 0 || end - at < last) last = end - at;
+      }
+    if (first < examinedFrom) this.#examined[run] = end - first;
+    this.#lastAlighting[run] = last;
+    if (last > 0 && last <= end - first) this.#select(2 * hops[first]! + 1);
+  }
+
+  #select(event: number): void {
+    this.#bits[event >>> 5]! |= 1 << event;
+  }
 }
