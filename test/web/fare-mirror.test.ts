@@ -21,6 +21,7 @@ import { RunPlans } from '../../src/railway/services/orders/run-plans.js';
 import type { Tariff } from '../../src/railway/services/orders/tariff.js';
 import type { Gateway } from '../../src/railway/web/gateway.js';
 import { FareMirror, type PricedRun } from '../../src/railway/web/search/fare-mirror.js';
+import { RunChanges } from '../../src/railway/web/search/run-changes.js';
 import { addDays } from '../../src/rules/dates.js';
 
 const DATES = Array.from({ length: 20 }, (_, at) => addDays('2030-01-01', at));
@@ -51,11 +52,14 @@ class Scene {
   readonly clock = new VirtualClock();
   readonly runs = ['hill', 'lake'].flatMap((line) => DATES.map((date) => runOf(line, date)));
   readonly counts = { asked: 0, sent: 0, computed: 0, runReads: 0, walks: 0 };
-  readonly mirror = new FareMirror({
-    railkv: { itineraries: { fareTables: (runs: FareTableQuery[]) => this.#ask(runs) } },
-    clock: this.clock,
-    log: silentLogger,
-  } as unknown as Gateway);
+  readonly mirror = new FareMirror(
+    {
+      railkv: { itineraries: { fareTables: (runs: FareTableQuery[]) => this.#ask(runs) } },
+      clock: this.clock,
+      log: silentLogger,
+    } as unknown as Gateway,
+    new RunChanges(),
+  );
   services: Service[] = [];
   lineDown = '';
   away = new RailkvError('SERVICES_AWAY', 'no services');

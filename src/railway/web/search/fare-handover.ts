@@ -3,6 +3,7 @@ import type { FollowedDate, FollowedDates } from './followed-dates.js';
 import type { FollowedGroup } from './followed-group.js';
 import type { LineGroups } from './line-groups.js';
 import type { LiveRun } from './line-runs.js';
+import type { RunChanges } from './run-changes.js';
 
 interface Handover {
   readonly line: string;
@@ -18,6 +19,7 @@ export class FareHandover {
   constructor(
     private readonly groups: LineGroups,
     private readonly dates: FollowedDates,
+    private readonly changes: RunChanges,
   ) {}
 
   /** Call it in the turn in which the lines were assigned to groups, so that no search sees a run without its fares. */
@@ -41,7 +43,9 @@ export class FareHandover {
       dates.delete(followed);
       for (const live of groups.flatMap(({ lines }) => lines.get(line)?.on(followed.date) ?? [])) {
         const before = live.fares ? undefined : old.lines.get(line)?.run(live.run.train, followed.date);
-        if (before !== undefined && pricedPlan(before) === pricedPlan(live)) live.fares = before.fares;
+        if (before === undefined || pricedPlan(before) !== pricedPlan(live)) continue;
+        live.fares = before.fares;
+        this.changes.add(live.run);
       }
     }
   }

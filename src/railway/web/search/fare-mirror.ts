@@ -16,6 +16,7 @@ import { FARE_TABLES_MAX, SCHEDULED_FARE_TABLES_MAX } from '../../../rules/train
 import type { TransferRules } from '../../sales/rules/transfer-rules.js';
 import type { Gateway } from '../gateway.js';
 import { editionOf, FareIssuers } from './fare-issuers.js';
+import type { RunChanges } from './run-changes.js';
 
 const CHECK_MS = 1_000;
 const CHECK_CALL = { timeoutMs: 2_000 } as const;
@@ -80,7 +81,10 @@ export class FareMirror {
   #tableBytes = 0;
   #usedBytes = 0;
 
-  constructor(private readonly gateway: Pick<Gateway, 'railkv' | 'clock' | 'log'>) {}
+  constructor(
+    private readonly gateway: Pick<Gateway, 'railkv' | 'clock' | 'log'>,
+    private readonly changes: RunChanges,
+  ) {}
 
   /**
    * `current` means that every run has been asked for. A run whose line does not respond may still lack its table. `unsupported` means
@@ -251,6 +255,7 @@ export class FareMirror {
         continue;
       }
       run.fares = fares.edition === edition ? fares : { ...fares, edition };
+      this.changes.add(run.run);
       this.#byHash.set(hash, run.fares);
       this.#bySchedule.set(run.state.schedule, run.fares);
       this.#retries.delete(run);

@@ -5,6 +5,7 @@ import { DAY_MS } from '../../../rules/dates.js';
 import type { TimetableCache } from '../../sales/timetable/timetable-cache.js';
 import type { FollowedDate, FollowedDates } from './followed-dates.js';
 import { LineRuns } from './line-runs.js';
+import type { RunChanges } from './run-changes.js';
 
 /** Seat counts are shown, with their age, for this long after the last complete poll. */
 export const SHOWN_MS_MAX = 30_000;
@@ -13,6 +14,7 @@ const FAILING_MS = 10_000;
 const PRICING_MS = 500;
 
 export interface MirrorEvents {
+  readonly changes: RunChanges;
   /** A run was loaded, published or amended, and so has no fares. */
   runAdded(date: string): void;
   /** A poll has shown a change of the lines, the stations or the trains that run. */
@@ -171,6 +173,7 @@ export class FollowedGroup {
     this.loading.delete(followed);
     this.loaded.delete(followed);
     for (const runs of this.lines.values()) runs.dropDate(followed.date);
+    this.context.changes.addAll();
   }
 
   /** @returns False if the run's schedule is unknown. */
@@ -183,6 +186,7 @@ export class FollowedGroup {
     const update = this.#line(state.run.line).update(state, ({ run, schedule }) =>
       context.timetables.schedule(run.line, run.train, schedule),
     );
+    context.changes.add(state.run);
     if (update === 'new-plan') context.runAdded(date.date);
     if (update !== 'stored' && !context.timetables.agreesWith(state)) context.timetableChanged();
     return update !== 'unknown-schedule';

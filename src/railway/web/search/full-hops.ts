@@ -2,19 +2,19 @@
  * Gives the connection scan the largest party that can book each ride, so that a search plans once however many trains are full.
  * The values may lag behind the view. That cannot cause a wrong journey, because `LegCheck` checks every planned leg against the view.
  */
-import type { RunAvailability, TrainSchedule, TripFares } from '../../../client/index.js';
+import type { RunAvailability, RunKey, TrainSchedule, TripFares } from '../../../client/index.js';
 import { hasFare } from '../../../client/itineraries/leg-check.js';
+import { append } from '../../../env/lists.js';
 import { PASSENGERS_MAX } from '../../../rules/orders/passenger-choices.js';
 import { pairAt, TABLE_STOPS_MAX } from '../../../rules/trains/stop-pairs.js';
 import type { DayIndex } from '../../sales/timetable/day-index.js';
 import type { DaySeats } from '../../sales/timetable/open-rides.js';
-import type { LiveRun } from './line-runs.js';
 import type { SearchView } from './view.js';
 
-/** How often the states of a searched date's runs are compared with the known ones. */
-const COMPARE_MS = 250;
-/** How often the runs are looked up again, which is dearer. An amendment, a split and a load of a date replace their objects. */
-const LOOK_UP_MS = 2_000;
+/** The least time between two updates of a date, because each new version makes the planner's cached results useless. */
+const UPDATE_MS = 250;
+
+type Runs = Pick<SearchView, 'find' | 'changes'>;
 
 export class FullHops {
   /** The days for the searches that need fares, and for those that do not. */
@@ -23,22 +23,16 @@ export class FullHops {
   /** Versions are counted across all days, because a cached plan can outlive the index of its date. */
   #version = 0;
 
-  constructor(private readonly view: Pick<SearchView, 'find' | 'present'>) {}
+  constructor(private readonly view: Runs & Pick<SearchView, 'present'>) {}
 
   of(index: DayIndex, needsFares: boolean): DaySeats & { readonly avoidsUnpriced: boolean } {
     const days = needsFares ? this.#priced : this.#unpriced;
     const day = days.get(index) ?? new Day(index.runs, needsFares);
     const { monotonicMs: nowMs, wallMs } = this.view.present;
-    if (nowMs - day.comparedMs < COMPARE_MS) return day;
+    if (nowMs - day.updatedMs < UPDATE_MS) return day;
     days.set(index, day);
-    day.comparedMs = nowMs;
-    if (nowMs - day.lookedUpMs >= LOOK_UP_MS) {
-      day.lookedUpMs = nowMs;
-      day.live = index.runs.map(({ schedule: { line, train }, date }) =>
-        this.view.find({ line, train, date }),
-      );
-    }
-    if (day.update(wallMs)) {
+    day.updatedMs = nowMs;
+    if (day.update(this.view, wallMs)) {
       this.#version += 1;
       day.version = this.#version;
     }
@@ -49,12 +43,14 @@ export class FullHops {
 /** The lists are by position in the index. In version 0, every ride is open. */
 class Day implements DaySeats {
   version = 0;
-  comparedMs = -Infinity;
-  lookedUpMs = -Infinity;
-  live: readonly (LiveRun | undefined)[] = [];
+  updatedMs = -Infinity;
   readonly least: Uint8Array;
   readonly most: Uint8Array;
   readonly tables: (Uint8Array | undefined)[];
+  /** The position in the view's changes up to which the values are current. */
+  #position = -Infinity;
+  /** The positions of each train's runs. */
+  readonly #byTrain = new Map<string, number[]>();
   /** The state from which a run's values were computed, and the time at which its sale next opens or closes. */
   readonly #states: (RunAvailability | undefined)[];
   readonly #untilMs: Float64Array;
@@ -66,6 +62,7 @@ class Day implements DaySeats {
     private readonly runs: DayIndex['runs'],
     private readonly needsFares: boolean,
   ) {
+    for (const [at, { schedule }] of runs.entries()) append(this.#byTrain, schedule.train, at);
     this.#fares = runs.map(() => undefined);
     this.least = new Uint8Array(runs.length).fill(PASSENGERS_MAX);
     this.most = this.least.slice();
@@ -79,13 +76,17 @@ class Day implements DaySeats {
   }
 
   /** @returns True if a value has changed. Most sales change none, because they leave more seats than the largest party needs. */
-  update(wallMs: number): boolean {
+  update(view: Runs, wallMs: number): boolean {
+    const changed = view.changes.since(this.#position);
+    this.#position = view.changes.position;
     let hasChanged = false;
-    for (let at = 0; at < this.runs.length; at += 1) {
-      const state = this.live[at]?.state;
-      const fares = this.needsFares ? this.live[at]?.fares?.table : undefined;
+    for (const at of changed === undefined ? this.runs.keys() : this.#outdated(changed, wallMs)) {
+      const { schedule, date } = this.runs[at]!;
+      const live = view.find({ line: schedule.line, train: schedule.train, date });
+      const state = live?.state;
+      const fares = this.needsFares ? live?.fares?.table : undefined;
       if (state === this.#states[at] && fares === this.#fares[at] && wallMs < this.#untilMs[at]!) continue;
-      const { parties, untilMs, lacksFare } = partiesOf(this.runs[at]!.schedule, state, fares, wallMs);
+      const { parties, untilMs, lacksFare } = partiesOf(schedule, state, fares, wallMs);
       if (lacksFare) this.#withGaps.add(at);
       else this.#withGaps.delete(at);
       this.#fares[at] = fares;
@@ -94,6 +95,15 @@ class Day implements DaySeats {
       if (this.#store(at, parties)) hasChanged = true;
     }
     return hasChanged;
+  }
+
+  /** Returns the positions of the changed runs, and of the runs whose sale has opened or closed. */
+  #outdated(changed: readonly RunKey[], wallMs: number): number[] {
+    const found: number[] = [];
+    for (const { train, date } of changed)
+      for (const at of this.#byTrain.get(train) ?? []) if (this.runs[at]!.date === date) found.push(at);
+    for (let at = 0; at < this.#untilMs.length; at += 1) if (this.#untilMs[at]! <= wallMs) found.push(at);
+    return found;
   }
 
   #store(at: number, parties: Uint8Array): boolean {

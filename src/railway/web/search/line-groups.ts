@@ -9,12 +9,16 @@ import {
   prefixEnd,
 } from '../../../proto/keys.js';
 import type { FollowedGroup } from './followed-group.js';
+import type { RunChanges } from './run-changes.js';
 
 export class LineGroups {
   #byId = new Map<number, FollowedGroup>();
   readonly #byLine = new Map<string, readonly FollowedGroup[]>();
 
-  constructor(private readonly create: (route: Route) => FollowedGroup) {}
+  constructor(
+    private readonly create: (route: Route) => FollowedGroup,
+    private readonly changes: RunChanges,
+  ) {}
 
   get all(): FollowedGroup[] {
     return [...this.#byId.values()];
@@ -68,7 +72,11 @@ export class LineGroups {
       const next = covering(all, line);
       isCovered &&= next.length > 0;
       const isLoaded = next.length > 0 && next.every(({ isComplete }) => isComplete);
-      if (isLoaded || old.length === 0 || old.some(({ isTooOld }) => isTooOld)) this.#byLine.set(line, next);
+      const isReplaced =
+        old.length === 0 ? next.length > 0 : isLoaded || old.some(({ isTooOld }) => isTooOld);
+      if (!isReplaced) continue;
+      this.#byLine.set(line, next);
+      this.changes.addAll();
     }
     return isCovered;
   }

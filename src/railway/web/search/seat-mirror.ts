@@ -52,7 +52,7 @@ export class SeatMirror implements DateContents {
     private readonly events: MirrorEvents,
   ) {
     const context = { clock: gateway.clock, dates, timetables, ...events };
-    this.groups = new LineGroups((route) => new FollowedGroup(route, context));
+    this.groups = new LineGroups((route) => new FollowedGroup(route, context), events.changes);
   }
 
   /** The estimated size in memory. */

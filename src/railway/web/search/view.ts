@@ -16,6 +16,7 @@ import { type FollowedDate, FollowedDates } from './followed-dates.js';
 import { hasTables, type LineRuns, type LiveRun, TravelDate } from './line-runs.js';
 import type { Present } from './live-offer.js';
 import { ROOMS_POLL_MS, RoomMirror } from './room-mirror.js';
+import { RunChanges } from './run-changes.js';
 import { SeatMirror } from './seat-mirror.js';
 import { TimetableIndex } from './timetable-index.js';
 
@@ -47,6 +48,8 @@ export type LineState = 'loaded' | 'silent' | 'missing';
 
 export class SearchView {
   readonly fares: FareMirror;
+  /** Every change of a result of `find`, or of its state or fares. */
+  readonly changes = new RunChanges();
   /** Undefined until the timetable has been read. */
   timetable: (CachedTimetable & { readonly index: TimetableIndex }) | undefined;
   readonly rooms: RoomMirror;
@@ -70,17 +73,18 @@ export class SearchView {
     bytesMax = BYTES_DEFAULT,
   ) {
     const { railkv, clock } = gateway;
-    this.fares = new FareMirror(gateway);
+    this.fares = new FareMirror(gateway, this.changes);
     this.rooms = new RoomMirror(gateway);
     this.#timetables = new TimetableCache(railkv, gateway);
     this.#dates = new FollowedDates(clock, bytesMax);
     this.#seats = new SeatMirror(gateway, this.#dates, this.#timetables, {
+      changes: this.changes,
       runAdded: (date) => this.fares.invalidate(date),
       timetableChanged: () => {
         this.#timetableChangedMs = clock.monotonicMs();
       },
     });
-    this.#handover = new FareHandover(this.#seats.groups, this.#dates);
+    this.#handover = new FareHandover(this.#seats.groups, this.#dates, this.changes);
     const runs: DatedRuns = {
       dates: () => this.#dates.all.map(({ date }) => date),
       on: (date) => this.#runsOn(date),
