@@ -24,10 +24,10 @@ export interface Page {
   readonly status?: ContentfulStatusCode;
 }
 
-export function render(
+export async function render(
   view: View,
   { title, content, needs = [], status = 200 }: Page,
-): Response | Promise<Response> {
+): Promise<Response> {
   const { texts, language } = view;
   const { gateway } = view.shop;
   const { brand = DEFAULT_BRAND } = gateway;
@@ -58,7 +58,8 @@ ${masthead(view)}
 <footer class="footer"><div class="wrap row spread"><div class="row"><b>${brand.name[language]}</b>${links}</div><span>${texts.footer}</span></div></footer>
 </body>
 </html>`;
-  return view.context.html(page, status);
+  // Hono's adapter writes a primitive string directly, but sends the template's `String` object through a stream.
+  return await view.context.html(String(await page), status);
 }
 
 /** The Enter key presses the first button that belongs to a form. Without this button, that would be the language switch. */
