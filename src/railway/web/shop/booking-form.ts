@@ -24,8 +24,11 @@ export function kindOf(form: BookingForm): 'single' | 'itinerary' | 'waitlist' |
   return form.onward || form.back ? 'itinerary' : 'single';
 }
 
-export const formQuery = (form: BookingForm): Record<string, string> =>
-  Object.fromEntries(FORM_PARAMETERS.flatMap((name) => (form[name] ? [[name, form[name]]] : [])));
+export function formQuery(form: BookingForm): Record<string, string> {
+  const query: Record<string, string> = {};
+  for (const name of FORM_PARAMETERS) if (form[name]) query[name] = form[name];
+  return query;
+}
 
 /** Writes `OFFER.CLASS`. An offer's id has no dot. */
 export const formatRide = (ride: Ride): string => `${ride.offer}.${ride.class}`;

@@ -44,6 +44,8 @@ export class View {
   readonly format: Format;
   /** The path and query of this page after its language, such as `/orders?cursor=20`. */
   readonly here: string;
+  /** The first value of each query parameter. Hono would parse the address again for every use. */
+  readonly query: Readonly<Record<string, string | undefined>>;
   /** Undefined until the session has been read. */
   isSignedIn: boolean | undefined;
   /** True if the page has prices, and they are trial fares. */
@@ -65,6 +67,7 @@ export class View {
     this.language = isLanguage(first)
       ? first
       : (acceptedLanguage(context.req.header('accept-language')) ?? 'en');
+    this.query = context.req.query();
     this.texts = TEXTS_IN[this.language];
     this.format = FORMAT_IN[this.language];
     this.names = new Names(

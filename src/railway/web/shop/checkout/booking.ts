@@ -52,7 +52,7 @@ export async function showBooking(view: View): Promise<Response> {
   const { draft, held } = await openDraft(view, buyer);
   for (const offer of await offersOf(view, draft)) if (offer?.room) await joinEarly(view, buyer, offer.room);
   view.alerts = leftWaitNotice(view, draft);
-  return await formPage(view, buyer, draft, view.context.req.query('check') !== undefined, held);
+  return await formPage(view, buyer, draft, view.query.check !== undefined, held);
 }
 
 const formPage = (
@@ -77,7 +77,7 @@ const keptDraft = (view: View, owner: string): Draft | undefined =>
 /** Returns the draft that the form shows, with the unpaid order that it corrects. */
 async function openDraft(view: View, buyer: Buyer): Promise<{ draft: Draft; held?: BuyerOrder | undefined }> {
   const kept = keptDraft(view, buyer.name);
-  const id = view.context.req.query('change') ?? kept?.replaces;
+  const id = view.query.change ?? kept?.replaces;
   if (id === undefined) return { draft: kept ?? newDraft(view, buyer) };
   const placed = await optional(view.shop.sales.order(buyer, id));
   if (placed === undefined) return { draft: kept ?? newDraft(view, buyer) };
@@ -105,7 +105,7 @@ function newDraft(view: View, { name: owner }: Buyer): Draft {
     .of(view.context, owner)
     .find((draft) => draft.replaces === undefined && kindOf(draft) !== 'change');
   const typed = earlier?.travellers.filter((traveller) => !isBlank(traveller)) ?? [];
-  const asked = Number.parseInt(view.context.req.query('passengers') ?? '', 10) || 1;
+  const asked = Number.parseInt(view.query.passengers ?? '', 10) || 1;
   const length = Math.min(Math.max(asked, typed.length, 1), PASSENGERS_MAX);
   const travellers = Array.from({ length }, (_, at) => ({
     ...(typed[at] ?? NEW_TRAVELLER),

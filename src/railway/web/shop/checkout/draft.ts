@@ -65,10 +65,10 @@ export const errorOf = ({ reason, metadata }: Failure): RailkvError =>
 export const fareValue = (kind: string | undefined, amount: number): string => `${kind ?? ''}:${amount}`;
 
 /** The form that the request's address names. */
-export const formOf = ({ context: { req } }: View): BookingForm => ({
-  ...Object.fromEntries(FORM_PARAMETERS.map((name) => [name, req.query(name) || undefined])),
+export const formOf = ({ context: { req }, query }: View): BookingForm => ({
+  ...Object.fromEntries(FORM_PARAMETERS.map((name) => [name, query[name] || undefined])),
   offer: req.param('offer') ?? '',
-  class: req.query('class') ?? '',
+  class: query.class ?? '',
 });
 
 /** Reads the draft of a posted form. */

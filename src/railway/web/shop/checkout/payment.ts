@@ -113,7 +113,7 @@ function payment(
   const link = view.link(`/orders/${id}`);
   const timezone = timezoneOf(order);
   const canPay = money !== undefined && nowMs < payByMs;
-  const awaitsBank = money?.payment !== undefined && (!canPay || view.context.req.query('from') === 'bank');
+  const awaitsBank = money?.payment !== undefined && (!canPay || view.query.from === 'bank');
   const again = html`<a href="${link}?from=bank" data-awaits-bank>${texts.checkAgain}</a>`;
   const mail = contact?.email
     ? html`<p class="hint">${texts.mailGoesTo(contact.email)}</p>`

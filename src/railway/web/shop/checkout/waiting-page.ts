@@ -47,14 +47,14 @@ export function leftWaitNotice(view: View, draft: Draft): Html | undefined {
   const text =
     draft.pending && draft.room
       ? html`${texts.waitLeft} <a href="${draftLink(view, draft, '/wait')}">${texts.backToWait}</a>`
-      : view.context.req.query('edited') && !draft.replaces && texts.waitEdited;
+      : view.query.edited && !draft.replaces && texts.waitEdited;
   return text ? html`<div class="wrap stack alerts">${notice('warn', text)}</div>` : undefined;
 }
 
 /** Responds to the script's poll with the changing parts of the waiting page. It reads only caches and cookies, and no session. */
 export async function showStanding(view: View): Promise<Response> {
   const { context, shop } = view;
-  const { room = '', wait } = context.req.query();
+  const { room = '', wait } = view.query;
   const form = formOf(view);
   // The script of an older release ignores `data-leave`, and gets the outcome by sending its order.
   const leave = (link: string): Response | Promise<Response> =>

@@ -41,10 +41,10 @@ export async function showChange(view: View): Promise<Response> {
   ]);
   const unused = order.tickets.flatMap(({ state, checked }, at) => (state === 'sold' && !checked ? at : []));
   const chosen = unused.filter(
-    (at) => req.query('date') === undefined || req.queries('ticket')?.includes(String(at)),
+    (at) => view.query.date === undefined || req.queries('ticket')?.includes(String(at)),
   );
   const given = (name: keyof Query): string | undefined =>
-    req.query(name)?.trim().slice(0, STATION_LENGTH_MAX);
+    view.query[name]?.trim().slice(0, STATION_LENGTH_MAX);
   const query = {
     from: given('from') || view.names.stop(order.from),
     to: given('to') || view.names.stop(order.to),
@@ -60,7 +60,7 @@ export async function showChange(view: View): Promise<Response> {
       html`<label class="choice"><input type="checkbox" name="ticket" value="${at}" ${chosen.includes(at) && 'checked'}>${describeTicket(view, order.tickets[at]!)}</label>`,
   );
   // Several passengers are confirmed before any train is shown, because a link cannot follow the checkboxes without script.
-  const asksWho = unused.length > 1 && (req.query('date') === undefined || chosen.length === 0);
+  const asksWho = unused.length > 1 && (view.query.date === undefined || chosen.length === 0);
   const who = asksWho
     ? html`<fieldset><legend><h2>${texts.chooseChange}</h2></legend>${boxes}</fieldset>`
     : html`<div class="row spread"><ul>${chosen.map((at) => html`<li>${hidden('ticket', at)}${describeTicket(view, order.tickets[at]!)}</li>`)}</ul>
@@ -164,8 +164,8 @@ ${refusals.includes(texts.doesNotConnect) && notice('plain', texts.changeLastLeg
 }
 
 /** Returns the position of the page's first train: the one in the address, or else `before` trains before a time of day. */
-function startOf({ context }: View, trains: readonly PricedOffer[], time: string, before: number): number {
-  const asked = Number(context.req.query('start'));
+function startOf({ query }: View, trains: readonly PricedOffer[], time: string, before: number): number {
+  const asked = Number(query.start);
   if (Number.isInteger(asked) && asked >= 0 && asked < trains.length) return asked;
   return Math.max(0, trains.filter((train) => departureTime(train) < time).length - before);
 }

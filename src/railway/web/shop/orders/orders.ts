@@ -25,7 +25,7 @@ import { type Html, optional, type View } from '../view.js';
 
 export async function showOrders(view: View): Promise<Response> {
   const { texts, nowMs } = view;
-  const page = { cursor: view.context.req.query('cursor'), limit: ORDERS_EXAMINED };
+  const page = { cursor: view.query.cursor, limit: ORDERS_EXAMINED };
   const buyer = await view.buyer();
   const { orders: all, unanswered, next } = await view.shop.sales.orders(buyer, page);
   // For its buyer, a corrected order and its correction are one reservation.

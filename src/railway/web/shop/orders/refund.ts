@@ -148,7 +148,7 @@ async function refundPage(
   const offered = unused.length > 0 ? unused : sold;
   const travelling = everyone.flatMap((id) => offered.find(({ passengerId }) => passengerId === id) ?? []);
   const positionOf = ({ passengerId }: Ticket): string => String(everyone.indexOf(passengerId));
-  const isSubmitted = req.query('chosen') !== undefined;
+  const isSubmitted = view.query.chosen !== undefined;
   const party = travelling.filter(
     (ticket) =>
       req.queries('ticket')?.includes(positionOf(ticket)) ?? (!isSubmitted && travelling.length === 1),
@@ -156,7 +156,7 @@ async function refundPage(
   const trains = legs.filter(
     ({ id }) => req.queries('train')?.includes(id) ?? (!isSubmitted || legs.length === 1),
   );
-  const parts = req.query('choose')
+  const parts = view.query.choose
     ? []
     : partsOf(
         trains,

@@ -66,7 +66,7 @@ export async function ticketsPage(
   const hasBadge = !alert && refunded === 0 && !isMixed(order);
   const isReseated = isSold && placed.changes.some(({ kind }) => kind === 'reseated');
   const content = html`<div class="wrap narrow page stack">
-${isSold && view.context.req.query('from') === 'bank' && steps(view, 'stepTicket')}
+${isSold && view.query.from === 'bank' && steps(view, 'stepTicket')}
 <div class="row spread screen-only"><h1 class="${alert && `says-${alert.tone}`}">${title}</h1>${hasBadge && stateBadge(view, state)}</div>
 ${failure && errorNotice(view, failure)}
 ${warnings.map(({ tone, detail }) => notice(tone, detail))}${broken && itineraryCard(view, placed, journey)}

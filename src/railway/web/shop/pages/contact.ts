@@ -55,7 +55,7 @@ function contactPage(
   const options = LANGUAGES.map((each) => [each, LOCALES[each].name] as const);
   const content = html`<div class="wrap narrow page stack">
 <h1>${texts.contact}</h1>
-${view.context.req.query('saved') && notice('good', texts.saved)}
+${view.query.saved && notice('good', texts.saved)}
 <form class="card stack" method="post" action="${view.link('/contact')}">
 <p>${texts.contactIntro}</p>
 ${

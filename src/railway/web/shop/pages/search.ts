@@ -135,8 +135,8 @@ function starterList(view: View, journeys: readonly SampleJourney[]): Html {
 }
 
 /** Responds with a JSON array of the station names that fit the text typed so far. */
-export async function suggestStations({ shop, context, language }: View): Promise<Response> {
-  const text = (context.req.query('q') ?? '').trim();
+export async function suggestStations({ shop, context, language, query }: View): Promise<Response> {
+  const text = (query.q ?? '').trim();
   const isSearchable = text !== '' && text.length <= STATION_LENGTH_MAX;
   const stations = isSearchable ? (await shop.sales.catalogue.stations(text)).stations : [];
   const names = new Set(stations.map((station) => stationName(station, language)));

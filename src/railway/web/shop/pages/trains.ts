@@ -40,10 +40,9 @@ const PAGE_SIZE = 10;
 
 export async function showTrains(view: View, starters: Starters): Promise<Response> {
   await view.visitor();
-  const given = (name: string): string =>
-    (view.context.req.query(name) ?? '').trim().slice(0, STATION_LENGTH_MAX);
+  const given = (name: string): string => (view.query[name] ?? '').trim().slice(0, STATION_LENGTH_MAX);
   const journey = { from: given('from'), to: given('to'), date: given('date') };
-  const out = view.context.req.query('out');
+  const out = view.query.out;
   const query: TripQuery = {
     ...journey,
     ...(out ? { out } : given('return') && { return: given('return') }),
@@ -170,7 +169,7 @@ async function journeyList(
   const rows: Row[] = [...selected, ...selectCancelled(direct, selection)];
   if (isByDeparture) rows.sort((a, b) => departureOf(a) - departureOf(b));
   if (rows.length === 0) return false;
-  const asked = Number(view.context.req.query('start'));
+  const asked = Number(view.query.start);
   const start = Number.isInteger(asked) && asked > 0 && asked < rows.length ? asked : 0;
   const wholeDay = { ...selection, time: undefined };
   const beforeTime =
@@ -246,7 +245,7 @@ function fare(view: View, offer: PricedOffer, priced: PricedClass): Html {
     obstacleOf(view, offer, priced) ?? (seatsLeft < passengers ? texts.tooFewSeats(seatsLeft) : undefined);
   const ride = { offer: offer.id, class: priced.class };
   // A leg of a return trip cannot wait for seats.
-  const isOneWay = !view.context.req.query('return') && !view.context.req.query('out');
+  const isOneWay = !view.query.return && !view.query.out;
   if (obstacle !== undefined && isOneWay && hasWaitlist(view, offer, priced))
     return html`<a class="fare full" href="${waitlistLink(view, ride, passengers)}"><span class="unseen">${timedTrainName(offer)}</span> ${label} <span>${obstacle}</span> <u>${texts.joinWaitlist}</u></a>`;
   if (obstacle !== undefined) return html`<div class="fare">${label} <span>${obstacle}</span></div>`;

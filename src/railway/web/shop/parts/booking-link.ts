@@ -16,18 +16,24 @@ export const draftLink = (
   form: BookingForm,
   page: '' | '/wait' | '/queue' = '',
   query: Record<string, string> = {},
-): string => view.link(`/book/${encodeURIComponent(form.offer)}${page}`, { ...formQuery(form), ...query });
+): string =>
+  view.link(`/book/${encodeURIComponent(form.offer)}${page}`, Object.assign(formQuery(form), query));
 
 /** Returns the address of the step after choosing these trains in the current list. */
 export function bookingLink(view: View, rides: readonly Ride[]): string {
-  const { from = '', to = '', return: date, out, passengers = '' } = view.context.req.query();
+  const { from = '', to = '', return: date, out, passengers = '' } = view.query;
   const party = Number(passengers) > 1 ? { passengers } : {};
   if (date && !out)
     return view.link('/trains', { from: to, to: from, date, ...party, out: formatRides(rides) });
   const [first, ...onward] = out ? parseRides(out) : rides;
   return draftLink(
     view,
-    { ...first!, onward: formatRides(onward), back: out && formatRides(rides) },
+    {
+      offer: first!.offer,
+      class: first!.class,
+      onward: formatRides(onward),
+      back: out && formatRides(rides),
+    },
     '',
     party,
   );

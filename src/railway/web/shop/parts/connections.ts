@@ -51,7 +51,7 @@ function fare(view: View, legs: OfferedJourney, trains: string): Html {
   const { texts, format } = view;
   const price = lowestPrice(legs, selectionOf(view).passengers);
   if (price === undefined) return html`<div class="fare">${texts.noFare}</div>`;
-  const { out, return: back } = view.context.req.query();
+  const { out, return: back } = view.query;
   const scope = out ? texts.returnOnly : back ? texts.outwardOnly : texts.oneWay;
   const label = html`<span>${scope} · ${texts.oneAdult}</span> <b>${texts.connectionPrice(format.money(price, legs[0]!.currency))}</b>`;
   const opensMs = Math.max(

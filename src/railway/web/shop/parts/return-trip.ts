@@ -26,7 +26,7 @@ export async function returnStep(
   { from, to, date, return: returnDate, out }: TripQuery,
 ): Promise<ReturnStep | undefined> {
   const { texts, format } = view;
-  const passengers = view.context.req.query('passengers');
+  const passengers = view.query.passengers;
   const legs = await Promise.all(parseRides(out).map(({ offer }) => view.shop.sales.catalogue.offer(offer)));
   const [first, last] = [legs[0], legs.at(-1)];
   if (first === undefined || last === undefined)

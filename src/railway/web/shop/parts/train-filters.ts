@@ -16,8 +16,8 @@ const SORT_TEXTS = {
 } as const;
 
 /** A value that the form cannot send counts as the default, which the form then shows. */
-export function selectionOf({ context }: View): Selection {
-  const { time = '', sort, seats, passengers } = context.req.query();
+export function selectionOf({ query }: View): Selection {
+  const { time = '', sort, seats, passengers } = query;
   return {
     time: TIME_OF_DAY.test(time) ? time : undefined,
     sort: SORT_ORDERS.find((each) => each === sort),
