@@ -64,10 +64,9 @@ export class HopSelection {
         for (const { to, neededS } of network.transfers[byRun.to[at]!]!) {
           const readyS = byRun.arrivalS[at]! + neededS;
           const end = byStation.starts[to + 1]!;
-          let next = cursors[to]!;
+          let next = firstUntil(byStation.departureS, cursors[to]!, end, boundS);
           for (; next < end && byStation.departureS[next]! >= readyS; next += 1)
-            if (byStation.departureS[next]! <= boundS)
-              this.#add(byStation.at[next]!, byStation.run[next]!, boundS);
+            this.#add(byStation.at[next]!, byStation.run[next]!, boundS);
           cursors[to] = next;
         }
       }
@@ -103,4 +102,16 @@ export class HopSelection {
   #select(event: number): void {
     this.#bits[event >>> 5]! |= 1 << event;
   }
+}
+
+/** Returns the first position in a range of falling times whose time is at most `untilS`, or the end of the range. */
+function firstUntil(timesS: Int32Array, start: number, end: number, untilS: number): number {
+  if (start === end || timesS[start]! <= untilS) return start;
+  let [low, high] = [start + 1, end];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (timesS[middle]! > untilS) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
