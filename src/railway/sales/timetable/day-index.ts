@@ -1,6 +1,6 @@
 /**
  * The index for the searches of one date. A *hop* is the ride of one run from a stop to the next. The index has every hop that an itinerary
- * of the date can use, latest departure first, with one array for each field.
+ * of the date can use, run by run in order of travel, with one array for each field.
  */
 import type { TrainSchedule } from '../../../client/index.js';
 import { DAY_MS } from '../../../rules/dates.js';
@@ -20,6 +20,8 @@ export interface DayIndex {
   readonly network: Network;
   readonly date: string;
   readonly runs: readonly IndexedRun[];
+  /** The first hop of each run, followed by the number of hops. */
+  readonly starts: Int32Array;
   /** The times count from an arbitrary instant before the date. */
   readonly departureS: Int32Array;
   readonly arrivalS: Int32Array;
@@ -28,20 +30,16 @@ export interface DayIndex {
   /** Station numbers, or CLOSED. */
   readonly from: Int32Array;
   readonly to: Int32Array;
-  /** The position in `runs`. */
-  readonly run: Int32Array;
   /** The index of the hop's first stop in its run. */
   readonly stop: Int32Array;
-  /** The hops again, run by run in order of travel. Those of run r begin at `starts[r]`, and `hops` has their positions above. */
-  readonly byRun: Readonly<Record<'starts' | 'from' | 'to' | 'arrivalS' | 'hops', Int32Array>>;
-  /** The departures, station by station and latest first. Those of station s begin at `starts[s]`, and `at` has their positions in `byRun`. */
-  readonly byStation: Readonly<Record<'starts' | 'departureS' | 'run' | 'at', Int32Array>>;
+  /** The hops that can be boarded, station by station and latest first. Those of station s begin at `starts[s]`. */
+  readonly byStation: Readonly<Record<'starts' | 'hop' | 'run' | 'departureS', Int32Array>>;
   /** The runs that call at each station. */
   readonly calling: readonly Int32Array[];
 }
 
 /** The estimated size in memory. */
-export const bytesOf = ({ runs, run }: DayIndex): number => 2_048 + 80 * runs.length + 14 * run.byteLength;
+export const bytesOf = ({ runs, stop }: DayIndex): number => 2_048 + 80 * runs.length + 9 * stop.byteLength;
 
 export function buildDayIndex(network: Network, date: string): DayIndex {
   const { schedules } = network.timetable;
@@ -82,46 +80,42 @@ export function buildDayIndex(network: Network, date: string): DayIndex {
       runs.push({ schedule, date: dates[day]!, dayStartMs });
     }
   }
-  const order = scanOrder(hops.departureS);
-  const column = (values: readonly number[]): Int32Array => order.map((hop) => values[hop]!);
-  const positions = new Int32Array(order.length);
-  for (let at = 0; at < order.length; at += 1) positions[order[at]!] = at;
-  const departures = network.transfers.map((): number[] => []);
-  for (const at of order) if (hops.from[at] !== CLOSED) departures[hops.from[at]!]!.push(at);
-  const stationStarts = [0];
-  for (const { length } of departures) stationStarts.push(stationStarts.at(-1)! + length);
-  const stationOrder = new Int32Array(stationStarts.at(-1)!);
-  for (const [station, each] of departures.entries()) stationOrder.set(each, stationStarts[station]);
   return {
     network,
     date,
     runs,
+    starts: new Int32Array(starts),
     dayEndS: (dayEndMs - startMs) / 1_000,
-    departureS: column(hops.departureS),
-    arrivalS: column(hops.arrivalS),
-    from: column(hops.from),
-    to: column(hops.to),
-    run: column(hops.run),
-    stop: column(hops.stop),
-    byRun: {
-      starts: new Int32Array(starts),
-      from: new Int32Array(hops.from),
-      to: new Int32Array(hops.to),
-      arrivalS: new Int32Array(hops.arrivalS),
-      hops: positions,
-    },
-    byStation: {
-      starts: new Int32Array(stationStarts),
-      departureS: stationOrder.map((at) => hops.departureS[at]!),
-      run: stationOrder.map((at) => hops.run[at]!),
-      at: stationOrder,
-    },
+    departureS: new Int32Array(hops.departureS),
+    arrivalS: new Int32Array(hops.arrivalS),
+    from: new Int32Array(hops.from),
+    to: new Int32Array(hops.to),
+    stop: new Int32Array(hops.stop),
+    byStation: byStation(hops, calling.length),
     calling: calling.map((each) => new Int32Array(each)),
   };
 }
 
-/** Returns the positions of the hops, latest departure first. Hops of one run with equal times are in reverse order of travel. */
-function scanOrder(departureS: readonly number[]): Int32Array {
+function byStation(
+  { from, run, departureS }: Record<'from' | 'run' | 'departureS', readonly number[]>,
+  stations: number,
+): DayIndex['byStation'] {
+  const lists = Array.from({ length: stations }, (): number[] => []);
+  for (const hop of latestFirst(departureS)) if (from[hop] !== CLOSED) lists[from[hop]!]!.push(hop);
+  const starts = new Int32Array(stations + 1);
+  for (const [station, { length }] of lists.entries()) starts[station + 1] = starts[station]! + length;
+  const hop = new Int32Array(starts[stations]!);
+  for (const [station, hops] of lists.entries()) hop.set(hops, starts[station]);
+  return {
+    starts,
+    hop,
+    run: hop.map((each) => run[each]!),
+    departureS: hop.map((each) => departureS[each]!),
+  };
+}
+
+/** Returns the hops, latest departure first. Hops with equal times are in reverse order of the index. */
+function latestFirst(departureS: readonly number[]): Int32Array {
   const count = departureS.length;
   // Each key holds the time and the position, because sorting plain numbers is several times faster than calling a comparator.
   const keys = new Float64Array(departureS).map((timeS, hop) => timeS * count + hop);

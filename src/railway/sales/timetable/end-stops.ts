@@ -14,12 +14,12 @@ export function passedOver(
   ranks: readonly number[] = [],
 ): Uint8Array | undefined {
   if (codes.length < 2 || !ranks.some((rank) => rank > 0)) return undefined;
-  const { starts, hops, [end]: stations } = index.byRun;
+  const { starts, [end]: stations } = index;
   const rankOf = new Map(
     codes.map((code, at) => [index.network.numbers.get(code) ?? CLOSED, ranks[at] ?? 0]),
   );
   rankOf.delete(CLOSED);
-  const flags = new Uint8Array(hops.length);
+  const flags = new Uint8Array(stations.length);
   for (const run of new Set([...rankOf.keys()].flatMap((station) => [...index.calling[station]!]))) {
     const [first, last] = [starts[run]!, starts[run + 1]! - 1];
     let best = Infinity;
@@ -29,7 +29,7 @@ export function passedOver(
       // A run that has left the city may return much later, as a ring line does. Only an exact match is worth that ride.
       if (rank === undefined) {
         if (best > 0 && stations[at] !== CLOSED) best = Infinity;
-      } else if (rank > 0 && best <= rank) flags[hops[at]!] = 1;
+      } else if (rank > 0 && best <= rank) flags[at] = 1;
       else best = rank;
     }
   }

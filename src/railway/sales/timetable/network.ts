@@ -33,6 +33,8 @@ export class Network {
   readonly numbers: ReadonlyMap<string, number>;
   /** The changes after an arrival at each station. */
   readonly transfers: readonly (readonly Transfer[])[];
+  /** The changes before a departure from each station, with the least time that they need. */
+  readonly transfersTo: readonly (readonly { readonly from: number; readonly neededS: number }[])[];
   /** The stations that the rule `transfers` names and no train serves. */
   readonly unmatched: readonly string[];
   /** Flags the stations at which the departures that a passenger can reach depend on the arriving train. */
@@ -77,6 +79,10 @@ export class Network {
           : { to, neededS, byTrain: exceptions.length > 0 ? times : undefined };
       });
     });
+    const transfersTo = stations.map((): { from: number; neededS: number }[] => []);
+    for (const [from, all] of this.transfers.entries())
+      for (const { to, neededS } of all) transfersTo[to]!.push({ from, neededS });
+    this.transfersTo = transfersTo;
     this.dependsOnTrain = new Uint8Array(stations.length);
     for (const { to, byTrain } of this.transfers.flat()) if (byTrain) this.dependsOnTrain[to] = 1;
     // A train may stop for long enough for a change, but its own passengers cannot change to it.
