@@ -13,7 +13,7 @@ export function addDays(date: string, days: number): string {
 
 /** Returns the number of days from one date to another, which is negative if `to` is earlier. */
 export function daysBetween(from: string, to: string): number {
-  return Math.round((startMs(to) - startMs(from)) / DAY_MS);
+  return from === to ? 0 : Math.round((startMs(to) - startMs(from)) / DAY_MS);
 }
 
 const DAY_S = DAY_MS / 1_000;

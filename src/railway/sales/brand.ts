@@ -30,8 +30,20 @@ export const linksOf = (
     return url === undefined ? [] : [{ url, text: TICKET_TEXTS_IN[language][kind] }];
   });
 
+export type Palette = Readonly<
+  Record<'primary' | 'primaryDeep' | 'tint' | 'action' | 'actionDeep' | 'accent', string>
+>;
+
+/** Every page of the shop needs the palette. */
+const palettes = new WeakMap<Brand, Palette>();
+
 /** Returns the colours of a brand, and the shades that are derived from them. */
-export function paletteOf({ colors }: Brand) {
+export function paletteOf(brand: Brand): Palette {
+  if (!palettes.has(brand)) palettes.set(brand, derivePalette(brand));
+  return palettes.get(brand)!;
+}
+
+function derivePalette({ colors }: Brand): Palette {
   const primary = readable(colors?.primary ?? '#0b3a6e');
   const action = readable(colors?.action ?? colors?.primary ?? '#c2410c');
   return {

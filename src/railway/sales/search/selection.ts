@@ -32,7 +32,7 @@ const available = ({ sale, classes }: PricedOffer, passengers: number): PricedOf
 export function lowestPrice(legs: OfferedJourney, passengers = 1): number | undefined {
   let total = 0;
   for (const leg of legs)
-    total += Math.min(...available(leg, passengers).flatMap(({ price }) => price ?? []));
+    total += Math.min(...available(leg, passengers).map(({ price }) => price ?? Infinity));
   return total < Infinity && legs.every(({ currency }) => currency === legs[0]!.currency) ? total : undefined;
 }
 

@@ -128,7 +128,11 @@ export class View {
    */
   async translate(stops: readonly NamedStop[]): Promise<void> {
     const codes = [...new Set(stops.map(({ station }) => station))].slice(0, TRANSLATED_STATIONS_MAX);
-    const found = await Promise.all(codes.map((code) => optional(this.shop.sales.catalogue.station(code))));
+    const { catalogue } = this.shop.sales;
+    const known = codes.map(catalogue.known.withCode);
+    const found = known.includes(undefined)
+      ? await Promise.all(codes.map((code) => optional(catalogue.station(code))))
+      : known;
     for (const station of found) if (station !== undefined) this.#stations.set(station.code, station);
   }
 

@@ -1,7 +1,7 @@
 /** The journeys of one day between two stations, direct or with changes, with the price and the seats left in each class. */
 
 import { html } from 'hono/html';
-import { stationName } from '../../../../client/index.js';
+import { type OfferStop, stationName } from '../../../../client/index.js';
 import { addDays } from '../../../../rules/dates.js';
 import { foldName } from '../../../../rules/stations/station-names.js';
 import { nameIn } from '../../../../rules/stations/translations.js';
@@ -184,9 +184,9 @@ async function journeyList(
   const link = (href: string | false, text: string): Html | false =>
     href !== false && html`<a class="button" href="${href}">${text}</a>`;
   const page = rows.slice(start, start + PAGE_SIZE);
-  await view.translate(
-    page.flatMap((row) => ('run' in row ? [] : row.flatMap(({ from, to }) => [from, to]))),
-  );
+  const ends: OfferStop[] = [];
+  for (const row of page) if (!('run' in row)) for (const { from, to } of row) ends.push(from, to);
+  await view.translate(ends);
   const durations = selected.map(durationOf);
   const fastestMs = new Set(durations).size > 1 && Math.min(...durations);
   const shown = page.map((row) => {

@@ -1,6 +1,7 @@
 /** Draws a journey as a timeline from its departure to its arrival, with its delay. Offers, orders and tickets all use it. */
 import { html } from 'hono/html';
 import type { Offer, OfferStop } from '../../../../client/index.js';
+import { daysBetween } from '../../../../rules/dates.js';
 import { expectedMs } from '../../../../rules/trains/expected-times.js';
 import { dateIn, timeIn } from '../../../../text/time-zones.js';
 import { shownTrainName } from '../../../sales/texts/names.js';
@@ -23,8 +24,6 @@ export type Journey = Pick<
   readonly timezone?: string;
 };
 
-const DAY_MS = 86_400_000;
-
 export const timezoneOf = (journey: Journey, stop: OfferStop = journey.from): string =>
   stop.timezone || journey.timezone || 'UTC';
 
@@ -46,9 +45,10 @@ export const trainsLink = (view: View, journey: Journey, more: Record<string, st
 export function timeline(view: View, journey: Journey): Html {
   const { texts, format } = view;
   const { from, to, departureMs, arrivalMs, delay } = journey;
+  const date = departureDate(journey);
   const stop = (label: string, at: OfferStop, ms: number, delayS = 0): Html => {
     const timezone = timezoneOf(journey, at);
-    const days = (Date.parse(dateIn(timezone, ms)) - Date.parse(departureDate(journey))) / DAY_MS;
+    const days = daysBetween(date, dateIn(timezone, ms));
     return html`<p class="stop"><span class="unseen">${label}</span> <span class="time">${timeIn(timezone, ms)}</span>${seasonOf(view, timezone, ms)} <span>${view.nameOf(at)}</span>${platformOf(view, at)}
 ${days > 0 && html`<small>${texts.daysLater(days)}</small>`}
 ${delayS >= 60 && html`<small>${texts.expected(format.time(timezone, expectedMs(ms, delayS)))}</small>`}</p>`;
@@ -71,10 +71,12 @@ export const platformOf = ({ texts }: View, { platform }: OfferStop): Html | und
 /** The suspension or the delay with its reason, and what a passenger must do at a request stop. */
 export function remarks(view: View, { delay, suspension, from, to }: Journey): Html[] {
   const { texts, format } = view;
-  const found = [from, to].flatMap((stop) => {
-    const text = stop.onRequest === 'phone' ? texts.requestStopPhone : texts.requestStopDriver;
-    return stop.onRequest ? [html`<p class="hint">${text(view.nameOf(stop))}</p>`] : [];
-  });
+  const found = [from, to]
+    .filter(({ onRequest }) => onRequest)
+    .map((stop) => {
+      const text = stop.onRequest === 'phone' ? texts.requestStopPhone : texts.requestStopDriver;
+      return html`<p class="hint">${text(view.nameOf(stop))}</p>`;
+    });
   if (suspension)
     return [
       html`<p class="row hint">${badge('bad', texts.reportedCancelled)} <span>${suspension.reason}</span></p>`,

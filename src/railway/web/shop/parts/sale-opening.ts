@@ -6,9 +6,8 @@ import { badge } from './layout.js';
 
 /** Names the latest opening among the waiting rooms of these trains, because an order needs all of them. */
 export function roomBadge({ texts, format, nowMs }: View, legs: readonly PricedOffer[]): Html | undefined {
-  const openings = legs.flatMap(({ room }) => room?.opensMs ?? []);
-  if (openings.length === 0) return undefined;
-  const opensMs = Math.max(...openings);
+  if (legs.every(({ room }) => room === undefined)) return undefined;
+  const opensMs = Math.max(...legs.map(({ room }) => room?.opensMs ?? 0));
   return badge(
     'plain',
     opensMs > nowMs ? texts.queueOpensAt(format.moment(timezoneOf(legs[0]!), opensMs)) : texts.hasWaitingRoom,

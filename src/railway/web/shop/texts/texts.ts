@@ -9,7 +9,7 @@ import { ORDER_TEXTS } from './order-texts.js';
 import { SEARCH_TEXTS } from './search-texts.js';
 
 const plural = (count: number, noun: string): string =>
-  `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
+  `${count < 1_000 ? count : count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
 
 export const TEXTS = {
   ...TICKET_TEXTS,
