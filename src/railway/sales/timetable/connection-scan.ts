@@ -110,8 +110,14 @@ function optimalBoardings(index: DayIndex, query: ScanQuery, rides: OpenRides): 
     round.restart();
     onward =
       changes === query.changes - 1
-        ? secondBoardings(index, round, departures, origin)
-        : laterBoardings(index, round, origin);
+        ? secondBoardings(
+            index,
+            round,
+            departures,
+            origin,
+            index.network.backwards.from(destination.stations),
+          )
+        : laterBoardings(index, round, origin, index.network.forwards.from(numbersOf(index, query.from)));
   }
   return found;
 }

@@ -12,6 +12,7 @@ import {
   transferTimes,
   withinWalk,
 } from '../rules/transfer-rules.js';
+import { LeastTimes } from './least-times.js';
 
 export interface Timetable {
   readonly schedules: readonly TrainSchedule[];
@@ -39,6 +40,9 @@ export class Network {
   readonly unmatched: readonly string[];
   /** Flags the stations at which the departures that a passenger can reach depend on the arriving train. */
   readonly dependsOnTrain: Uint8Array;
+  /** The lower bounds in the direction of travel, and against it. */
+  readonly forwards: LeastTimes;
+  readonly backwards: LeastTimes;
 
   constructor(
     readonly timetable: Timetable,
@@ -94,5 +98,22 @@ export class Network {
         const number = this.numbers.get(station)!;
         if (departureS - arrivalS >= withinS[number]!) this.dependsOnTrain[number] = 1;
       }
+    this.forwards = new LeastTimes(stations.length);
+    this.backwards = new LeastTimes(stations.length);
+    this.#linkStations();
+  }
+
+  #linkStations(): void {
+    const link = (from: number, to: number, seconds: number): void => {
+      this.forwards.link(from, to, seconds);
+      this.backwards.link(to, from, seconds);
+    };
+    for (const [from, all] of this.transfers.entries())
+      for (const { to, neededS } of all) link(from, to, neededS);
+    for (const { stops } of this.timetable.schedules) {
+      const numbers = stops.map(({ station }) => this.numbers.get(station)!);
+      for (let at = 1; at < stops.length; at += 1)
+        link(numbers[at - 1]!, numbers[at]!, stops[at]!.arrivalS - stops[at - 1]!.departureS);
+    }
   }
 }

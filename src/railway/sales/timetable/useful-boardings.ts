@@ -39,12 +39,16 @@ export function firstBoardings(
   return found;
 }
 
-/** Returns the boardings to which a passenger can change after one ride. The parameters are those of `firstBoardings`. */
+/**
+ * Returns the boardings to which a passenger can change after one ride. See `firstBoardings` for the other parameters.
+ * @param remainingS A lower bound on the time from each station to the destination.
+ */
 export function secondBoardings(
   index: DayIndex,
   round: ScanRound,
   departures: readonly Departure[],
   known: Profile,
+  remainingS: Int32Array,
 ): StationBoardings {
   const { starts, to, arrivalS, byStation, network } = index;
   const found = new Map<number, Boarding[]>();
@@ -54,11 +58,13 @@ export function secondBoardings(
     const boundS = boundOf(index, known, departureS);
     if (departureS > boundS) continue;
     for (let hop = first; hop < starts[run + 1]! && arrivalS[hop]! <= boundS; hop += 1) {
-      if (to[hop] === CLOSED) continue;
+      if (to[hop] === CLOSED || arrivalS[hop]! + remainingS[to[hop]!]! > boundS) continue;
       for (const { to: station, neededS } of network.transfers[to[hop]!]!) {
         const readyS = arrivalS[hop]! + neededS;
+        const untilS = boundS - remainingS[station]!;
+        if (readyS > untilS) continue;
         const end = byStation.starts[station + 1]!;
-        let next = firstUntil(byStation.departureS, cursors[station]!, end, boundS);
+        let next = firstUntil(byStation.departureS, cursors[station]!, end, untilS);
         for (; next < end && byStation.departureS[next]! >= readyS; next += 1)
           add(found, station, round.board(byStation.hop[next]!, byStation.run[next]!, boundS));
         cursors[station] = next;
@@ -68,8 +74,16 @@ export function secondBoardings(
   return found;
 }
 
-/** Returns the boardings at any station, because two rides reach nearly every station. The passenger has left the origin before each. */
-export function laterBoardings(index: DayIndex, round: ScanRound, known: Profile): StationBoardings {
+/**
+ * Returns the boardings after any number of rides. They are not followed one by one, because two rides reach nearly every station.
+ * @param elapsedS A lower bound on the time from the origin to each station.
+ */
+export function laterBoardings(
+  index: DayIndex,
+  round: ScanRound,
+  known: Profile,
+  elapsedS: Int32Array,
+): StationBoardings {
   const { starts, from, departureS, calling } = index;
   const found = new Map<number, Boarding[]>();
   const runs = new Set<number>();
@@ -77,9 +91,13 @@ export function laterBoardings(index: DayIndex, round: ScanRound, known: Profile
   for (let station = 0; station < calling.length; station += 1)
     if (round.leastS[station]! <= lastBoundS) for (const run of calling[station]!) runs.add(run);
   for (const run of runs)
-    for (let hop = starts[run + 1]! - 1; hop >= starts[run]!; hop -= 1)
-      if (from[hop] !== CLOSED && departureS[hop]! <= lastBoundS)
-        add(found, from[hop]!, round.board(hop, run, boundOf(index, known, departureS[hop]!)));
+    for (let hop = starts[run + 1]! - 1; hop >= starts[run]!; hop -= 1) {
+      const station = from[hop]!;
+      if (station === CLOSED || departureS[hop]! > lastBoundS) continue;
+      const leftS = departureS[hop]! - elapsedS[station]!;
+      if (leftS < 0) break;
+      add(found, station, round.board(hop, run, boundOf(index, known, leftS)));
+    }
   return found;
 }
 
