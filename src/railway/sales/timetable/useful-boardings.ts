@@ -84,20 +84,25 @@ export function laterBoardings(
   known: Profile,
   elapsedS: Int32Array,
 ): StationBoardings {
-  const { starts, from, departureS, calling } = index;
+  const { starts, from, to, departureS, calling } = index;
   const found = new Map<number, Boarding[]>();
   const runs = new Set<number>();
   const lastBoundS = boundOf(index, known, index.dayEndS);
   for (let station = 0; station < calling.length; station += 1)
     if (round.leastS[station]! <= lastBoundS) for (const run of calling[station]!) runs.add(run);
-  for (const run of runs)
-    for (let hop = starts[run + 1]! - 1; hop >= starts[run]!; hop -= 1) {
+  for (const run of runs) {
+    const first = starts[run]!;
+    if (departureS[first]! > lastBoundS) continue;
+    let hop = starts[run + 1]! - 1;
+    while (hop >= first && (to[hop] === CLOSED || round.leastS[to[hop]!] === NEVER_S)) hop -= 1;
+    for (; hop >= first; hop -= 1) {
       const station = from[hop]!;
       if (station === CLOSED || departureS[hop]! > lastBoundS) continue;
       const leftS = departureS[hop]! - elapsedS[station]!;
       if (leftS < 0) break;
       add(found, station, round.board(hop, run, boundOf(index, known, leftS)));
     }
+  }
   return found;
 }
 
