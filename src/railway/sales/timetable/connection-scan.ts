@@ -12,7 +12,7 @@ import { addDays, daysAround } from '../../../rules/dates.js';
 import { dateIn } from '../../../text/time-zones.js';
 import type { DayIndex } from './day-index.js';
 import { passedOver } from './end-stops.js';
-import { NONE, type Obstacles, OpenRides, type Party, type Restriction } from './open-rides.js';
+import { type Obstacles, OpenRides, type Party, type Restriction } from './open-rides.js';
 import { type Boarding, firstFrom, type Profile, positionFrom, profileOf } from './profiles.js';
 import { ScanRound, type StationBoardings } from './scan-round.js';
 import { type Departure, firstBoardings, laterBoardings, secondBoardings } from './useful-boardings.js';
@@ -132,7 +132,7 @@ function departuresOf(index: DayIndex, { from, fromRanks }: ScanQuery, rides: Op
   const found: Departure[] = [];
   for (const station of numbersOf(index, from))
     for (let at = starts[station]!; at < starts[station + 1]!; at += 1)
-      if (rides.ofRun[run[at]!] !== NONE && skips?.[hop[at]!] !== 1)
+      if (rides.shareOf(run[at]!) !== 'none' && skips?.[hop[at]!] !== 1)
         found.push({ hop: hop[at]!, run: run[at]!, departureS: departureS[at]! });
   return from.length > 1 ? found.sort((a, b) => b.departureS - a.departureS || b.hop - a.hop) : found;
 }

@@ -40,15 +40,12 @@ export interface Restriction {
   forbids(fromStop: number, toStop: number): boolean;
 }
 
-/** The values of `OpenRides.ofRun`, besides 0 for a run whose rides are all open. */
-export const SOME = 1;
-export const NONE = 2;
+/** How many rides of a run are open. */
+export type Share = 'all' | 'some' | 'none';
 
 export class OpenRides {
-  /** How many rides of each run are open. */
-  readonly ofRun: Uint8Array;
-  /** The delays, by run. */
-  readonly lateS: Uint32Array;
+  /** The delays, by run. Infinity excludes the run. */
+  readonly #lateS = new Map<number, number>();
   readonly #restrictions = new Map<number, Restriction[]>();
 
   constructor(
@@ -57,13 +54,6 @@ export class OpenRides {
     private readonly party: Party | undefined,
     restrictions: readonly Restriction[],
   ) {
-    this.ofRun = new Uint8Array(runs.length);
-    this.lateS = new Uint32Array(runs.length);
-    if (party !== undefined) {
-      const { least, most } = party.seats;
-      for (let run = 0; run < runs.length; run += 1)
-        if (least[run]! < party.size) this.ofRun[run] = most[run]! < party.size ? NONE : SOME;
-    }
     for (const each of restrictions) this.#restrict(each);
     const trains = new Set([...obstacles, ...full].map(({ run }) => run.train));
     if (trains.size === 0) return;
@@ -71,9 +61,7 @@ export class OpenRides {
       if (!trains.has(schedule.train)) continue;
       const isMeant = ({ run }: { readonly run: RunKey }): boolean =>
         run.train === schedule.train && run.date === date && run.line === schedule.line;
-      const lateS = obstacles.findLast(isMeant)?.lateS ?? 0;
-      if (lateS === Infinity) this.ofRun[at] = NONE;
-      else this.lateS[at] = lateS;
+      this.#lateS.set(at, obstacles.findLast(isMeant)?.lateS ?? 0);
       for (const { fromStop, toStop, exact } of full.filter(isMeant))
         this.#restrict({
           run: at,
@@ -83,7 +71,20 @@ export class OpenRides {
     }
   }
 
-  /** Whether a ride is open, on a run that has SOME. */
+  /** Returns the seconds to add to every change from a run. */
+  lateS(run: number): number {
+    return this.#lateS.size === 0 ? 0 : (this.#lateS.get(run) ?? 0);
+  }
+
+  shareOf(run: number): Share {
+    const { party } = this;
+    if (this.lateS(run) === Infinity) return 'none';
+    if (party !== undefined && party.seats.least[run]! < party.size)
+      return party.seats.most[run]! < party.size ? 'none' : 'some';
+    return this.#restrictions.size > 0 && this.#restrictions.has(run) ? 'some' : 'all';
+  }
+
+  /** Whether a ride is open, on a run that has some open rides. */
   has(run: number, fromStop: number, toStop: number): boolean {
     const table = this.party?.seats.tables[run];
     if (table !== undefined && table[pairAt(fromStop, toStop)]! < this.party!.size) return false;
@@ -95,7 +96,6 @@ export class OpenRides {
 
   #restrict(restriction: Restriction): void {
     const { run } = restriction;
-    this.ofRun[run] ||= SOME;
     this.#restrictions.set(run, [...(this.#restrictions.get(run) ?? []), restriction]);
   }
 }

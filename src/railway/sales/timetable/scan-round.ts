@@ -5,7 +5,7 @@
 import { msToReach, timesAfter } from '../rules/transfer-rules.js';
 import { CLOSED, type DayIndex } from './day-index.js';
 import type { Transfer } from './network.js';
-import { NONE, type OpenRides, SOME } from './open-rides.js';
+import type { OpenRides } from './open-rides.js';
 import {
   type Boarding,
   type Exit,
@@ -74,11 +74,10 @@ export class ScanRound {
    * @param boundS It must not be later than in an earlier call for the same run.
    */
   board(hop: number, run: number, boundS: number): Boarding | undefined {
-    const open = this.rides.ofRun[run];
-    if (open === NONE) return undefined;
     let exits = this.#exitsFrom(hop, run, boundS);
     while (exits !== undefined && exits.exit.hop < hop) exits = exits.later;
-    const exit = open === SOME ? this.#bestOpenExit(hop, run, exits) : exits?.exit;
+    if (exits === undefined) return undefined;
+    const exit = this.rides.shareOf(run) === 'all' ? exits.exit : this.#bestOpenExit(hop, run, exits);
     if (exit === undefined || exit.arrivalS > boundS) return undefined;
     return { hop, run, departureS: this.index.departureS[hop]!, exit };
   }
@@ -92,11 +91,12 @@ export class ScanRound {
     const known = examined === 0 ? undefined : this.#exits.get(run);
     if (end - examined <= first) return known;
     this.#examined[run] = end - first;
-    const isOpen = this.rides.ofRun[run] !== SOME;
+    const share = this.rides.shareOf(run);
+    if (share === 'none') return undefined;
     let exits = known;
     for (let hop = end - examined - 1; hop >= first; hop -= 1) {
       const station = to[hop]!;
-      const staying = isOpen ? exits?.exit : undefined;
+      const staying = share === 'all' ? exits?.exit : undefined;
       const untilS = staying === undefined ? boundS : Math.min(boundS, staying.arrivalS);
       if (station === CLOSED || arrivalS[hop]! + leastS[station]! > untilS) continue;
       const exit =
@@ -124,7 +124,7 @@ export class ScanRound {
   /** Compares staying on the run with changing after this hop. A tie goes to the change, so that no passenger rides out and back. */
   #bestExit(hop: number, run: number, staying: Exit | undefined): Exit | undefined {
     const { network, to } = this.index;
-    const alightsS = this.index.arrivalS[hop]! + this.rides.lateS[run]!;
+    const alightsS = this.index.arrivalS[hop]! + this.rides.lateS(run);
     let best = staying;
     for (const transfer of network.transfers[to[hop]!]!) {
       const profile = this.#profiles[transfer.to];
