@@ -182,6 +182,7 @@ function reopened(
   registered: CachedTimetable['registered'],
   coming: readonly TrainSchedule[],
 ): CachedTimetable['registered'] {
+  if (registered.every(({ station }) => !station.formerLines?.length)) return registered;
   const byLine = new Map<string, Set<string>>();
   for (const { line, stops } of coming) {
     const codes = byLine.get(line) ?? new Set<string>();

@@ -15,7 +15,7 @@ import type { DaySeats } from '../../sales/timetable/open-rides.js';
 import { Planner } from '../../sales/timetable/planner.js';
 import type { FollowedDate } from './followed-dates.js';
 import { FullHops } from './full-hops.js';
-import { findRidesOf, hasTables, type Ride } from './line-runs.js';
+import { findRidesOf, hasTables, type Ride, type TravelDate } from './line-runs.js';
 import { liveOffer, type Present } from './live-offer.js';
 import type { Found } from './train-search.js';
 import type { SearchView } from './view.js';
@@ -90,14 +90,21 @@ export class ConnectionSearch {
       if (!hasTables(ride.live)) throw new NotInView();
       return liveOffer(ride, present);
     };
+    const days = new Map<string, TravelDate | undefined>();
+    const dayOf = (date: string): TravelDate | undefined => {
+      if (!days.has(date)) days.set(date, view.day(date));
+      return days.get(date);
+    };
     return {
       offers: async (legs) =>
         legs.map((leg) => {
-          const ride = responds(leg, view.use([leg.run.date])) ? this.#rideOf(leg) : undefined;
+          const ride = responds(leg, view.use([leg.run.date]))
+            ? this.#rideOf(leg, dayOf(leg.date))
+            : undefined;
           return ride && offerOf(ride);
         }),
       neighbours: async (leg) => {
-        const day = view.day(leg.date);
+        const day = dayOf(leg.date);
         const rides: Ride[] = [];
         if (day !== undefined && responds(leg, view.useDay(day)))
           for (const runs of view.runsOf(leg.run.line))
@@ -108,8 +115,8 @@ export class ConnectionSearch {
   }
 
   /** The plan's timetable may be older than the run, so the stops are checked again. */
-  #rideOf(leg: PlannedLeg): Ride | undefined {
-    const [live, day] = [this.view.find(leg.run), this.view.day(leg.date)];
+  #rideOf(leg: PlannedLeg, day: TravelDate | undefined): Ride | undefined {
+    const live = this.view.find(leg.run);
     const rides: Ride[] = [];
     if (live && day) findRidesOf(live.pattern, leg.fromStation, leg.toStation, day, rides);
     return rides.find((each) => each.live === live && each.from === leg.fromStop && each.to === leg.toStop);

@@ -63,13 +63,16 @@ const CELL_BYTES = 8;
 export type RunUpdate = 'stored' | 'suspension-changed' | 'new-plan' | 'unknown-schedule';
 
 const NONE: ReadonlySet<never> = new Set();
+/** Replaces the position of a stop if the train calls at the station more than once. */
+const SEVERAL = -1;
 
 export class LineRuns {
   /** The estimated size in memory. */
   bytes = 0;
   readonly cancelled = new Set<LiveRun>();
   readonly #byTrain = new Map<string, Set<Pattern>>();
-  readonly #byStation = new Map<string, Set<Pattern>>();
+  /** The patterns that call at each station, with the position of the stop, or SEVERAL. */
+  readonly #byStation = new Map<string, Map<Pattern, number>>();
 
   constructor(private readonly source: LiveRun['source']) {}
 
@@ -119,17 +122,19 @@ export class LineRuns {
 
   /** Appends the rides that a node's QueryLine finds. */
   findRides(origin: string, destination: string, day: TravelDate, found: Ride[]): void {
-    const there = this.#byStation.get(destination);
-    if (there === undefined) return;
-    for (const pattern of this.#byStation.get(origin) ?? NONE)
-      if (there.has(pattern)) findRidesOf(pattern, origin, destination, day, found);
+    const [here, there] = [this.#byStation.get(origin), this.#byStation.get(destination)];
+    if (here === undefined || there === undefined) return;
+    here.forEach((from, pattern) => {
+      const to = there.get(pattern);
+      if (to === undefined) return;
+      if (from === SEVERAL || to === SEVERAL) findRidesOf(pattern, origin, destination, day, found);
+      else if (from < to) appendRides(pattern, from, to, day, found);
+    });
   }
 
   #add(live: LiveRun): void {
     const { pattern } = live;
-    if (pattern.runs.size === 0)
-      for (const [index, key] of this.#keysOf(pattern))
-        index.set(key, (index.get(key) ?? new Set<Pattern>()).add(pattern));
+    if (pattern.runs.size === 0) this.#addPattern(pattern);
     pattern.runs.set(live.run.date, live);
     if (live.state.cancelled !== undefined) this.cancelled.add(live);
     this.bytes += bytesOf(live.state);
@@ -140,16 +145,25 @@ export class LineRuns {
     pattern.runs.delete(live.run.date);
     this.cancelled.delete(live);
     this.bytes -= bytesOf(live.state);
-    if (pattern.runs.size > 0) return;
-    for (const [index, key] of this.#keysOf(pattern)) {
-      index.get(key)?.delete(pattern);
-      if (index.get(key)?.size === 0) index.delete(key);
+    if (pattern.runs.size === 0) this.#removePattern(pattern);
+  }
+
+  #addPattern(pattern: Pattern): void {
+    const { train, stops } = pattern.schedule;
+    this.#byTrain.set(train, (this.#byTrain.get(train) ?? new Set<Pattern>()).add(pattern));
+    for (const [at, { station }] of stops.entries()) {
+      const calls = this.#byStation.get(station) ?? new Map<Pattern, number>();
+      this.#byStation.set(station, calls.set(pattern, calls.has(pattern) ? SEVERAL : at));
     }
   }
 
-  *#keysOf({ schedule }: Pattern): Generator<[index: Map<string, Set<Pattern>>, key: string]> {
-    yield [this.#byTrain, schedule.train];
-    for (const { station } of schedule.stops) yield [this.#byStation, station];
+  #removePattern(pattern: Pattern): void {
+    const remove = (index: Map<string, Set<Pattern> | Map<Pattern, number>>, key: string): void => {
+      index.get(key)?.delete(pattern);
+      if (index.get(key)?.size === 0) index.delete(key);
+    };
+    remove(this.#byTrain, pattern.schedule.train);
+    for (const { station } of pattern.schedule.stops) remove(this.#byStation, station);
   }
 }
 
@@ -206,6 +220,7 @@ function appendRides(
   found: Ride[],
 ): void {
   const stop = schedule.stops[from]!;
+  if (stop.boarding === 'none' || schedule.stops[to]!.alighting === 'none') return;
   const around = daysAround(stop);
   for (const days of around) {
     const live = runs.get(day.plus(-days));
