@@ -38,6 +38,18 @@ export async function optional<Value>(read: Promise<Value>): Promise<Value | und
  */
 const TRANSLATED_STATIONS_MAX = 64;
 
+const UNRESERVED = /^[\w*.-]*$/;
+
+/** Encodes a query as `URLSearchParams` does. Few of a page's many links need that class, which costs more than the rest of a link. */
+function searchOf(parameters: [string, string][]): string {
+  let search = '';
+  for (const [name, value] of parameters) {
+    if (!UNRESERVED.test(name) || !UNRESERVED.test(value)) return new URLSearchParams(parameters).toString();
+    search += `${search && '&'}${name}=${value}`;
+  }
+  return search;
+}
+
 export class View {
   readonly language: Language;
   readonly texts: Texts;
@@ -88,7 +100,7 @@ export class View {
 
   /** Returns the address of a page in this language. */
   link(path: string, query?: Record<string, string> | [string, string][]): string {
-    const search = new URLSearchParams(query).toString();
+    const search = query === undefined ? '' : searchOf(Array.isArray(query) ? query : Object.entries(query));
     return `${this.shop.gateway.basePath}/${this.language}${path}${search && `?${search}`}`;
   }
 

@@ -1,6 +1,7 @@
 /** The journeys of one day between two stations, direct or with changes, with the price and the seats left in each class. */
 
 import { html } from 'hono/html';
+import { LRUCache } from 'lru-cache';
 import { type OfferStop, stationName } from '../../../../client/index.js';
 import { addDays } from '../../../../rules/dates.js';
 import { foldName } from '../../../../rules/stations/station-names.js';
@@ -200,11 +201,27 @@ async function journeyList(
 ${link(later, isByDeparture ? texts.laterTrains : texts.moreTrains)}`;
 }
 
+/** The labels of the week around a date, by language and date. */
+const weeks = new LRUCache<string, readonly { readonly date: string; readonly label: Html }[]>({
+  max: 1_024,
+});
+
 /** Renders links to the week of dates around the searched day. A phone shows only the day before and the day after. */
 function days(view: View, query: OfferQuery, today: string): Html {
-  const cells = [-3, -2, -1, 0, 1, 2, 3].map((offset) => {
-    const date = addDays(query.date, offset);
-    const label = html`<small>${view.format.date(date, 'weekday')}</small> ${view.format.date(date, 'short')}`;
+  const { format, language } = view;
+  const key = language + query.date;
+  if (!weeks.has(key))
+    weeks.set(
+      key,
+      [-3, -2, -1, 0, 1, 2, 3]
+        .map((offset) => addDays(query.date, offset))
+        .map((date) => ({
+          date,
+          label: html`<small>${format.date(date, 'weekday')}</small> ${format.date(date, 'short')}`,
+        })),
+    );
+  const cells = weeks.get(key)!.map(({ date, label }, at) => {
+    const offset = at - 3;
     const kind = Math.abs(offset) > 1 && 'far';
     if (offset === 0) return html`<span ${CURRENT}>${label}</span>`;
     if (date < today) return html`<span class="${kind}">${label}</span>`;

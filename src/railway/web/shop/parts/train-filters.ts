@@ -1,5 +1,6 @@
 /** The filters of the list of trains: their query parameters and their form. */
 import { html } from 'hono/html';
+import { LRUCache } from 'lru-cache';
 import { PASSENGERS_MAX } from '../../../../rules/orders/passenger-choices.js';
 import { type Selection, SORT_ORDERS, TIME_OF_DAY } from '../../../sales/search/selection.js';
 import type { OfferQuery } from '../../sales/sales.js';
@@ -74,6 +75,21 @@ export function timeAndParty(view: View): Html[] {
   ];
 }
 
+/** The form's three lists with their dozens of options, by language and selection. */
+const lists = new LRUCache<string, Html>({ max: 256 });
+
+function filterLists(view: View): Html {
+  const { texts, language } = view;
+  const { time, passengers, sort = 'departure' } = selectionOf(view);
+  const key = `${language} ${time} ${passengers} ${sort}`;
+  if (!lists.has(key)) {
+    const options = SORT_ORDERS.map((each) => [each, texts[SORT_TEXTS[each]]] as const);
+    const order = select({ id: 'sort', name: 'sort', label: texts.sortBy, value: sort, options });
+    lists.set(key, html`${timeAndParty(view)}${order}`);
+  }
+  return lists.get(key)!;
+}
+
 /** The form is closed, because it would push the trains off a phone's first screen. Its summary names the choices. */
 export function filterForm(view: View, query: OfferQuery): Html {
   const { texts } = view;
@@ -85,13 +101,8 @@ export function filterForm(view: View, query: OfferQuery): Html {
     sort !== 'departure' && texts.sortedBy(texts[SORT_TEXTS[sort]]),
     withSeats && texts.onlyWithSeats,
   ].filter(Boolean);
-  const options = SORT_ORDERS.map((each) => [each, texts[SORT_TEXTS[each]]] as const);
-  const fields = [
-    ...timeAndParty(view),
-    select({ id: 'sort', name: 'sort', label: texts.sortBy, value: sort, options }),
-  ];
   return html`<details class="disclosure"><summary>${choices.join(' · ') || texts.filters}</summary>
-<form class="card filters" action="${view.link('/trains')}">${hiddenFields({ ...query })}${fields}
+<form class="card filters" action="${view.link('/trains')}">${hiddenFields({ ...query })}${filterLists(view)}
 <label><input type="checkbox" name="seats" value="1" ${withSeats && 'checked'}>${texts.onlyWithSeats}</label>
 <button class="button">${texts.applyFilters}</button></form></details>`;
 }
