@@ -11,7 +11,7 @@ it('every phase of a sale day gets responses, no order fails, and the audit pass
       ' ',
     );
   // One restart stands for all three, because they differ only in their processes, and each takes seconds.
-  const scenes = ['--scenes', 'new-gateway', 'curve', 'search-flood', 'order-flood', 'sell-out'];
+  const scenes = ['--scenes', 'new-gateway', 'pages', 'curve', 'search-flood', 'order-flood', 'sell-out'];
   const main = join(projectRoot, 'dist/bench/main.js');
   const { stdout } = await promisify(execFile)(process.execPath, [main, '--day', ...short, ...scenes]);
   const figures = JSON.parse(stdout) as { rows: { answered: number }[] };
@@ -22,5 +22,5 @@ it('every phase of a sale day gets responses, no order fails, and the audit pass
     failedOrders: 0,
     problems: [],
   });
-  expect(figures.rows.filter(({ answered }) => answered > 0)).toHaveLength(21);
+  expect(figures.rows.filter(({ answered }) => answered > 0)).toHaveLength(22);
 });

@@ -4,12 +4,13 @@ import { type Curve, fitCurve } from './curve.js';
 import type { DayCluster, Restarted } from './day-cluster.js';
 import type { Pace, Phases, Row, Work } from './phases.js';
 import { type LateBuyerOptions, lateBuyers, sellOut } from './sell-out.js';
-import { searchPaths, type Timetable } from './timetable.js';
+import { pagePaths, searchPaths, type Timetable } from './timetable.js';
 
 export const SCENES = [
   'cold-start',
   'new-gateway',
   'new-services',
+  'pages',
   'curve',
   'ramp',
   'search-flood',
@@ -29,7 +30,7 @@ export interface SceneFlags {
 }
 
 export const SEARCHES_PER_ORDER = 50;
-/** A page of the shop costs about as much as this many searches of the API, because it also plans connections. */
+/** The usual load has this many searches of the API for each page that the shop serves in the sell-out. */
 const SEARCHES_PER_PAGE = 10;
 /** One in this many runs of the first date does not sell out. */
 const SPARED_EVERY = 10;
@@ -74,6 +75,12 @@ export async function playDay(
     options: api,
     ...pace,
   });
+  const browsing = (pace: Pace, among = timetable.runs): Work => ({
+    name: 'pages of the shop',
+    module: searches,
+    options: { origin, paths: pagePaths(timetable, among) } satisfies SearchOptions,
+    ...pace,
+  });
   const ordering = (pace = openLoop(rate / SEARCHES_PER_ORDER), expected = pace.rate * phaseSeconds): Work =>
     phases.orders(pace, timetable.journeys(Math.ceil(expected) + 1, onSale));
   const usual = (phase: string, duration = phaseSeconds): Promise<unknown> =>
@@ -97,6 +104,12 @@ export async function playDay(
   await usual('the day', seconds);
 
   const searchPeak = await phases.play('peak', phaseSeconds, searching(closedLoop(SEARCHES_IN_FLIGHT)));
+  // No earlier phase has run the code of the page.
+  if (scenes.includes('pages'))
+    await phases.play('peak', phaseSeconds, {
+      ...browsing(closedLoop(SEARCHES_IN_FLIGHT)),
+      warmupMs: 1_000 * phaseSeconds,
+    });
   const crowd = (expected: number): Work =>
     ordering(closedLoop(Math.min(buyers, Math.ceil(expected) + 1)), expected);
   const steady = (phase: string, workOf: (duration: number) => Work): Promise<Row> =>
@@ -128,10 +141,6 @@ export async function playDay(
 
   if (scenes.includes('sell-out') && soldOut.size > 0) {
     await sellOut(client, [...soldOut]);
-    const shop: SearchOptions = {
-      origin,
-      paths: searchPaths(timetable, firstDate).map((path) => path.replace('/v1/offers', '/en/trains')),
-    };
     const late: LateBuyerOptions = {
       origin,
       trips: timetable.journeys(Math.min(SOLD_OUT_TRIPS_MAX, soldOut.size), [...soldOut]),
@@ -139,7 +148,7 @@ export async function playDay(
     await phases.play(
       'sell-out',
       phaseSeconds,
-      { name: 'pages of the shop', module: searches, options: shop, ...openLoop(rate / SEARCHES_PER_PAGE) },
+      browsing(openLoop(rate / SEARCHES_PER_PAGE), firstDate),
       { name: 'orders for full trains', module: lateBuyers, options: late, ...orderFlood },
       ordering(),
     );

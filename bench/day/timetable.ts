@@ -102,6 +102,19 @@ export const searchPathOf = ({ run, from, to }: Trip): string =>
 export const searchPaths = (timetable: Timetable, among = timetable.runs): string[] =>
   timetable.journeys(Math.min(SEARCHES, SEARCHES_PER_RUN * among.length), among).map(searchPathOf);
 
+/** Of every ten pages, this many ask for stations of two different runs, which mostly have no direct train. */
+const UNRELATED_PAGES = 3;
+
+/** Returns addresses of the shop's list of trains. */
+export function pagePaths(timetable: Timetable, among = timetable.runs): string[] {
+  const trips = timetable.journeys(Math.min(SEARCHES, SEARCHES_PER_RUN * among.length), among);
+  return trips.map((trip, at) => {
+    const { to } = trips.at(at - 1)!;
+    const isUnrelated = at % 10 < UNRELATED_PAGES && to.station !== trip.from.station;
+    return searchPathOf(isUnrelated ? { ...trip, to } : trip).replace('/v1/offers', '/en/trains');
+  });
+}
+
 export const seatsOf = ({ coaches }: RunPlan, name: string): number =>
   coaches
     .filter((coach) => coach.class === name)
