@@ -13,9 +13,17 @@ import { dateIn } from '../../../text/time-zones.js';
 import type { DayIndex } from './day-index.js';
 import { passedOver } from './end-stops.js';
 import { type Obstacles, OpenRides, type Party, type Restriction } from './open-rides.js';
-import { type Boarding, firstFrom, type Profile, positionFrom, profileOf } from './profiles.js';
+import {
+  type Boarding,
+  type Departure,
+  firstFrom,
+  latestFirst,
+  type Profile,
+  positionFrom,
+  profileOf,
+} from './profiles.js';
 import { ScanRound, type StationBoardings } from './scan-round.js';
-import { type Departure, firstBoardings, laterBoardings, secondBoardings } from './useful-boardings.js';
+import { firstBoardings, laterBoardings, secondBoardings } from './useful-boardings.js';
 
 export interface ScanQuery extends Obstacles {
   /** Station codes. */
@@ -134,7 +142,7 @@ function departuresOf(index: DayIndex, { from, fromRanks }: ScanQuery, rides: Op
     for (let at = starts[station]!; at < starts[station + 1]!; at += 1)
       if (rides.shareOf(run[at]!) !== 'none' && skips?.[hop[at]!] !== 1)
         found.push({ hop: hop[at]!, run: run[at]!, departureS: departureS[at]! });
-  return from.length > 1 ? found.sort((a, b) => b.departureS - a.departureS || b.hop - a.hop) : found;
+  return from.length > 1 ? found.sort(latestFirst) : found;
 }
 
 /** Returns the boarding of a run that the itinerary has already used. */

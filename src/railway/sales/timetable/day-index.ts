@@ -34,8 +34,8 @@ export interface DayIndex {
   readonly stop: Int32Array;
   /** The hops that can be boarded, station by station and latest first. Those of station s begin at `starts[s]`. */
   readonly byStation: Readonly<Record<'starts' | 'hop' | 'run' | 'departureS', Int32Array>>;
-  /** The runs that call at each station. */
-  readonly calling: readonly Int32Array[];
+  /** The runs from which a passenger can alight at each station, roughly latest first. */
+  readonly arriving: readonly Int32Array[];
 }
 
 /** The estimated size in memory. */
@@ -55,7 +55,6 @@ export function buildDayIndex(network: Network, date: string): DayIndex {
     stop: [],
   };
   const starts = [0];
-  const calling = network.transfers.map((): number[] => []);
   for (const schedule of schedules) {
     const { stops, dates, dayStartsMs } = schedule;
     const numbers = stops.map(({ station }) => network.numbers.get(station)!);
@@ -75,11 +74,12 @@ export function buildDayIndex(network: Network, date: string): DayIndex {
         hops.run.push(runs.length);
         hops.stop.push(stop);
       }
-      for (const station of numbers) calling[station]!.push(runs.length);
       starts.push(hops.run.length);
       runs.push({ schedule, date: dates[day]!, dayStartMs });
     }
   }
+  const order = latestFirst(hops.departureS);
+  const stations = network.transfers.length;
   return {
     network,
     date,
@@ -91,20 +91,27 @@ export function buildDayIndex(network: Network, date: string): DayIndex {
     from: new Int32Array(hops.from),
     to: new Int32Array(hops.to),
     stop: new Int32Array(hops.stop),
-    byStation: byStation(hops, calling.length),
-    calling: calling.map((each) => new Int32Array(each)),
+    byStation: byStation(hops, groupBy(order, hops.from, stations)),
+    arriving: groupBy(order, hops.to, stations).map((each) =>
+      new Int32Array(each).map((hop) => hops.run[hop]!),
+    ),
   };
 }
 
-function byStation(
-  { from, run, departureS }: Record<'from' | 'run' | 'departureS', readonly number[]>,
-  stations: number,
-): DayIndex['byStation'] {
+/** Returns the hops of each station. @param ends The station of each hop, or CLOSED. */
+function groupBy(hops: Int32Array, ends: readonly number[], stations: number): number[][] {
   const lists = Array.from({ length: stations }, (): number[] => []);
-  for (const hop of latestFirst(departureS)) if (from[hop] !== CLOSED) lists[from[hop]!]!.push(hop);
-  const starts = new Int32Array(stations + 1);
+  for (const hop of hops) if (ends[hop] !== CLOSED) lists[ends[hop]!]!.push(hop);
+  return lists;
+}
+
+function byStation(
+  { run, departureS }: Record<'run' | 'departureS', readonly number[]>,
+  lists: readonly (readonly number[])[],
+): DayIndex['byStation'] {
+  const starts = new Int32Array(lists.length + 1);
   for (const [station, { length }] of lists.entries()) starts[station + 1] = starts[station]! + length;
-  const hop = new Int32Array(starts[stations]!);
+  const hop = new Int32Array(starts[lists.length]!);
   for (const [station, hops] of lists.entries()) hop.set(hops, starts[station]);
   return {
     starts,

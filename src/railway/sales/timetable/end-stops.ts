@@ -20,7 +20,12 @@ export function passedOver(
   );
   rankOf.delete(CLOSED);
   const flags = new Uint8Array(stations.length);
-  for (const run of new Set([...rankOf.keys()].flatMap((station) => [...index.calling[station]!]))) {
+  const { byStation, arriving } = index;
+  const runsAt = (station: number): Int32Array =>
+    end === 'to'
+      ? arriving[station]!
+      : byStation.run.subarray(byStation.starts[station], byStation.starts[station + 1]);
+  for (const run of new Set([...rankOf.keys()].flatMap((station) => [...runsAt(station)]))) {
     const [first, last] = [starts[run]!, starts[run + 1]! - 1];
     let best = Infinity;
     for (let step = 0; step <= last - first; step += 1) {

@@ -12,10 +12,13 @@ export interface Exit {
   readonly next: Boarding | undefined;
 }
 
-export interface Boarding {
+export interface Departure {
   readonly hop: number;
   readonly run: number;
   readonly departureS: number;
+}
+
+export interface Boarding extends Departure {
   readonly exit: Exit;
 }
 
@@ -25,14 +28,14 @@ export type Profile = readonly Boarding[];
 /** Later than any time of an index. It is an integer, because Infinity would slow the arithmetic of the scan. */
 export const NEVER_S = 2 ** 29;
 
-/** Adds a boarding to a list in the order of `DayIndex.byStation`. It searches from the end, because most boardings belong there. */
+/** Sorts in the order of `DayIndex.byStation`. */
+export const latestFirst = (a: Departure, b: Departure): number =>
+  b.departureS - a.departureS || b.hop - a.hop;
+
+/** Adds a boarding to a list that is sorted latest first. It searches from the end, because most boardings belong there. */
 export function insert(boardings: Boarding[], boarding: Boarding): void {
   let at = boardings.length;
-  for (; at > 0; at -= 1) {
-    const before = boardings[at - 1]!;
-    if ((before.departureS - boarding.departureS || before.hop - boarding.hop) > 0) break;
-    boardings[at] = before;
-  }
+  for (; at > 0 && latestFirst(boardings[at - 1]!, boarding) > 0; at -= 1) boardings[at] = boardings[at - 1]!;
   boardings[at] = boarding;
 }
 

@@ -6,11 +6,8 @@
  * the bound is 11:00 for every boarding that a passenger can reach only by leaving the origin at 9:00 or earlier.
  */
 import { CLOSED, type DayIndex } from './day-index.js';
-import { type Boarding, firstFrom, insert, NEVER_S, type Profile } from './profiles.js';
+import { type Boarding, type Departure, firstFrom, insert, NEVER_S, type Profile } from './profiles.js';
 import type { ScanRound, StationBoardings } from './scan-round.js';
-
-/** A departure from the origin. */
-export type Departure = Omit<Boarding, 'exit'>;
 
 /** The bound while no itinerary is known. It still excludes the stations from which the destination is never reached. */
 const LATEST_S = NEVER_S - 1;
@@ -84,12 +81,12 @@ export function laterBoardings(
   known: Profile,
   elapsedS: Int32Array,
 ): StationBoardings {
-  const { starts, from, to, departureS, calling } = index;
+  const { starts, from, to, departureS, arriving } = index;
   const found = new Map<number, Boarding[]>();
   const runs = new Set<number>();
   const lastBoundS = boundOf(index, known, index.dayEndS);
-  for (let station = 0; station < calling.length; station += 1)
-    if (round.leastS[station]! <= lastBoundS) for (const run of calling[station]!) runs.add(run);
+  for (let station = 0; station < arriving.length; station += 1)
+    if (round.leastS[station]! <= lastBoundS) for (const run of arriving[station]!) runs.add(run);
   for (const run of runs) {
     const first = starts[run]!;
     if (departureS[first]! > lastBoundS) continue;
