@@ -8,6 +8,7 @@ import { describe } from '../../../env/describe.js';
 import type { Env } from '../../../env/env.js';
 import { listenForStop } from '../../../env/stop-signals.js';
 import { waitForCluster } from '../../../railway/services/main/connect-cluster.js';
+import { optimiseSooner } from '../../../railway/web/main/compiler-budget.js';
 import { runGateway, type SiteOptions } from '../../../railway/web/main/run-gateway.js';
 import type { CredentialFiles } from '../../../server/main/credential-files.js';
 import { tuneGarbageCollector } from '../../../server/main/garbage-collector.js';
@@ -87,6 +88,7 @@ export async function serveWeb(values: WebValues, { terminal }: Launcher, caller
     );
 
   tuneGarbageCollector();
+  optimiseSooner();
   const signals = listenForStop();
   let serving: Serving | undefined;
   // Exit when the parent `railkv start` is gone. Its nodes exit too, so a gateway that is still starting would wait for them
