@@ -59,7 +59,7 @@ ${masthead(view)}
 </body>
 </html>`;
   // Hono's adapter writes a primitive string directly, but sends the template's `String` object through a stream.
-  return await view.context.html(String(await page), status);
+  return view.context.html(String(await page), status);
 }
 
 /** The Enter key presses the first button that belongs to a form. Without this button, that would be the language switch. */
