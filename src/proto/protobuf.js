@@ -65,6 +65,12 @@ class Writer extends protobuf.BufferWriter {
     this.pos = pos + 4;
     return this.uint32(high);
   }
+
+  uint64s(values) {
+    this.fork();
+    for (let at = 0; at < values.length; at += 1) this.uint64(values[at]);
+    return this.ldelim();
+  }
 }
 let writer = new Writer();
 

@@ -29,8 +29,7 @@ export const minusRow = ({ digest, rows }: BucketDigest, hash: Digest): BucketDi
 export const sameBucketDigest = (a: BucketDigest, b: BucketDigest): boolean =>
   a.rows === b.rows && sameDigest(a.digest, b.digest);
 
-export function encodeBucketDigest({ digest, rows }: BucketDigest): Uint8Array {
-  const bytes = new Uint8Array(12);
+export function encodeBucketDigest({ digest, rows }: BucketDigest, bytes = new Uint8Array(12)): Uint8Array {
   writeU32(bytes, 0, digest.high);
   writeU32(bytes, 4, digest.low);
   writeU32(bytes, 8, rows);

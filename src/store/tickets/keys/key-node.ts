@@ -35,7 +35,10 @@ export const isTombstone = ({ revision, sweepMs }: TreeEntry): boolean => revisi
 /** The earliest of some times, where 0 means never. */
 export function earliest(times: readonly number[]): number {
   let first = 0;
-  for (const ms of times) if (ms > 0 && (first === 0 || ms < first)) first = ms;
+  for (let at = 0; at < times.length; at += 1) {
+    const ms = times[at]!;
+    if (ms > 0 && (first === 0 || ms < first)) first = ms;
+  }
   return first;
 }
 
@@ -68,6 +71,8 @@ export class KeyNode {
   /** The parent of a dirty node is dirty too. */
   isDirty = false;
   cached: CacheEntry | undefined;
+  /** The total length of the keys, values and locks. It is kept up to date, because adding it up would fetch each from memory. */
+  #textBytes = 0;
 
   /**
    * @param level 0 for a leaf
@@ -102,6 +107,7 @@ export class KeyNode {
 
   /** Inserts an entry without times or a revision. In a branch, call `summarise` next. */
   insert(at: number, key: string, value: string, child?: KeyNode): void {
+    this.#textBytes += key.length + value.length;
     this.keys.splice(at, 0, key);
     this.values.splice(at, 0, value);
     this.sweepMs.splice(at, 0, 0);
@@ -117,7 +123,21 @@ export class KeyNode {
     if (child !== undefined) child.parent = this;
   }
 
+  /** Replaces the value and the lock of an entry in a leaf. */
+  setTexts(at: number, value: string, lock: string): void {
+    this.#textBytes += value.length - this.values[at]!.length + lock.length - this.locks[at]!.length;
+    this.values[at] = value;
+    this.locks[at] = lock;
+  }
+
+  /** Replaces the lower bound of a child in a branch. */
+  setSeparator(at: number, low: string): void {
+    this.#textBytes += low.length - this.keys[at]!.length;
+    this.keys[at] = low;
+  }
+
   remove(at: number): void {
+    this.#textBytes -= this.#bytesAt(at);
     const { keys, values, sweepMs, revisions, expiresMs, locks, ttlMs, onlyTombstones, children } = this;
     for (const column of [
       keys,
@@ -136,7 +156,9 @@ export class KeyNode {
   /** Updates the columns in which a branch describes one child. Call it whenever the child's entries have changed. */
   summarise(at: number, child: KeyNode): void {
     let revision = 0;
-    for (const each of child.revisions) if (each > revision) revision = each;
+    const { revisions } = child;
+    for (let entry = 0; entry < revisions.length; entry += 1)
+      revision = Math.max(revision, revisions[entry]!);
     this.sweepMs[at] = earliest(child.sweepMs);
     this.revisions[at] = revision;
     this.expiresMs[at] = earliest(child.expiresMs);
@@ -157,6 +179,8 @@ export class KeyNode {
     right.onlyTombstones = this.onlyTombstones.splice(at);
     right.children = this.children.splice(at);
     for (const child of right.children) if (child !== undefined) child.parent = right;
+    for (let moved = 0; moved < right.keys.length; moved += 1) right.#textBytes += right.#bytesAt(moved);
+    this.#textBytes -= right.#textBytes;
     return right;
   }
 
@@ -164,7 +188,7 @@ export class KeyNode {
   splitPoint(): number | undefined {
     const count = this.keys.length;
     if (this.level > 0) return count > BRANCH_ENTRIES_MAX ? count >> 1 : undefined;
-    const total = this.#textBytes();
+    const total = this.#textBytes;
     if (total <= LEAF_BYTES_MAX || count < 2) return undefined;
     let at = 0;
     for (let bytes = 0; 2 * bytes < total; at += 1) bytes += this.#bytesAt(at);
@@ -175,14 +199,8 @@ export class KeyNode {
     return this.keys[at]!.length + this.values[at]!.length + (this.locks[at]?.length ?? 0);
   }
 
-  #textBytes(): number {
-    let bytes = 0;
-    for (let at = 0; at < this.keys.length; at += 1) bytes += this.#bytesAt(at);
-    return bytes;
-  }
-
   weigh(): number {
-    return NODE_BYTES + ENTRY_BYTES * this.keys.length + this.#textBytes();
+    return NODE_BYTES + ENTRY_BYTES * this.keys.length + this.#textBytes;
   }
 
   /** The digest of the node's subtree: its own row, whose hash is `hash`, and the rows of all its descendants. */
@@ -200,16 +218,17 @@ export class KeyNode {
 
   encode(): Uint8Array {
     const lengths: number[] = [];
-    let text = '';
-    for (const [at, key] of this.keys.entries()) {
+    const texts: string[] = [];
+    for (let at = 0; at < this.keys.length; at += 1) {
+      const key = this.keys[at]!;
       const value = this.values[at]!;
       lengths.push(key.length, value.length);
-      text += key + value;
+      texts.push(key, value);
     }
     return pb.KeyNodeRow.encode({
       level: this.level,
       lengths,
-      text: Buffer.from(text, 'latin1'),
+      text: Buffer.from(texts.join(''), 'latin1'),
       sweepMs: this.sweepMs,
       revisions: unlessEmpty(this.revisions),
       expiresMs: unlessEmpty(this.expiresMs),
@@ -222,15 +241,15 @@ export class KeyNode {
   static decode(low: string, value: Uint8Array): KeyNode {
     const row = pb.KeyNodeRow.decode(value);
     const node = new KeyNode(row.level, low);
-    const text = toLatin1(row.text);
     for (let at = 0, start = 0; at < row.lengths.length; at += 2) {
       const middle = start + row.lengths[at]!;
       const end = middle + row.lengths[at + 1]!;
-      node.keys.push(text.slice(start, middle));
-      node.values.push(text.slice(middle, end));
+      node.keys.push(toLatin1(row.text, start, middle)); // A copy, for the reason given at `treeKeyOf`.
+      node.values.push(toLatin1(row.text, middle, end));
       node.sweepMs.push(row.sweepMs[at >> 1] ?? 0);
       node.revisions.push(row.revisions[at >> 1] ?? 0);
       node.expiresMs.push(row.expiresMs[at >> 1] ?? 0);
+      node.#textBytes += end - start + (row.locks[at >> 1]?.length ?? 0);
       start = end;
       if (node.level === 0) {
         const lock = row.locks[at >> 1];
@@ -251,9 +270,10 @@ export const nodeRow = (low: string, level: number): RowKey => low + String.from
 /** The root's row key does not include its level, because the root has no parent from which a reader could learn that level. */
 export const rootRow = (low: string): RowKey => `${low}\xff`;
 
-export const digestToText = (digest: BucketDigest): string => toLatin1(encodeBucketDigest(digest));
-
 const DIGEST_BYTES = new Uint8Array(12);
+
+export const digestToText = (digest: BucketDigest): string =>
+  toLatin1(encodeBucketDigest(digest, DIGEST_BYTES));
 
 export function digestFromText(text: string): BucketDigest {
   for (let at = 0; at < DIGEST_BYTES.length; at += 1) DIGEST_BYTES[at] = text.charCodeAt(at);

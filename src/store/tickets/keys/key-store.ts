@@ -23,10 +23,13 @@ export interface KeyStore extends RequestLog {
   setValue(row: RowKey, value: Uint8Array | undefined, expiry?: number | 'keep'): void;
 }
 
-/** Strips the first byte of a row key (the row type), so that a key's request records sort directly after its value in the tree. */
-export const treeKeyOf = (row: RowKey): string => row.slice(1);
-
 export const bytesOf = (text: string): Uint8Array => Buffer.from(text, 'latin1');
+
+/**
+ * Strips the first byte of a row key (the row type), so that a key's request records sort directly after its value in the tree.
+ * The result is a copy, because V8 compares a slice of another string several times more slowly.
+ */
+export const treeKeyOf = (row: RowKey): string => toLatin1(bytesOf(row), 1);
 
 /**
  * Deletes a plain key, and leaves a tombstone from which the change feed reports the deletion. The keys of the services get none,
@@ -78,6 +81,8 @@ export function noteSwept(revisions: Revisions, { forgottenMs, removedRevision }
  */
 export class TreeStore implements KeyStore {
   revision = 0;
+  #row: RowKey = '';
+  #key = '';
 
   constructor(
     private readonly tree: KeyTree,
@@ -86,6 +91,13 @@ export class TreeStore implements KeyStore {
     private readonly unmigrated?: HashBucket,
     private readonly storesTtls = false,
   ) {}
+
+  /** Remembers the last result, because a command uses each of its rows several times in succession. */
+  #keyOf(row: RowKey): string {
+    if (row !== this.#row) this.#key = treeKeyOf(row);
+    this.#row = row;
+    return this.#key;
+  }
 
   /** Moves a row into the tree if the hash bucket has it. @returns the size of its value */
   migrate(row: RowKey): number {
@@ -103,7 +115,7 @@ export class TreeStore implements KeyStore {
   /** Reads a row. A key that is overdue is expired first, because one entry expires only a limited number of keys. */
   entry(row: RowKey): TreeEntry | undefined {
     this.migrate(row);
-    const entry = this.tree.get(treeKeyOf(row));
+    const entry = this.tree.get(this.#keyOf(row));
     if (entry === undefined || isTombstone(entry)) return undefined;
     if (restartedExpiry(entry.expiresMs, entry.ttlMs, this.nowMs) < entry.expiresMs)
       return restartTtls(this.tree, entry, this.nowMs);
@@ -127,7 +139,7 @@ export class TreeStore implements KeyStore {
   setValue(row: RowKey, value: Uint8Array | undefined, expiry: number | 'keep' = 0, queue?: LockQueue): void {
     this.migrate(row);
     const expiresMs = expiry === 'keep' ? (this.entry(row)?.expiresMs ?? 0) : expiry;
-    const key = treeKeyOf(row);
+    const key = this.#keyOf(row);
     const left = queue ?? withoutHolder(decodeQueue(this.tree.get(key)?.lock, this.nowMs));
     if (value === undefined) deleteKey(this.tree, key, this.takeRevision(), this.nowMs, left);
     else
@@ -160,7 +172,7 @@ export class TreeStore implements KeyStore {
   }
 
   add(record: RequestRecord): void {
-    this.tree.set(treeKeyOf(record.key), toLatin1(encodeRecord(record)), record.untilMs);
+    this.tree.set(this.#keyOf(record.key), toLatin1(encodeRecord(record)), record.untilMs);
   }
 
   changed(record: RequestRecord): void {
@@ -169,6 +181,6 @@ export class TreeStore implements KeyStore {
 
   /** Deletes expired request records and tombstones from the leaf that the command is about to write anyway. */
   sweep(nowMs: number, row: RowKey): number {
-    return noteSwept(this.revisions, this.tree.sweep(nowMs, treeKeyOf(row)));
+    return noteSwept(this.revisions, this.tree.sweep(nowMs, this.#keyOf(row)));
   }
 }

@@ -168,12 +168,11 @@ export class KeyTree {
   set(key: string, value: string, sweepMs = 0, revision = 0, expiresMs = 0, lock = '', ttlMs = 0): void {
     this.#edit(key, (leaf) => {
       const at = leaf.positionOf(key);
-      if (leaf.keys[at] === key) leaf.values[at] = value;
-      else leaf.insert(at, key, value);
+      if (leaf.keys[at] !== key) leaf.insert(at, key, value);
+      leaf.setTexts(at, value, lock);
       leaf.sweepMs[at] = sweepMs;
       leaf.revisions[at] = revision;
       leaf.expiresMs[at] = expiresMs;
-      leaf.locks[at] = lock;
       leaf.ttlMs[at] = ttlMs;
     });
   }
@@ -262,7 +261,7 @@ export class KeyTree {
     const child = this.#child(parent, at);
     this.#deleteRow(child);
     this.#markDirty(child);
-    parent.keys[at] = low;
+    parent.setSeparator(at, low);
     child.low = low;
     if (child.level > 0) this.#setLow(child, 0, low);
   }
@@ -336,8 +335,10 @@ export class KeyTree {
 
   /** Writes a dirty node after its dirty descendants. @returns the digest of its subtree */
   #write(node: KeyNode): BucketDigest {
-    for (const [at, child] of node.children.entries())
+    for (let at = 0; at < node.children.length; at += 1) {
+      const child = node.children[at];
       if (child?.isDirty) node.values[at] = digestToText(this.#write(child));
+    }
     node.hash = this.#bucket.replace(rowOf(node), node.hash, node.encode());
     node.isDirty = false;
     this.dirtyNodes -= 1;

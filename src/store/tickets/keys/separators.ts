@@ -19,5 +19,8 @@ export function separatorBetween(left: string, right: string): string {
   return separator < right ? separator : right;
 }
 
-export const isBeginningOf = (separator: string, key: string): boolean =>
-  key.startsWith(separator.slice(0, -END.length));
+export function isBeginningOf(separator: string, key: string): boolean {
+  for (let at = separator.length - END.length - 1; at >= 0; at -= 1)
+    if (separator.charCodeAt(at) !== key.charCodeAt(at)) return false;
+  return true;
+}
