@@ -77,6 +77,16 @@ export class RecordRow {
     return this.indexed.key;
   }
 
+  find(key: RowKey): RequestRecord | undefined {
+    return this.records.findLast((record) => record.key === key);
+  }
+
+  get textCount(): number {
+    let count = 0;
+    for (const record of this.records) count += textsOf(record).length;
+    return count;
+  }
+
   encode(): Uint8Array {
     if (!isOrdersRow(this.key)) return encodeRecord(this.records[0]!);
     const writer = pb.OrdersRow.encode({ given: this.given });

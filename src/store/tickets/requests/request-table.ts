@@ -31,6 +31,11 @@ const CLEAN_ROWS_MAX = 128;
 
 const NO_ORDERS: readonly OrderRecord[] = [];
 
+interface Found {
+  readonly record: RequestRecord;
+  readonly row: RecordRow;
+}
+
 export type TableHead = IndexHead & Pick<pb.RunIndexHead, 'orderRows' | 'lastPage'>;
 
 export class RequestTable implements RequestLog {
@@ -43,6 +48,9 @@ export class RequestTable implements RequestLog {
   #last: IndexedRow | undefined;
   /** True if the row `#last` is known to be full, so that the next order does not have to read it again. */
   #isLastFull = false;
+  /** The last results of `get` and `firstHold`. They save searching the index twice more for each change of an order. */
+  #lastFound: Found | undefined;
+  #lastHold: Found | undefined;
   readonly #expiring: DeadlineQueue;
   readonly #holds: DeadlineQueue;
   /** The highest revision of the orders that were removed since the table was opened. */
@@ -71,9 +79,27 @@ export class RequestTable implements RequestLog {
 
   /** After changing the record, call `changed`. */
   get(key: RowKey): RequestRecord | undefined {
-    for (const row of this.index.candidates(key))
-      for (const record of this.#open(row).records) if (record.key === key) return record;
-    return undefined;
+    const found = this.#find(key);
+    if (found !== undefined) this.#lastFound = found;
+    return found?.record;
+  }
+
+  #find(key: RowKey): Found | undefined {
+    let found: Found | undefined;
+    this.index.visitCandidates(key, (indexed) => {
+      const row = this.#open(indexed);
+      const record = row.find(key);
+      found = record && { record, row };
+      return found !== undefined;
+    });
+    return found;
+  }
+
+  /** Returns an earlier result if it is about this key and still valid, and otherwise searches the index. */
+  #findAgain(last: Found | undefined, key: RowKey): Found | undefined {
+    if (last?.record.key !== key) return this.#find(key);
+    const { record, row } = last;
+    return this.#decoded.get(row.indexed) === row && row.records.includes(record) ? last : this.#find(key);
   }
 
   /**
@@ -82,7 +108,7 @@ export class RequestTable implements RequestLog {
    */
   liveOrdersOf(passenger: string): readonly OrderRecord[] {
     let found = NO_ORDERS;
-    for (const row of this.index.candidates(passenger))
+    this.index.visitCandidates(passenger, (row) => {
       for (const record of this.#open(row).records) {
         if (!isOrder(record)) continue;
         const { passengers, states } = record.outcome.order;
@@ -90,13 +116,16 @@ export class RequestTable implements RequestLog {
         if (state !== undefined && isLive(state) && !found.includes(record))
           found = [...found, record].sort((a, b) => compareText(a.key, b.key));
       }
+      return false;
+    });
     return found;
   }
 
   /** The live hold that ends first, by deadline and then by key. */
   firstHold(): OrderRecord | undefined {
     for (let due = this.#holds.peek(); due !== undefined; due = this.#holds.peek()) {
-      const record = this.get(due.key);
+      this.#lastHold = this.#findAgain(this.#lastHold, due.key);
+      const record = this.#lastHold?.record;
       if (isOrder(record) && holdMsOf(record) === due.atMs) return record;
       this.#holds.pop();
     }
@@ -211,14 +240,12 @@ export class RequestTable implements RequestLog {
   }
 
   #changeRowOf(record: RequestRecord): RecordRow {
-    for (const indexed of this.index.candidates(record.key)) {
-      const row = this.#decoded.get(indexed);
-      if (row === undefined || !row.records.includes(record)) continue;
-      row.hasOutdatedTerms = true;
-      this.#dirty.add(row);
-      return row;
-    }
-    fail('a record was changed after its row had been dropped');
+    const found = this.#findAgain(this.#lastFound, record.key);
+    if (found?.record !== record) fail('a record was changed after its row had been dropped');
+    const { row } = found;
+    row.hasOutdatedTerms = true;
+    this.#dirty.add(row);
+    return row;
   }
 
   /**
@@ -268,14 +295,15 @@ export class RequestTable implements RequestLog {
   }
 
   /**
-   * Writes the rows that have become full. A row without deadlines or tasks is dropped from memory immediately, so that its objects are
-   * garbage-collected while they are still in the young generation.
+   * Writes the rows that have become full and drops them from memory, so that their objects are garbage-collected while they are still
+   * in the young generation. A row with deadlines or tasks waits for the next flush, because it will change again.
    */
   flushFilled(): void {
     if (this.#filled.length === 0) return;
     for (const row of this.#filled) {
-      this.#write(row);
-      if (row.indexed.summary !== NO_SUMMARY) continue;
+      const summary = row.summarise();
+      if (summary !== NO_SUMMARY) continue;
+      this.#write(row, summary);
       this.#decoded.delete(row.indexed);
       // Deleting is not enough. When V8 resizes a Map or Set, the old hash table keeps its entries and points to the new one. Once
       // a hash table is in the old generation, all its successors therefore keep their rows alive until the next full collection.
@@ -293,13 +321,15 @@ export class RequestTable implements RequestLog {
     return { ...this.index.flush(), orderRows, lastPage: last?.page.number ?? 0 };
   }
 
-  #write(row: RecordRow): void {
+  #write(row: RecordRow, summary = row.summarise()): void {
     const { index, bucket } = this;
     const { indexed, records } = row;
     const isGone = records.length === 0 && indexed !== this.#last;
-    if (row.hasOutdatedTerms) indexed.terms = records.flatMap(textsOf).map((text) => index.termOf(text));
+    // A change only ever removes texts, so the same number of them means that none has gone.
+    if (row.hasOutdatedTerms && row.textCount !== indexed.terms.length)
+      indexed.terms = records.flatMap(textsOf).map((text) => index.termOf(text));
     row.hasOutdatedTerms = false;
-    index.setSummary(indexed, row.summarise());
+    index.setSummary(indexed, summary);
     indexed.revision = row.revision;
     index.rowWritten(indexed, bucket.replace(indexed.key, indexed.hash, isGone ? undefined : row.encode()));
     this.#dirty.delete(row);

@@ -111,10 +111,16 @@ export class IndexPage {
     return this.#rows;
   }
 
-  /** Adds the rows that contain `term` (the hash of a request or passenger id) to `found`. The page is unpacked only if a row matches. */
-  find(term: number, found: IndexedRow[]): void {
-    if (this.#packed?.terms.includes(term) === false) return;
-    for (const row of this.rows) if (row.terms.includes(term)) found.push(row);
+  /**
+   * Calls `visit` for the rows that contain `term` (the hash of a request or passenger id), until it returns true. The newest row comes
+   * first, because most commands concern recent orders. The page is unpacked only if a row matches.
+   */
+  visit(term: number, visit: (row: IndexedRow) => boolean): boolean {
+    if (this.#packed?.terms.includes(term) === false) return false;
+    const { rows } = this;
+    for (let at = rows.length - 1; at >= 0; at -= 1)
+      if (rows[at]!.terms.includes(term) && visit(rows[at]!)) return true;
+    return false;
   }
 
   /** The terms (id hashes) of all rows: one list if the page is packed, and otherwise one list for each row. */

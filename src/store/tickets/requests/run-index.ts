@@ -37,8 +37,6 @@ import { TermTable, termOf } from './term-table.js';
  */
 const SCANS_MAX = 32;
 
-const NONE: readonly IndexedRow[] = [];
-
 export type IndexHead = Pick<pb.RunIndexHead, 'seed' | 'pages' | 'pagesDigest'>;
 
 export class RunIndex {
@@ -93,17 +91,18 @@ export class RunIndex {
     return termOf(text, this.seed);
   }
 
-  /** The rows that may contain this request key or passenger id. A hash collision can cause a false positive, but no row is missed. */
-  candidates(text: string): readonly IndexedRow[] {
+  /**
+   * Calls `visit` for the rows that may contain this request key or passenger id, until it returns true. A hash collision can cause a
+   * false positive, but no row is missed.
+   */
+  visitCandidates(text: string, visit: (row: IndexedRow) => boolean): void {
     const term = this.termOf(text);
     if (this.#table === undefined && this.#scans >= SCANS_MAX) this.#table = this.#buildTable();
     const numbers = this.#table === undefined ? this.#pages.keys() : this.#table.pagesOf(term);
-    if (numbers === undefined) return NONE;
+    if (numbers === undefined) return;
     this.#scans += 1;
-    const found: IndexedRow[] = [];
-    for (const number of numbers) this.#pages.get(number)?.find(term, found);
-    if (found.length > 0) this.#bytes = undefined;
-    return found;
+    this.#bytes = undefined;
+    for (const number of numbers) if (this.#pages.get(number)?.visit(term, visit)) return;
   }
 
   #buildTable(): TermTable {
@@ -141,7 +140,7 @@ export class RunIndex {
     return row;
   }
 
-  /** Indexes a request key or passenger id of a row, so that `candidates` finds the row even before it is written. */
+  /** Indexes a request key or passenger id of a row, so that `visitCandidates` finds the row even before it is written. */
   addText(row: IndexedRow, text: string): void {
     const term = this.termOf(text);
     row.terms.push(term);
