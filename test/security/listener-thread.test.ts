@@ -21,6 +21,7 @@ const PARTS: ListenerThreadParts = {
   program: new URL('../../dist/src/server/main/listener-program.js', import.meta.url),
   clusterId: 'c-1',
   clusterName: 'main',
+  nodeId: 'n1',
   limits: { ...DEFAULT_LIMITS, drain: 0 },
   methods: new Map(),
   credentials: undefined,
@@ -41,7 +42,12 @@ async function listening(method: RelayedMethod) {
   });
   const lines: AuditLine[] = [];
   const methods = new Map([[ADMIN.changeGroup.path, method]]);
-  const thread = new ListenerThread({ ...PARTS, credentials, methods, audit: (line) => lines.push(line) });
+  const thread = new ListenerThread({
+    ...PARTS,
+    credentials,
+    methods,
+    audit: (text) => lines.push(JSON.parse(text)),
+  });
   const address = await thread.listen('127.0.0.1:0');
   const call = (security: SecurityOptions): Promise<string> =>
     refusal(transport(security).unary(address, ADMIN.changeGroup, {}, { ...attempt, timeoutMs: 60_000 }));

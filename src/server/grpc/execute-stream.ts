@@ -9,9 +9,10 @@ import { TICKETS } from '../../proto/services.js';
 import { failureFromError } from '../../proto/status-details.js';
 import { OUTCOMES_PER_MESSAGE } from '../relay/method-shapes.js';
 import type { Relay } from '../relay/relay.js';
+import { auditedOutcomes } from './audited-outcomes.js';
 import { countCommands, refusalsOf, refuseBeyond } from './refused-commands.js';
 
-const { path, requestDeserialize, responseDeserialize } = TICKETS.executeStream;
+const { path, requestDeserialize } = TICKETS.executeStream;
 
 /**
  * Once a stream has this many bytes of commands in progress, it is read only as fast as the node processes them. The limit is
@@ -62,7 +63,7 @@ class CommandsOfStream {
       part: (outcomes, answered) => {
         open -= answered;
         admission.release(caller.id, answered, this.parts.clock.monotonicMs() - beganMs);
-        if (audited) this.#audit(audited, responseDeserialize(outcomes).outcomes);
+        if (audited) this.#audit(audited, auditedOutcomes(outcomes));
         this.stream.reply(answered, [Buffer.from(outcomes)]);
       },
       done: () => {

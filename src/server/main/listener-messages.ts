@@ -5,7 +5,6 @@
 import type { KeyObject } from 'node:crypto';
 import type { MessagePort } from 'node:worker_threads';
 import type { ListenError } from '../../edge/grpc/listener.js';
-import type { AuditLine } from '../../edge/identity/audit.js';
 import type { TlsMaterial } from '../../edge/identity/tls-source.js';
 import type { Withdrawals } from '../../edge/identity/withdrawals.js';
 import type { Limits } from '../config/limits.js';
@@ -16,6 +15,7 @@ import type { Taken } from '../relay/backpressure.js';
 export interface ListenerSetup {
   readonly clusterId: string;
   readonly clusterName: string;
+  readonly nodeId: string;
   readonly limits: Limits;
   /** Undefined if the listener uses plaintext. */
   readonly credentials:
@@ -62,6 +62,6 @@ export interface FromListener {
   drained(): void;
   /** The last message that the listener thread sends. */
   finished(): void;
-  audit(line: AuditLine): void;
+  audit(text: string, isOrder: boolean): void;
   log(level: LogLevel, fields: Readonly<Record<string, unknown>>, message: string): void;
 }

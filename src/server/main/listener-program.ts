@@ -17,6 +17,7 @@ import { CallMetrics } from '../http/call-metrics.js';
 import { withBackpressure } from '../relay/backpressure.js';
 import { Mailbox } from '../relay/mailbox.js';
 import { Relay } from '../relay/relay.js';
+import { auditTexts } from './audit-texts.js';
 import { clientSecurity } from './client-security.js';
 import type {
   FromListener,
@@ -30,7 +31,7 @@ import { cryptoRandom, realClock } from './real-env.js';
 import { hostScratchListener } from './scratch-listener.js';
 import { raisePriority } from './thread-priority.js';
 
-const { clusterId, clusterName, limits, credentials, taken, scratch } = workerData as ListenerSetup;
+const { clusterId, clusterName, nodeId, limits, credentials, taken, scratch } = workerData as ListenerSetup;
 const mailbox = new Mailbox(
   withBackpressure(parentPort ?? fail('the client listener must run as a worker thread of a node'), taken),
 );
@@ -90,7 +91,10 @@ const server = new ClientServer({
   refused: (commands) => {
     refusedCommands += commands;
   },
-  audit: rateLimitRefusals(env, (line) => write('audit', line)),
+  audit: rateLimitRefusals(
+    env,
+    auditTexts(env.clock, nodeId, (text, isOrder) => write('audit', text, isOrder)),
+  ),
   isPaid: () => isPaid,
   security: credentials && securityOf(credentials),
 });

@@ -2,7 +2,6 @@
 import { MessageChannel, Worker } from 'node:worker_threads';
 import type { WorkScheduler } from '../../edge/admission/work-scheduler.js';
 import { ListenError } from '../../edge/grpc/listener.js';
-import type { Audit } from '../../edge/identity/audit.js';
 import type { Env, Timer } from '../../env/env.js';
 import { nothingTaken, type Taken, takenInTurns } from '../relay/backpressure.js';
 import { Mailbox, type Write } from '../relay/mailbox.js';
@@ -20,7 +19,7 @@ export interface ListenerThreadParts extends Omit<ListenerSetup, 'credentials' |
   readonly scheduler?: WorkScheduler;
   readonly load?: FromListener['load'];
   readonly credentials: CredentialFiles | undefined;
-  readonly audit: Audit;
+  readonly audit: FromListener['audit'];
 }
 
 /**

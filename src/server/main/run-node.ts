@@ -192,13 +192,12 @@ class NodeRun {
     const memory = processMemory();
     this.#cache = cacheSizeOf(options.config, own.id, memory);
     const disk = new LevelDisk(options.directory, memoryShareOf(options.config, own.id, memory).bytes);
-    const audit: Audit = (line) => this.#auditLog.record(line);
     const answered: Answered = (outcomes) => this.#metrics.outcomes(outcomes);
     const overload = new OverloadRecord(env.clock);
     const scheduler = new WorkScheduler(env.clock, limits, overload.refused);
     this.#node = createNode({
       scheduler,
-      forwarded: { audit, answered },
+      forwarded: { audit: this.#auditLog.record, answered },
       config: asRemembered(nodeConfig(options), this.#remembered, options.peers),
       env,
       disk: measuredDisk(disk, nowMs, (database, rows, elapsedMs) =>
@@ -236,7 +235,8 @@ class NodeRun {
       scheduler,
       load: overload.report,
       credentials,
-      audit,
+      nodeId: own.id,
+      audit: this.#auditLog.append,
     });
     this.#http = new HttpServer({
       metrics: async () => ({ contentType: this.#metrics.contentType, text: await this.#scrape() }),
