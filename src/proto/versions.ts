@@ -52,7 +52,8 @@ export const CANCELLATION_PROTOCOL = 5;
  *   Stops store the train's display name, and the index of a line stores the opening times of its runs.
  *   It got no directory format, so release 0.6 opens such a directory, and exits when it reads the cluster level.
  * - 21: a party gets the seats that are closest together, and the fit decides only among those.
- * - 22: seats on one side of an aisle are closer than seats that it divides, and an order stores its seller.
+ * - 22: seats on one side of an aisle are closer than seats that it divides, an order stores its seller, and a
+ *   compare-and-set of a buyer's list leaves no request record.
  *   An entry can sweep the key tree, whose leaves are divided by the shortest separators.
  */
 export const ENTRY_FORMAT = 1;
@@ -78,6 +79,7 @@ export const PARTIES_ENTRY_FORMAT = 21;
 export const AISLES_ENTRY_FORMAT = 22;
 export const SELLERS_ENTRY_FORMAT = 22;
 export const SWEEPS_ENTRY_FORMAT = 22;
+export const LIST_SWAPS_ENTRY_FORMAT = 22;
 /** The newest entry format that this program can apply. */
 export const ENTRY_FORMAT_MAX = 22;
 

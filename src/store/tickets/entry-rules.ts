@@ -36,6 +36,8 @@ const FIRST_FORMAT_OF = {
   /** An order stores who sold it, and an entry states which commands come from a confined agency. */
   storesSellers: versions.SELLERS_ENTRY_FORMAT,
   sweepsKeys: versions.SWEEPS_ENTRY_FORMAT,
+  /** A compare-and-set that writes a buyer's list leaves no request record. */
+  omitsListRecords: versions.LIST_SWAPS_ENTRY_FORMAT,
 };
 
 /** The first format that writes each marker row. A marker's rules also hold for all later entries (see `format-markers.ts`). */

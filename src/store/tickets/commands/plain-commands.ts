@@ -1,5 +1,6 @@
 /** Commands on plain keys. Values are arbitrary bytes, except that a decrement needs a decimal integer. */
 import { pb } from '../../../proto/index.js';
+import { serviceKey } from '../../../rules/cluster/service-records.js';
 import { plainRow } from '../buckets.js';
 import type { KeyStore } from '../keys/key-store.js';
 import { type Result, refuse } from '../refusals.js';
@@ -43,6 +44,12 @@ export function kvDelete(at: ApplyingCommand, keys: KeyStore, command: pb.KvDele
   return { kv: { found, ...written(keys) } };
 }
 
+const BUYER_LISTS = serviceKey('orders/');
+
+/**
+ * A write of a buyer's list leaves no request record, because the record would cost more than the write. It needs none: a retry either
+ * finds its own value and succeeds again, or mismatches, and the order service then rereads the list and finds its change there.
+ */
 export function kvCompareAndSet(
   at: ApplyingCommand,
   keys: KeyStore,
@@ -53,14 +60,18 @@ export function kvCompareAndSet(
   const matches = command.expectAbsent
     ? present === undefined
     : present !== undefined && Buffer.compare(present, command.expected ?? EMPTY) === 0;
+  const { remove, keepTtl, ttlMs } = command;
+  const unrecorded = at.rules.omitsListRecords && !remove && key.startsWith(BUYER_LISTS);
   if (!matches) {
+    if (unrecorded && present !== undefined && Buffer.compare(present, command.value ?? EMPTY) === 0)
+      return { kv: { found: true }, unrecorded };
     const kv = present === undefined ? { found: false } : { found: true, value: present };
     return { ...refuse('CAS_MISMATCH'), kv };
   }
-  const { remove, keepTtl, ttlMs } = command;
   if (remove) kvDelete(at, keys, command);
   else set(at, keys, key, command.value ?? EMPTY, keepTtl ? 'keep' : ttlMs ? at.nowMs + ttlMs : 0);
-  return { kv: { found: !remove, ...written(keys) } };
+  const kv = { found: !remove, ...written(keys) };
+  return unrecorded ? { kv, unrecorded } : { kv };
 }
 
 export function kvDecrement(

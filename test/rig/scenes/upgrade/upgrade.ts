@@ -13,6 +13,7 @@ import { paidOrders } from '../../load/paid-orders.js';
 import type { Journey } from '../../load/plan.js';
 import type { Scene, Stage } from '../../stage.js';
 import { settle } from '../../steps/settle.js';
+import { checkBuyerLimits } from './buyer-limits.js';
 import { ARRIVING, checkShapes, type GroupShapes, LEAVING, writeShapes } from './group-shapes.js';
 import { KeyWriters, keyAt } from './key-writers.js';
 import { connectOld, olderCluster } from './older-cluster.js';
@@ -151,6 +152,7 @@ class Upgrade {
       service.start();
       await service.untilReady();
       this.stage.say(`upgraded ${service.name}, with ${inFlight} passengers in flight`);
+      if (service === this.stage.cluster.services[0]) await checkBuyerLimits(this.stage, this.journeys[0]!);
     }
   }
 
