@@ -4,6 +4,8 @@
  * the decoders check.
  */
 
+import { smallInteger } from '../env/small-integer.js';
+
 interface Flavor<Name extends string> {
   readonly __flavor?: Name;
 }
@@ -28,7 +30,7 @@ const EPOCH_SPAN = 2 ** 32;
  * terms, replica ids, configuration and range versions, and the revisions and step orders of group 0.
  * @param recoveryEpoch in 0..2^20
  */
-export const epochStart = (recoveryEpoch: number): number => recoveryEpoch * EPOCH_SPAN;
+export const epochStart = (recoveryEpoch: number): number => smallInteger(recoveryEpoch * EPOCH_SPAN);
 
 /** The recovery epoch in whose range the value of such a counter lies. */
 export const recoveryEpochOf = (value: number): number => Math.floor(value / EPOCH_SPAN);

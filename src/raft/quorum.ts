@@ -6,6 +6,7 @@
  * acknowledgement or vote of a removed replica does not count.
  */
 
+import { smallInteger } from '../env/small-integer.js';
 import { majorityOf } from '../rules/quorums.js';
 import type { LogIndex, ReplicaId } from './ids.js';
 import type { Configuration } from './message.js';
@@ -103,7 +104,7 @@ export class Quorum {
 function heldBy(half: Half, quorumSize: number): LogIndex {
   const { voters } = half;
   for (let i = 0; i < voters.length; i++) scratch[i] = (voters[i] as VoterAcks).match;
-  return kthLargest(scratch, voters.length, quorumSize);
+  return smallInteger(kthLargest(scratch, voters.length, quorumSize));
 }
 
 function readBy(half: Half): number {

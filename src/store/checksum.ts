@@ -2,7 +2,9 @@
  * Checksums for stored values. A "sealed" value ends with the CRC32C of its key and content, so every read detects a value that
  * is corrupt or stored under the wrong key.
  */
+
 import { crc32c } from '@node-rs/crc32';
+import { smallInteger } from '../env/small-integer.js';
 import { smallBytes } from './small-bytes.js';
 
 export const CHECKSUM_BYTES = 4;
@@ -53,5 +55,5 @@ export function writeU53(bytes: Uint8Array, at: number, ...values: readonly numb
 }
 
 export function readU53(bytes: Uint8Array, at: number): number {
-  return readU32(bytes, at) * SPAN + readU32(bytes, at + 4);
+  return smallInteger(readU32(bytes, at) * SPAN + readU32(bytes, at + 4));
 }

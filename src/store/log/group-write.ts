@@ -14,13 +14,13 @@ export interface GroupWrite {
   /** Empties the log and restarts it at this position, before `entries` are appended. This is the last step of a snapshot install. */
   readonly reset?: { readonly index: LogIndex; readonly term: Term };
   /** Discards the entries up to this index, which must not exceed the applied index of the last checkpoint. */
-  readonly compactTo?: LogIndex;
+  readonly compactTo?: LogIndex | undefined;
   /** The replica's new id from this write on, after a recovery from lost quorum. */
   readonly becomes?: ReplicaId;
   /** Metadata records, such as a tombstone, to write in the same batch. */
   readonly records?: readonly StoredRecord[];
   /** Called once the write is durable. Callbacks run in the order of submission. */
-  readonly done?: () => void;
+  readonly done?: (() => void) | undefined;
 }
 
 /** A record that is stored beside a group's log. An undefined value deletes it. */

@@ -46,7 +46,16 @@ export class Appender {
       if (this.#responses.length > 0 || replica.raft.hasReady()) host.wake(replica);
       else host.planTurn();
     };
-    if (isNew) host.log.submit({ group: replica.group, replica: replica.id, hardState, entries, done });
+    // This write has the same fields as that of `compactTo`, because V8 would otherwise recompile the log's writer at the first truncation.
+    if (isNew)
+      host.log.submit({
+        group: replica.group,
+        replica: replica.id,
+        hardState,
+        entries,
+        compactTo: undefined,
+        done,
+      });
     else host.log.afterWrites(done);
   }
 
@@ -66,9 +75,10 @@ export class Appender {
 
   compactTo(index: LogIndex): void {
     const { group, id } = this.replica;
-    const hardState = { ...this.#hardState, commit: Math.max(this.#hardState.commit, index) };
+    const { term, vote, commit } = this.#hardState;
+    const hardState = { term, vote, commit: Math.max(commit, index) };
     this.#hardState = hardState;
-    this.host.log.submit({ group, replica: id, hardState, entries: [], compactTo: index });
+    this.host.log.submit({ group, replica: id, hardState, entries: [], compactTo: index, done: undefined });
   }
 
   /** Loads the entries for which the log returned 'unavailable', because they are needed for a follower or for applying. */

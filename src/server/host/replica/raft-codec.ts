@@ -4,6 +4,7 @@
  * which the host then drops.
  */
 
+import { smallInteger } from '../../../env/small-integer.js';
 import { pb } from '../../../proto/index.js';
 import {
   type ConfChange,
@@ -153,5 +154,5 @@ function count(value: number | null | undefined): number {
   const number = value ?? 0;
   if (!Number.isSafeInteger(number) || number < 0)
     throw new RangeError(`${number} is not a non-negative integer`);
-  return number;
+  return smallInteger(number);
 }
