@@ -35,27 +35,29 @@ export function ledgerFieldsFrom({
   correctedBy,
   soldBy,
 }: pb.Order): LedgerFields {
-  return {
-    ...(money && { money: moneyFrom(money) }),
-    ...(changes.length > 0 && { changes: changes.map(changeFrom), told }),
-    ...(untold.length > 0 && { untold: untold.map(failedNotificationFrom) }),
-    ...(links.length > 0 && { links: links.map(linkFrom) }),
-    ...(waiting && {
-      waiting: {
-        untilMs: waiting.untilMs,
-        ...(waiting.place && { place: waiting.place }),
-        ...(waiting.unpaid && { unpaid: true }),
-        ...(waiting.closed && { closed: true }),
-      },
-    }),
-    ...(waitUntilMs && { waitUntilMs }),
-    ...(waivers.length > 0 && {
-      waivers: waivers.map(({ passengerId, brokenAt }) => ({ passengerId, brokenAt })),
-    }),
-    ...(reviewMs && { reviewMs }),
-    ...(correctedBy && { correctedBy }),
-    ...(soldBy && { soldBy }),
-  };
+  // The fields are assigned, because V8 gives an object that begins with a spread a hidden class of its own.
+  const fields: { -readonly [Name in keyof LedgerFields]: LedgerFields[Name] } = {};
+  if (money) fields.money = moneyFrom(money);
+  if (changes.length > 0) {
+    fields.changes = changes.map(changeFrom);
+    fields.told = told;
+  }
+  if (untold.length > 0) fields.untold = untold.map(failedNotificationFrom);
+  if (links.length > 0) fields.links = links.map(linkFrom);
+  if (waiting)
+    fields.waiting = {
+      untilMs: waiting.untilMs,
+      ...(waiting.place && { place: waiting.place }),
+      ...(waiting.unpaid && { unpaid: true }),
+      ...(waiting.closed && { closed: true }),
+    };
+  if (waitUntilMs) fields.waitUntilMs = waitUntilMs;
+  if (waivers.length > 0)
+    fields.waivers = waivers.map(({ passengerId, brokenAt }) => ({ passengerId, brokenAt }));
+  if (reviewMs) fields.reviewMs = reviewMs;
+  if (correctedBy) fields.correctedBy = correctedBy;
+  if (soldBy) fields.soldBy = soldBy;
+  return fields;
 }
 
 const MONEY_STATES: readonly OrderMoney['state'][] = ['due', 'open', 'closing', 'paid', 'unpaid'];

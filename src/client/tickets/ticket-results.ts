@@ -122,14 +122,18 @@ const STOP_USES: Readonly<Record<StopUse, pb.StopUse>> = {
 const stopUseFrom = (use: pb.StopUse): StopUse | undefined =>
   use ? (['none', 'phone', 'driver'] as const).find((word) => STOP_USES[word] === use) : undefined;
 
-const MESSAGES = new WeakMap<Order, pb.Order>();
+/**
+ * The key of a property that copies, comparisons and JSON ignore, because it is not enumerable. A WeakMap would keep every message
+ * alive until a full garbage collection.
+ */
+const MESSAGE = Symbol('message');
 
 /**
  * Returns the message from which `orderFrom` made an order. A service forwards that message, so that it cannot drop a field.
  * @throws RailkvError INTERNAL for any other object, such as a changed copy of an order.
  */
 export function messageOf(order: Order): pb.Order {
-  const message = MESSAGES.get(order);
+  const message = (order as { readonly [MESSAGE]?: pb.Order })[MESSAGE];
   if (message !== undefined) return message;
   throw new RailkvError('INTERNAL', `order ${order.reference} was not read from a node`);
 }
@@ -150,15 +154,17 @@ export function orderFrom(order: Maybe<pb.Order>): Order {
     createdMs: order.createdMs,
     departureMs: order.departureMs,
     arrivalMs: order.arrivalMs,
-    ...(state === 'held' && { holdUntilMs: order.deadlineMs }),
-    ...labelsOf(order),
-    ...ledgerFieldsFrom(order),
-    ...amendedOrderFrom(order),
-    ...(order.delay && { delay: journeyDelayFrom(order.delay) }),
-    ...suspensionFrom(order),
   };
-  MESSAGES.set(converted, order);
-  return converted;
+  Object.assign(
+    converted,
+    state === 'held' && { holdUntilMs: order.deadlineMs },
+    labelsOf(order),
+    ledgerFieldsFrom(order),
+    amendedOrderFrom(order),
+    order.delay && { delay: journeyDelayFrom(order.delay) },
+    suspensionFrom(order),
+  );
+  return Object.defineProperty(converted, MESSAGE, { value: order });
 }
 
 function ticketFrom(ticket: pb.Ticket): Ticket {
