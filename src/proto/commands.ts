@@ -194,7 +194,13 @@ export const COMMAND_KINDS = Object.keys(COMMANDS) as readonly CommandKind[];
 
 /** @returns undefined if the command has no body that this version knows */
 export function kindOf(command: Command): CommandKind | undefined {
+  // The commands of a paid order are tested by name, because a lookup with a variable key costs ten times as much.
   if (command.purchase) return 'purchase';
+  if (command.kvPut) return 'kvPut';
+  if (command.kvCompareAndSet) return 'kvCompareAndSet';
+  if (command.told) return 'told';
+  if (command.paid) return 'paid';
+  if (command.openPayment) return 'openPayment';
   for (const kind of COMMAND_KINDS) if (command[kind]) return kind;
   return undefined;
 }

@@ -36,6 +36,9 @@ const UNUSED_BYTES_MAX = 4 * 2 ** 20;
 /** How many evicted runs the cache remembers. They would fit into about 64 MiB more. */
 const RECENTLY_EVICTED_MAX = 2_048;
 
+/** See `RowCache.tick`. */
+const QUIET = { ticks: 5, misses: 8, roomBytes: 8 * 2 ** 20 } as const;
+
 /** An item's position in the recency order. */
 export class CacheEntry {
   older: CacheEntry | undefined;
@@ -220,6 +223,8 @@ export class RowCache {
   refaults = 0;
   readonly recentlyEvicted = new LRUCache<BucketId, true>({ max: RECENTLY_EVICTED_MAX });
   #targetBytes = 0;
+  #missesAtTick = 0;
+  #skippedTicks = 0;
 
   /** @param bytesMin The size at which the cache starts, and below which `resize` does not take it. */
   constructor(
@@ -252,6 +257,18 @@ export class RowCache {
     this.misses += 1;
     this.loadMs += loadMs;
     if (isSearch) this.searchLoadMs += loadMs;
+  }
+
+  /**
+   * Calls `trim`, but only at every fifth call while little is loaded and much room is left. Weighing the items that
+   * were used costs about as much as using them, and sales alone cannot fill that room so soon.
+   */
+  tick(): void {
+    const isQuiet =
+      this.misses - this.#missesAtTick < QUIET.misses && this.#targetBytes - this.bytes > QUIET.roomBytes;
+    this.#skippedTicks = isQuiet ? (this.#skippedTicks + 1) % QUIET.ticks : 0;
+    this.#missesAtTick = this.misses;
+    if (this.#skippedTicks === 0) this.trim();
   }
 
   /** Evicts the least recently used items until the rest fit. Never call it while a log entry is being applied. */

@@ -7,22 +7,26 @@
 import type { RowKey } from '../state/bucket.js';
 import { FORMAT_ROWS } from '../state/key-bytes.js';
 
+/** A marker's key is one lowercase letter. */
+const bitOf = (row: RowKey): number => 1 << (row.charCodeAt(0) - 'a'.charCodeAt(0));
+
 export class FormatMarkers {
-  readonly #rows = new Set<RowKey>();
+  /** A bit mask, because every change of an order tests several markers. */
+  #bits = 0;
   #added: RowKey[] = [];
   #lastList: readonly RowKey[] | undefined;
 
   get rows(): Iterable<RowKey> {
-    return this.#rows;
+    return [...FORMAT_ROWS.keys()].filter((row) => this.has(row));
   }
 
   has(row: RowKey): boolean {
-    return this.#rows.has(row);
+    return (this.#bits & bitOf(row)) !== 0;
   }
 
   add(row: RowKey): void {
-    if (this.#rows.has(row)) return;
-    this.#rows.add(row);
+    if (this.has(row)) return;
+    this.#bits |= bitOf(row);
     this.#added.push(row);
   }
 
@@ -35,7 +39,7 @@ export class FormatMarkers {
   /** Loads a stored row of the group. @returns false if the row is not a marker */
   adoptRow(row: RowKey): boolean {
     if (!FORMAT_ROWS.get(row)?.isMarker) return false;
-    this.#rows.add(row);
+    this.#bits |= bitOf(row);
     return true;
   }
 

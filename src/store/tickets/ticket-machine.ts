@@ -119,7 +119,8 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     const at: Applying = {
       state,
       nowMs: state.advance(entry.timeMs),
-      ...position,
+      group: context.group,
+      index: context.index,
       events,
       rules,
       needsAnswers: context.needsAnswers ?? true,

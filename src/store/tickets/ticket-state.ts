@@ -482,6 +482,7 @@ export class TicketState {
 
   /** @param deadlineMs when `doDueWork` next visits the run, or undefined for never */
   setDue(run: Run, deadlineMs: number | undefined): void {
+    if (this.dueRuns.get(run.bucket) === deadlineMs) return;
     const index = this.line(run.line);
     index.setDue(run.bucket, run.train, run.date, deadlineMs);
     this.dueRuns.set(run.bucket, deadlineMs);

@@ -76,7 +76,7 @@ export class NodeTicker {
     host.tick(this.#diskTimeout.factor);
     this.core.keyMigration.tick();
     this.core.keySweeps.tick();
-    this.core.cache.trim();
+    this.core.cache.tick();
     this.core.checkpoints.limitDirtyRows();
     leadershipLog.flush();
     digests.tick();

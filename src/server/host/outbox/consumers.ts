@@ -74,7 +74,7 @@ export class Consumer {
     this.#lastNumber += 1;
     const number = this.#lastNumber;
     this.#inFlight.set(number, task);
-    this.send({ ...order, number });
+    this.send({ number, ...order });
     return () => this.#inFlight.delete(number);
   }
 

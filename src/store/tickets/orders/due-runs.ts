@@ -9,6 +9,10 @@ export class DueRuns {
   readonly #deadlines = new Map<BucketId, number>();
   readonly #heap = dueHeap();
 
+  get(run: BucketId): number | undefined {
+    return this.#deadlines.get(run);
+  }
+
   /** @param deadlineMs when the run next has work to do, or undefined if it has none */
   set(run: BucketId, deadlineMs: number | undefined): void {
     if (this.#deadlines.get(run) === deadlineMs) return;

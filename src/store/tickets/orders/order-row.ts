@@ -218,7 +218,7 @@ export function encodeOrder(order: Order): pb.OrderRow.$Properties {
     revision: order.revision,
     soldBy: order.soldBy,
   };
-  if (money !== undefined) row.money = { ...money, fares: [...money.fares] };
+  if (money !== undefined) row.money = money as pb.MoneyRow.$Properties;
   if (order.amended !== undefined)
     row.amended = { ...order.amended, boughtSeats: [...order.amended.boughtSeats] };
   if (order.choices !== undefined) row.choices = [...order.choices];
@@ -243,7 +243,7 @@ export function encodeOrder(order: Order): pb.OrderRow.$Properties {
     kind: kind.number,
     atMs,
     amount,
-    tickets: [...tickets],
+    tickets: tickets as number[],
     planVersion,
     reason,
   }));

@@ -217,19 +217,19 @@ export class LineIndex {
 
   /** @param deadlineMs when the run next has work to do. Omit it if there is none. */
   setDue(bucket: BucketId, train: string, date: string, deadlineMs = 0): void {
-    const known = this.due.get(dueRow(train, date));
+    const key = dueRow(train, date);
+    const known = this.due.get(key);
     if ((known?.deadlineMs ?? 0) !== deadlineMs)
-      this.#putDue({ bucket, train, date, deadlineMs, tasks: known?.tasks ?? NO_TASKS });
+      this.#putDue(key, { bucket, train, date, deadlineMs, tasks: known?.tasks ?? NO_TASKS });
   }
 
   /** @param tasks the pending outbox tasks of the run's orders */
   setTasks(bucket: BucketId, train: string, date: string, tasks: Tally): void {
-    const known = this.due.get(dueRow(train, date));
-    this.#putDue({ bucket, train, date, deadlineMs: known?.deadlineMs ?? 0, tasks });
+    const key = dueRow(train, date);
+    this.#putDue(key, { bucket, train, date, deadlineMs: this.due.get(key)?.deadlineMs ?? 0, tasks });
   }
 
-  #putDue(due: DueRun): void {
-    const key = dueRow(due.train, due.date);
+  #putDue(key: RowKey, due: DueRun): void {
     if (due.deadlineMs === 0 && !hasTasks(due.tasks)) this.due.delete(key);
     else this.due.set(key, due);
     this.#dirtyDue.add(key);

@@ -38,6 +38,8 @@ export class OpenRuns {
   /** The touched runs that may have changed since `updateOutboxCounts`, and since `updateLineIndexes`. */
   readonly #staleCounts = new Set<Run>();
   readonly #staleRevisions = new Set<Run>();
+  /** A run that is known to be in all three sets. It saves adding it again, which a command would do several times. */
+  #lastTouched: Run | undefined;
   /** Runs in which orders were placed since their full rows were written. */
   readonly #selling = new Set<Run>();
   /**
@@ -121,6 +123,8 @@ export class OpenRuns {
   }
 
   touch(run: Run): void {
+    if (run === this.#lastTouched) return;
+    this.#lastTouched = run;
     this.#touched.add(run);
     this.#staleCounts.add(run);
     this.#staleRevisions.add(run);
@@ -147,6 +151,7 @@ export class OpenRuns {
   }
 
   #updateCounts(run: Run): void {
+    this.#lastTouched = undefined;
     this.parts.noteTasks(run);
     this.#staleCounts.delete(run);
   }
@@ -157,6 +162,7 @@ export class OpenRuns {
   }
 
   #updateRevision(run: Run): void {
+    this.#lastTouched = undefined;
     this.parts.noteRevision(run);
     this.#staleRevisions.delete(run);
   }
