@@ -62,8 +62,12 @@ export function secondBoardings(
         if (readyS > untilS) continue;
         const end = byStation.starts[station + 1]!;
         let next = firstUntil(byStation.departureS, cursors[station]!, end, untilS);
-        for (; next < end && byStation.departureS[next]! >= readyS; next += 1)
-          add(found, station, round.board(byStation.hop[next]!, byStation.run[next]!, boundS));
+        for (; next < end && byStation.departureS[next]! >= readyS; next += 1) {
+          const onward = byStation.hop[next]!;
+          // A train in the wrong direction is usually too far away at its next stop, which saves scanning it.
+          if (to[onward] === CLOSED || arrivalS[onward]! + remainingS[to[onward]!]! <= boundS)
+            add(found, station, round.board(onward, byStation.run[next]!, boundS));
+        }
         cursors[station] = next;
       }
     }
