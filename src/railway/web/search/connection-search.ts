@@ -23,6 +23,13 @@ import type { SearchView } from './view.js';
 /** Ends a search that the view cannot answer. */
 class NotInView extends Error {}
 
+const isSameRide = (a: PlannedLeg, b: PlannedLeg): boolean =>
+  a.run.train === b.run.train &&
+  a.run.line === b.run.line &&
+  a.run.date === b.run.date &&
+  a.fromStop === b.fromStop &&
+  a.toStop === b.toStop;
+
 export class ConnectionSearch {
   readonly #planner: Planner;
   readonly #seats: FullHops;
@@ -96,13 +103,21 @@ export class ConnectionSearch {
       return days.get(date);
     };
     return {
-      offers: async (legs) =>
-        legs.map((leg) => {
+      offers: async (legs) => {
+        // Many itineraries share a leg, such as the only train that reaches the destination.
+        const byDeparture = new Map<number, { leg: PlannedLeg; offer: PricedOffer | undefined }>();
+        return legs.map((leg) => {
+          const key = Math.floor(leg.departureMs / 1_000);
+          const known = byDeparture.get(key);
+          if (known !== undefined && isSameRide(known.leg, leg)) return known.offer;
           const ride = responds(leg, view.use([leg.run.date]))
             ? this.#rideOf(leg, dayOf(leg.date))
             : undefined;
-          return ride && offerOf(ride);
-        }),
+          const offer = ride && offerOf(ride);
+          byDeparture.set(key, { leg, offer });
+          return offer;
+        });
+      },
       neighbours: async (leg) => {
         const day = dayOf(leg.date);
         const rides: Ride[] = [];
