@@ -1,6 +1,5 @@
 /** What the shop's handlers and templates know about one request: its language, its visitor, and how to link to other pages. */
 import type { Context } from 'hono';
-import type { html } from 'hono/html';
 import type { SavedPassenger, Station } from '../../../client/index.js';
 import { ignoreRefusal } from '../../../proto/errors.js';
 import { isolate } from '../../../text/isolate.js';
@@ -8,14 +7,15 @@ import { FORMAT_IN, type Format } from '../../sales/texts/format.js';
 import { acceptedLanguage, isLanguage, type Language } from '../../sales/texts/language.js';
 import { type NamedStop, Names, type Signed } from '../../sales/texts/names.js';
 import type { Buyer, Gateway, Identity } from '../gateway.js';
+import type { Html } from '../http/html.js';
 import type { LoadHint } from '../http/routes.js';
 import type { Sales } from '../sales/sales.js';
 import type { OfferList, OfferQuery } from '../sales/types.js';
 import type { DraftStore } from './checkout/draft-store.js';
+import { Fragments } from './fragments.js';
 import { TEXTS_IN, type Texts } from './texts/texts.js';
 
-/** Markup made by the `html` template tag, which escapes every string that is put into it. */
-export type Html = ReturnType<typeof html>;
+export type { Html };
 
 export interface Shop {
   readonly gateway: Gateway;
@@ -54,6 +54,7 @@ export class View {
   readonly language: Language;
   readonly texts: Texts;
   readonly format: Format;
+  readonly fragments: Fragments;
   /** The path and query of this page after its language, such as `/orders?cursor=20`. */
   readonly here: string;
   /** The first value of each query parameter. Hono would parse the address again for every use. */
@@ -69,6 +70,8 @@ export class View {
   alerts: Html | undefined;
   readonly names: Names;
   readonly #stations = new Map<string, Station>();
+  /** The results of `nameOf` by station code, because a list names the same few stations in every row. */
+  readonly #shown = new Map<string, { readonly name: string; readonly text: string }>();
 
   constructor(
     readonly shop: Shop,
@@ -82,12 +85,14 @@ export class View {
     this.query = context.req.query();
     this.texts = TEXTS_IN[this.language];
     this.format = FORMAT_IN[this.language];
+    this.fragments = Fragments.of(shop.gateway, this.language);
     this.names = new Names(
       {
         withCode: (code) => this.#stations.get(code) ?? shop.sales.catalogue.known.withCode(code),
-        withName: (name) =>
-          [...this.#stations.values()].find((each) => each.name === name) ??
-          shop.sales.catalogue.known.withName(name),
+        withName: (name) => {
+          for (const station of this.#stations.values()) if (station.name === name) return station;
+          return shop.sales.catalogue.known.withName(name);
+        },
       },
       this.language,
     );
@@ -146,6 +151,7 @@ export class View {
       ? await Promise.all(codes.map((code) => optional(catalogue.station(code))))
       : known;
     for (const station of found) if (station !== undefined) this.#stations.set(station.code, station);
+    this.#shown.clear();
   }
 
   /**
@@ -172,11 +178,16 @@ export class View {
 
   /** The name of a station for reading. A form field takes the bare name from `names`. */
   nameOf(stop: NamedStop): string {
-    return isolate(this.names.stop(stop));
+    const { station, name } = stop;
+    const known = this.#shown.get(station);
+    if (known?.name === name) return known.text;
+    const text = isolate(this.names.stop(stop));
+    this.#shown.set(station, { name, text });
+    return text;
   }
 
   /** Returns the text on a train's signs in this language. */
   sign(train: Signed & Parameters<Format['sign']>[0]): string {
-    return this.format.sign(this.names.signs(train));
+    return train.lineName || train.headsign ? this.format.sign(this.names.signs(train)) : '';
   }
 }

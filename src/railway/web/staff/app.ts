@@ -3,10 +3,10 @@
  * A form posts to the address of its own page, so the language link and a sign-in can always lead back to it.
  */
 import type { Context } from 'hono';
-import { html } from 'hono/html';
 import { RailkvError } from '../../../client/index.js';
 import { describe } from '../../../env/describe.js';
 import { LANGUAGES } from '../../sales/texts/language.js';
+import { html } from '../http/html.js';
 import { type Route, type RoutedApp, type RouteWork, routedApp } from '../http/routes.js';
 import { safeReturnPath } from '../identity/return-path.js';
 import { linkedToken } from '../identity/sign-in-link.js';

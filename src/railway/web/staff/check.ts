@@ -1,6 +1,5 @@
 /** The conductor's page: takes a barcode, or a ticket from an order's page, records the check, and shows the verdict. assets/staff.js adds the camera. */
 
-import { html } from 'hono/html';
 import {
   type ListedOrder,
   type RailkvClient,
@@ -14,6 +13,7 @@ import { bookingCode } from '../../sales/booking-code.js';
 import { isChanged } from '../../sales/order-view.js';
 import { departureDayOf, firstDepartureOf } from '../../sales/run-days.js';
 import { shownTrainLabel } from '../../sales/texts/names.js';
+import { html } from '../http/html.js';
 import { field, notice } from '../shop/parts/layout.js';
 import type { Html } from '../shop/view.js';
 import { orderLink, orderOf } from './orders.js';

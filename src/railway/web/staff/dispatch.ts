@@ -1,11 +1,12 @@
 /** The stops of a train, where a dispatcher reports a delay, and the cancellation of the train after a preview of its effects. */
-import { html } from 'hono/html';
+
 import { type AmendmentEffects, type RailkvClient, RailkvError } from '../../../client/index.js';
 import { expectedAt } from '../../../rules/trains/expected-times.js';
 import { DELAY_S_MAX } from '../../../rules/trains/run-limits.js';
 import { dateIn, timeIn } from '../../../text/time-zones.js';
 import { departureDayOf } from '../../sales/run-days.js';
 import { applyDelays } from '../../sales/run-state.js';
+import { html } from '../http/html.js';
 import { field, hidden, notice, select } from '../shop/parts/layout.js';
 import type { Html } from '../shop/view.js';
 import { attempt, fact, hiddenFields, type Page, reasonField, statusOf, type TrainReader } from './page.js';

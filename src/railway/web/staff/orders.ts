@@ -1,6 +1,5 @@
 /** The clerk's pages: the search for an order, the order itself, and its ticket file for reprinting. */
 
-import { html } from 'hono/html';
 import {
   type ListedOrder,
   normalizeDocument,
@@ -23,6 +22,7 @@ import { lookUpNames, shownTrainLabel } from '../../sales/texts/names.js';
 import { referenceMarkup } from '../../sales/ticket/reference-markup.js';
 import { ticketFile, ticketStyle } from '../../sales/ticket/ticket-document.js';
 import { downloadResponse } from '../http/download.js';
+import { embed, html } from '../http/html.js';
 import { icon } from '../shop/parts/icons.js';
 import { badge, field, hidden, notice, select } from '../shop/parts/layout.js';
 import { isMixed, STATES } from '../shop/parts/order-status.js';
@@ -190,7 +190,7 @@ ${order.waiting && fact(texts.waitsUntil, format.moment(view.fromZone, order.wai
 ${fact(texts.departs, format.moment(view.fromZone, order.departureMs))}${fact(texts.arrives, format.moment(view.toZone, order.arrivalMs))}</dl></section>
 ${ticketForm(page, order, view)}${checkForm(page, order, view)}${waitlistForm(page, view)}${undoForm(page, view)}${await linkedOrders(page, railkv, order)}</div>
 <section class="card stack"><h2>${texts.payment}</h2>${payments(page, view)}
-<dl class="stack hint">${fact(texts.placed, format.moment(view.fromZone, order.createdMs))}${fact(texts.reference, referenceMarkup(order.reference))}${fact(texts.buyer, order.buyer)}${order.soldBy && fact(texts.soldBy, order.soldBy)}</dl></section>
+<dl class="stack hint">${fact(texts.placed, format.moment(view.fromZone, order.createdMs))}${fact(texts.reference, embed(referenceMarkup(order.reference)))}${fact(texts.buyer, order.buyer)}${order.soldBy && fact(texts.soldBy, order.soldBy)}</dl></section>
 </div>`;
   return page.render(title, content, failure ? statusOf(failure) : 200);
 }

@@ -1,6 +1,5 @@
 /** What the handlers of the staff site know about one request, and the frame of every page. */
 import type { Context } from 'hono';
-import { html } from 'hono/html';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 import { type BarcodeVerifier, type RailkvClient, RailkvError } from '../../../client/index.js';
 import { COMMANDS } from '../../../proto/commands.js';
@@ -16,6 +15,7 @@ import {
 } from '../../sales/texts/language.js';
 import type { Gateway } from '../gateway.js';
 import { logoUrlOf } from '../http/brand-assets.js';
+import { html } from '../http/html.js';
 import type { Employee, StaffSessions } from '../identity/staff-sessions.js';
 import type { TokenClients } from '../identity/token-clients.js';
 import { icon } from '../shop/parts/icons.js';

@@ -1,6 +1,7 @@
 /** The passenger list of a train, one coach at a time. */
-import { html } from 'hono/html';
+
 import type { ListedOrder, RailkvClient, Ticket } from '../../../client/index.js';
+import { html } from '../http/html.js';
 import { badge, CURRENT } from '../shop/parts/layout.js';
 import type { Html } from '../shop/view.js';
 import { orderLink, stateBadge } from './orders.js';

@@ -1,5 +1,5 @@
 /** A clerk's refund of the tickets that the address names: for the amount that the terms of sale give, or in full with a reason. */
-import { html } from 'hono/html';
+
 import {
   type ListedOrder,
   type PlacedOrder,
@@ -13,6 +13,7 @@ import { viewOrder } from '../../sales/order-view.js';
 import { refundOnce } from '../../sales/refund.js';
 import { sum } from '../../sales/rules/refund-quote.js';
 import { shownTrainLabel } from '../../sales/texts/names.js';
+import { html } from '../http/html.js';
 import { hidden } from '../shop/parts/layout.js';
 import { isUncertain } from '../shop/texts/error-texts.js';
 import type { Html } from '../shop/view.js';

@@ -1,5 +1,5 @@
 /** What the pages of one train share: reading the run that the address names, its heading with the tabs, its status and its load. */
-import { html } from 'hono/html';
+
 import { RailkvError, type RunDetail } from '../../../client/index.js';
 import { progressAt } from '../../../rules/trains/expected-times.js';
 import { type NamedTrain, trainNameOf } from '../../../rules/trains/train-names.js';
@@ -13,6 +13,7 @@ import {
 } from '../../sales/run-days.js';
 import { delayMinutesOf, seatsOf } from '../../sales/run-state.js';
 import { shownTrainLabel, shownTrainName } from '../../sales/texts/names.js';
+import { html } from '../http/html.js';
 import { badge, CURRENT, notice } from '../shop/parts/layout.js';
 import type { Html } from '../shop/view.js';
 import type { Page, TrainReader } from './page.js';

@@ -1,9 +1,10 @@
 /** The list of one day's trains on all lines, with their delays and loads. */
-import { html } from 'hono/html';
+
 import type { RunDetail, RunSummary } from '../../../client/index.js';
 import { isCalendarDate } from '../../../text/dates.js';
 import { dateIn, timeIn } from '../../../text/time-zones.js';
 import { RUNS_MAX, type RunQuery, readDetails } from '../console/run-search.js';
+import { html } from '../http/html.js';
 import { badge, field, notice, select } from '../shop/parts/layout.js';
 import type { Html } from '../shop/view.js';
 import type { Page, TrainReader } from './page.js';

@@ -1,7 +1,7 @@
 /** What the shop offers when the chosen class cannot be ordered: its waitlist, the train's other classes, and the next trains. */
 
-import { html } from 'hono/html';
 import { shownTrainName, timedTrainName } from '../../../sales/texts/names.js';
+import { html } from '../../http/html.js';
 import type { OfferDetail, PricedOffer, Ride } from '../../sales/sales.js';
 import { obstacleOf } from '../pages/trains.js';
 import { draftLink, hasWaitlist, waitlistLink } from '../parts/booking-link.js';

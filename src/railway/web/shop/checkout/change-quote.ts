@@ -1,7 +1,8 @@
 /** The checkout form of a ticket change: the old and the new train, and the amounts that the buyer confirms. */
-import { html } from 'hono/html';
+
 import { type ChangeQuote, RailkvError } from '../../../../client/index.js';
 import type { Buyer } from '../../gateway.js';
+import { html } from '../../http/html.js';
 import { pageStatusOf } from '../pages/errors.js';
 import { draftLink } from '../parts/booking-link.js';
 import { departureDate, type Journey, remarks, timeline } from '../parts/journey.js';

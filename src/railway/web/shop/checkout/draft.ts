@@ -2,7 +2,7 @@
  * An order that the buyer is still preparing. Every form of the checkout posts the whole draft, the gateway stores it in a cookie
  * (`draft-store.ts`), and a redirect leads to the page that shows it. Document numbers thus stay out of addresses and logs.
  */
-import { html } from 'hono/html';
+
 import { normalizeDocument, RailkvError, type Ticket } from '../../../../client/index.js';
 import { CHOICES_MAX, LEGS_MAX } from '../../../../rules/orders/order-links.js';
 import { PASSENGER_KIND, PASSENGERS_MAX } from '../../../../rules/orders/passenger-choices.js';
@@ -13,6 +13,7 @@ import {
   lacksPayingPassenger,
 } from '../../../sales/rules/passenger-rules.js';
 import type { Buyer } from '../../gateway.js';
+import { html } from '../../http/html.js';
 import type { BuyerOrder } from '../../sales/sales.js';
 import {
   type BookingForm,

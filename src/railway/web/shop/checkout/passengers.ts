@@ -1,12 +1,12 @@
 /** The form in which a buyer enters the passengers, chooses their fares and seats, reads the terms and sees the total. */
 
-import { html } from 'hono/html';
 import { currencyDigits } from '../../../../client/currency.js';
 import type { CoachSeats, OrderContact, RailkvError, SavedPassenger } from '../../../../client/index.js';
 import { PASSENGERS_MAX } from '../../../../rules/orders/passenger-choices.js';
 import { LABEL_LENGTH_MAX } from '../../../sales/rules/passenger-rules.js';
 import { shownTrainName, timedTrainName } from '../../../sales/texts/names.js';
 import type { Buyer } from '../../gateway.js';
+import { html } from '../../http/html.js';
 import type { BuyerOrder, OfferDetail } from '../../sales/sales.js';
 import { kindOf, outwardOf } from '../booking-form.js';
 import { takesAnyAddress } from '../pages/contact.js';

@@ -1,11 +1,11 @@
 /** The pages of an order that holds seats and is not paid yet: its payment, and the question before its cancellation. */
 
-import { html } from 'hono/html';
 import type { Order, OrderContact, RailkvError } from '../../../../client/index.js';
 import { offerIdOf, orderIdOf } from '../../../sales/ids.js';
 import { sum } from '../../../sales/rules/refund-quote.js';
 import { referenceMarkup } from '../../../sales/ticket/reference-markup.js';
 import type { Buyer } from '../../gateway.js';
+import { embed, html } from '../../http/html.js';
 import type { BuyerOrder } from '../../sales/sales.js';
 import { pageStatusOf } from '../pages/errors.js';
 import { draftLink } from '../parts/booking-link.js';
@@ -129,7 +129,7 @@ ${
 <p class="hint">${texts.payHint}${hasTerms && html`<br><a class="link" href="#terms">${texts.readTerms}</a>`}</p>`
 }
 ${mail}
-<div class="apart"><p class="hint">${texts.reference}<br><span class="reference">${referenceMarkup(order.reference)}</span></p>
+<div class="apart"><p class="hint">${texts.reference}<br><span class="reference">${embed(referenceMarkup(order.reference))}</span></p>
 <a class="link" href="${link}/cancel">${texts.cancelOrder}</a></div>
 </section>`;
 }

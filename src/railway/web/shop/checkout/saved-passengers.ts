@@ -1,5 +1,5 @@
 /** The page on which a buyer sees and removes saved passengers. They are saved from the passenger form. */
-import { html } from 'hono/html';
+import { html } from '../../http/html.js';
 import { icon } from '../parts/icons.js';
 import { render } from '../parts/layout.js';
 import type { View } from '../view.js';

@@ -5,11 +5,12 @@
  * The fallback is sent only after the store has refused the chosen seats. Its idempotency key is derived from the refused one, so
  * a page that has lost the response, or a second tab, arrives at the same order.
  */
-import { html } from 'hono/html';
+
 import { formatOrderReference, RailkvError } from '../../../../client/index.js';
 import { orderIdOf, tripOfOfferId } from '../../../sales/ids.js';
 import { hasReason } from '../../../sales/public-error.js';
 import type { Buyer } from '../../gateway.js';
+import { html } from '../../http/html.js';
 import type { BuyerOrder } from '../../sales/sales.js';
 import { notice } from '../parts/layout.js';
 import { isRefusal } from '../texts/error-texts.js';

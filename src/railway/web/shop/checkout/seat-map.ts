@@ -1,7 +1,8 @@
 /** Draws the coaches of one class, and the floor plan of one of them with a checkbox for each free seat. A chosen seat shows its passenger's number. */
-import { html } from 'hono/html';
+
 import type { CoachSeats } from '../../../../client/index.js';
 import { lettersBeforeAisle } from '../../../../rules/trains/aisles.js';
+import { html } from '../../http/html.js';
 import { CURRENT } from '../parts/layout.js';
 import type { Html, View } from '../view.js';
 import { coachOf } from './draft.js';

@@ -1,11 +1,11 @@
 /** The trains of a draft with their current fares, and the parts of the form that choose the classes of legs and the waitlist's trains. */
 
-import { html } from 'hono/html';
 import { RailkvError } from '../../../../client/index.js';
 import { CHOICES_MAX, WAIT_CLOSES_BEFORE_MS } from '../../../../rules/orders/order-links.js';
 import { isCalendarDate } from '../../../../text/dates.js';
 import { sum } from '../../../sales/rules/refund-quote.js';
 import { shownTrainName, timedTrainName } from '../../../sales/texts/names.js';
+import { html } from '../../http/html.js';
 import type { OfferDetail, PricedClass, PricedOffer } from '../../sales/sales.js';
 import { formatRide, kindOf, outwardOf, ridesOf } from '../booking-form.js';
 import { obstacleOf } from '../pages/trains.js';

@@ -1,8 +1,8 @@
 /** The terms that a buyer reads before paying: the refund fees of this journey, and who may use a reduced fare. */
 
-import { html } from 'hono/html';
 import type { RefundTerms, SaleTerms } from '../../../../client/index.js';
 import { timedTrainName } from '../../../sales/texts/names.js';
+import { html } from '../../http/html.js';
 import { type Journey, timezoneOf } from '../parts/journey.js';
 import type { Html, View } from '../view.js';
 

@@ -1,7 +1,8 @@
 /** The pages of an order that waits for its turn or must be sent again, and the responses to their script's polls. */
-import { html } from 'hono/html';
+
 import { tripOfOfferId } from '../../../sales/ids.js';
 import { timedTrainName } from '../../../sales/texts/names.js';
+import { html } from '../../http/html.js';
 import { ROOM_AGE_MS_MAX } from '../../sales/catalogue.js';
 import { kindOf, outwardOf, ridesOf } from '../booking-form.js';
 import { pageStatusOf } from '../pages/errors.js';
@@ -58,7 +59,7 @@ export async function showStanding(view: View): Promise<Response> {
   const form = formOf(view);
   // The script of an older release ignores `data-leave`, and gets the outcome by sending its order.
   const leave = (link: string): Response | Promise<Response> =>
-    context.html(html`<div data-poll-ms="0" data-submit data-leave="${link}"></div>`);
+    context.html(html`<div data-poll-ms="0" data-submit data-leave="${link}"></div>`.markup);
   const drafts = shop.drafts.ofForm(context, form);
   const draft = drafts.find(({ pending, waitId }) => pending && waitId === wait);
   if (wait && !draft && drafts[0]) return await leave(successorLink(view, drafts[0]));
@@ -69,7 +70,8 @@ export async function showStanding(view: View): Promise<Response> {
   if (waitStatus.queue === 'unknown') return context.text(view.texts.stillTrying, 503);
   await view.translate(waitStatus.offers.flatMap(({ from, to }) => [from, to]));
   return await context.html(
-    html`${stepMarkup(nextStep(view, waitStatus), warnings(view, waitStatus))}${trains(view, waitStatus)}`,
+    html`${stepMarkup(nextStep(view, waitStatus), warnings(view, waitStatus))}${trains(view, waitStatus)}`
+      .markup,
   );
 }
 

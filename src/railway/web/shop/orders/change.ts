@@ -1,12 +1,12 @@
 /** The first step of a ticket change: the buyer chooses the passengers and searches for the new train. The checkout shows the quote. */
 
-import { html } from 'hono/html';
 import { RailkvError } from '../../../../client/index.js';
 import { isCalendarDate } from '../../../../text/dates.js';
 import { dateIn, timeIn } from '../../../../text/time-zones.js';
 import { offerIdOf } from '../../../sales/ids.js';
 import { departureTime } from '../../../sales/search/selection.js';
 import type { Buyer } from '../../gateway.js';
+import { html } from '../../http/html.js';
 import type { BuyerOrder, OfferList, PricedOffer } from '../../sales/sales.js';
 import { trainList, withSeats } from '../checkout/alternatives.js';
 import { checkChangingParty } from '../checkout/draft.js';

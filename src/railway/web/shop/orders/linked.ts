@@ -1,6 +1,5 @@
 /** The parts of an order's page that lead to its linked orders: the other legs, and the old or new tickets of a change. */
 
-import { html } from 'hono/html';
 import type { Order } from '../../../../client/index.js';
 import { timeIn } from '../../../../text/time-zones.js';
 import { readLinked } from '../../../sales/booking/journey.js';
@@ -10,6 +9,7 @@ import { orderIdOf } from '../../../sales/ids.js';
 import { viewOrder } from '../../../sales/order-view.js';
 import { shownTrainName, timedTrainName } from '../../../sales/texts/names.js';
 import type { Buyer } from '../../gateway.js';
+import { html } from '../../http/html.js';
 import type { BuyerOrder } from '../../sales/sales.js';
 import { routeOf, timezoneOf, trainsLink } from '../parts/journey.js';
 import { CURRENT, notice } from '../parts/layout.js';

@@ -1,8 +1,9 @@
 /** The address of one order. It shows the payment while the order is held, and the tickets or the order's end afterwards. */
-import { html } from 'hono/html';
+
 import { RailkvError } from '../../../../client/index.js';
 import { payerLink } from '../../../../rules/orders/order-links.js';
 import type { Buyer } from '../../gateway.js';
+import { html } from '../../http/html.js';
 import type { BuyerOrder } from '../../sales/sales.js';
 import { paymentPage } from '../checkout/payment.js';
 import { otherSeatsNotice } from '../checkout/seat-fallback.js';

@@ -1,11 +1,11 @@
 /** The list of a buyer's orders: upcoming trips by departure, and then the others, latest first. */
 
-import { html } from 'hono/html';
 import type { Order } from '../../../../client/index.js';
 import { type Trip, tripsOf } from '../../../sales/booking/journey.js';
 import { movedAmount, successorsOf } from '../../../sales/booking/links.js';
 import { countTickets } from '../../../sales/booking/status.js';
 import type { Buyer } from '../../gateway.js';
+import { html } from '../../http/html.js';
 import type { BuyerOrder } from '../../sales/sales.js';
 import { icon } from '../parts/icons.js';
 import { departureDate, remarks, routeOf, timeline } from '../parts/journey.js';

@@ -1,12 +1,12 @@
 /** The refund of a journey: the buyer chooses passengers and trains, and then confirms one amount. A sole passenger starts at the confirmation. */
 
-import { html } from 'hono/html';
 import { RailkvError, type RefundQuote, type Ticket } from '../../../../client/index.js';
 import { byWaiver, refundedTogether } from '../../../sales/booking/journey.js';
 import { checkPayingPassengerStays } from '../../../sales/rules/passenger-rules.js';
 import { sum } from '../../../sales/rules/refund-quote.js';
 import { shownTrainName, timedTrainName } from '../../../sales/texts/names.js';
 import type { Buyer } from '../../gateway.js';
+import { html } from '../../http/html.js';
 import type { BuyerOrder } from '../../sales/sales.js';
 import { pageStatusOf } from '../pages/errors.js';
 import { departureDate, routeOf, timeline } from '../parts/journey.js';

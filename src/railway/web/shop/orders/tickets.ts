@@ -1,6 +1,5 @@
 /** The page of an order that is sold or has ended, and the files with which a buyer keeps its tickets. */
 
-import { html } from 'hono/html';
 import type { Order, RailkvError, Ticket } from '../../../../client/index.js';
 import { addDays } from '../../../../rules/dates.js';
 import { hasArrived } from '../../../../rules/trains/expected-times.js';
@@ -15,6 +14,7 @@ import { referenceMarkup } from '../../../sales/ticket/reference-markup.js';
 import { type TicketFile, type TicketStyle, ticketFile } from '../../../sales/ticket/ticket-document.js';
 import type { Buyer } from '../../gateway.js';
 import { downloadResponse } from '../../http/download.js';
+import { embed, html } from '../../http/html.js';
 import type { BuyerOrder, PricedOffer } from '../../sales/sales.js';
 import { pageStatusOf } from '../pages/errors.js';
 import { icon } from '../parts/icons.js';
@@ -234,7 +234,7 @@ function details(view: View, placed: BuyerOrder, journey: readonly BuyerOrder[] 
 <div class="row spread"><h2>${texts.orderDetails}</h2><span class="lead">${format.date(departureDate(order))}</span></div>
 ${state !== 'sold' && legs.length === 1 && timeline(view, order)}
 <dl class="sums">${rows}${currency && journey && totals}</dl>
-<p class="hint">${texts.bookingCode} <b class="reference">${bookingCode(order.orderId)}</b><br>${texts.reference} <span class="reference">${referenceMarkup(order.reference)}</span></p>
+<p class="hint">${texts.bookingCode} <b class="reference">${bookingCode(order.orderId)}</b><br>${texts.reference} <span class="reference">${embed(referenceMarkup(order.reference))}</span></p>
 ${state !== 'sold' && html`<div class="row actions"><a class="button" href="${trainsLink(view, order)}">${icon('search')}${texts.findTrains}</a></div>`}
 </section>`;
 }

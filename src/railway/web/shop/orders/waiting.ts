@@ -1,9 +1,9 @@
 /** The pages of a held order that takes no payment: it is prepaid and waits for seats, or it waits for a linked order. */
 
-import { html } from 'hono/html';
 import type { RailkvError } from '../../../../client/index.js';
 import { referenceMarkup } from '../../../sales/ticket/reference-markup.js';
 import type { Buyer } from '../../gateway.js';
+import { embed, html } from '../../http/html.js';
 import type { BuyerOrder } from '../../sales/sales.js';
 import { pageStatusOf } from '../pages/errors.js';
 import { errorNotice, notice, render, sumRow } from '../parts/layout.js';
@@ -34,7 +34,7 @@ ${failure && errorNotice(view, failure)}
 <section class="card stack"><h2>${texts.yourChoices}</h2>${choiceList(view, choices)}</section>
 <section class="card stack"><h2>${texts.passengers}</h2>
 <ul>${order.tickets.map(({ passengerId, kind }) => html`<li><b><bdi>${view.passenger(passengerId)}</bdi></b> <span class="hint">${format.fareKind(kind)}</span></li>`)}</ul>
-<p class="hint">${texts.reference} <span class="reference">${referenceMarkup(order.reference)}</span></p></section>
+<p class="hint">${texts.reference} <span class="reference">${embed(referenceMarkup(order.reference))}</span></p></section>
 </div>`;
   return await render(view, {
     title: texts.titleWaiting,
@@ -58,7 +58,7 @@ export async function confirmingPage(
 <h1>${title}</h1>
 ${failure && errorNotice(view, failure)}${notice('plain', html`${detail} ${pollingLink(view, placed)}`)}
 ${itineraryCard(view, placed)}
-<p class="hint">${texts.reference} <span class="reference">${referenceMarkup(placed.order.reference)}</span></p>
+<p class="hint">${texts.reference} <span class="reference">${embed(referenceMarkup(placed.order.reference))}</span></p>
 </div>`;
   return await render(view, {
     title,

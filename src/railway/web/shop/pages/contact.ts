@@ -2,10 +2,11 @@
  * The page on which a buyer chooses where notifications go. After a sign-in, only the address that the identity provider has verified
  * can be chosen, so that the shop cannot be used to send e-mail to strangers. A local cluster has no sign-in, and takes any address.
  */
-import { html } from 'hono/html';
+
 import { RailkvError } from '../../../../client/index.js';
 import { isLanguage, LANGUAGES, LOCALES } from '../../../sales/texts/language.js';
 import type { Buyer } from '../../gateway.js';
+import { html } from '../../http/html.js';
 import { field, notice, render, select } from '../parts/layout.js';
 import type { Html, View } from '../view.js';
 

@@ -1,5 +1,5 @@
 /** The pages for a wrong address, a missing sign-in, and a request that failed. */
-import { html } from 'hono/html';
+
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 import { RailkvError } from '../../../../client/index.js';
 import { describe } from '../../../../env/describe.js';
@@ -8,6 +8,7 @@ import { LANGUAGES, LOCALES } from '../../../sales/texts/language.js';
 import { statusOf } from '../../api/reasons.js';
 import type { Gateway } from '../../gateway.js';
 import { logoUrlOf } from '../../http/brand-assets.js';
+import { html } from '../../http/html.js';
 import type { Refusal } from '../../http/request-guard.js';
 import { hidden, message, render } from '../parts/layout.js';
 import { errorText, isRefusal } from '../texts/error-texts.js';

@@ -1,8 +1,9 @@
 /** The first page, with the search form and journeys to start from, and the station suggestions that its script asks for. */
-import { html } from 'hono/html';
+
 import { RailkvError, type SampleJourney, stationName } from '../../../../client/index.js';
 import { addDays } from '../../../../rules/dates.js';
 import { dateIn } from '../../../../text/time-zones.js';
+import { html } from '../../http/html.js';
 import type { OfferQuery, PricedOffer } from '../../sales/sales.js';
 import { LoadCache } from '../../search/load-cache.js';
 import { type IconName, icon } from '../parts/icons.js';

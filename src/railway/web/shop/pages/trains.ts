@@ -1,6 +1,5 @@
 /** The journeys of one day between two stations, direct or with changes, with the price and the seats left in each class. */
 
-import { html } from 'hono/html';
 import { LRUCache } from 'lru-cache';
 import { type OfferStop, stationName } from '../../../../client/index.js';
 import { addDays } from '../../../../rules/dates.js';
@@ -16,6 +15,7 @@ import {
   selectJourneys,
 } from '../../../sales/search/selection.js';
 import { distinctTrain, shownTrainName, timedTrainName } from '../../../sales/texts/names.js';
+import { html } from '../../http/html.js';
 import type { OfferQuery, PricedClass, PricedOffer } from '../../sales/sales.js';
 import { bookingLink, hasWaitlist, waitlistLink } from '../parts/booking-link.js';
 import { connectionRow, FEW_SEATS } from '../parts/connections.js';
@@ -256,7 +256,7 @@ export function obstacleOf(
 function fare(view: View, offer: PricedOffer, priced: PricedClass): Html {
   const { texts, format } = view;
   const { price, seatsLeft } = priced;
-  const label = html`<span>${format.seatClass(priced.class)}</span> <b>${price === undefined ? '–' : format.money(price, offer.currency)}</b>`;
+  const label = html`<span>${format.seatClass(priced.class)}</span> <b>${price === undefined ? '–' : view.fragments.money(price, offer.currency)}</b>`;
   const { passengers = 1 } = selectionOf(view);
   const obstacle =
     obstacleOf(view, offer, priced) ?? (seatsLeft < passengers ? texts.tooFewSeats(seatsLeft) : undefined);
@@ -274,4 +274,4 @@ function fare(view: View, offer: PricedOffer, priced: PricedClass): Html {
 }
 
 const cancelledRow = (view: View, train: CancelledTrain): Html =>
-  html`<li class="card row cancelled"><span class="time">${timeIn(train.timezone, train.departureMs)}</span>${seasonOf(view, train.timezone, train.departureMs)} <h2>${shownTrainName(train)}</h2> ${badge('bad', view.texts.trainCancelled)} <span class="hint">${train.reason}</span></li>`;
+  html`<li class="card row cancelled"><span class="time">${timeIn(train.timezone, train.departureMs)}</span>${seasonOf(view.fragments.localTime(train.timezone, train.departureMs))} <h2>${shownTrainName(train)}</h2> ${badge('bad', view.texts.trainCancelled)} <span class="hint">${train.reason}</span></li>`;

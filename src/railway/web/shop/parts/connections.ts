@@ -1,8 +1,8 @@
 /** The row of a journey with changes in the list of journeys. */
 
-import { html } from 'hono/html';
 import { lowestPrice, type OfferedJourney } from '../../../sales/search/selection.js';
 import { shownTrainName, timedTrainName } from '../../../sales/texts/names.js';
+import { html } from '../../http/html.js';
 import type { PricedOffer } from '../../sales/sales.js';
 import type { Html, View } from '../view.js';
 import { bookingLink } from './booking-link.js';
@@ -29,7 +29,7 @@ export function connectionRow(view: View, legs: OfferedJourney, isFastest: boole
   };
   const signs = legs
     .map((leg) => {
-      const line = view.format.line(view.names.signs(leg));
+      const line = leg.lineName ? view.format.line(view.names.signs(leg)) : '';
       return `${texts.trainNamed(shownTrainName(leg))}${line && ` (${line})`}`;
     })
     .join(' · ');
@@ -48,12 +48,12 @@ export function connectionRow(view: View, legs: OfferedJourney, isFastest: boole
 
 /** Returns the link to the checkout, or the reason why there is none. A waiting room takes orders before the sale opens. */
 function fare(view: View, legs: OfferedJourney, trains: string): Html {
-  const { texts, format } = view;
+  const { texts, format, fragments } = view;
   const price = lowestPrice(legs, selectionOf(view).passengers);
   if (price === undefined) return html`<div class="fare">${texts.noFare}</div>`;
   const { out, return: back } = view.query;
   const scope = out ? texts.returnOnly : back ? texts.outwardOnly : texts.oneWay;
-  const label = html`<span>${scope} · ${texts.oneAdult}</span> <b>${texts.connectionPrice(format.money(price, legs[0]!.currency))}</b>`;
+  const label = html`<span>${scope} · ${texts.oneAdult}</span> <b>${texts.connectionPrice(fragments.money(price, legs[0]!.currency))}</b>`;
   const opensMs = Math.max(
     ...legs.map((leg) => (leg.sale === 'not-yet-open' && leg.room === undefined ? (leg.opensMs ?? 0) : 0)),
   );
@@ -63,7 +63,7 @@ function fare(view: View, legs: OfferedJourney, trains: string): Html {
   return html`<a class="fare" href="${bookingLink(view, rides)}">${label} <span class="plenty">${texts.chooseConnection}</span> <span class="unseen">${trains}</span></a>`;
 }
 
-function fares({ texts, format }: View, { classes, currency }: PricedOffer): Html {
+function fares({ texts, format, fragments }: View, { classes, currency }: PricedOffer): Html {
   const items = classes
     .toSorted((a, b) => (a.price ?? 0) - (b.price ?? 0))
     .map(({ class: name, price, seatsLeft }) => {
@@ -72,7 +72,7 @@ function fares({ texts, format }: View, { classes, currency }: PricedOffer): Htm
         html` <small>${seatsLeft === 0 ? texts.soldOut : texts.seatsLeft(seatsLeft)}</small>`;
       return (
         price !== undefined &&
-        html`<li>${format.seatClass(name)} ${format.money(price, currency)}${seats}</li>`
+        html`<li>${format.seatClass(name)} ${fragments.money(price, currency)}${seats}</li>`
       );
     });
   return html`<ul>${items}</ul>`;

@@ -1,5 +1,5 @@
 /** The shop's icons, as inline SVG paths on a grid of 24. They are decoration: a text beside each one carries the meaning. */
-import { html } from 'hono/html';
+import { html } from '../../http/html.js';
 import type { Html } from '../view.js';
 
 const CIRCLE = 'M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18z';
@@ -25,5 +25,11 @@ const PATHS = {
 
 export type IconName = keyof typeof PATHS;
 
-export const icon = (name: IconName): Html =>
-  html`<svg class="icon" viewBox="0 0 24 24" aria-hidden="true"><path d="${PATHS[name]}"/></svg>`;
+const ICONS = new Map(
+  Object.entries(PATHS).map(([name, path]) => [
+    name,
+    html`<svg class="icon" viewBox="0 0 24 24" aria-hidden="true"><path d="${path}"/></svg>`,
+  ]),
+);
+
+export const icon = (name: IconName): Html => ICONS.get(name)!;

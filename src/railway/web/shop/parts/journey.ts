@@ -1,10 +1,12 @@
 /** Draws a journey as a timeline from its departure to its arrival, with its delay. Offers, orders and tickets all use it. */
-import { html } from 'hono/html';
+
 import type { Offer, OfferStop } from '../../../../client/index.js';
 import { daysBetween } from '../../../../rules/dates.js';
 import { expectedMs } from '../../../../rules/trains/expected-times.js';
-import { dateIn, timeIn } from '../../../../text/time-zones.js';
+import { dateIn } from '../../../../text/time-zones.js';
 import { shownTrainName } from '../../../sales/texts/names.js';
+import { html } from '../../http/html.js';
+import type { LocalTime } from '../fragments.js';
 import type { Html, View } from '../view.js';
 import { badge } from './layout.js';
 
@@ -43,13 +45,14 @@ export const trainsLink = (view: View, journey: Journey, more: Record<string, st
   });
 
 export function timeline(view: View, journey: Journey): Html {
-  const { texts, format } = view;
+  const { texts, format, fragments } = view;
   const { from, to, departureMs, arrivalMs, delay } = journey;
-  const date = departureDate(journey);
+  const { date } = fragments.localTime(timezoneOf(journey), departureMs);
   const stop = (label: string, at: OfferStop, ms: number, delayS = 0): Html => {
     const timezone = timezoneOf(journey, at);
-    const days = daysBetween(date, dateIn(timezone, ms));
-    return html`<p class="stop"><span class="unseen">${label}</span> <span class="time">${timeIn(timezone, ms)}</span>${seasonOf(view, timezone, ms)} <span>${view.nameOf(at)}</span>${platformOf(view, at)}
+    const local = fragments.localTime(timezone, ms);
+    const days = daysBetween(date, local.date);
+    return html`<p class="stop"><span class="unseen">${label}</span> <span class="time">${local.time}</span>${seasonOf(local)} <span>${view.nameOf(at)}</span>${platformOf(view, at)}
 ${days > 0 && html`<small>${texts.daysLater(days)}</small>`}
 ${delayS >= 60 && html`<small>${texts.expected(format.time(timezone, expectedMs(ms, delayS)))}</small>`}</p>`;
   };
@@ -60,8 +63,7 @@ ${stop(texts.arrives, to, arrivalMs, delay?.arrivalS)}</div>`;
 }
 
 /** Marks a time that occurs twice on the night when the clocks go back. */
-export function seasonOf({ format }: View, timezone: string, ms: number): Html | false {
-  const season = format.season(timezone, ms);
+export function seasonOf({ season }: LocalTime): Html | false {
   return season !== '' && html` <small>${season}</small>`;
 }
 

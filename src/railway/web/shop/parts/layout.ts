@@ -1,11 +1,12 @@
 /** The frame of every page, and the small blocks that pages share: booking steps, notices, messages and form fields. */
-import { html } from 'hono/html';
+
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 import type { RailkvError } from '../../../../client/index.js';
 import { isolate } from '../../../../text/isolate.js';
 import { DEFAULT_BRAND, linksOf, paletteOf } from '../../../sales/brand.js';
 import { LANGUAGES, LOCALES } from '../../../sales/texts/language.js';
 import { logoUrlOf } from '../../http/brand-assets.js';
+import { bytesOf, html } from '../../http/html.js';
 import { errorText } from '../texts/error-texts.js';
 import type { Html, View } from '../view.js';
 import { type IconName, icon } from './icons.js';
@@ -28,11 +29,35 @@ export async function render(
   view: View,
   { title, content, needs = [], status = 200 }: Page,
 ): Promise<Response> {
-  const { texts, language } = view;
+  const { texts, language, fragments } = view;
+  const { brand = DEFAULT_BRAND } = view.shop.gateway;
+  if (status === 503) view.context.header('retry-after', '1');
+  const page = html`${fragments.part('start', '', () => start(view))}<title>${status >= 400 && texts.errorPrefix}${title} · ${brand.name[language]}</title>
+${fragments.part('files', needs.join(), () => filesAndBodyStart(view, needs))}
+${view.formId && defaultButton(view.formId, texts.reserve)}
+${masthead(view)}
+<main id="content" tabindex="-1">${view.alerts}${view.hasTrialFares && fragments.part('trial', '', () => html`<div class="wrap trial">${notice('warn', texts.trialFares)}</div>`)}${content}</main>
+${fragments.part('footer', '', () => footer(view))}`;
+  return view.context.body(bytesOf(page), status, { 'content-type': 'text/html; charset=UTF-8' });
+}
+
+const start = ({
+  language,
+  shop: {
+    gateway: { brand = DEFAULT_BRAND },
+  },
+}: View): Html => html`<!doctype html>
+<html lang="${LOCALES[language].tag}">
+<head>
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="theme-color" content="${paletteOf(brand).primary}">
+`;
+
+function filesAndBodyStart(view: View, needs: NonNullable<Page['needs']>): Html {
+  const { texts } = view;
   const { gateway } = view.shop;
   const { brand = DEFAULT_BRAND } = gateway;
-  if (status === 503) view.context.header('retry-after', '1');
-  const links = linksOf(brand, language).map(({ url, text }) => html`<a href="${url}">${text}</a>`);
   const files = [
     'shop.js',
     'shop.css',
@@ -40,47 +65,47 @@ export async function render(
     'shop-ticket.css',
     ...(brand.colors ? ['brand.css'] : []),
   ];
-  const page = html`<!doctype html>
-<html lang="${LOCALES[view.language].tag}">
-<head>
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="theme-color" content="${paletteOf(brand).primary}">
-<title>${status >= 400 && texts.errorPrefix}${title} · ${brand.name[language]}</title>
-<link rel="icon" href="${logoUrlOf(gateway)}">
+  return html`<link rel="icon" href="${logoUrlOf(gateway)}">
 ${files.map((name) => (name.endsWith('.js') ? html`<script src="${view.asset(name)}"></script>` : html`<link rel="stylesheet" href="${view.asset(name)}">`))}
 </head>
 <body>
-<a class="skip" href="#content">${texts.skipToContent}</a>
-${view.formId && defaultButton(view.formId, texts.reserve)}
-${masthead(view)}
-<main id="content" tabindex="-1">${view.alerts}${view.hasTrialFares && html`<div class="wrap trial">${notice('warn', texts.trialFares)}</div>`}${content}</main>
-<footer class="footer"><div class="wrap row spread"><div class="row"><b>${brand.name[language]}</b>${links}</div><span>${texts.footer}</span></div></footer>
+<a class="skip" href="#content">${texts.skipToContent}</a>`;
+}
+
+function footer({ texts, language, shop }: View): Html {
+  const { brand = DEFAULT_BRAND } = shop.gateway;
+  const links = linksOf(brand, language).map(({ url, text }) => html`<a href="${url}">${text}</a>`);
+  return html`<footer class="footer"><div class="wrap row spread"><div class="row"><b>${brand.name[language]}</b>${links}</div><span>${texts.footer}</span></div></footer>
 </body>
 </html>`;
-  // Hono's adapter writes a primitive string directly, but sends the template's `String` object through a stream.
-  return view.context.html(String(await page), status);
 }
 
 /** The Enter key presses the first button that belongs to a form. Without this button, that would be the language switch. */
 const defaultButton = (formId: string, text: string): Html =>
   html`<button class="unseen" form="${formId}" tabindex="-1" aria-hidden="true">${text}</button>`;
 
+const MENU = [
+  ['/', 'buyTickets'],
+  ['/orders', 'myOrders'],
+  ['/contact', 'contact'],
+] as const;
+
+function brandAndMenu(view: View, current: string): Html {
+  const { texts } = view;
+  const { gateway } = view.shop;
+  return html`<a class="brand" href="${view.link('/')}">${mark(view)}${gateway.brand ? gateway.brand.name[view.language] : html`railkv <span>${texts.shopName}</span>`}</a>
+<nav class="menu" aria-label="${texts.mainMenu}">${MENU.map(
+    ([path, text]) => html`<a href="${view.link(path)}" ${path === current && CURRENT}>${texts[text]}</a>`,
+  )}</nav>`;
+}
+
 function masthead(view: View): Html {
   const { texts, here, isSignedIn } = view;
   const { gateway, identity } = view.shop;
-  const menu = [
-    ['/', texts.buyTickets],
-    ['/orders', texts.myOrders],
-    ['/contact', texts.contact],
-  ] as const;
-  const [current] = menu.findLast(([path]) => here.startsWith(path)) ?? [];
+  const [current = ''] = MENU.findLast(([path]) => here.startsWith(path)) ?? [];
   const signInUrl = isSignedIn === false && view.signInUrl();
   return html`<header class="masthead"><div class="wrap">
-<a class="brand" href="${view.link('/')}">${mark(view)}${gateway.brand ? gateway.brand.name[view.language] : html`railkv <span>${texts.shopName}</span>`}</a>
-<nav class="menu" aria-label="${texts.mainMenu}">${menu.map(
-    ([path, text]) => html`<a href="${view.link(path)}" ${path === current && CURRENT}>${text}</a>`,
-  )}</nav>
+${view.fragments.part('menu', current, () => brandAndMenu(view, current))}
 <div class="account">
 ${LANGUAGES.filter((other) => other !== view.language).map((other) =>
   view.formId
@@ -105,7 +130,10 @@ export const mark = ({ shop: { gateway } }: View): Html =>
 
 const STEPS = ['stepTrain', 'stepPassengers', 'stepPayment', 'stepTicket'] as const;
 
-export function steps({ texts }: View, current: (typeof STEPS)[number]): Html {
+export const steps = (view: View, current: (typeof STEPS)[number]): Html =>
+  view.fragments.part('steps', current, () => stepList(view, current));
+
+function stepList({ texts }: View, current: (typeof STEPS)[number]): Html {
   const items = STEPS.map(
     (step, at) =>
       html`<li class="${at < STEPS.indexOf(current) && 'done'}" ${step === current && html`aria-current="step"`}>${texts[step]}</li>`,

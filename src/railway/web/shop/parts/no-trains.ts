@@ -1,9 +1,9 @@
 /** Says why the list of trains is empty, and links to searches that have trains. */
 
-import { html } from 'hono/html';
 import type { NoTrains } from '../../../sales/search/no-trains.js';
 import { cityName, cityQuery } from '../../../sales/search/places.js';
 import type { OfferedJourney } from '../../../sales/search/selection.js';
+import { html } from '../../http/html.js';
 import type { ItineraryList, ItineraryQuery, OfferList, OfferQuery } from '../../sales/sales.js';
 import { type Html, optional, type View } from '../view.js';
 import { icon } from './icons.js';
@@ -54,7 +54,7 @@ export async function noTrainsCard(
   query: OfferQuery,
   day: DaySearch,
   hasConnections: boolean,
-): Promise<Awaited<Html> | false> {
+): Promise<Html | false> {
   const { texts, format } = view;
   const { reason, nextDate, lastDate, heading } = hasConnections
     ? { ...day.direct.noTrains, heading: '' }
@@ -76,9 +76,9 @@ export async function noTrainsCard(
   const row =
     links.length > 0 &&
     html`<p class="row">${links.map(([href, text]) => html`<a class="button" href="${href}">${text}</a>`)}</p>`;
-  return await (hasConnections
+  return hasConnections
     ? row
-    : html`<div class="card stack message">${icon('search')}<h2>${heading}</h2>${row}</div>`);
+    : html`<div class="card stack message">${icon('search')}<h2>${heading}</h2>${row}</div>`;
 }
 
 /** Offers the search between the stations' whole cities, if it has trains. */

@@ -1,6 +1,5 @@
 /** The state of an order as a buyer needs it. A cancelled or late train comes before the state of the order itself. */
 
-import { html } from 'hono/html';
 import { type Order, parseOrderReference, RailkvError } from '../../../../client/index.js';
 import { hasArrived } from '../../../../rules/trains/expected-times.js';
 import { countTickets, type OrderStatus, statusOf } from '../../../sales/booking/status.js';
@@ -8,6 +7,7 @@ import { offerIdOf, orderIdOf } from '../../../sales/ids.js';
 import { timedTrainName } from '../../../sales/texts/names.js';
 import { type Disruption, disruptionOf } from '../../../sales/ticket/disruption.js';
 import type { Buyer } from '../../gateway.js';
+import { html } from '../../http/html.js';
 import type { BuyerOrder } from '../../sales/sales.js';
 import { type Html, optional, type View } from '../view.js';
 import { departureDate, remarks, routeOf, timeline } from './journey.js';

@@ -1,6 +1,7 @@
 /** What the list of trains shows while the buyer chooses the two halves of a return trip. booking-link.ts leads from one to the next. */
-import { html } from 'hono/html';
+
 import { shownTrainName } from '../../../sales/texts/names.js';
+import { html } from '../../http/html.js';
 import type { OfferQuery } from '../../sales/sales.js';
 import { parseRides } from '../booking-form.js';
 import type { Html, View } from '../view.js';

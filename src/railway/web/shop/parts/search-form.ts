@@ -1,12 +1,12 @@
 /** The form that searches for trains, with its errors and its "did you mean" links. */
 
-import { html } from 'hono/html';
 import { type Station, stationName } from '../../../../client/index.js';
 import { foldName } from '../../../../rules/stations/station-names.js';
 import { nameIn } from '../../../../rules/stations/translations.js';
 import { isolate } from '../../../../text/isolate.js';
 import { dateIn } from '../../../../text/time-zones.js';
 import { cityQuery, type End, type Place } from '../../../sales/search/places.js';
+import { html } from '../../http/html.js';
 import type { OfferQuery } from '../../sales/sales.js';
 import type { Html, View } from '../view.js';
 import { icon } from './icons.js';

@@ -1,11 +1,12 @@
 /** The printable card of one ticket. Its QR code holds the signed barcode that `railkv check` verifies. */
-import { html } from 'hono/html';
+
 import { DAY_MS } from '../../../../rules/dates.js';
 import { hasArrived } from '../../../../rules/trains/expected-times.js';
 import { bookingCode } from '../../../sales/booking-code.js';
 import type { OrderView, TicketView } from '../../../sales/order-view.js';
 import { qrCode } from '../../../sales/ticket/qr-code.js';
 import { referenceMarkup } from '../../../sales/ticket/reference-markup.js';
+import { embed, html } from '../../http/html.js';
 import type { Html, View } from '../view.js';
 import { departureDate, timeline } from './journey.js';
 import { badge, mark } from './layout.js';
@@ -26,8 +27,8 @@ ${timeline(view, order)}
 <dl class="facts place">${fact(texts.coach, ticket.coach)}${fact(texts.seat, ticket.seat)}${fact(texts.seatClass, format.seatClass(order.class))}</dl>
 <dl class="facts">${fact(texts.passenger, passenger)}${fact(texts.fareKind, `${format.fareKind(ticket.kind)}${price}`)}
 ${fact(texts.bookingCode, bookingCode(order.orderId))}</dl>
-<p class="hint reference"><span class="unseen">${texts.reference}</span> ${referenceMarkup(order.reference)}</p>
+<p class="hint reference"><span class="unseen">${texts.reference}</span> ${embed(referenceMarkup(order.reference))}</p>
 </div>
-${barcode && html`<div class="stub">${qrCode(barcode, texts.qrCode)}</div>`}
+${barcode && html`<div class="stub">${embed(qrCode(barcode, texts.qrCode))}</div>`}
 </article>`;
 }

@@ -1,6 +1,5 @@
 /** Draws the legs of an itinerary from top to bottom, with the time for each change. The legs can be offers or orders. */
 
-import { html } from 'hono/html';
 import type { OfferStop } from '../../../../client/index.js';
 import { daysBetween } from '../../../../rules/dates.js';
 import { LONG_WAIT_MS } from '../../../../rules/orders/itinerary-limits.js';
@@ -9,8 +8,8 @@ import {
   expectedDepartureMs,
   expectedMs,
 } from '../../../../rules/trains/expected-times.js';
-import { dateIn, timeIn } from '../../../../text/time-zones.js';
 import { shownTrainName } from '../../../sales/texts/names.js';
+import { html } from '../../http/html.js';
 import type { Html, View } from '../view.js';
 import { departureDate, type Journey, platformOf, remarks, seasonOf, timezoneOf } from './journey.js';
 import { badge } from './layout.js';
@@ -21,14 +20,15 @@ export function legsTimeline<Leg extends Journey>(
   legs: readonly Leg[],
   extra?: (leg: Leg, at: number) => Html,
 ): Html {
-  const { texts, format } = view;
+  const { texts, format, fragments } = view;
   const items = legs.map((leg, at) => {
     const call = (label: string, stop: OfferStop, ms: number, delayS = 0): Html => {
       const timezone = timezoneOf(leg, stop);
+      const local = fragments.localTime(timezone, ms);
       const expected =
         delayS >= 60 &&
         html` <small>${texts.expected(format.time(timezone, expectedMs(ms, delayS)))}</small>`;
-      return html`<p class="call"><span class="unseen">${label}</span> <b>${timeIn(timezone, ms)}</b>${seasonOf(view, timezone, ms)} ${view.nameOf(stop)}${platformOf(view, stop)}${daysLater(view, legs[0]!, timezone, ms)}${expected}</p>`;
+      return html`<p class="call"><span class="unseen">${label}</span> <b>${local.time}</b>${seasonOf(local)} ${view.nameOf(stop)}${platformOf(view, stop)}${daysLater(view, legs[0]!, local.date)}${expected}</p>`;
     };
     const sign = view.sign(leg);
     const next = legs[at + 1];
@@ -55,8 +55,8 @@ export function directions<Leg extends Journey>(
 }
 
 /** Marks a time that is on a later date than the departure of the first leg. */
-function daysLater({ texts }: View, first: Journey, timezone: string, ms: number): Html | false {
-  const days = daysBetween(departureDate(first), dateIn(timezone, ms));
+function daysLater({ texts, fragments }: View, first: Journey, date: string): Html | false {
+  const days = daysBetween(fragments.localTime(timezoneOf(first), first.departureMs).date, date);
   return days > 0 && html` <small>${texts.daysLater(days)}</small>`;
 }
 

@@ -1,8 +1,8 @@
 /** The filters of the list of trains: their query parameters and their form. */
-import { html } from 'hono/html';
-import { LRUCache } from 'lru-cache';
+
 import { PASSENGERS_MAX } from '../../../../rules/orders/passenger-choices.js';
 import { type Selection, SORT_ORDERS, TIME_OF_DAY } from '../../../sales/search/selection.js';
+import { html } from '../../http/html.js';
 import type { OfferQuery } from '../../sales/sales.js';
 import type { Html, View } from '../view.js';
 import { select } from './layout.js';
@@ -18,12 +18,12 @@ const SORT_TEXTS = {
 
 /** A value that the form cannot send counts as the default, which the form then shows. */
 export function selectionOf({ query }: View): Selection {
-  const { time = '', sort, seats, passengers } = query;
+  const { time, sort, seats, passengers } = query;
   return {
-    time: TIME_OF_DAY.test(time) ? time : undefined,
+    time: time && TIME_OF_DAY.test(time) ? time : undefined,
     sort: SORT_ORDERS.find((each) => each === sort),
     withSeats: seats === '1',
-    passengers: COUNTS.find((each) => String(each) === passengers),
+    passengers: passengers ? COUNTS.find((each) => String(each) === passengers) : undefined,
   };
 }
 
@@ -40,12 +40,11 @@ export const parametersOf = ({
 });
 
 /** Links to a search with this page's filters, apart from the changed ones. */
-export const trainsLink = (view: View, query: OfferQuery, changed: Selection = {}, skip = 0): string =>
-  view.link('/trains', {
-    ...query,
-    ...parametersOf({ ...selectionOf(view), ...changed }),
-    ...(skip > 0 && { start: String(skip) }),
-  });
+export function trainsLink(view: View, query: OfferQuery, changed: Selection = {}, skip = 0): string {
+  const parameters = Object.assign({}, query, parametersOf(Object.assign(selectionOf(view), changed)));
+  if (skip > 0) parameters.start = String(skip);
+  return view.link('/trains', parameters);
+}
 
 export const hiddenFields = (values: Record<string, string>): Html[] =>
   Object.entries(values).map(([name, value]) => html`<input type="hidden" name="${name}" value="${value}">`);
@@ -75,19 +74,15 @@ export function timeAndParty(view: View): Html[] {
   ];
 }
 
-/** The form's three lists with their dozens of options, by language and selection. */
-const lists = new LRUCache<string, Html>({ max: 256 });
-
+/** The form's three lists with their dozens of options. */
 function filterLists(view: View): Html {
-  const { texts, language } = view;
+  const { texts, fragments } = view;
   const { time, passengers, sort = 'departure' } = selectionOf(view);
-  const key = `${language} ${time} ${passengers} ${sort}`;
-  if (!lists.has(key)) {
+  return fragments.part('filters', `${time} ${passengers} ${sort}`, () => {
     const options = SORT_ORDERS.map((each) => [each, texts[SORT_TEXTS[each]]] as const);
     const order = select({ id: 'sort', name: 'sort', label: texts.sortBy, value: sort, options });
-    lists.set(key, html`${timeAndParty(view)}${order}`);
-  }
-  return lists.get(key)!;
+    return html`${timeAndParty(view)}${order}`;
+  });
 }
 
 /** The form is closed, because it would push the trains off a phone's first screen. Its summary names the choices. */
