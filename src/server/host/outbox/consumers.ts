@@ -41,7 +41,7 @@ export class Consumer {
     readonly name: string,
     /** The address at which the consumer serves buyers, or an empty string if it does not. */
     readonly address: string,
-    private readonly kinds: ReadonlySet<Kind>,
+    readonly kinds: ReadonlySet<Kind>,
     private readonly send: (order: pb.OwedOrder.$Properties) => void,
   ) {}
 

@@ -97,8 +97,8 @@ export class OutboxDispatcher {
   }
 
   /** Called when a consumer has granted more credit. */
-  creditGranted(): void {
-    for (const handOut of this.#waiting) this.#schedule(handOut);
+  creditGranted(consumer: Consumer): void {
+    for (const handOut of this.#waiting) if (consumer.kinds.has(handOut.kind)) this.#schedule(handOut);
   }
 
   left(consumer: Consumer): void {
@@ -150,7 +150,7 @@ class ConsumerStream {
     consumer.leaving ||= leaving;
     consumer.done(done);
     consumer.grantCredit(room);
-    if (room > 0) this.outbox.creditGranted();
+    if (room > 0) this.outbox.creditGranted(consumer);
   }
 
   #enqueue(order: pb.OwedOrder.$Properties): void {

@@ -11,7 +11,7 @@ import { toLatin1 } from '../../latin1.js';
 import { runBucket } from '../buckets.js';
 import { rulesOf } from '../entry-rules.js';
 import { CALLER_LENGTH_MAX } from '../limits.js';
-import { commandHash } from '../requests/command-hash.js';
+import { type CommandHash, commandHash } from '../requests/command-hash.js';
 import { commandProblem, type DecodedCommand } from './command.js';
 import { fitToFormat } from './command-levels.js';
 import { PurchaseColumns, readPurchases } from './purchase-columns.js';
@@ -159,6 +159,9 @@ export function inOrder<T>(
   return all.concat(purchases.slice(bought));
 }
 
+/** Only a command with a request id is compared with a recorded one. */
+const NO_HASH: CommandHash = { low: 0, high: 0 };
+
 const CALLER = new RegExp(`^\\P{Cs}{0,${CALLER_LENGTH_MAX}}$`, 'u');
 
 function decodeOne(enveloped: pb.EnvelopedCommand.$Properties, format: number): DecodedCommand {
@@ -181,7 +184,7 @@ function decodeOne(enveloped: pb.EnvelopedCommand.$Properties, format: number): 
     predatesLinks: enveloped.predatesLinks ?? false,
     soldBy: enveloped.soldBy ?? '',
     isConfined: enveloped.isConfined ?? false,
-    hash: commandHash(bytes),
+    hash: command?.requestId ? commandHash(bytes) : NO_HASH,
     command,
     bucket: run === undefined ? undefined : runBucket(run.line ?? '', run.train ?? '', run.date ?? ''),
   };

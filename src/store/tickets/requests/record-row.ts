@@ -7,7 +7,7 @@ import type { RowKey } from '../../state/bucket.js';
 import { isOrdersRow, requestRow, rowComponents } from '../buckets.js';
 import { damage } from '../damage.js';
 import { heldUntilMs, isLive } from '../orders/order.js';
-import { NO_TASKS, tallyOf } from '../orders/outbox.js';
+import { NO_TASKS, pendingTasksOf, tallyOf } from '../orders/outbox.js';
 import {
   encodeRecord,
   isHeld,
@@ -101,6 +101,13 @@ export class RecordRow {
     for (const record of this.records)
       if (isOrder(record)) revision = Math.max(revision, record.outcome.order.revision);
     return revision;
+  }
+
+  /** Whether no record has a deadline or a task, so that the row's summary is `NO_SUMMARY`. */
+  get isSettled(): boolean {
+    return this.records.every(
+      (record) => record.untilMs === 0 && isOrder(record) && !isHeld(record) && pendingTasksOf(record.outcome.order) === 0,
+    );
   }
 
   summarise(): Summary {

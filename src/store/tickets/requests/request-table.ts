@@ -300,16 +300,23 @@ export class RequestTable implements RequestLog {
    */
   flushFilled(): void {
     if (this.#filled.length === 0) return;
-    for (const row of this.#filled) {
-      const summary = row.summarise();
-      if (summary !== NO_SUMMARY) continue;
-      this.#write(row, summary);
-      this.#decoded.delete(row.indexed);
-      // Deleting is not enough. When V8 resizes a Map or Set, the old hash table keeps its entries and points to the new one. Once
-      // a hash table is in the old generation, all its successors therefore keep their rows alive until the next full collection.
-      row.records.length = 0;
-    }
+    for (const row of this.#filled) this.#dropIfSettled(row);
     this.#filled = [];
+  }
+
+  /** Does the same for the full rows whose last hold or task has ended since. Never call it while an entry is being applied. */
+  flushSettled(): void {
+    this.flushFilled();
+    for (const row of this.#dirty) if (row.given === ORDERS_PER_ROW) this.#dropIfSettled(row);
+  }
+
+  #dropIfSettled(row: RecordRow): void {
+    if (!row.isSettled) return;
+    this.#write(row, NO_SUMMARY);
+    this.#decoded.delete(row.indexed);
+    // Deleting is not enough. When V8 resizes a Map or Set, the old hash table keeps its entries and points to the new one. Once
+    // a hash table is in the old generation, all its successors therefore keep their rows alive until the next full collection.
+    row.records.length = 0;
   }
 
   /** Writes all changed rows and index pages. @returns the table's fields for the stored header of the run's index */

@@ -28,6 +28,8 @@ export const TOUCHED_RUNS_MAX = 1_000;
  * much as several sales and save nothing, because its next sale changes the same rows again.
  */
 const WAITING_ROWS_MAX = 3;
+/** This many changed rows of a group's busy runs may wait too, because their orders will be paid and notified soon. */
+const UNSETTLED_ROWS_MAX = 128;
 
 const fingerprintOf = ({ rows }: Run): number => rows.digest.digest.low | 0;
 
@@ -182,7 +184,13 @@ export class OpenRuns {
   }
 
   flushBusy(): void {
-    for (const run of this.#touched) if (run.requests.dirtyRows > WAITING_ROWS_MAX) this.#flush(run);
+    let left = UNSETTLED_ROWS_MAX;
+    for (const run of this.#touched) {
+      if (run.requests.dirtyRows <= WAITING_ROWS_MAX) continue;
+      run.requests.flushSettled();
+      if (run.requests.dirtyRows > left) this.#flush(run);
+      else left -= run.requests.dirtyRows;
+    }
   }
 
   flush(): void {
