@@ -81,7 +81,7 @@ export class NodeDirectory {
 
   /** Returns the addresses of the given nodes, skipping nodes whose address is unknown. */
   addressesOf(nodes: readonly { readonly nodeId: string }[]): readonly string[] {
-    return nodes.flatMap(({ nodeId }) => this.#addresses.get(nodeId) ?? []);
+    return nodes.map(({ nodeId }) => this.#addresses.get(nodeId)).filter((address) => address !== undefined);
   }
 
   /** Returns true if all of these nodes were recently unreachable or have no known address. */

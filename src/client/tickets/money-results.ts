@@ -7,6 +7,8 @@ import type { FailedNotification, OrderChange, OrderMoney, RefundRecord } from '
 import type { Order } from '../types/ticket-types.js';
 import { decodeRefundTerms } from './refund-terms.js';
 
+type Writable<T> = { -readonly [Name in keyof T]: T[Name] };
+
 type LedgerFields = Pick<
   Order,
   | 'money'
@@ -36,7 +38,7 @@ export function ledgerFieldsFrom({
   soldBy,
 }: pb.Order): LedgerFields {
   // The fields are assigned, because V8 gives an object that begins with a spread a hidden class of its own.
-  const fields: { -readonly [Name in keyof LedgerFields]: LedgerFields[Name] } = {};
+  const fields: Writable<LedgerFields> = {};
   if (money) fields.money = moneyFrom(money);
   if (changes.length > 0) {
     fields.changes = changes.map(changeFrom);
@@ -114,13 +116,11 @@ function linkFrom(link: pb.OrderLink): OrderLink {
 }
 
 function changeFrom({ kind, atMs, amount, passengerIds, reason }: pb.OrderChange): OrderChange {
-  return {
-    kind,
-    atMs,
-    ...(amount && { amount }),
-    ...(passengerIds.length > 0 && { passengers: [...passengerIds] }),
-    ...(reason && { reason }),
-  };
+  const change: Writable<OrderChange> = { kind, atMs };
+  if (amount) change.amount = amount;
+  if (passengerIds.length > 0) change.passengers = [...passengerIds];
+  if (reason) change.reason = reason;
+  return change;
 }
 
 const failedNotificationFrom = ({ revision, failure }: pb.Untold): FailedNotification => ({

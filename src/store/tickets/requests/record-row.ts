@@ -106,7 +106,11 @@ export class RecordRow {
   /** Whether no record has a deadline or a task, so that the row's summary is `NO_SUMMARY`. */
   get isSettled(): boolean {
     return this.records.every(
-      (record) => record.untilMs === 0 && isOrder(record) && !isHeld(record) && pendingTasksOf(record.outcome.order) === 0,
+      (record) =>
+        record.untilMs === 0 &&
+        isOrder(record) &&
+        !isHeld(record) &&
+        pendingTasksOf(record.outcome.order) === 0,
     );
   }
 
