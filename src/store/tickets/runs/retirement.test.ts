@@ -22,6 +22,7 @@ import {
   retire,
   STOPS,
   seal,
+  setBlock,
   setSale,
   T0,
 } from '../testing/commands.js';
@@ -87,6 +88,16 @@ function expectRetired(replica: Replica): void {
     replica.load(() => missingOrder(replica.machine, { order: { run: RUN, orderId: 'o' } })),
   ).toThrow(reason);
 }
+
+it('a retirement is stored even if the run is already due in the next millisecond', () => {
+  const replica = new Replica();
+  const block = setBlock({ untilMs: LATER + 1 }, { count: 1 });
+  expect(send(replica, T0, publish(), block)).toEqual(['done', 'done']);
+  replica.checkpoint();
+  expect(send(replica, LATER, seal(), retire())).toEqual(['done', 'done']);
+  replica.restart();
+  expect(replica.machine.state.line(RUN.line).trains.size).toBe(0);
+});
 
 describe('Seal', () => {
   it('waits until two days after both the arrival and the date', () => {

@@ -78,12 +78,14 @@ function sealBlocker(run: Run, nowMs: number): Cause | undefined {
 }
 
 function retire(state: TicketState, run: Run): Result {
-  const revision = state.line(run.line).revisions.take(run.train, run.date);
+  const index = state.line(run.line);
+  const revision = index.revisions.take(run.train, run.date);
   noteRemovedOrder(state, run.line, Math.max(revision, run.revision));
   run.retire();
   state.runs.touch(run);
   state.groupLines.add(run.line, run.date);
-  state.line(run.line).removeRun(run.train, run.date);
+  index.removeRun(run.train, run.date);
+  state.touch(index);
   state.setDue(run, state.timeMs + 1);
   return {};
 }
