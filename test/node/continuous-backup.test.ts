@@ -122,6 +122,17 @@ it('restores the newest point, a time, and the point before a cancellation', asy
   expect(await restored({ number: change!.before!.number })).toEqual(['one', 'two']);
 });
 
+it("restores a buyer's list whose writes were retried", async () => {
+  const swap = (expected: string | null, value: string) =>
+    sim.railway.kv.compareAndSet('railkv/orders/ann/0', { expected, value }, { requestId: value });
+  await swap(null, '<first>');
+  await swap(null, '<first>');
+  await swap('<first>', '<second>');
+  await swap('<first>', '<second>');
+  await sim.sleep(2_000);
+  expect(await restored()).toEqual(['second']);
+});
+
 it('writes one segment a minute for an idle cluster, and still reports a short lag', async () => {
   const before = target.objects.size;
   await sim.sleep(100_000);

@@ -8,6 +8,7 @@ import { type Result, refusal } from '../refusals.js';
 import { keepUntil, type RequestLog, type RequestRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
 import type { ApplyingCommand } from './applying.js';
+import { omitsRecords } from './plain-commands.js';
 
 /** @param run the record's run, or undefined for plain keys */
 export function recordedAnswer(record: RequestRecord, run: Run | undefined): pb.Answer.$Properties {
@@ -86,8 +87,10 @@ export function getOutcome(
     at.state.forget(askedNotAfterMs);
     return { asked: expired };
   }
-  // After the group's time was set back, the record may have been deleted early, so it is unknown whether the request ran.
-  const isForgotten = at.nowMs <= at.state.forgottenMs;
+  // It is unknown whether the request ran if its record may have been deleted early, after the group's time was set back, or if it
+  // may have left no record.
+  const isForgotten =
+    at.nowMs <= at.state.forgottenMs || (run === undefined && omitsRecords(at, asked.key ?? ''));
   const record: RequestRecord = {
     key: rowKey,
     caller,

@@ -46,6 +46,10 @@ export function kvDelete(at: ApplyingCommand, keys: KeyStore, command: pb.KvDele
 
 const BUYER_LISTS = serviceKey('orders/');
 
+/** Whether a compare-and-set that writes this key leaves no request record. */
+export const omitsRecords = ({ rules }: ApplyingCommand, key: string): boolean =>
+  rules.omitsListRecords && key.startsWith(BUYER_LISTS);
+
 /**
  * A write of a buyer's list leaves no request record, because the record would cost more than the write. It needs none: a retry either
  * finds its own value and succeeds again, or mismatches, and the order service then rereads the list and finds its change there.
@@ -61,7 +65,7 @@ export function kvCompareAndSet(
     ? present === undefined
     : present !== undefined && Buffer.compare(present, command.expected ?? EMPTY) === 0;
   const { remove, keepTtl, ttlMs } = command;
-  const unrecorded = at.rules.omitsListRecords && !remove && key.startsWith(BUYER_LISTS);
+  const unrecorded = !remove && omitsRecords(at, key);
   if (!matches) {
     if (unrecorded && present !== undefined && Buffer.compare(present, command.value ?? EMPTY) === 0)
       return { kv: { found: true }, unrecorded };

@@ -1,0 +1,63 @@
+/** Tests the write of a buyer's list, which leaves no request record, across a split, a restart and an upgrade. */
+import { afterEach, expect, it } from 'vitest';
+import type { RailkvClient } from '../../src/client/index.js';
+import { plainKey } from '../../src/proto/keys.js';
+import { VERSIONS } from '../../src/proto/versions.js';
+import { PLAIN_GROUP } from '../../src/shard/descriptor.js';
+import { changeGroup } from '../sim/change-group.js';
+import { Cluster } from '../sim/cluster.js';
+import { connect } from '../sim/split-world.js';
+
+const LIST = 'railkv/orders/ann/0';
+const LEVEL_OF_0_8 = 30;
+
+let cluster: Cluster;
+let client: RailkvClient;
+
+afterEach(() => cluster.shutDown());
+
+async function start(versions = VERSIONS): Promise<void> {
+  cluster = await Cluster.start({ seed: 1, versions });
+  client = await connect(cluster, 'orders');
+}
+
+const swap = (expected: string | null, value: string) =>
+  cluster.finish(client.kv.compareAndSet(LIST, { expected, value }, { requestId: value }));
+
+it('a retry succeeds after a split and a restart, and does not undo a later write', async () => {
+  await start();
+  await swap(null, 'A');
+  const { child } = await changeGroup(cluster, PLAIN_GROUP, { splitGroup: { key: plainKey('railkv/o') } });
+  expect(await swap(null, 'A')).toMatchObject({ swapped: true });
+  cluster.shutDown();
+  await cluster.finish(Promise.all(cluster.nodes.map((node) => node.start())));
+  await cluster.waitForLeader(child?.group ?? 0);
+  expect(await swap(null, 'A')).toMatchObject({ swapped: true });
+  await swap('A', 'AB');
+  const { swapped, value = [] } = await swap(null, 'A');
+  expect([swapped, Buffer.from(value).toString()]).toEqual([false, 'AB']);
+  expect(cluster.nodes.flatMap((node) => [...node.damaged()])).toEqual([]);
+});
+
+it('a write from before an upgrade keeps its recorded result', async () => {
+  await start({ ...VERSIONS, level: LEVEL_OF_0_8 });
+  const first = await swap(null, 'A');
+  for (const node of cluster.nodes) {
+    await cluster.finish(node.stop());
+    node.install(VERSIONS);
+    await cluster.finish(node.start());
+  }
+  const isRaised = () => cluster.live().every((node) => node.running.core.view.level === VERSIONS.level);
+  await cluster.until(isRaised, 'the level is raised');
+  await swap('A', 'AB');
+  expect(await swap(null, 'A')).toEqual(first);
+  expect(await cluster.finish(client.kv.settle(LIST, 'A'))).toMatchObject({ outcome: 'done' });
+});
+
+it('a write that has run is never reported as not done', async () => {
+  await start();
+  await swap(null, 'A');
+  await expect(cluster.finish(client.kv.settle(LIST, 'A'))).rejects.toMatchObject({
+    reason: 'REQUEST_EXPIRED',
+  });
+});
