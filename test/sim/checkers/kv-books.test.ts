@@ -41,6 +41,28 @@ describe('plain keys', () => {
   });
 });
 
+it("agrees with the store about the writes of a buyer's list, which leave no request record", () => {
+  const replica = new Replica();
+  const books = new KvBooks((property, message) => expect.fail(`${property}: ${message}`));
+  const key = 'railkv/orders/ann/0';
+  const swap = (expected: string, value: string): void => {
+    const change = {
+      expectAbsent: expected === '',
+      expected: Buffer.from(expected),
+      value: Buffer.from(value),
+    };
+    const command = { requestId: value, notAfterMs: T0 + 1_000, kvCompareAndSet: { key, ...change } };
+    const commands = [{ caller: 'ann', command, body: value, answer: replica.one(T0, command) }];
+    const { group, index, format } = replica;
+    books.entry({ group, index, format, nowMs: T0, commands, node: 'n1' });
+  };
+  swap('', 'A');
+  swap('', 'A');
+  swap('A', 'AB');
+  swap('', 'A');
+  expect(books.at(key, replica.index)).toBe('AB');
+});
+
 it('agrees with the store about TTLs while the time jumps back and forth, before and after TTLs are stored', () => {
   for (let seed = 1; seed <= 20; seed += 1) {
     const random = new SeededRandom(seed);

@@ -93,6 +93,7 @@ export class KvBooks implements CanonListener {
     for (const sent of entry.commands) {
       const key = sent.command === undefined ? undefined : keyOf(sent.command);
       if (key !== undefined && sent.answer.unrecorded !== true) this.#follow(entry, key, sent);
+      else if (key !== undefined && !sent.answer.refusal) this.#followUnrecorded(entry, key, sent);
       else if (sent.command?.getOutcome?.key && !sent.answer.refusal)
         this.#asked(entry, sent.command.getOutcome, sent);
     }
@@ -146,6 +147,12 @@ export class KvBooks implements CanonListener {
     this.#requests.set(id, { body, answer: signature(answer), notAfterMs });
     if (command?.kvTxn) this.#transact(entry, command.kvTxn, answer);
     else this.#effect(entry, key, command ?? {}, answer);
+  }
+
+  /** Follows a write of a buyer's list. Its retry succeeds without a second write if the key still has its value. */
+  #followUnrecorded(entry: CanonEntry, key: string, { command, answer }: CanonCommand): void {
+    const isRetry = !answer.kv?.revision && this.#latest(key).value === text(command?.kvCompareAndSet?.value);
+    if (!isRetry) this.#effect(entry, key, command ?? {}, answer);
   }
 
   #transact(entry: CanonEntry, txn: pb.KvTxn.$Properties, { refusal, kv }: pb.Answer.$Properties): void {
