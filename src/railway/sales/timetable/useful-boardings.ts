@@ -87,10 +87,15 @@ export function laterBoardings(
 ): StationBoardings {
   const { starts, from, to, departureS, arriving } = index;
   const found = new Map<number, Boarding[]>();
-  const runs = new Set<number>();
+  const runs: number[] = [];
+  const isListed = new Uint8Array(index.runs.length);
   const lastBoundS = boundOf(index, known, index.dayEndS);
   for (let station = 0; station < arriving.length; station += 1)
-    if (round.leastS[station]! <= lastBoundS) for (const run of arriving[station]!) runs.add(run);
+    if (round.leastS[station]! <= lastBoundS)
+      for (const run of arriving[station]!) {
+        if (isListed[run] === 0) runs.push(run);
+        isListed[run] = 1;
+      }
   for (const run of runs) {
     const first = starts[run]!;
     if (departureS[first]! > lastBoundS) continue;
