@@ -5,12 +5,7 @@
 import { parseOrderReference, type Trip } from '../../client/index.js';
 import { PublicError } from './public-error.js';
 
-/** A list of trains needs dozens of ids, and a buffer for each would cost more than its encoding. */
-const scratch = Buffer.allocUnsafeSlow(3 * 1_024);
-const encode = (text: string): string =>
-  3 * text.length <= scratch.length
-    ? scratch.toString('base64url', 0, scratch.write(text))
-    : Buffer.from(text).toString('base64url');
+const encode = (text: string): string => Buffer.from(text).toString('base64url');
 const decode = (id: string): string => Buffer.from(id, 'base64url').toString();
 
 const NAME = '([^\\p{Cc}]{1,64})';

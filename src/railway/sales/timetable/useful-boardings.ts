@@ -87,15 +87,10 @@ export function laterBoardings(
 ): StationBoardings {
   const { starts, from, to, departureS, arriving } = index;
   const found = new Map<number, Boarding[]>();
-  const runs: number[] = [];
-  const isListed = new Uint8Array(index.runs.length);
+  const runs = new Set<number>();
   const lastBoundS = boundOf(index, known, index.dayEndS);
   for (let station = 0; station < arriving.length; station += 1)
-    if (round.leastS[station]! <= lastBoundS)
-      for (const run of arriving[station]!) {
-        if (isListed[run] === 0) runs.push(run);
-        isListed[run] = 1;
-      }
+    if (round.leastS[station]! <= lastBoundS) for (const run of arriving[station]!) runs.add(run);
   for (const run of runs) {
     const first = starts[run]!;
     if (departureS[first]! > lastBoundS) continue;
