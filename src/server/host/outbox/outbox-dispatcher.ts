@@ -41,7 +41,9 @@ export class OutboxDispatcher {
   /** Called when a replica's role has changed, and when a leader has applied entries or an ack quorum has stored more of them. */
   moved({ group }: HostedReplica): void {
     if (this.consumers.all.size === 0) return;
-    for (const handOut of this.#dispatchersOf(group)) this.#schedule(handOut);
+    // Most entries create no task, such as a hold, the opening of a payment or the record of a notification.
+    for (const handOut of this.#dispatchersOf(group))
+      if (!handOut.replica.machine.state.outbox.isEmpty) this.#schedule(handOut);
   }
 
   /** Returns a group's dispatchers, and creates them on first use. Discards them if the replica was replaced or is not the leader. */

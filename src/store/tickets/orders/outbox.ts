@@ -181,6 +181,11 @@ export class GroupOutbox {
     private readonly refresh: (run: BucketId) => void,
   ) {}
 
+  /** True if no order has a task for a service, whether it is queued or only on disk. */
+  get isEmpty(): boolean {
+    return this.#over === this.#orders.length && this.unlisted.size === 0;
+  }
+
   /** Sets the task counts of a run. @returns whether they changed */
   setRun(run: BucketId, tally: Tally): boolean {
     if (!hasDispatched(tally)) this.drop(run);
