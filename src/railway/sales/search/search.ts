@@ -135,9 +135,9 @@ export async function explained(
   const { offers, cancelled, places, unanswered } = list;
   if (unanswered.length > 0 || offers.some(({ sale }) => sale !== 'departed')) return list;
   const lines = places.from.lines.filter((line) => places.to.lines.includes(line));
-  const search = { ...other, date, lines, places, departed: offers, hasCancelled: cancelled.length > 0 };
+  const search = { date, lines, places, departed: offers, hasCancelled: cancelled.length > 0, ...other };
   const noTrains = await explainNoTrains(search, nowMs).catch(ignoreRefusal);
-  return { ...list, ...(noTrains && { noTrains }) };
+  return noTrains ? Object.assign({}, list, { noTrains }) : list;
 }
 
 /** The most other dates that are searched for connections, each of which costs far more than a search for direct trains. */

@@ -48,11 +48,7 @@ export function findItineraries(index: DayIndex, query: ScanQuery, party?: Party
   if (from !== undefined || to !== undefined) {
     const exact = optimalItineraries(
       index,
-      {
-        ...query,
-        ...(from && { from, fromRanks: [] }),
-        ...(to && { to, toRanks: [] }),
-      },
+      Object.assign({}, query, from && { from, fromRanks: [] }, to && { to, toRanks: [] }),
       party,
     );
     found = [

@@ -63,7 +63,7 @@ export class ConnectionSearch {
           return seats;
         };
         const plan = await this.#planner.plan(
-          { ...ends, date, changes, afterMs, obstacles },
+          { date, changes, afterMs, obstacles, ...ends },
           { passengers, seats: { of } },
         );
         return Object.assign(plan, { avoidsUnpriced });

@@ -190,11 +190,12 @@ export class SearchView {
       log,
     );
     if (read === undefined) this.#timetableChangedMs = nowMs;
-    else
-      this.timetable = {
-        ...read,
-        index: known?.timetable === read.timetable ? known.index : new TimetableIndex(read),
-      };
+    else {
+      const index = known?.timetable === read.timetable ? known.index : new TimetableIndex(read);
+      // The fields are listed, because a spread can give each copy a new shape, and V8 then discards the compiled code of every search.
+      const { timetable, idle, lines, withdrawn, registered, unread } = read;
+      this.timetable = { timetable, idle, lines, withdrawn, registered, unread, index };
+    }
   }
 
   #refreshSeats(): void {

@@ -44,15 +44,13 @@ export async function showTrains(view: View, starters: Starters): Promise<Respon
   const given = (name: string): string => (view.query[name] ?? '').trim().slice(0, STATION_LENGTH_MAX);
   const journey = { from: given('from'), to: given('to'), date: given('date') };
   const out = view.query.out;
-  const query: TripQuery = {
-    ...journey,
-    ...(out ? { out } : given('return') && { return: given('return') }),
-  };
+  const back = given('return');
+  const query: TripQuery = out ? { ...journey, out } : back ? { ...journey, return: back } : journey;
   const errors = checkQuery(view, query);
   const named = await resolveNames(view, query, errors);
   if (Object.keys(errors).length > 0) return await searchPage(view, named, await starters.journeys(), errors);
   const { passengers = 1 } = selectionOf(view);
-  const asked = { ...journey, direct: false, passengers };
+  const asked = { direct: false, passengers, ...journey };
   const [direct, connections, step] = await Promise.all([
     view.shop.sales.catalogue.search(journey),
     optional(view.shop.sales.catalogue.itineraries(asked)),

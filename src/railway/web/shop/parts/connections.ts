@@ -20,9 +20,9 @@ export function connectionRow(view: View, legs: OfferedJourney, isFastest: boole
   const [first, last] = [legs[0]!, legs.at(-1)!];
   const trains = legs.map(timedTrainName).join(', ');
   const whole = {
-    run: { ...first.run, train: texts.changeCount(legs.length - 1) },
+    run: { line: first.run.line, train: texts.changeCount(legs.length - 1), date: first.run.date },
     from: first.from,
-    to: { ...last.to, timezone: timezoneOf(last, last.to) },
+    to: last.to.timezone ? last.to : { ...last.to, timezone: timezoneOf(last, last.to) },
     timezone: first.timezone,
     departureMs: first.departureMs,
     arrivalMs: last.arrivalMs,
