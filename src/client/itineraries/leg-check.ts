@@ -9,6 +9,7 @@ import type { TripFares } from '../orders/orders-api.js';
 import { type KnownStation, ranksOf } from '../tickets/search.js';
 import type { Offer, RunKey } from '../types/ticket-types.js';
 import type { Itinerary, ItineraryTransfer } from './itineraries-api.js';
+import { mapPacked } from './map-packed.js';
 
 /** See `PlannedLeg` in itineraries.proto for the fields. */
 export interface PlannedLeg {
@@ -61,8 +62,8 @@ export type PlanEnds = Record<'fromStations' | 'toStations', string[]> &
 export function planEnds(from: readonly KnownStation[], to: readonly KnownStation[]): PlanEnds {
   const codeOf = ({ station }: KnownStation): string => station.code;
   return {
-    fromStations: from.map(codeOf),
-    toStations: to.map(codeOf),
+    fromStations: mapPacked(from, codeOf),
+    toStations: mapPacked(to, codeOf),
     fromRanks: ranksOf(from),
     toRanks: ranksOf(to),
   };
@@ -115,7 +116,7 @@ export class LegCheck<Leg extends FaredOffer> {
     for (const byStretch of [false, true]) {
       if (byStretch && this.#full.size === 0) break;
       for (let plans = 0; plans < PLANS_MAX; plans += 1) {
-        const full = [...this.#full.values()].map((each) =>
+        const full = mapPacked([...this.#full.values()], (each) =>
           byStretch ? each : { run: each.run, lateS: EXCLUDED },
         );
         const plan = await planAround(
@@ -153,17 +154,24 @@ export class LegCheck<Leg extends FaredOffer> {
   }
 
   async #usable({ itineraries }: Plan): Promise<CheckedItinerary<Leg>[]> {
-    const planned = itineraries.flatMap(({ legs }) => legs);
+    const planned: PlannedLeg[] = [];
+    for (const { legs } of itineraries) for (const leg of legs) planned.push(leg);
     const present = await this.source.offers(planned);
-    const offers = present.map((offer) =>
+    const offers = mapPacked(present, (offer) =>
       offer !== undefined && this.#isAvailable(offer) ? offer : undefined,
     );
-    await Promise.all(
-      planned.flatMap((leg, at) => (offers[at] === undefined ? [this.#exclude(leg, present[at])] : [])),
-    );
-    return itineraries
-      .map(({ legs }) => this.#itinerary(legs, offers.splice(0, legs.length)))
-      .filter((each) => each !== undefined);
+    if (offers.includes(undefined))
+      await Promise.all(
+        planned.flatMap((leg, at) => (offers[at] === undefined ? [this.#exclude(leg, present[at])] : [])),
+      );
+    const usable: CheckedItinerary<Leg>[] = [];
+    let start = 0;
+    for (const { legs } of itineraries) {
+      const itinerary = this.#itinerary(legs, offers.slice(start, start + legs.length));
+      if (itinerary !== undefined) usable.push(itinerary);
+      start += legs.length;
+    }
+    return usable;
   }
 
   async #exclude(leg: PlannedLeg, offer: Offer | undefined): Promise<void> {
@@ -197,7 +205,8 @@ export class LegCheck<Leg extends FaredOffer> {
     if (this.#full.size > 0 && new Set(legs.map(({ run }) => nameOf(run))).size < legs.length)
       return undefined;
     const transfers: ItineraryTransfer[] = [];
-    for (const [at, next] of legs.slice(1).entries()) {
+    for (let at = 0; at + 1 < legs.length; at += 1) {
+      const next = legs[at + 1]!;
       const arrivalMs = expectedArrivalMs(legs[at]!);
       const waitMs = expectedDepartureMs(next) - arrivalMs;
       const neededMs = planned[at + 1]!.transferMs;

@@ -4,6 +4,7 @@ import { LRUCache } from 'lru-cache';
 import { invalidArgument } from '../../../client/arguments.js';
 import type { UnansweredLine } from '../../../client/index.js';
 import type { Plan } from '../../../client/itineraries/leg-check.js';
+import { mapPacked } from '../../../client/itineraries/map-packed.js';
 import type { pb } from '../../../proto/index.js';
 import {
   CHANGES_MAX,
@@ -72,7 +73,7 @@ export class Planner {
     const nextMs = found[ITINERARIES_MAX]?.[0]?.departureMs;
     const page = found.filter(([first]) => first!.departureMs < (nextMs ?? Infinity));
     return {
-      itineraries: page.map((legs) => ({ legs })),
+      itineraries: mapPacked(page, (legs) => ({ legs })),
       nextMs: nextMs ?? 0,
       unread: [...unread],
       longestJourneyMs: network.rules.longestJourney,
@@ -97,7 +98,7 @@ export class Planner {
       const party = seating && { size: seating.passengers, seats: seating.seats.of(index) };
       const key = party ? `${asked} ${party.size} ${party.seats.version}` : asked;
       const found = this.#results.get(key) ?? findItineraries(index, query, party);
-      this.#days.set(date, index);
+      if (!this.#days.has(date)) this.#days.set(date, index);
       this.#results.set(key, found);
       return found;
     };
@@ -134,7 +135,7 @@ function queryOf(request: pb.PlanItinerariesRequest.$Properties): ScanQuery {
   // A station at both ends, as from a city to one of its stations, belongs to the smaller end. No itinerary then returns to its start.
   const origins = from.length > to.length ? from.filter((code) => !to.includes(code)) : from;
   const destinations = to.filter((code) => !origins.includes(code));
-  const given = obstacles.map(({ run, lateS, fromStop, toStop, exact }) => ({
+  const given = mapPacked(obstacles, ({ run, lateS, fromStop, toStop, exact }) => ({
     run: { line: run?.line ?? '', train: run?.train ?? '', date: run?.date ?? '' },
     lateS: lateS || Infinity,
     fromStop: fromStop ?? 0,
@@ -144,8 +145,8 @@ function queryOf(request: pb.PlanItinerariesRequest.$Properties): ScanQuery {
   return {
     from: origins,
     to: destinations,
-    fromRanks: origins.map((code) => request.fromRanks?.[from.indexOf(code)] ?? 0),
-    toRanks: destinations.map((code) => request.toRanks?.[to.indexOf(code)] ?? 0),
+    fromRanks: mapPacked(origins, (code) => request.fromRanks?.[from.indexOf(code)] ?? 0),
+    toRanks: mapPacked(destinations, (code) => request.toRanks?.[to.indexOf(code)] ?? 0),
     changes,
     obstacles: given.filter(({ toStop }) => toStop === 0),
     full: given.filter(({ toStop }) => toStop > 0),

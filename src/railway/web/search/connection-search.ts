@@ -1,4 +1,5 @@
 /** Finds journeys with changes in the view. */
+
 import type { UnansweredLine } from '../../../client/index.js';
 import {
   LegCheck,
@@ -7,6 +8,7 @@ import {
   planEnds,
   priceOf,
 } from '../../../client/itineraries/leg-check.js';
+import { mapPacked } from '../../../client/itineraries/map-packed.js';
 import { fail } from '../../../env/invariant.js';
 import { CHANGES_MAX } from '../../../rules/orders/itinerary-limits.js';
 import type { ItineraryList, ItineraryQuery, PricedOffer } from '../../sales/search/search.js';
@@ -71,7 +73,7 @@ export class ConnectionSearch {
       const lacksFares = itineraries.some(({ legs }) => legs.some(({ fares }) => fares === undefined));
       return {
         result: {
-          itineraries: itineraries.map((each) => Object.assign(each, priceOf(each.legs, passengers))),
+          itineraries: mapPacked(itineraries, (each) => Object.assign(each, priceOf(each.legs, passengers))),
           unanswered: [...unanswered.values()],
           ...page,
         },
@@ -106,7 +108,7 @@ export class ConnectionSearch {
       offers: async (legs) => {
         // Many itineraries share a leg, such as the only train that reaches the destination.
         const byDeparture = new Map<number, { leg: PlannedLeg; offer: PricedOffer | undefined }>();
-        return legs.map((leg) => {
+        return mapPacked(legs, (leg) => {
           const key = Math.floor(leg.departureMs / 1_000);
           const known = byDeparture.get(key);
           if (known !== undefined && isSameRide(known.leg, leg)) return known.offer;

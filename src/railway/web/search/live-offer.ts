@@ -1,5 +1,7 @@
 /** Builds from the view the offer that a node's QueryLine and `pricedOffer` would give. */
+
 import { type Room, roomOfRun } from '../../../client/index.js';
+import { mapPacked } from '../../../client/itineraries/map-packed.js';
 import { pairAt } from '../../../rules/trains/stop-pairs.js';
 import { offerIdOf } from '../../sales/ids.js';
 import { type PricedOffer, pricedClass, saleStateOf } from '../../sales/search/search.js';
@@ -30,7 +32,7 @@ export function liveOffer({ live, from, to }: Ride, { wallMs, monotonicMs, rooms
     open: state.open,
     sale: 'closed',
     currency: fares?.currency ?? '',
-    classes: state.classes.map(({ class: name, seatsTotal, seatsLeft }) =>
+    classes: mapPacked(state.classes, ({ class: name, seatsTotal, seatsLeft }) =>
       pricedClass(
         { class: name, seatsLeft: seatsLeft.length > 0 ? seatsLeft[pair]! : seatsTotal, seatsTotal },
         fares,

@@ -1,5 +1,7 @@
 /** Finds direct trains in the view: the list of a day with the reason for an empty one, and a single offer. */
+
 import { RailkvError, type StopTime, type TrainSchedule, type Trip } from '../../../client/index.js';
+import { mapPacked } from '../../../client/itineraries/map-packed.js';
 import { byDeparture, closestMatches } from '../../../client/tickets/search.js';
 import { daysAround } from '../../../rules/dates.js';
 import { pairAt } from '../../../rules/trains/stop-pairs.js';
@@ -59,7 +61,7 @@ export async function findTrains(view: SearchView, query: OfferQuery): Promise<F
     throw new RailkvError('UNREACHABLE', "none of the journey's lines responds");
   }
   const offers = closestMatches(
-    rides.map((ride) => liveOffer(ride, present)).sort(byDeparture),
+    mapPacked(rides, (ride) => liveOffer(ride, present)).sort(byDeparture),
     from.known,
     to.known,
   );

@@ -2,8 +2,10 @@
  * The gateway's view of the cluster: stations, schedules, seats, fares and waiting rooms. Background tasks keep it current whether or
  * not searches arrive, and searches only read it. A value is replaced and never expires first, so trouble causes no additional reads.
  */
+
 import { LRUCache } from 'lru-cache';
 import type { RunKey } from '../../../client/index.js';
+import { mapPacked } from '../../../client/itineraries/map-packed.js';
 import { PeriodicTask } from '../../../env/periodic-task.js';
 import { AVAILABILITY_MAX } from '../../../rules/trains/stop-pairs.js';
 import { isCalendarDate } from '../../../text/dates.js';
@@ -140,7 +142,7 @@ export class SearchView {
 
   /** Like `use`, for the dates on which the trains of a date of travel can start. */
   useDay(day: TravelDate): FollowedDate[] | undefined {
-    return this.timetable && this.use(this.timetable.index.offsets.map((days) => day.plus(days)));
+    return this.timetable && this.use(mapPacked(this.timetable.index.offsets, (days) => day.plus(days)));
   }
 
   /** @param date The date that is asked for. The view does not answer for an archived one, because polls do not report archiving. */
@@ -160,10 +162,12 @@ export class SearchView {
   }
 
   runsOf(line: string): LineRuns[] {
-    return this.#seats.groups
-      .of(line)
-      .map(({ lines }) => lines.get(line))
-      .filter((runs) => runs !== undefined);
+    const found: LineRuns[] = [];
+    for (const { lines } of this.#seats.groups.of(line)) {
+      const runs = lines.get(line);
+      if (runs !== undefined) found.push(runs);
+    }
+    return found;
   }
 
   find({ line, train, date }: RunKey): LiveRun | undefined {

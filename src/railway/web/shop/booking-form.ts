@@ -1,4 +1,5 @@
 /** The address of a checkout form, which names the trains and the kind of booking. Each form has its own draft. */
+import { mapPacked } from '../../../client/itineraries/map-packed.js';
 import { LEGS_EACH_WAY_MAX } from '../../sales/rules/booking-limits.js';
 import type { Ride } from '../sales/sales.js';
 
@@ -41,7 +42,7 @@ export function parseRide(text: string): Ride {
 /** A star separates two rides only if an offer's id follows, because the name of a class may have a star too. */
 const SEPARATOR = /\*(?=[\w-]{24})/;
 
-export const formatRides = (rides: readonly Ride[]): string => rides.map(formatRide).join('*');
+export const formatRides = (rides: readonly Ride[]): string => mapPacked(rides, formatRide).join('*');
 
 export const parseRides = (text: string | undefined): Ride[] =>
   text ? text.split(SEPARATOR, LEGS_EACH_WAY_MAX).map(parseRide) : [];

@@ -1,6 +1,8 @@
 /** What the shop's handlers and templates know about one request: its language, its visitor, and how to link to other pages. */
+
 import type { Context } from 'hono';
 import type { SavedPassenger, Station } from '../../../client/index.js';
+import { mapPacked } from '../../../client/itineraries/map-packed.js';
 import { ignoreRefusal } from '../../../proto/errors.js';
 import { isolate } from '../../../text/isolate.js';
 import { FORMAT_IN, type Format } from '../../sales/texts/format.js';
@@ -144,9 +146,9 @@ export class View {
    * timetable's name.
    */
   async translate(stops: readonly NamedStop[]): Promise<void> {
-    const codes = [...new Set(stops.map(({ station }) => station))].slice(0, TRANSLATED_STATIONS_MAX);
+    const codes = [...new Set(mapPacked(stops, ({ station }) => station))].slice(0, TRANSLATED_STATIONS_MAX);
     const { catalogue } = this.shop.sales;
-    const known = codes.map(catalogue.known.withCode);
+    const known = mapPacked(codes, catalogue.known.withCode);
     const found = known.includes(undefined)
       ? await Promise.all(codes.map((code) => optional(catalogue.station(code))))
       : known;

@@ -2,6 +2,7 @@
 
 import { LRUCache } from 'lru-cache';
 import { type OfferStop, stationName } from '../../../../client/index.js';
+import { mapPacked } from '../../../../client/itineraries/map-packed.js';
 import { addDays } from '../../../../rules/dates.js';
 import { foldName } from '../../../../rules/stations/station-names.js';
 import { nameIn } from '../../../../rules/stations/translations.js';
@@ -56,10 +57,9 @@ export async function showTrains(view: View, starters: Starters): Promise<Respon
     optional(view.shop.sales.catalogue.itineraries(asked)),
     returnStep(view, query),
   ]);
-  const journeys = [
-    ...direct.offers.filter(({ sale }) => sale !== 'departed').map((offer) => [offer]),
-    ...(connections?.itineraries ?? []).map(({ legs }) => legs),
-  ];
+  const journeys: OfferedJourney[] = [];
+  for (const offer of direct.offers) if (offer.sale !== 'departed') journeys.push([offer]);
+  for (const { legs } of connections?.itineraries ?? []) journeys.push(legs);
   const reachable = journeys.filter((legs) => legs[0]!.departureMs >= (step?.afterMs ?? 0));
   return await trainsPage(view, query, named, { asked, direct, connections, journeys, reachable }, step);
 }
@@ -186,9 +186,9 @@ async function journeyList(
   const ends: OfferStop[] = [];
   for (const row of page) if (!('run' in row)) for (const { from, to } of row) ends.push(from, to);
   await view.translate(ends);
-  const durations = selected.map(durationOf);
+  const durations = mapPacked(selected, durationOf);
   const fastestMs = new Set(durations).size > 1 && Math.min(...durations);
-  const shown = page.map((row) => {
+  const shown = mapPacked(page, (row) => {
     if ('run' in row) return cancelledRow(view, row);
     return row.length === 1
       ? trainRow(view, distinctTrain(row[0]!, direct.offers))
@@ -218,7 +218,7 @@ function days(view: View, query: OfferQuery, today: string): Html {
           label: html`<small>${format.date(date, 'weekday')}</small> ${format.date(date, 'short')}`,
         })),
     );
-  const cells = weeks.get(key)!.map(({ date, label }, at) => {
+  const cells = mapPacked(weeks.get(key)!, ({ date, label }, at) => {
     const offset = at - 3;
     const kind = Math.abs(offset) > 1 && 'far';
     if (offset === 0) return html`<span ${CURRENT}>${label}</span>`;
@@ -234,7 +234,7 @@ function trainRow(view: View, offer: PricedOffer): Html {
   const classes = offer.classes.toSorted((a, b) => (a.price ?? Infinity) - (b.price ?? Infinity));
   return html`<li class="card train"><h2 class="unseen">${shownTrainName(offer)}</h2>
 <div class="stack">${timeline(view, offer)}${remarks(view, offer)}${(opening || room) && html`<p class="row">${opening} ${room}</p>`}</div>
-<ul class="fares">${classes.map((each) => html`<li>${fare(view, offer, each)}</li>`)}</ul></li>`;
+<ul class="fares">${mapPacked(classes, (each) => html`<li>${fare(view, offer, each)}</li>`)}</ul></li>`;
 }
 
 /** Returns why the class cannot be ordered, or undefined if it can. A waiting room takes orders before the sale opens. */

@@ -1,5 +1,6 @@
 /** The row of a journey with changes in the list of journeys. */
 
+import { mapPacked } from '../../../../client/itineraries/map-packed.js';
 import { lowestPrice, type OfferedJourney } from '../../../sales/search/selection.js';
 import { shownTrainName, timedTrainName } from '../../../sales/texts/names.js';
 import { html } from '../../http/html.js';
@@ -18,7 +19,7 @@ export const FEW_SEATS = 20;
 export function connectionRow(view: View, legs: OfferedJourney, isFastest: boolean): Html {
   const { texts } = view;
   const [first, last] = [legs[0]!, legs.at(-1)!];
-  const trains = legs.map(timedTrainName).join(', ');
+  const trains = mapPacked(legs, timedTrainName).join(', ');
   const whole = {
     run: { line: first.run.line, train: texts.changeCount(legs.length - 1), date: first.run.date },
     from: first.from,
@@ -27,18 +28,15 @@ export function connectionRow(view: View, legs: OfferedJourney, isFastest: boole
     departureMs: first.departureMs,
     arrivalMs: last.arrivalMs,
   };
-  const signs = legs
-    .map((leg) => {
-      const line = leg.lineName ? view.format.line(view.names.signs(leg)) : '';
-      return `${texts.trainNamed(shownTrainName(leg))}${line && ` (${line})`}`;
-    })
-    .join(' · ');
-  const changes = legs
-    .slice(1)
-    .map(
-      (next, at) =>
-        html`<li class="change"><b>${view.nameOf(legs[at]!.to)}</b> · ${changeNote(view, legs[at]!, next)}</li>`,
-    );
+  const signs = mapPacked(legs, (leg) => {
+    const line = leg.lineName ? view.format.line(view.names.signs(leg)) : '';
+    return `${texts.trainNamed(shownTrainName(leg))}${line && ` (${line})`}`;
+  }).join(' · ');
+  const changes = mapPacked(
+    legs.slice(1),
+    (next, at) =>
+      html`<li class="change"><b>${view.nameOf(legs[at]!.to)}</b> · ${changeNote(view, legs[at]!, next)}</li>`,
+  );
   const hasWarning = legs.some((leg) => remarks(view, leg).length > 0);
   return html`<li class="card train connection"><h2 class="unseen">${trains}</h2>
 <div class="stack"><p class="row hint">${signs} ${isFastest && badge('good', texts.fastestConnection)} ${roomBadge(view, legs)}</p>${timeline(view, whole)}<ul>${changes}</ul></div>
@@ -59,14 +57,14 @@ function fare(view: View, legs: OfferedJourney, trains: string): Html {
   );
   if (opensMs > 0)
     return html`<div class="fare">${label} <span>${texts.opensAt(format.moment(timezoneOf(legs[0]!), opensMs))}</span></div>`;
-  const rides = legs.map(({ id }) => ({ offer: id, class: '' }));
+  const rides = mapPacked(legs, ({ id }) => ({ offer: id, class: '' }));
   return html`<a class="fare" href="${bookingLink(view, rides)}">${label} <span class="plenty">${texts.chooseConnection}</span> <span class="unseen">${trains}</span></a>`;
 }
 
 function fares({ texts, format, fragments }: View, { classes, currency }: PricedOffer): Html {
-  const items = classes
-    .toSorted((a, b) => (a.price ?? 0) - (b.price ?? 0))
-    .map(({ class: name, price, seatsLeft }) => {
+  const items = mapPacked(
+    classes.toSorted((a, b) => (a.price ?? 0) - (b.price ?? 0)),
+    ({ class: name, price, seatsLeft }) => {
       const seats =
         seatsLeft <= FEW_SEATS &&
         html` <small>${seatsLeft === 0 ? texts.soldOut : texts.seatsLeft(seatsLeft)}</small>`;
@@ -74,6 +72,7 @@ function fares({ texts, format, fragments }: View, { classes, currency }: Priced
         price !== undefined &&
         html`<li>${format.seatClass(name)} ${fragments.money(price, currency)}${seats}</li>`
       );
-    });
+    },
+  );
   return html`<ul>${items}</ul>`;
 }

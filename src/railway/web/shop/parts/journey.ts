@@ -73,12 +73,12 @@ export const platformOf = ({ texts }: View, { platform }: OfferStop): Html | und
 /** The suspension or the delay with its reason, and what a passenger must do at a request stop. */
 export function remarks(view: View, { delay, suspension, from, to }: Journey): Html[] {
   const { texts, format } = view;
-  const found = [from, to]
-    .filter(({ onRequest }) => onRequest)
-    .map((stop) => {
-      const text = stop.onRequest === 'phone' ? texts.requestStopPhone : texts.requestStopDriver;
-      return html`<p class="hint">${text(view.nameOf(stop))}</p>`;
-    });
+  const found: Html[] = [];
+  for (const stop of [from, to]) {
+    if (!stop.onRequest) continue;
+    const text = stop.onRequest === 'phone' ? texts.requestStopPhone : texts.requestStopDriver;
+    found.push(html`<p class="hint">${text(view.nameOf(stop))}</p>`);
+  }
   if (suspension)
     return [
       html`<p class="row hint">${badge('bad', texts.reportedCancelled)} <span>${suspension.reason}</span></p>`,

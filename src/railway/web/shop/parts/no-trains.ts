@@ -1,5 +1,6 @@
 /** Says why the list of trains is empty, and links to searches that have trains. */
 
+import { mapPacked } from '../../../../client/itineraries/map-packed.js';
 import type { NoTrains } from '../../../sales/search/no-trains.js';
 import { cityName, cityQuery } from '../../../sales/search/places.js';
 import type { OfferedJourney } from '../../../sales/search/selection.js';
@@ -75,7 +76,7 @@ export async function noTrainsCard(
   else links.push(...(await cityLinks(view, query, day.direct)));
   const row =
     links.length > 0 &&
-    html`<p class="row">${links.map(([href, text]) => html`<a class="button" href="${href}">${text}</a>`)}</p>`;
+    html`<p class="row">${mapPacked(links, ([href, text]) => html`<a class="button" href="${href}">${text}</a>`)}</p>`;
   return hasConnections
     ? row
     : html`<div class="card stack message">${icon('search')}<h2>${heading}</h2>${row}</div>`;

@@ -1,6 +1,7 @@
 /** Draws the legs of an itinerary from top to bottom, with the time for each change. The legs can be offers or orders. */
 
 import type { OfferStop } from '../../../../client/index.js';
+import { mapPacked } from '../../../../client/itineraries/map-packed.js';
 import { daysBetween } from '../../../../rules/dates.js';
 import { LONG_WAIT_MS } from '../../../../rules/orders/itinerary-limits.js';
 import {
@@ -21,7 +22,7 @@ export function legsTimeline<Leg extends Journey>(
   extra?: (leg: Leg, at: number) => Html,
 ): Html {
   const { texts, format, fragments } = view;
-  const items = legs.map((leg, at) => {
+  const items = mapPacked(legs, (leg, at) => {
     const call = (label: string, stop: OfferStop, ms: number, delayS = 0): Html => {
       const timezone = timezoneOf(leg, stop);
       const local = fragments.localTime(timezone, ms);

@@ -1,5 +1,6 @@
 /** The filters of the list of trains: their query parameters and their form. */
 
+import { mapPacked } from '../../../../client/itineraries/map-packed.js';
 import { PASSENGERS_MAX } from '../../../../rules/orders/passenger-choices.js';
 import { type Selection, SORT_ORDERS, TIME_OF_DAY } from '../../../sales/search/selection.js';
 import { html } from '../../http/html.js';
@@ -47,7 +48,10 @@ export function trainsLink(view: View, query: OfferQuery, changed: Selection = {
 }
 
 export const hiddenFields = (values: Record<string, string>): Html[] =>
-  Object.entries(values).map(([name, value]) => html`<input type="hidden" name="${name}" value="${value}">`);
+  mapPacked(
+    Object.entries(values),
+    ([name, value]) => html`<input type="hidden" name="${name}" value="${value}">`,
+  );
 
 /** @param unset The name of the option that sets no time. */
 export function timeField(view: View, unset = view.texts.anyTime): Html {
