@@ -126,8 +126,14 @@ function optimalBoardings(index: DayIndex, query: ScanQuery, rides: OpenRides): 
   return found;
 }
 
-const numbersOf = ({ network }: DayIndex, codes: readonly string[]): Set<number> =>
-  new Set(codes.flatMap((code) => network.numbers.get(code) ?? []));
+function numbersOf({ network }: DayIndex, codes: readonly string[]): Set<number> {
+  const numbers = new Set<number>();
+  for (const code of codes) {
+    const number = network.numbers.get(code);
+    if (number !== undefined) numbers.add(number);
+  }
+  return numbers;
+}
 
 /** Returns the departures from the origin's stations, in the order of `DayIndex.byStation`. */
 function departuresOf(index: DayIndex, { from, fromRanks }: ScanQuery, rides: OpenRides): Departure[] {

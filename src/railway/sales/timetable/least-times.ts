@@ -10,6 +10,8 @@ const BYTES_MAX = 8 * 1_024 * 1_024;
 export class LeastTimes {
   /** The least seconds to each neighbour, by station. */
   readonly #neighbours: Map<number, number>[];
+  /** The same links as alternating stations and seconds, which are several times faster to read. */
+  #links: readonly (readonly number[])[] | undefined;
   readonly #known = new LRUCache<string, Int32Array>({
     maxSize: BYTES_MAX,
     sizeCalculation: (timesS, key) => 256 + key.length + timesS.byteLength,
@@ -28,23 +30,31 @@ export class LeastTimes {
   /** Returns the least seconds from any of the sources to each station, or NEVER_S. */
   from(sources: ReadonlySet<number>): Int32Array {
     const key = [...sources].join();
-    const timesS = this.#known.get(key) ?? this.#compute(sources);
+    const known = this.#known.get(key);
+    if (known !== undefined) return known;
+    const timesS = this.#compute(sources);
     this.#known.set(key, timesS);
     return timesS;
   }
 
-  /** The Bellman-Ford algorithm with a queue. A set serves as the queue, because its iterator also visits the values that are added. */
+  /** The Bellman-Ford algorithm with a queue. */
   #compute(sources: ReadonlySet<number>): Int32Array {
-    const timesS = new Int32Array(this.#neighbours.length).fill(NEVER_S);
-    const queue = new Set(sources);
+    this.#links ??= this.#neighbours.map((each) => [...each].flat());
+    const timesS = new Int32Array(this.#links.length).fill(NEVER_S);
+    const isQueued = new Uint8Array(timesS.length);
+    const queue = [...sources];
     for (const station of sources) timesS[station] = 0;
     for (const station of queue) {
-      queue.delete(station);
-      this.#neighbours[station]!.forEach((seconds, to) => {
-        if (timesS[station]! + seconds >= timesS[to]!) return;
-        timesS[to] = timesS[station]! + seconds;
-        queue.add(to);
-      });
+      isQueued[station] = 0;
+      const links: readonly number[] = this.#links[station]!;
+      for (let at = 0; at < links.length; at += 2) {
+        const to = links[at]!;
+        const timeS = timesS[station]! + links[at + 1]!;
+        if (timeS >= timesS[to]!) continue;
+        timesS[to] = timeS;
+        if (isQueued[to] === 0) queue.push(to);
+        isQueued[to] = 1;
+      }
     }
     return timesS;
   }
