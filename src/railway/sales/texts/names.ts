@@ -44,17 +44,16 @@ export class Names {
     return shown === code ? name || code : shown;
   }
 
-  /** Returns a copy with the line name and the headsign translated. A headsign without a translation is usually a station's name. */
+  /** Returns the journey with the line name and the headsign translated. A headsign without a translation is usually a station's name. */
   signs<Journey extends Signed>(journey: Journey): Journey {
     const { lineName, headsign } = journey;
     const station = this.known.withCode(journey.from.station);
     const translate = (text: string): string | undefined =>
       station && translationOf(station, text, this.language);
-    return {
-      ...journey,
-      ...(lineName && { lineName: translate(lineName) ?? lineName }),
-      ...(headsign && { headsign: translate(headsign) ?? this.#asStation(headsign) }),
-    };
+    const line = lineName && (translate(lineName) ?? lineName);
+    const towards = headsign && (translate(headsign) ?? this.#asStation(headsign));
+    if (line === lineName && towards === headsign) return journey;
+    return { ...journey, ...(lineName && { lineName: line }), ...(headsign && { headsign: towards }) };
   }
 
   /** Returns a copy with the stations and the signs translated. */

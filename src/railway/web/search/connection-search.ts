@@ -18,7 +18,7 @@ import { Planner } from '../../sales/timetable/planner.js';
 import type { FollowedDate } from './followed-dates.js';
 import { FullHops } from './full-hops.js';
 import { findRidesOf, hasTables, type Ride, type TravelDate } from './line-runs.js';
-import { liveOffer, type Present } from './live-offer.js';
+import { offerWithoutId, type Present, withId } from './live-offer.js';
 import type { Found } from './train-search.js';
 import type { SearchView } from './view.js';
 
@@ -70,6 +70,7 @@ export class ConnectionSearch {
         );
         return Object.assign(plan, { avoidsUnpriced });
       });
+      for (const { legs } of itineraries) for (const leg of legs) withId(leg);
       const lacksFares = itineraries.some(({ legs }) => legs.some(({ fares }) => fares === undefined));
       return {
         result: {
@@ -97,7 +98,7 @@ export class ConnectionSearch {
     };
     const offerOf = (ride: Ride): PricedOffer => {
       if (!hasTables(ride.live)) throw new NotInView();
-      return liveOffer(ride, present);
+      return offerWithoutId(ride, present);
     };
     const days = new Map<string, TravelDate | undefined>();
     const dayOf = (date: string): TravelDate | undefined => {

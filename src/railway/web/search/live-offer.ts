@@ -7,6 +7,8 @@ import { offerIdOf } from '../../sales/ids.js';
 import { type PricedOffer, pricedClass, saleStateOf } from '../../sales/search/search.js';
 import type { Ride } from './line-runs.js';
 
+type Draft = { -readonly [Key in keyof PricedOffer]: PricedOffer[Key] };
+
 /** The moment of a search. */
 export interface Present {
   readonly wallMs: number;
@@ -14,14 +16,30 @@ export interface Present {
   readonly rooms: readonly Room[];
 }
 
-/** The optional fields are assigned one by one, because object spreads would take most of a search's time. */
-export function liveOffer({ live, from, to }: Ride, { wallMs, monotonicMs, rooms }: Present): PricedOffer {
+export function liveOffer(ride: Ride, present: Present): PricedOffer {
+  return withId(offerWithoutId(ride, present));
+}
+
+/** Fills in the id of an offer from `offerWithoutId`. */
+export function withId(offer: Draft): PricedOffer {
+  offer.id ||= offerIdOf(offer);
+  return offer;
+}
+
+/**
+ * Leaves the id empty, because a search for connections discards many of its offers. The optional fields are assigned one by one, because
+ * object spreads would take most of a search's time.
+ */
+export function offerWithoutId(
+  { live, from, to }: Ride,
+  { wallMs, monotonicMs, rooms }: Present,
+): PricedOffer {
   const { run, pattern, source, state } = live;
   const { stops, timezone } = pattern.schedule;
   const { dayStartMs, sale, delays, suspension, planVersion } = state;
   const pair = pairAt(from, to);
   const fares = live.fares?.table[pair];
-  const offer: { -readonly [Key in keyof PricedOffer]: PricedOffer[Key] } = {
+  const offer: Draft = {
     id: '',
     run,
     from: pattern.origins[from]!,
@@ -66,7 +84,6 @@ export function liveOffer({ live, from, to }: Ride, { wallMs, monotonicMs, rooms
   if (planVersion > 0) offer.planVersion = planVersion;
   const room = roomOfRun(rooms, run, wallMs);
   if (room !== undefined) offer.room = room;
-  offer.id = offerIdOf(offer);
   offer.sale = saleStateOf(offer, wallMs);
   return offer;
 }
