@@ -23,7 +23,10 @@ export const smallBytes = pooled(64 * 1_024, 8 * 1_024);
 /** This pool holds about a dozen entries, so an entry of an idle group that outlives its neighbours wastes little. */
 const entryBytes = pooled(2 * 1_024, 512);
 
-/** Copies the data of a log entry, which is kept for long, out of the large buffer in which it was received or encoded. */
+/**
+ * Copies the data of a log entry, which is kept for long, out of the large buffer in which it was received or encoded. The copy is never
+ * a `Buffer`, because the first entry with a second kind of array would make V8 recompile all code that handles entries.
+ */
 export function copyEntryData(data: Uint8Array): Uint8Array {
   const copy = entryBytes(data.length);
   copy.set(data);

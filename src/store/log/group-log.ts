@@ -36,7 +36,7 @@ export class GroupLog implements RaftStorage {
   /** Incremented when entries are overwritten, so that a fetch in progress can tell that its result is stale. */
   #generation = 0;
   /** The lowest range for which `entries` returned 'unavailable'. The host should fetch it. */
-  wantedRange: { readonly low: LogIndex; readonly high: LogIndex } | undefined;
+  wantedRange: readonly [low: LogIndex, high: LogIndex] | undefined;
 
   constructor(
     readonly group: GroupId,
@@ -102,7 +102,7 @@ export class GroupLog implements RaftStorage {
     }
     // Only one range is fetched at a time. Prefer the lowest, so that applying entries is not delayed. The other callers will ask
     // again.
-    if (this.wantedRange === undefined || low < this.wantedRange.low) this.wantedRange = { low, high };
+    if (this.wantedRange === undefined || low < this.wantedRange[0]) this.wantedRange = [low, high];
     return 'unavailable';
   }
 

@@ -13,7 +13,7 @@ import type { GroupId, LogIndex, ReplicaId, Term } from '../../raft/ids.js';
 import type { Entry, HardState } from '../../raft/message.js';
 import { readU32, readU53, verifyChecksum, withChecksum, writeU32, writeU53 } from '../checksum.js';
 import type { BoundedRange, Range } from '../engine.js';
-import { smallBytes } from '../small-bytes.js';
+import { copyEntryData, smallBytes } from '../small-bytes.js';
 import type { Digest } from '../state/digest.js';
 
 const TABLE_HEAD = 1;
@@ -205,7 +205,7 @@ export function decodeEntry(
     term: readU53(value, 0),
     index: readU53(key, 9),
     type: type === 0 ? 'normal' : 'confChange',
-    data: value.slice(9, end),
+    data: copyEntryData(value.subarray(9, end)),
   };
   return { entry, chain };
 }

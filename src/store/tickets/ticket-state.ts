@@ -87,7 +87,7 @@ export class TicketState {
    * While the time only moves forward, this value lies in the past and has no effect. It is 0 until the first entry of
    * `TIME_ENTRY_FORMAT`, because older versions do not store it and all replicas must have the same clock row.
    */
-  forgottenMs = 0;
+  forgottenMs: number;
   /** Whether orders record their changes so that buyers can be notified. */
   notes = false;
   readonly markers = new FormatMarkers();
@@ -123,6 +123,8 @@ export class TicketState {
   private readonly store: PagedStore;
 
   constructor({ group, store, range, cache, random }: TicketStateParts) {
+    // With an initialiser, V8 would expect a small integer, and recompile the state machine a minute into a sale, at the first deletion.
+    this.forgottenMs = 0;
     this.group = group;
     this.store = store;
     this.range = range;

@@ -87,7 +87,7 @@ export class Appender {
     const { wantedRange } = replica.log;
     if (wantedRange === undefined || this.#fetching) return;
     this.#fetching = true;
-    replica.log.fetch(wantedRange.low, wantedRange.high, FETCH_BYTES).then(
+    replica.log.fetch(...wantedRange, FETCH_BYTES).then(
       () => {
         this.#fetching = false;
         if (replica.closed) return;

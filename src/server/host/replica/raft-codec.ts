@@ -123,7 +123,7 @@ function decodeConfiguration(wire: pb.Configuration.$Properties): Configuration 
 }
 
 export function encodeConfChange(change: ConfChange): Uint8Array {
-  return pb.ConfChange.encode({
+  const encoded = pb.ConfChange.encode({
     transition: TRANSITIONS.indexOf(change.transition),
     changes: change.changes.map(({ type, replica }) => ({
       type: CHANGE_TYPES.indexOf(type),
@@ -132,6 +132,7 @@ export function encodeConfChange(change: ConfChange): Uint8Array {
     ackQuorum: change.ackQuorum,
     context: change.context,
   }).finish();
+  return copyEntryData(encoded);
 }
 
 export function decodeConfChange(data: Uint8Array): ConfChange {

@@ -348,12 +348,12 @@ export class RequestTable implements RequestLog {
    * @returns the estimated memory that the table still uses, in bytes
    */
   shrink(): number {
-    let bytes = this.index.weigh() + DEADLINE_BYTES * (this.#expiring.size + this.#holds.size);
     for (const [indexed, row] of this.#decoded) {
-      if (this.#decoded.size - this.#dirty.size > CLEAN_ROWS_MAX && !this.#dirty.has(row))
-        this.#decoded.delete(indexed);
-      else bytes += RECORD_BYTES * row.records.length;
+      if (this.#decoded.size - this.#dirty.size <= CLEAN_ROWS_MAX) break;
+      if (!this.#dirty.has(row)) this.#decoded.delete(indexed);
     }
+    let bytes = this.index.weigh() + DEADLINE_BYTES * (this.#expiring.size + this.#holds.size);
+    for (const row of this.#decoded.values()) bytes += RECORD_BYTES * row.records.length;
     return bytes;
   }
 }
