@@ -277,7 +277,7 @@ describe('the notification settings of a local cluster', () => {
 
 describe('error pages', () => {
   it("explain the listener's refusals in both languages", async () => {
-    const response = await refusalPage(sim.gateway, BUSY);
+    const response = refusalPage(sim.gateway, BUSY);
     expect([response.status, await response.text()]).toEqual([
       503,
       expect.stringMatching(/very busy.*系统繁忙/),

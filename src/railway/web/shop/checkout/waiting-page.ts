@@ -69,7 +69,7 @@ export async function showStanding(view: View): Promise<Response> {
   // The poll fails, so that the page keeps the last known place and backs off.
   if (waitStatus.queue === 'unknown') return context.text(view.texts.stillTrying, 503);
   await view.translate(waitStatus.offers.flatMap(({ from, to }) => [from, to]));
-  return await context.html(
+  return context.html(
     html`${stepMarkup(nextStep(view, waitStatus), warnings(view, waitStatus))}${trains(view, waitStatus)}`
       .markup,
   );

@@ -65,10 +65,7 @@ export function logFault({ shop }: View, error: RailkvError): void {
 }
 
 /** The page for a request that the listener refused before the shop saw it. Its language is unknown, so the page has both. */
-export async function refusalPage(
-  gateway: Gateway,
-  { cause, status, error, form }: Refusal,
-): Promise<Response> {
+export function refusalPage(gateway: Gateway, { cause, status, error, form }: Refusal): Response {
   const { basePath, brand = DEFAULT_BRAND } = gateway;
   const parts = LANGUAGES.map((language) => {
     const texts = TEXTS_IN[language];
@@ -82,7 +79,7 @@ export async function refusalPage(
     form &&
     html`<form method="post">${[...form].map(([name, value]) => hidden(name, value))}
 <button class="button primary">${LANGUAGES.map((language) => TEXTS_IN[language].tryAgain).join(' · ')}</button></form>`;
-  const page = await html`<!doctype html>
+  const page = html`<!doctype html>
 <html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${brand.name.en}</title><link rel="icon" href="${logoUrlOf(gateway)}"><link rel="stylesheet" href="${basePath}/assets/shop.css">
 ${brand.colors && html`<link rel="stylesheet" href="${basePath}/assets/brand.css">`}
