@@ -4,7 +4,7 @@ import { readChanges } from '../reads/changes.js';
 import { owedTally } from '../reads/outbox-reads.js';
 import { publish, purchase, RUN, T0 } from '../testing/commands.js';
 import { Replica } from '../testing/replica.js';
-import { TOUCHED_RUNS_MAX } from './open-runs.js';
+import { TOUCHED_RUNS_MAX, UNSETTLED_ROWS_MAX } from './open-runs.js';
 
 const runOf = (at: number) => ({ ...RUN, line: `L${at % 10}`, train: `G${at}` });
 
@@ -26,7 +26,9 @@ function groupOf(count: number) {
 describe('a group with many changed runs', () => {
   it('encodes only the runs with many changed rows before a checkpoint', () => {
     const { replica, buyAll, encoded } = groupOf(300);
-    for (let n = 0; n < 20; n += 1) replica.one(T0, purchase({ run: runOf(7) })); // each refusal has its own row
+    // Each refusal has its own row. Run 8 takes a part of the rows that may wait, and run 7 needs more than all of them.
+    for (let n = 0; n < 20; n += 1) replica.one(T0, purchase({ run: runOf(8) }));
+    for (let n = 0; n < UNSETTLED_ROWS_MAX + 20; n += 1) replica.one(T0, purchase({ run: runOf(7) }));
     for (let round = 0; round < 4; round += 1) buyAll();
     expect(encoded()).toEqual([7]);
   });

@@ -29,7 +29,7 @@ export const TOUCHED_RUNS_MAX = 1_000;
  */
 const WAITING_ROWS_MAX = 3;
 /** This many changed rows of a group's busy runs may wait too, because their orders will be paid and notified soon. */
-const UNSETTLED_ROWS_MAX = 128;
+export const UNSETTLED_ROWS_MAX = 128;
 
 const fingerprintOf = ({ rows }: Run): number => rows.digest.digest.low | 0;
 
