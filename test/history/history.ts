@@ -1,4 +1,4 @@
-/** The format of a history of plain keys, as docs/testing.md describes it, and its check for linearizability. */
+/** The format of a history of plain keys, as test/README.md describes it, and its check for linearizability. */
 import { linearizable, type Model, type Verdict } from '../sim/checkers/wgl.js';
 
 export type Input = { readonly key: string } & (

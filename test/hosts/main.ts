@@ -86,7 +86,7 @@ function chooseCases(names: readonly string[]): Case[] {
       spawnSync('systemd-nspawn', ['--version']).status !== 0
     )
       command.error(
-        'error: --systemd needs systemd-nspawn and a root file system with systemd: see docs/testing.md',
+        'error: --systemd needs systemd-nspawn and a root file system with systemd: see test/README.md',
       );
     return [older === undefined ? DEPLOY : UPGRADE_OLDER, SYSTEMD];
   }

@@ -1,4 +1,4 @@
-/** A continuous backup during a simulation, and its audit. docs/simulation.md lists the properties. */
+/** A continuous backup during a simulation, and its audit. test/sim/README.md lists the properties. */
 import { readContents } from '../../../src/ops/backup/continuous/backup-contents.js';
 import type { BackupStore } from '../../../src/ops/backup/continuous/backup-store.js';
 import { baseFolder } from '../../../src/ops/backup/continuous/bases.js';

@@ -1,6 +1,6 @@
 /**
  * Loses disks at the worst moment, while clients and services keep running, and lets an operator follow the status and the manual.
- * docs/simulation.md lists the properties.
+ * test/sim/README.md lists the properties.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,6 @@
 /**
  * Runs competing backup processes, their retention and restores against a target that damages its objects. The cluster is one healthy
- * node, and idle minutes are skipped, so that a seed covers hours. docs/simulation.md lists the properties.
+ * node, and idle minutes are skipped, so that a seed covers hours. test/sim/README.md lists the properties.
  */
 import { connectOver } from '../../../src/client/connect.js';
 import type { RailkvClient } from '../../../src/client/index.js';

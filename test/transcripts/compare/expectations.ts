@@ -1,6 +1,6 @@
 /**
  * Lists where this core behaves differently from etcd-io/raft, and why. Any difference that is not listed here is a bug.
- * docs/raft-conformance.md has the details.
+ * test/transcripts/README.md has the details.
  */
 import type { Expectation } from './verdict.js';
 

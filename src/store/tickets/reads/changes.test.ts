@@ -74,7 +74,7 @@ describe('the feed of plain keys', () => {
     expect(group.replica.machine.state.keys.tree?.get('railkv/contact/ann\0\0')).toBeUndefined();
   });
 
-  /** FEED_KEYS=3000000 gives the figure in docs/simulation.md. */
+  /** FEED_KEYS=3000000 gives the figure in test/sim/README.md. */
   const KEYS = Number(process.env.FEED_KEYS ?? 40_000);
 
   it('finds ten changes among many keys by reading under 200 tree nodes', () => {
