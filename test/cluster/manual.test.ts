@@ -18,7 +18,7 @@ let reader: ManualReader;
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'railkv-manual-'));
   const tarball = await pack(projectRoot, folder);
-  expect(readPage('README.md')).toContain(`npm install /path/to/${basename(tarball)}`);
+  expect(readPage('docs/client.md')).toContain(`npm install /path/to/${basename(tarball)}`);
   await install(folder, tarball);
 
   const free = await freePorts(PORTS.length);
@@ -36,10 +36,10 @@ afterAll(async () => {
 });
 
 it('the README and then the tutorial work on one cluster, which loses a node and gains one', async () => {
-  const sections = /^## Sell a seat[\s\S]*?^## The shop$/m.exec(readPage('README.md'))?.[0] ?? '';
+  const sections = /^## Sell a seat[\s\S]*?^## Guarantees$/m.exec(readPage('README.md'))?.[0] ?? '';
   const readme = codeBlocks(sections);
   expect(readme.filter(({ code }) => /^sold .*CNY 553\.00/.test(code))).toHaveLength(2);
-  expect(sections).toMatch(/^kill -9 PID$[\s\S]*^npx railkv serve --join /m);
+  expect(sections).toMatch(/^kill -9 PID$[\s\S]*^npx railkv serve --node n1$/m);
   await reader.follow(readme);
 
   const tutorial = codeBlocks(readPage('docs/tutorial.md'));
