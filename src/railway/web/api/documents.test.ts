@@ -18,8 +18,8 @@ it('docs/openapi.json is up to date (npm run docs writes it)', () => {
   expect(JSON.parse(readPage('docs/openapi.json'))).toEqual(JSON.parse(JSON.stringify(openApiDocument())));
 });
 
-it('docs/http.md lists every operation', () => {
-  const manual = readPage('docs/http.md');
+it('docs/reference/http.md lists every operation', () => {
+  const manual = readPage('docs/reference/http.md');
   expect(OPERATIONS.filter(({ method, path }) => !manual.includes(`\`${method} ${path}`))).toEqual([]);
 });
 

@@ -7,7 +7,7 @@ import { TICKET_WORDS, type TicketStatus } from './order.js';
 import { CHANGES } from './order-history.js';
 import { RULES, type Rule } from './order-states.js';
 
-const PAGE = new URL('../../../../docs/orders.md', import.meta.url);
+const PAGE = new URL('../../../../docs/reference/orders.md', import.meta.url);
 
 const table = (head: readonly string[], rows: readonly (readonly string[])[]): string =>
   [head, head.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`).join('\n');
@@ -37,7 +37,7 @@ const refusals = RULES.flatMap((rule) => {
   const { tickets, money, next } = rule;
   if (typeof next !== 'string') return [];
   const isAny = money.length === Object.keys(MONEY_WORDS).length;
-  const link = `[${next}](errors.md#${next.toLowerCase()})`;
+  const link = `[${next}](../errors.md#${next.toLowerCase()})`;
   return [[happenings(rule), ticketWords(tickets), isAny ? 'any' : money.map(moneyWord).join(', '), link]];
 });
 
