@@ -1,4 +1,4 @@
-/** Checks that every relative link in the Markdown pages leads to a file, and to a heading if it names one. */
+/** Checks that every link in the Markdown pages, and every one that a release prints, leads to a file, and to a heading if it names one. */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -47,4 +47,82 @@ it('finds the target of every relative link in the Markdown pages', () => {
   });
   expect(links.length).toBeGreaterThan(100);
   expect(broken.map(({ path, link }) => `${path}: ${link}`)).toEqual([]);
+});
+
+/** The links that release 0.8 prints. Its messages, alerts and unit files stay in use after an upgrade, so the list never shrinks. */
+const PRINTED_BY_0_8 = [
+  'backup.md',
+  'backup.md#restoring',
+  'cli.md',
+  'configuration.md',
+  'configuration.md#file-descriptors',
+  'containers.md',
+  'deploy.md',
+  'errors.md',
+  'fares.md',
+  'fares.md#reduced-fares',
+  'grpc.md',
+  'http.md',
+  'journeys.md',
+  'metrics.md',
+  'notifications.md',
+  'operations.md',
+  'operations.md#a-full-cluster',
+  'operations.md#a-node-that-half-works',
+  'operations.md#a-reverted-disk',
+  'operations.md#diverged-replicas',
+  'operations.md#recovering-from-disk-images',
+  'operations.md#services',
+  'order-rules.md',
+  'orders.md',
+  'overload.md',
+  'payment-providers.md',
+  'payments.md',
+  'reference/cli-json.md',
+  'running.md',
+  'security.md',
+  'security.md#rotating-certificates-and-cas',
+  'security.md#using-your-own-ca',
+  'security.md#withdrawing-access',
+  'sizing.md',
+  'sizing.md#memory',
+  'staff.md',
+  'timetables.md',
+  'waiting-room.md',
+  'web.md',
+];
+
+const PRINTING =
+  /^(cluster|compose)\.yaml$|^(deploy|proto|examples)\/|^src\/(?!.*(\.test\.|\/testing\/)).*\.ts$/;
+
+const printedLinksIn = (text: string): string[] => text.match(/\bdocs\/[\w/-]+\.md(#[\w-]+)?/g) ?? [];
+
+/** A page that only forwards its reader to another one does not count, so the target must be a heading with text of its own. */
+function leadsToSubject(link: string): boolean {
+  const [path = '', anchor] = link.split('#');
+  if (!pages.includes(path)) return false;
+  const page = readPage(path);
+  const sections = anchor === undefined ? [page] : page.split(/^(?=#{2,} )/m);
+  const isTarget = (section: string): boolean =>
+    anchor === undefined || anchorsOf(section.slice(0, section.indexOf('\n'))).has(anchor);
+  return (sections.find(isTarget)?.split(/\s+/).length ?? 0) >= 30;
+}
+
+it('notices a printed link whose page or heading is missing', () => {
+  const message = 'see docs/gone.md, docs/operations.md#gone or docs/operations.md#lost-quorum.';
+  expect(printedLinksIn(message).map(leadsToSubject)).toEqual([false, false, true]);
+});
+
+it('finds the subject of every link in the messages, help, alerts and files of this release and of 0.8', () => {
+  const files = projectFiles().filter((path) => PRINTING.test(path));
+  const printed = new Set(files.flatMap((path) => printedLinksIn(readPage(path))));
+  expect(printed.size).toBeGreaterThan(30);
+  const links = [...printed, ...PRINTED_BY_0_8.map((link) => `docs/${link}`)];
+  expect(links.filter((link) => !leadsToSubject(link))).toEqual([]);
+});
+
+it('lists every page of the manual in its index', () => {
+  const listed = relativeLinks(readPage('docs/README.md')).map((link) => join('docs', link.split('#')[0]!));
+  const manual = pages.filter((path) => path.startsWith('docs/') && path !== 'docs/README.md');
+  expect(manual.filter((path) => !listed.includes(path))).toEqual([]);
 });

@@ -16,11 +16,11 @@ listeners support server reflection and \`grpc.health.v1\`.
 
 - The order, payment and notification processes serve \`Orders\`, \`Payments\`, \`Notifications\` and \`Calls\`. Nodes serve the others, on
   their client address.
-- Without TLS, name the caller in the metadata \`x-railkv-caller\`. With TLS, use a [certificate or a token](../security.md#authentication).
+- Without TLS, name the caller in the metadata \`x-railkv-caller\`. With TLS, use a [certificate or a token](../security.md#giving-access).
 - [errors.md](../errors.md) describes the error model, and says which errors can be retried.
 - \`Keys\` and \`Sales\` can be [called at any node](../grpc.md). A client of \`Tickets\`, \`Kv\` and \`Changes\` has to route each call to its
   group, and to retry a command with the same request id. [The SDK](../client.md) does both.
-- [Names in the API](../concepts.md#names-in-the-api) explains unusual names.
+- [Names in the API](glossary.md#names-in-the-api) explains unusual names.
 `;
 
 function load(root) {
