@@ -18,7 +18,7 @@ import { sellerOf } from '../../rules/orders/sellers.js';
 import { bodyField, KIND_OF_FIELD } from '../admission/command-kind.js';
 import { isForOther, namedBuyerId, soldByOf } from './acting-for.js';
 
-/** One JSON line of the audit log. Fields may be added but never renamed. docs/security.md lists them. */
+/** One JSON line of the audit log. Fields may be added but never renamed. docs/reference/security.md lists them. */
 export interface AuditLine {
   /** When a service process served the call. The node adds the time to its own records. */
   readonly time?: string;

@@ -1,5 +1,5 @@
 /**
- * The state transitions of an order, as a table that both the state machine and docs/orders.md use. An order has a ticket state
+ * The state transitions of an order, as a table that both the state machine and docs/reference/orders.md use. An order has a ticket state
  * and a payment state. An event without a matching rule changes nothing, and is answered with the current order.
  */
 
