@@ -53,7 +53,7 @@ export function addSales(parent: Command, cli: Cli): void {
 
 "told" is an alias of "notify", and is the name of that mode in JSON output. The modes notify and paid need running services (see
 railkv services --help). Existing orders are not changed. In every mode, railkv buy sells without a price on a line that has
-fares only with --no-price, which needs the role seller, service or operator. An order service records the lines that its fares
+fares only with --no-price, which needs the role seller, agency, service or operator. An order service records the lines that its fares
 cover. Before you use --forget-fares, remove the line's fares from the files, because the service would record them again.
 
 In the mode paid, an agency that is not trusted has only a buyer's rights for each of its customers, so it orders and pays through the

@@ -97,7 +97,7 @@ export interface LedgerApi {
   owed(options?: ListOutboxOptions): Promise<OutboxList>;
 }
 
-/** One call that a service has served. The fields are those of the audit log in docs/security.md. */
+/** One call that a service has served. The fields are those of the audit log in docs/reference/security.md. */
 export interface AuditRecord {
   /** When the call ended, in milliseconds since the epoch. */
   readonly timeMs: number;

@@ -133,7 +133,7 @@ export interface OrdersApi {
 
   /**
    * For staff: cancels tickets and refunds their whole fare, whatever their terms, and also after departure. It needs the role
-   * `operator` or `service`.
+   * `clerk`, `operator` or `service`.
    * @param reason Why no fee is charged, in 1 to 200 characters. It is written to the audit record of the call.
    * @throws RailkvError ORDER_NOT_FOUND, NOT_SOLD or ALREADY_REFUNDED.
    */

@@ -10,7 +10,7 @@ export interface OrderMoney {
   readonly payment?: string;
   /**
    * The payment state: `due` (no payment opened yet), `open`, `closing` (must be closed at the provider), `paid` or `unpaid`.
-   * docs/orders.md shows the transitions.
+   * docs/reference/orders.md shows the transitions.
    */
   readonly state: 'due' | 'open' | 'closing' | 'paid' | 'unpaid';
   /** The total amount received in the order's currency, less the amounts forwarded to linked orders. */
@@ -71,7 +71,7 @@ export type OrderDebt = RefundRecord;
 
 /** One entry of an order's change history. The n-th entry is revision n of the order. */
 export interface OrderChange {
-  /** The kind of change, such as `held` or `sold`. docs/orders.md lists them all. */
+  /** The kind of change, such as `held` or `sold`. docs/reference/orders.md lists them all. */
   readonly kind: string;
   /** When the change happened, in milliseconds since the epoch. */
   readonly atMs: number;

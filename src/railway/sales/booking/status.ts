@@ -3,7 +3,7 @@ import type { Order, Ticket } from '../../../client/index.js';
 import { payerLink } from '../../../rules/orders/order-links.js';
 import { changedTo, successorsOf } from './links.js';
 
-/** docs/orders.md defines each status. */
+/** docs/reference/orders.md defines each status. */
 export const ORDER_STATUSES = [
   'held',
   'confirming',
