@@ -6,7 +6,7 @@
 import type { GroupId, LogIndex, Term } from '../../../src/raft/ids.js';
 import type { HostedReplica } from '../../../src/server/host/replica/hosted-replica.js';
 import type { Checker, SimEvent, Stepped, World } from '../world.js';
-import { type DurableLogs, holds, termAt } from './durable-logs.js';
+import { type DurableLogs, holds } from './durable-logs.js';
 import { onLostDisks } from './lost-disks.js';
 
 export class AcksAreDurable implements Checker {
@@ -51,6 +51,8 @@ export class AcksAreDurable implements Checker {
       const holder = replica.members.get(id)?.node;
       const log = holder === undefined ? undefined : this.logs.of(holder, replica.group);
       if (holder === undefined || log === undefined || log.replica !== id) continue;
+      // A later leader may have replaced the entries while their acknowledgement was on its way.
+      if (log.hardState.term > term) continue;
       if (match > log.last && this.#world?.node(holder).lost !== true)
         this.#world?.fail(
           this.name,
@@ -65,8 +67,8 @@ export class AnsweredIsDurable implements Checker {
   readonly #answerable = new Map<string, { readonly term: Term; index: LogIndex }>();
   /** For each group, the highest index that any leader may have acknowledged to a client. */
   readonly #answered = new Map<GroupId, LogIndex>();
-  /** For each node and group, whether the configuration was joint at the last check. */
-  readonly #joint = new Map<string, boolean>();
+  /** For each node and group, the applied index at the last check, if the configuration was joint then. */
+  readonly #jointAt = new Map<string, LogIndex | undefined>();
   #world: World | undefined;
 
   constructor(private readonly logs: DurableLogs) {}
@@ -98,13 +100,18 @@ export class AnsweredIsDurable implements Checker {
     if (answered > (this.#answered.get(group) ?? 0)) this.#answered.set(group, answered);
   }
 
-  /** When a leader leaves a joint configuration, an ack quorum of the remaining voters must have every acknowledged entry. */
+  /**
+   * When a leader leaves a joint configuration, an ack quorum of the remaining voters must have every acknowledged entry. A
+   * leader whose applied index has fallen has not left it, but has restarted from an earlier configuration.
+   */
   #left(key: string, replica: HostedReplica): void {
-    const joint = replica.raft.configuration.votersOutgoing.length > 0;
-    const was = this.#joint.get(key);
-    this.#joint.set(key, joint);
+    const { configuration, appliedIndex } = replica.raft;
+    const joint = configuration.votersOutgoing.length > 0;
+    const jointAt = this.#jointAt.get(key);
+    this.#jointAt.set(key, joint ? appliedIndex : undefined);
+    const hasLeft = !joint && jointAt !== undefined && appliedIndex >= jointAt;
     const answered = this.#answered.get(replica.group) ?? 0;
-    if (was === true && !joint && answered > 1) this.#copies(replica, answered);
+    if (hasLeft && answered > 1) this.#copies(replica, answered);
   }
 
   #copies(replica: HostedReplica, index: LogIndex): void {
@@ -135,17 +142,16 @@ export class AnsweredIsDurable implements Checker {
   }
 }
 
-/** Counts the disks that hold the entry at `index`. If disks have different terms there, only the newest term counts. */
+/** Counts the disks that hold the committed entry at `index`. */
 export function copiesOf(
   logs: DurableLogs,
   group: GroupId,
   index: LogIndex,
   counts: (replica: number) => boolean,
 ): number {
-  let newest: Term = 0;
-  for (const log of logs.logs(group)) newest = Math.max(newest, termAt(log, index) ?? 0);
+  const committed = logs.committedTermAt(group, index) ?? 0;
   let copies = 0;
-  for (const log of logs.logs(group)) if (counts(log.replica) && holds(log, index, newest)) copies += 1;
+  for (const log of logs.logs(group)) if (counts(log.replica) && holds(log, index, committed)) copies += 1;
   return copies;
 }
 

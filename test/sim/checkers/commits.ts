@@ -76,7 +76,7 @@ export class Commits implements Checker {
     configurations: readonly Configuration[],
   ): void {
     const { group } = replica;
-    const term = this.#termOf(group, commit);
+    const term = this.logs.committedTermAt(group, commit);
     if (term === undefined) {
       this.#fail('CommittedIsDurable', `group ${group}: entry ${commit} is committed and on no disk`);
       return;
@@ -123,19 +123,9 @@ export class Commits implements Checker {
     return undefined;
   }
 
-  /** Returns the newest term that any disk has at the index. If the index is committed, that is the committed entry's term. */
-  #termOf(group: GroupId, index: LogIndex): Term | undefined {
-    let newest: Term | undefined;
-    for (const log of this.logs.logs(group)) {
-      const term = termAt(log, index);
-      if (term !== undefined && (newest === undefined || term > newest)) newest = term;
-    }
-    return newest;
-  }
-
   #termOn(replica: HostedReplica, index: LogIndex): Term | undefined {
     const durable = replica.raft.status().durable;
-    return index <= durable ? replica.log.term(index) : this.#termOf(replica.group, index);
+    return index <= durable ? replica.log.term(index) : this.logs.committedTermAt(replica.group, index);
   }
 
   see(event: SimEvent): void {

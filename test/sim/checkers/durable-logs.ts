@@ -33,6 +33,23 @@ export class DurableLogs implements Checker {
     return (this.#groups.get(group) ?? new Map<string, DurableLog>()).values();
   }
 
+  /**
+   * Returns the term of the entry at a committed index. If the disks differ there, the log that ends with the highest term has that
+   * entry (Raft 5.4.1). The highest term at the index itself may never have been committed (figure 8).
+   */
+  committedTermAt(group: GroupId, index: LogIndex): Term | undefined {
+    let committed: Term | undefined;
+    let highest: Term = 0;
+    for (const log of this.logs(group)) {
+      const term = termAt(log, index);
+      const lastTerm = termAt(log, log.last) ?? 0;
+      if (term === undefined || lastTerm < highest) continue;
+      committed = term;
+      highest = lastTerm;
+    }
+    return committed;
+  }
+
   see(event: SimEvent): void {
     if (event.kind !== 'durable') return;
     // At a start, the event lists the whole disk, so it replaces everything known about the node.

@@ -211,6 +211,13 @@ describe('AcksAreDurable', () => {
     leader(world, { term: 2, match: 3 });
     expect(world.step()).toBe('AcksAreDurable');
   });
+
+  it('accepts a delayed acknowledgement of entries that a later leader has replaced', () => {
+    const world = make();
+    world.see(durable(2, hard(2), 2, [2, 2, 2]), durable(2, hard(3), 3, [3]));
+    leader(world, { term: 2, match: 4 });
+    expect(world.step()).toBeUndefined();
+  });
 });
 
 describe('AnsweredIsDurable', () => {
@@ -220,6 +227,29 @@ describe('AnsweredIsDurable', () => {
     world.see(durable(1, hard(2), 2, [2]));
     leader(world, { term: 2, answerable: 2 });
     expect(world.step()).toBe('AnsweredIsDurable');
+  });
+
+  it('counts the committed entry, although another disk has a later term at its index', () => {
+    const logs = new DurableLogs();
+    const world = new FakeWorld(new AnsweredIsDurable(logs), logs);
+    world.see(durable(1, hard(4), 2, [2, 4]), durable(2, hard(4), 2, [2, 4]), durable(3, hard(3), 2, [3]));
+    leader(world, { term: 4, answerable: 2 });
+    expect(world.step()).toBeUndefined();
+  });
+
+  it.each([
+    ['finds a joint configuration that is left too early', 4, 'AnsweredIsDurable'],
+    ['accepts a leader that has restarted from before the joint configuration', 2, undefined],
+  ])('%s', (_, appliedLater, found) => {
+    const logs = new DurableLogs();
+    const world = new FakeWorld(new AnsweredIsDurable(logs), logs);
+    world.see(durable(1, hard(2), 2, [2, 2]));
+    leader(world, { term: 2, commit: 3, answerable: 3 });
+    const joint = { ...THREE, ackQuorum: 1, votersOutgoing: [1, 2, 3] };
+    Object.assign(world.replicas.get('n1')?.raft ?? {}, { configuration: joint });
+    expect(world.step()).toBeUndefined();
+    leader(world, { term: 3, commit: appliedLater });
+    expect(world.step()).toBe(found);
   });
 
   it('finds a client that was acknowledged too early', () => {
