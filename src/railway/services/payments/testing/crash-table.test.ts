@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { CRASH_TABLE } from './crash-table.js';
 
-it('docs/reference/payments.md shows the table', () => {
-  const text = readFileSync(new URL('../../../../../docs/reference/payments.md', import.meta.url), 'utf8');
+it('the README of the services shows the table', () => {
+  const text = readFileSync(new URL('../../README.md', import.meta.url), 'utf8');
   for (const { dies, left, wayOut } of CRASH_TABLE)
     expect(text).toContain(`| ${dies} | ${left} | ${wayOut} |`);
 });
