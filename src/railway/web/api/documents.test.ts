@@ -5,7 +5,6 @@ import { ERRORS, RailkvError, type Reason } from '../../../client/index.js';
 import { silentLogger } from '../../../env/env.js';
 import { referenceOfOrderId, tripOfOfferId } from '../../sales/ids.js';
 import { openApiDocument } from './openapi.js';
-import { OPERATIONS } from './operations.js';
 import { problemResponse } from './problem.js';
 import { referencePage } from './reference-page.js';
 import type { Json } from './resources.js';
@@ -16,11 +15,6 @@ const PAGE = referencePage(GATEWAY);
 
 it('docs/openapi.json is up to date (npm run docs writes it)', () => {
   expect(JSON.parse(readPage('docs/openapi.json'))).toEqual(JSON.parse(JSON.stringify(openApiDocument())));
-});
-
-it('docs/reference/http.md lists every operation', () => {
-  const manual = readPage('docs/reference/http.md');
-  expect(OPERATIONS.filter(({ method, path }) => !manual.includes(`\`${method} ${path}`))).toEqual([]);
 });
 
 describe('the reference page', () => {

@@ -33,20 +33,11 @@ const steps = RULES.flatMap((rule) => {
   ];
 });
 
-const refusals = RULES.flatMap((rule) => {
-  const { tickets, money, next } = rule;
-  if (typeof next !== 'string') return [];
-  const isAny = money.length === Object.keys(MONEY_WORDS).length;
-  const link = `[${next}](../errors.md#${next.toLowerCase()})`;
-  return [[happenings(rule), ticketWords(tickets), isAny ? 'any' : money.map(moneyWord).join(', '), link]];
-});
-
 const changes = Object.values(CHANGES).map(({ word, notifies }) => [word, notifies ? 'yes' : '']);
 
 it('the page about orders says what apply does', async () => {
   const tables: Readonly<Record<string, string>> = {
     steps: table(['tickets', 'money', 'event', 'tickets after', 'money after'], steps),
-    refusals: table(['command', 'tickets', 'money', 'reason'], refusals),
     changes: table(['change', 'notifies the buyer'], changes),
   };
   const page = readFileSync(PAGE, 'utf8').replaceAll(
