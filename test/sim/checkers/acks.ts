@@ -67,8 +67,8 @@ export class AnsweredIsDurable implements Checker {
   readonly #answerable = new Map<string, { readonly term: Term; index: LogIndex }>();
   /** For each group, the highest index that any leader may have acknowledged to a client. */
   readonly #answered = new Map<GroupId, LogIndex>();
-  /** For each node and group, the applied index at the last check, if the configuration was joint then. */
-  readonly #jointAt = new Map<string, LogIndex | undefined>();
+  /** For each node and group, the leader's term at the last check, if the configuration was joint then. */
+  readonly #jointIn = new Map<string, Term | undefined>();
   #world: World | undefined;
 
   constructor(private readonly logs: DurableLogs) {}
@@ -101,15 +101,14 @@ export class AnsweredIsDurable implements Checker {
   }
 
   /**
-   * When a leader leaves a joint configuration, an ack quorum of the remaining voters must have every acknowledged entry. A
-   * leader whose applied index has fallen has not left it, but has restarted from an earlier configuration.
+   * When a leader leaves a joint configuration, an ack quorum of the remaining voters must have every acknowledged entry. Only
+   * a change within one term counts, because a new leader may still have a configuration from before those acknowledgements.
    */
   #left(key: string, replica: HostedReplica): void {
-    const { configuration, appliedIndex } = replica.raft;
+    const { configuration, term } = replica.raft;
     const joint = configuration.votersOutgoing.length > 0;
-    const jointAt = this.#jointAt.get(key);
-    this.#jointAt.set(key, joint ? appliedIndex : undefined);
-    const hasLeft = !joint && jointAt !== undefined && appliedIndex >= jointAt;
+    const hasLeft = !joint && this.#jointIn.get(key) === term;
+    this.#jointIn.set(key, joint ? term : undefined);
     const answered = this.#answered.get(replica.group) ?? 0;
     if (hasLeft && answered > 1) this.#copies(replica, answered);
   }

@@ -238,9 +238,9 @@ describe('AnsweredIsDurable', () => {
   });
 
   it.each([
-    ['finds a joint configuration that is left too early', 4, 'AnsweredIsDurable'],
-    ['accepts a leader that has restarted from before the joint configuration', 2, undefined],
-  ])('%s', (_, appliedLater, found) => {
+    ['finds a joint configuration that is left too early', 2, 'AnsweredIsDurable'],
+    ['accepts a new leader that has another configuration than in its earlier term', 3, undefined],
+  ])('%s', (_, laterTerm, found) => {
     const logs = new DurableLogs();
     const world = new FakeWorld(new AnsweredIsDurable(logs), logs);
     world.see(durable(1, hard(2), 2, [2, 2]));
@@ -248,7 +248,7 @@ describe('AnsweredIsDurable', () => {
     const joint = { ...THREE, ackQuorum: 1, votersOutgoing: [1, 2, 3] };
     Object.assign(world.replicas.get('n1')?.raft ?? {}, { configuration: joint });
     expect(world.step()).toBeUndefined();
-    leader(world, { term: 3, commit: appliedLater });
+    leader(world, { term: laterTerm, commit: 4 });
     expect(world.step()).toBe(found);
   });
 
