@@ -1,5 +1,5 @@
 /**
- * The interface to a payment provider. docs/reference/payments.md explains how to implement it.
+ * The interface to a payment provider. ../README.md explains how to implement it.
  *
  * If a call throws, its outcome is unknown. The service later reads the provider's state, and repeats the call if necessary.
  */

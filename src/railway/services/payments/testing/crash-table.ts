@@ -1,5 +1,5 @@
 /**
- * Every point at which a failure can interrupt an order, its payment or its refund, and how the system recovers. docs/reference/payments.md
+ * Every point at which a failure can interrupt an order, its payment or its refund, and how the system recovers. ../../README.md
  * shows this table, and test/node/paid-orders.test.ts crashes the service at each point.
  */
 
