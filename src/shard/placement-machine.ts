@@ -185,6 +185,10 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     return this.#state.settings;
   }
 
+  get takesPayments(): boolean {
+    return this.#state.takesPayments;
+  }
+
   /** Validates a drain, decommission or reactivation of a node against the current state, without applying it. */
   checkNodeState(asked: pb.SetNodeState.$Properties): ReturnType<typeof checkNodeState> {
     return checkNodeState(this.#state, asked);

@@ -88,6 +88,11 @@ export class PlacementState {
     return this.#fares;
   }
 
+  /** Whether buyers pay for some tickets, because the sales mode is `paid` or a line has fares. */
+  get takesPayments(): boolean {
+    return this.#settings.sales === 'paid' || this.#fares.withFares.size > 0 || this.#fares.othersAssumed;
+  }
+
   /** False until the bootstrap command is applied. The state is empty before that. */
   get bootstrapped(): boolean {
     return this.#head.revision > 0;

@@ -112,6 +112,29 @@ it('reconciliation reaches back to the loss, refunds it, closes open payments an
   await order('later');
 });
 
+it.each([
+  ['stops the sale if a line has fares', ['jinghu'], true],
+  ['does not stop the sale if no line has fares', [], false],
+])('in the sales mode notify, a recovery without running services %s', async (_, withFares, stops) => {
+  const { cluster } = await trainOnSale();
+  onTestFinished(() => cluster.shutDown());
+  const operator = await connect(cluster, 'operator');
+  await cluster.finish(operator.operations.setSettings({ sales: salesToWire('told') }));
+  await cluster.finish(
+    operator.tickets.recordFares({ report: { withFares, withoutFares: [], othersAssumed: false } }),
+  );
+  await cluster.run(2_000);
+  const [survivor, ...others] = cluster.nodes;
+  survivor!.kill();
+  const gone = lose(...others);
+  await cluster.finish(survivor!.start());
+  await cluster.run(5_000);
+  await apply(cluster, await planned(cluster, gone));
+  await cluster.run(10_000);
+  const { problems } = JSON.parse((await runOn(cluster, 'status -o json')).out);
+  expect(problems.some(({ kind }: { kind: string }) => kind === 'recovery-stops-sales')).toBe(stops);
+});
+
 it('the stop remains if a payment cannot be compared', async () => {
   const { shop, order, reconcile } = await recovered();
   vi.spyOn(shop.bank.provider, 'refund').mockRejectedValue(new Error('the bank is down'));

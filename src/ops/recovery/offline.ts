@@ -81,6 +81,6 @@ async function placementLoss(store: NodeStore, recoveryEpoch: number): Promise<P
   const rows = new Map<string, Uint8Array>();
   for await (const chunk of store.state.openGroup(PLACEMENT_GROUP).exportSnapshot())
     takePlacementRows(rows, chunk);
-  const { view } = PlacementState.fromRows(rows);
-  return view.sales === 'paid' ? { recoveryEpoch, sinceMs: lastChangeMs(view), resumed: false } : undefined;
+  const { view, takesPayments } = PlacementState.fromRows(rows);
+  return takesPayments ? { recoveryEpoch, sinceMs: lastChangeMs(view), resumed: false } : undefined;
 }

@@ -17,10 +17,14 @@ export type LossCore = Pick<
 const NOTHING = new Uint8Array(0);
 
 /** Whether buyers pay, by any of the signs that a node has. Its own state of group 0 may be missing or days old. */
-export function takesPayments({ view, outbox, registry }: LossCore, group: number): boolean {
+export function takesPayments({ view, outbox, registry, placement }: LossCore, group: number): boolean {
   const state = registry.tickets(group)?.replica.machine.state;
+  const knowsFares = placement?.machine.bootstrapped === true;
   return (
-    (view.revision > 0 ? view.sales === 'paid' : state?.notes === true) ||
+    view.sales === 'paid' ||
+    placement?.machine.takesPayments === true ||
+    // A group records its changes in the modes `notify` and `paid` alike, and only group 0 knows whether a line has fares.
+    (view.sales === 'open' ? state?.notes === true : !knowsFares) ||
     state?.hasPricesUnasked === true ||
     [...outbox.consumers.all].some((consumer) => consumer.subscribesTo('money'))
   );
@@ -33,9 +37,9 @@ export async function lossAtTakeover(
   recoveryEpoch: number,
 ): Promise<PossibleLoss | undefined> {
   const tickets = core.registry.tickets(group)?.replica;
-  const replica = tickets ?? core.placement;
-  while (replica?.closed === false && replica.machine.missing(NOTHING).length > 0)
-    await replica.load(replica.machine.missing(NOTHING));
+  for (const replica of [tickets, core.placement])
+    while (replica?.closed === false && replica.machine.missing(NOTHING).length > 0)
+      await replica.load(replica.machine.missing(NOTHING));
   if (!takesPayments(core, group)) return undefined;
   const sinceMs =
     tickets === undefined
