@@ -70,6 +70,7 @@ class RevertScene extends Scene {
     for (let turns = random.between(0, 3); turns > 0; turns -= 1) await this.#disturb();
     const logs = random.chance(0.9) ? await this.#revert() : new Map<SimNode, string>();
     await cluster.run(SETTLE_MS);
+    if (this.#witnesses?.sure.size === 0) await this.#stopReplicasAhead();
     this.#selling = false;
     await cluster.finish(buying);
     await this.#judge(client, logs);
@@ -194,6 +195,22 @@ class RevertScene extends Scene {
       }
       if (!node.up) await cluster.finish(node.start());
       await cluster.run(first.has(node) ? random.between(1_000, 4_000) : random.pick([0, 100, 1_000, 4_000]));
+    }
+  }
+
+  /** Follows docs/operations.md#a-reverted-disk if leaders exit because a replica has committed entries that they have lost. */
+  async #stopReplicasAhead(): Promise<void> {
+    const cluster = this.#cluster;
+    for (const leader of cluster.nodes) {
+      const named = /group (\d+).* replica (\d+) acknowledged/.exec(leader.exitReason ?? '');
+      if (leader.up || named === null) continue;
+      const [group, replica] = named.slice(1).map(Number);
+      for (const node of cluster.nodes)
+        if (node.store.logs().some((log) => log.group === group && log.replica === replica))
+          await this.#stop(node);
+      await cluster.finish(leader.start());
+      await cluster.run(SETTLE_MS);
+      this.happened('no sure witness: a leader exited, and the replica that it named was stopped');
     }
   }
 
