@@ -121,7 +121,7 @@ async function run(
   const listed =
     agencies === undefined ? 'all, because the cluster has no list' : agencies.join(', ') || 'none';
   const trust =
-    trusted !== undefined || sales === 'paid'
+    agencies !== undefined || sales === 'paid'
       ? `${trusted ? `${invocation.colours.green('done')} ` : ''}agencies that may sell without a payment${sales === 'paid' ? '' : ' once the mode is paid'}: ${listed}\n`
       : '';
   return {
