@@ -113,17 +113,18 @@ function skewedClock({ node, status }: NodeView): Problem[] {
   ];
 }
 
-/** Clocks that are all wrong by the same amount agree with each other, so only the caller's clock shows the fault. */
-export function clocksOfAllNodes({ nodes, callerMs }: ClusterView): Problem[] {
+/** Clocks that are wrong by the same amount agree with each other and outvote a right one, so only the caller's clock shows the fault. */
+export function clocksOfMostNodes({ nodes, callerMs }: ClusterView): Problem[] {
   if (callerMs === undefined) return [];
   const offsets = nodes.flatMap(({ status }) => (status?.wallClockMs ? [status.wallClockMs - callerMs] : []));
-  const [offsetMs] = offsets;
-  if (offsetMs === undefined || offsets.some((ms) => Math.abs(ms) < CALLER_OFFSET_MS)) return [];
+  const wrong = offsets.filter((ms) => Math.abs(ms) >= CALLER_OFFSET_MS);
+  const [offsetMs] = wrong;
+  if (offsetMs === undefined || wrong.length * 2 <= offsets.length) return [];
   return [
     {
       kind: 'clock',
       subject: 'cluster',
-      message: `the clocks of all nodes are ${formatElapsed(Math.abs(offsetMs))} ${offsetMs > 0 ? 'ahead of' : 'behind'} that of this machine; unless this machine's clock is the wrong one, clients cannot buy`,
+      message: `the clocks of ${wrong.length < offsets.length ? 'most' : 'all'} nodes are ${formatElapsed(Math.abs(offsetMs))} ${offsetMs > 0 ? 'ahead of' : 'behind'} that of this machine; unless this machine's clock is the wrong one, clients cannot buy`,
       ...advice({ action: 'set-clock', nodes: nodes.map(({ node }) => node.nodeId) }),
     },
   ];

@@ -14,7 +14,7 @@ import { leaderZoneProblems } from './leader-zones.js';
 import { levelHoldNotes } from './level-hold.js';
 import { declaredLost, refusedNodes } from './lost-nodes.js';
 import { Network, networkProblems } from './network.js';
-import { clocksOfAllNodes, nodeFaultProblems } from './node-faults.js';
+import { clocksOfMostNodes, nodeFaultProblems } from './node-faults.js';
 import { oldCopyProblems } from './old-copies.js';
 import { outboxProblems } from './outbox.js';
 import { overloadNotes } from './overload.js';
@@ -109,7 +109,7 @@ export function nodeProblems(view: ClusterView, placement?: PlacementStatus): Pr
     ...recoveryConflicts(view),
     ...groupProblems(view, remedies),
     ...lossProblems(view),
-    ...clocksOfAllNodes(view),
+    ...clocksOfMostNodes(view),
     ...silentNodes(view, remedies),
     ...networkProblems(view),
     ...nodeFaultProblems(view, remedies),
