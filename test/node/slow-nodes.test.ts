@@ -114,6 +114,28 @@ it.each([
   expect(found.map(({ id }) => id)).toEqual(slow);
 });
 
+it('two slow nodes of five both find that they are slow', async () => {
+  isOver = false;
+  cluster = await Cluster.start({ seed: 11, nodes: 5 });
+  await cluster.run(5_000);
+  for (const id of ['n2', 'n4']) starve(cluster.node(id), 1_500, 1_800);
+  await cluster.run(30_000);
+  const found = cluster.nodes.filter(({ running }) => running.core.liveness.isSlowAlone());
+  expect(found.map(({ id }) => id)).toEqual(['n2', 'n4']);
+});
+
+it('a leader waits for a slow voter if the other voter receives nothing', async () => {
+  await start();
+  const [quick, deaf, slow] = cluster.nodes;
+  for (const { id } of [quick!, slow!]) cluster.network.cutOneWay(id, deaf!.id);
+  starve(slow!, 1_500, 1_800);
+  await cluster.run(20_000);
+  await cluster.until(allLed, 'all are led again', 60_000);
+  const before = terms();
+  await cluster.run(60_000);
+  expect(terms()).toEqual(before);
+});
+
 it('leaderships that must move go to a fast node, not to a slow one', async () => {
   await start();
   const [slow, quick, leaving] = cluster.nodes;

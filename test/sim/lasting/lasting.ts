@@ -45,15 +45,18 @@ class LastingScene extends Scene {
     const buying = Promise.all(this.#attempts.groups.map((group) => this.#keepBuying(group)));
     await cluster.run(JUDGED_AFTER_MS);
     // The terms are read first, because a leader can be elected while the status waits for a slow node.
-    const terms = this.#terms();
+    const [terms, voters] = [this.#terms(), this.#voters()];
     let status = await cluster.finish(askStatus(this.#client, {}));
     this.#checkNames(status);
     this.#isBusy = false;
     await cluster.finish(buying);
     const selling = await this.#attempts.selling();
     const truth = selling.length === 0 ? 'no' : selling.length < leaders.size ? 'partly' : 'yes';
-    if (truth !== status.availability.canBuy && this.#terms() !== terms) {
-      this.happened('verdict: asked again, because a leader was elected meanwhile');
+    // The attempts take up to 40 s, in which the cluster can repair a group that did not sell when the status was asked.
+    const isElected = this.#terms() !== terms;
+    if (truth !== status.availability.canBuy && (isElected || this.#voters() !== voters)) {
+      const change = isElected ? 'a leader was elected' : 'a voter was replaced';
+      this.happened(`verdict: asked again, because ${change} meanwhile`);
       status = await cluster.finish(askStatus(this.#client, {}));
     }
     this.happened(`verdict: canBuy is ${status.availability.canBuy}`);
@@ -84,6 +87,10 @@ class LastingScene extends Scene {
 
   #terms(): string {
     return this.#attempts.groups.map((group) => this.#cluster.leaderOf(group)?.replica(group)?.term).join();
+  }
+
+  #voters(): string {
+    return this.#attempts.groups.map((group) => this.#votersOf(group).map(({ id }) => id)).join(';');
   }
 
   /** A node judges its own health only while it is polled, as `railkv serve` does. */

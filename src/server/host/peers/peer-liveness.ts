@@ -75,7 +75,7 @@ const SAMPLES = 8;
  * longer before it counts as unresponsive.
  */
 const SLOW = 2;
-/** A node transfers its leaderships away after being the only slow node for this many election timeouts. */
+/** A node transfers its leaderships away after being slower than most of its peers for this many election timeouts. */
 const SLOW_ALONE_TIMEOUTS = 5;
 /**
  * The method `lost()` reports a peer that has been silent for this many election timeouts. This is far longer than an election, even
@@ -240,16 +240,19 @@ export class PeerLiveness {
 
   /**
    * True if this node, and not its peers, is the cause of slow round trips, so that the peers would be better leaders. Two things
-   * must hold for every reachable peer: our round trips to it have exceeded an election timeout for a while, and it reports quick
-   * round trips to some node. A peer that receives nothing is ignored, because it has no round trips to compare. Two
-   * other peers must remain for that, because a single one may be the slow node itself.
+   * must hold: our round trips to every reachable peer have exceeded an election timeout for a while, and most of those peers report
+   * quick round trips to some node. Not all of them must, because a second slow node would otherwise hide the first.
+   *
+   * A peer that receives nothing is ignored, because it has no round trips to compare. Two other peers must remain for that,
+   * because a single one may be the slow node itself.
    */
   isSlowAlone(): boolean {
     const sinceMs = this.clock.monotonicMs() - SLOW_ALONE_TIMEOUTS * this.#silenceMs;
     const heard = [...this.#peers].filter(([, { heardMs, silent }]) => heardMs !== undefined && !silent);
     const inContact = heard.filter(([nodeId]) => this.isInContact(nodeId));
     const compared = inContact.length >= 2 ? inContact : heard;
-    return compared.length > 0 && compared.every(([, { quick, inTimeMs }]) => quick && inTimeMs < sinceMs);
+    const quickPeers = compared.filter(([, { quick }]) => quick).length;
+    return 2 * quickPeers > compared.length && compared.every(([, { inTimeMs }]) => inTimeMs < sinceMs);
   }
 
   /**

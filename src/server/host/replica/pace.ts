@@ -23,6 +23,8 @@ export function paceOf(replica: HostedReplica, { liveness, config }: ReplicaNode
     // A vote waits for the voter's disk, which the round trip of a heartbeat does not show.
     const factor = leaderNode === undefined ? liveness.voteTimeoutFactor(node) : liveness.timeoutFactor(node);
     if (factor === undefined) continue;
+    // A voter that only sends looks quick, but it confirms no leader, so CheckQuorum must wait for the others.
+    if (replica.isLeader && liveness.voteTimeoutFactor(node) === undefined) continue;
     // This is an insertion sort, because it runs for every group at every tick, and `sort` is slow for so few numbers.
     let at = others.length;
     for (; at > 0 && (others[at - 1] ?? 0) > factor; at -= 1) others[at] = others[at - 1] ?? 0;
