@@ -148,3 +148,27 @@ it.each([1, 3])(
     expect(leader.replica(group)).toMatchObject({ isLeader: true, term });
   },
 );
+
+it('a leader that reaches too few voters for a sale hands over to a voter that reaches enough', async () => {
+  const leader = await begin(3);
+  const [bridge, other] = cluster.nodes.filter((node) => node !== leader);
+  cluster.network.cut(leader.id, other!.id);
+  await cluster.run(15_000);
+  expect(cluster.leaderOf(group)?.id).toBe(bridge!.id);
+  const { answer } = await cluster.execute(group, purchase(cluster.time.nowMs, 'bridged'));
+  expect(answer?.order).toBeTruthy();
+  const { term } = bridge!.replica(group)!;
+  await cluster.run(90_000);
+  expect(bridge!.replica(group)).toMatchObject({ isLeader: true, term });
+});
+
+it('a leader stays if the voter that a sale needs is lost to all nodes', async () => {
+  const leader = await begin(3);
+  const [later, lost] = cluster.nodes.filter((node) => node !== leader);
+  const { term } = leader.replica(group)!;
+  cluster.network.cut(leader.id, lost!.id);
+  await cluster.run(2_000);
+  cluster.network.cut(later!.id, lost!.id);
+  await cluster.run(30_000);
+  expect(leader.replica(group)).toMatchObject({ isLeader: true, term });
+});

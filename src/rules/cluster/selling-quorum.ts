@@ -43,7 +43,8 @@ export function sellsWithout(
 ): boolean {
   const after = new Voters(cluster, group, stopped);
   const { leader } = group;
-  // A fit leader stays for as long as it passes CheckQuorum, even if another voter would reach more replicas.
+  // A fit leader stays for as long as it passes CheckQuorum. It may hand over to a voter that reaches more replicas, but that is not
+  // counted on, because sales stop for several seconds first, and an older node does not do it.
   if (leader !== undefined && after.isFit(leader) && after.passesCheckQuorum(leader))
     return after.reachesAckQuorum(leader);
   const before = new Voters(cluster, group, []);

@@ -3,7 +3,7 @@
 import { type LogIndex, type ReplicaId, replicaId } from '../../../raft/ids.js';
 import type { Configuration } from '../../../raft/message.js';
 import { type Faulty, NODE_FAULTS } from '../../../rules/cluster/node-faults.js';
-import { lacksLinks, type Rank, rankOf } from '../../../shard/replica-ranking.js';
+import { isLive, lacksLinks, type Rank, rankOf } from '../../../shard/replica-ranking.js';
 import type { Member } from '../../../store/state/group-meta.js';
 import type { NodeView } from '../node-view.js';
 import type { NodeCondition } from '../peers/node-condition.js';
@@ -98,6 +98,24 @@ export function lacksLinksOn(
     };
   });
   return lacksLinks(candidate, linked, ackQuorum);
+}
+
+/**
+ * Whether a node states that it is in contact with an ack quorum of the group's voters. Unlike `lacksLinksOn`, it also counts the
+ * voters that this node does not reach.
+ */
+export function reachesAckQuorumOn(
+  own: RankingNode,
+  { group, meta, members }: HostedReplica,
+  candidate: string,
+): boolean {
+  const missed = conditionOn(own, candidate).stated?.unreachable;
+  if (missed === undefined) return false;
+  const { voters, ackQuorum } = meta.configuration;
+  const mayWork = (node: string): boolean =>
+    !own.liveness.isReachable(node) || isLive(rankOn(own, group, node));
+  const nodes = voters.map((id) => members.get(id)?.node ?? '');
+  return nodes.filter((node) => !missed.includes(node) && mayWork(node)).length >= ackQuorum;
 }
 
 export function leaderView(own: RankingNode, replica: HostedReplica, change: GroupChange): LeaderView {

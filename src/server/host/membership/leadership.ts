@@ -1,14 +1,15 @@
 /**
- * Transfers leaderships away from this node, for two reasons.
+ * Transfers leaderships away from this node, for three reasons.
  * - `shed`: the node is unfit to lead, because it is leaving, short of disk space, stalled or slow, or its clock is suspect. A
  *   leadership moves only to a replica with a better rank, so it stays if all nodes have the same trouble.
+ * - `bypassBrokenLinks`: this node reaches enough voters to stay the leader, but too few for a sale, and another voter reaches enough.
  * - `spread`: another replica is the preferred leader, which is the first one in the group's descriptor. Returning groups to
  *   their preferred leaders keeps the leaders balanced after restarts.
  *
  * No transfer starts unless the working voters can elect a leader. Transfers are best effort. A failed transfer leaves the current leader in place.
  */
 
-import type { GroupId, ReplicaId, Term } from '../../../raft/ids.js';
+import { type GroupId, NO_REPLICA, type ReplicaId, type Term } from '../../../raft/ids.js';
 import { leaderZonesToWire } from '../../../rules/cluster/leader-zones.js';
 import {
   canElect,
@@ -23,7 +24,7 @@ import type { NodeView } from '../node-view.js';
 import { CAUGHT_UP_ENTRIES } from '../replica/caught-up.js';
 import { preferredLeaderOf } from '../replica/host-row.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
-import { lacksLinksOn, rankOn } from './leader-view.js';
+import { lacksLinksOn, rankOn, reachesAckQuorumOn } from './leader-view.js';
 
 export type LeadingNode = Pick<NodeView, 'config' | 'env' | 'host' | 'liveness' | 'view' | 'condition'>;
 
@@ -43,6 +44,8 @@ const RETRY_MS = 5_000;
 const IDLE_WAIT_MS = 10_000;
 /** The longest backoff, for a group whose leadership returns to this node after every transfer. */
 const BACKOFF_MS_MAX = 3_600_000;
+/** How long another voter must have better links before it takes over, because nodes notice a dead or starting peer at different moments. */
+const BETTER_LINKS_MS = 4_000;
 
 type Progress = HostedReplica['raft']['progress'][number];
 
@@ -65,6 +68,8 @@ export class Leadership {
   readonly #lastTransfers = new Map<GroupId, LastTransfer>();
   /** The groups led here whose preferred leader is another node, with the time when that was first noticed. */
   #misplaced = new Map<GroupId, number>();
+  /** The groups led here that could sell only under a voter with better links, with the time when that was first noticed. */
+  #badlyLinked = new Map<GroupId, number>();
   /** The preferred zones under which the last transfers were made, as JSON. */
   #zones = '';
 
@@ -95,6 +100,33 @@ export class Leadership {
       }
     }
     return left;
+  }
+
+  /**
+   * Starts transferring the groups whose ack quorum this node does not reach to voters that do. CheckQuorum does not replace such a
+   * leader if the ack quorum is above a majority. The leadership does not return, because `spread` avoids a node that lacks links.
+   */
+  bypassBrokenLinks(): void {
+    const { env, config, condition, host } = this.node;
+    const nowMs = env.clock.monotonicMs();
+    const badlyLinked = new Map<GroupId, number>();
+    let asked = 0;
+    for (const replica of condition.stated?.unreachable.length ? host.replicas() : []) {
+      if (!replica.isLeader || reachesAckQuorumOn(this.node, replica, config.nodeId)) continue;
+      const to = this.#ready(replica).find(
+        ({ id }) =>
+          this.#rank(replica, id) < RANK.refusing &&
+          reachesAckQuorumOn(this.node, replica, replica.members.get(id)?.node ?? ''),
+      );
+      if (to === undefined) continue;
+      const sinceMs = this.#badlyLinked.get(replica.group) ?? nowMs;
+      badlyLinked.set(replica.group, sinceMs);
+      if (asked >= TRANSFER_CONCURRENCY || nowMs - sinceMs < BETTER_LINKS_MS) continue;
+      // `shed` may just have chosen another voter, and two candidates could split the vote.
+      if (replica.raft.status().leadTransferee !== NO_REPLICA) continue;
+      if (replica.transferLeader(to.id) === 'ok') asked += 1;
+    }
+    this.#badlyLinked = badlyLinked;
   }
 
   /**

@@ -136,6 +136,7 @@ export class NodeTicker {
       const isUrgent = leadership.spread() && this.core.view.leaderZones.size > 0;
       this.#nextSpreadMs = nowMs + (isUrgent ? SPREAD_TO_ZONE_MS : SPREAD_MS);
     }
+    leadership.bypassBrokenLinks();
     this.core.cachePressure.sample(nowMs);
     if (!disk.full) store.reclaim(nowMs);
     else if (disk.mayCompact) store.reclaimAll(nowMs, store.log.submittedBytes + checkpoints.made);
