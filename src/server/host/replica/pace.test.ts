@@ -5,16 +5,24 @@ import { paceOf } from './pace.js';
 import type { ReplicaNode } from './replica-host.js';
 
 /** @param factor with each other member; who is not named is silent */
-function paceWith(factor: Readonly<Record<string, number>>, leaderNode: string | undefined, disk = 1) {
+function paceWith(
+  factor: Readonly<Record<string, number>>,
+  leaderNode: string | undefined,
+  disk = 1,
+  states: readonly string[] = [],
+) {
   const members = new Map(['self', 'a', 'b', 'learner'].map((node, at) => [at, { node }]));
-  const raft = { configuration: { voters: [0, 1, 2], ackQuorum: 2 } };
+  const raft = {
+    configuration: { voters: [0, 1, 2], ackQuorum: 2 },
+    progress: states.map((state, id) => ({ id, state })),
+  };
   const liveness = {
     timeoutFactor: (id: string) => factor[id],
     voteTimeoutFactor: (id: string) => factor[`vote of ${id}`] ?? factor[id],
   };
   const node = { config: { limits: HOST_LIMITS }, liveness };
   return paceOf(
-    { members, leaderNode, raft } as unknown as HostedReplica,
+    { members, leaderNode, raft, isLeader: leaderNode === 'self' } as unknown as HostedReplica,
     node as unknown as ReplicaNode,
     disk,
   );
@@ -38,4 +46,17 @@ it('heartbeats are sent twice in an election timeout, however slow the peers are
 
 it('a slow disk counts only without a leader, and an unresponsive peer not at all', () => {
   expect([paceWith({}, 'a', 5).election, paceWith({}, undefined, 5).election]).toEqual([1, 1 / 5]);
+});
+
+it.each([
+  ['replicate', 1],
+  ['probe', 1 / 4],
+  ['snapshot', 1 / 4],
+])('a leader counts on a quick voter only while it replicates: %s', (state, election) => {
+  const pace = paceWith({ a: 1, b: 4 }, 'self', 1, ['replicate', state, 'replicate']);
+  expect(pace).toEqual({ election, heartbeat: 1 });
+});
+
+it('a new leader waits for a slow voter before any voter has responded', () => {
+  expect(paceWith({ a: 1, b: 4 }, 'self', 1, ['replicate', 'probe', 'probe']).election).toBe(1 / 4);
 });

@@ -1,4 +1,5 @@
 /** Applies the adaptive timeouts to a replica: its Raft timers run slower if its peers or its own disk have recently been slow. */
+import type { ReplicaId } from '../../../raft/ids.js';
 import { quorumSizes } from '../../../raft/quorum-sizes.js';
 import type { Pace } from '../../../raft/tick.js';
 import type { HostedReplica } from './hosted-replica.js';
@@ -18,6 +19,8 @@ export function paceOf(replica: HostedReplica, { liveness, config }: ReplicaNode
   const { members, leaderNode, raft } = replica;
   const { voters, ackQuorum } = raft.configuration;
   const others: number[] = [];
+  let quickest: number | undefined;
+  let slowest = 1;
   for (const voter of voters) {
     const node = members.get(voter)?.node ?? '';
     // A vote waits for the voter's disk, which the round trip of a heartbeat does not show.
@@ -25,15 +28,24 @@ export function paceOf(replica: HostedReplica, { liveness, config }: ReplicaNode
     if (factor === undefined) continue;
     // A voter that only sends looks quick, but it confirms no leader, so CheckQuorum must wait for the others.
     if (replica.isLeader && liveness.voteTimeoutFactor(node) === undefined) continue;
+    quickest = Math.min(quickest ?? factor, factor);
+    slowest = Math.max(slowest, factor);
+    // Nor may it count on a voter that does not replicate, because a replica is closed while it installs a snapshot.
+    if (replica.isLeader && !replicates(replica, voter)) continue;
     // This is an insertion sort, because it runs for every group at every tick, and `sort` is slow for so few numbers.
     let at = others.length;
     for (; at > 0 && (others[at - 1] ?? 0) > factor; at -= 1) others[at] = others[at - 1] ?? 0;
     others[at] = factor;
   }
   const votes = others.length === 0 ? 0 : quorumSizes(voters.length, ackQuorum).elect - 1;
-  const needed = others[votes - 1] ?? others.at(-1) ?? 1;
+  const needed = others[votes - 1] ?? slowest;
   const awaited = leaderNode === undefined ? diskFactor : (liveness.timeoutFactor(leaderNode) ?? 1);
   const { electionTicks, heartbeatTicks } = config.limits;
   const least = Math.min(1, (2 * heartbeatTicks) / electionTicks);
-  return { election: 1 / Math.max(needed, awaited), heartbeat: Math.max(least, 1 / (others[0] ?? 1)) };
+  return { election: 1 / Math.max(needed, awaited), heartbeat: Math.max(least, 1 / (quickest ?? 1)) };
+}
+
+function replicates({ raft }: HostedReplica, voter: ReplicaId): boolean {
+  for (const { id, state } of raft.progress) if (id === voter) return state === 'replicate';
+  return false;
 }
