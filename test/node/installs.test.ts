@@ -5,10 +5,12 @@ import type { pb } from '../../src/proto/index.js';
 import type { Message } from '../../src/raft/message.js';
 import { decodeRecordKey } from '../../src/store/log/log-layout.js';
 import { scrubbed } from '../../src/store/testing/rows.js';
+import { changeGroup } from '../sim/change-group.js';
 import type { Cluster, SimNode } from '../sim/cluster.js';
+import { setSyncMs } from '../sim/lasting/lasting-faults.js';
 import { ask } from '../sim/operators.js';
 import { publish, purchase } from '../sim/sample-commands.js';
-import { onSale, runOf } from '../sim/split-world.js';
+import { connect, onSale, runOf } from '../sim/split-world.js';
 
 const NOTHING = new Uint8Array(0);
 
@@ -184,4 +186,23 @@ it('a replica that missed fewer entries than the log retains needs no snapshot',
   await cluster.finish(behind.start());
   await cluster.until(() => hosted(behind)?.applied.index === hosted(leader)?.applied.index, 'it catches up');
   expect(behind.running.core.installs.installed).toBe(0);
+});
+
+it('a drain does not count on a voter that installs a snapshot, even if the leader is too new to know that', async () => {
+  const { leader, behind, other } = await oneBehind();
+  const { operations } = await connect(cluster, 'tests');
+  await cluster.finish(behind.start());
+  setSyncMs(behind, 1_000);
+  await cluster.until(() => hosted(behind) === undefined, 'the replica is closed for the install', 120_000);
+  await changeGroup(cluster, group, { transferLeader: { nodeId: other.id } });
+  await cluster.run(2_000);
+  expect([cluster.leaderOf(group)?.id, hosted(behind)]).toEqual([other.id, undefined]);
+  const goesOn = async () =>
+    (await cluster.finish(operations.drain(leader.id, { dryRun: true }))).arithmetic?.groups.find(
+      (each) => each.group === group,
+    )?.goesOn;
+  expect(await goesOn()).toBe(false);
+  setSyncMs(behind, 1);
+  await cluster.run(10_000);
+  expect(await goesOn()).toBe(true);
 });

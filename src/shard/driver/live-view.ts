@@ -36,6 +36,8 @@ export class LiveView {
   readonly cluster = new SchedulerView();
   readonly workLists = new WorkLists();
   readonly #damaged = new Map<string, ReadonlySet<GroupId>>();
+  /** The nodes that are receiving a snapshot. Their reports do not say of which group. */
+  readonly #receiving = new Set<string>();
   readonly #decided = new Map<GroupId, { readonly operator: ViewOperator; readonly untilMs: number }>();
   /** The pinned groups, and the wall-clock time at which each pin ends. */
   readonly #pinned = new Map<GroupId, number>();
@@ -105,6 +107,7 @@ export class LiveView {
       const damaged = new Set(this.latestReports.node(placed.node)?.report.damagedGroups);
       for (const group of differences(this.#damaged.get(placed.node) ?? NONE, damaged)) groups.add(group);
       this.#damaged.set(placed.node, damaged);
+      this.#noteSnapshots(placed.node, groups);
       if (held !== undefined && sameReportedFacts(held, updated) && !changed.has(placed.node)) continue;
       some = true;
       this.cluster.putNode(updated);
@@ -116,6 +119,16 @@ export class LiveView {
     if (!some) return;
     this.workLists.nodesChanged();
     groups.add(PLACEMENT_GROUP); // its desired number of replicas depends on the number of nodes
+  }
+
+  /** Adds to `groups` those in which the node's replica begins or ceases to count as lagging. */
+  #noteSnapshots(node: string, groups: Set<GroupId>): void {
+    const receives = (this.latestReports.node(node)?.report.snapshotsReceiving ?? 0) > 0;
+    if (receives === this.#receiving.has(node)) return;
+    if (receives) this.#receiving.add(node);
+    else this.#receiving.delete(node);
+    for (const id of this.cluster.node(node)?.carried ?? NONE)
+      if (this.cluster.group(id)?.members.some(({ caughtUp }) => !caughtUp)) groups.add(id);
   }
 
   /** Makes the balancers run again, because limits or maintenance mode may have changed. */
@@ -140,6 +153,7 @@ export class LiveView {
       latestReports: this.latestReports,
       nodeOf: (node) => view.node(node),
       isDamaged: (node, group) => this.#damaged.get(node)?.has(group) === true,
+      receivesSnapshot: (node) => this.#receiving.has(node),
       defaultReplicas,
       leaderZones: view.leaderZones,
       staying: stayingNodes(view.nodes()),

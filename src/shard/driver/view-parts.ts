@@ -1,6 +1,7 @@
 /** Builds one node or one group of the `SchedulerView` from its replicated descriptor and its latest report. */
 
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
+import type { ReplicaId } from '../../raft/ids.js';
 import { type LeaderZones, leaderZoneOf } from '../../rules/cluster/leader-zones.js';
 import { conditionFromWire } from '../../rules/cluster/node-condition.js';
 import { type PlacedGroup, type PlacedNode, wantedOf } from '../descriptor.js';
@@ -33,6 +34,7 @@ export interface GroupParts {
   readonly latestReports: Pick<LatestReports, 'group'>;
   readonly nodeOf: (id: string) => PlacedNode | undefined;
   readonly isDamaged: (node: string, group: number) => boolean;
+  readonly receivesSnapshot: (node: string) => boolean;
   readonly defaultReplicas: number;
   readonly leaderZones: LeaderZones;
   /** The number of nodes that are neither removed nor being decommissioned. */
@@ -43,7 +45,16 @@ export interface GroupParts {
 export function viewGroup(
   placed: PlacedGroup,
   operator: ViewGroup['operator'],
-  { latestReports, nodeOf, isDamaged, defaultReplicas, leaderZones, staying, wallMs }: GroupParts,
+  {
+    latestReports,
+    nodeOf,
+    isDamaged,
+    receivesSnapshot,
+    defaultReplicas,
+    leaderZones,
+    staying,
+    wallMs,
+  }: GroupParts,
 ): ViewGroup {
   const heard = latestReports.group(placed.group);
   // A checker can act beside a running request only by superseding it, which brings back the state before the request.
@@ -60,15 +71,19 @@ export function viewGroup(
   const isLed = nodeOf(leader)?.health === 'up';
   const behind = figures?.notCaughtUp ?? [];
   const unreachable = (isLed && figures?.unreachable) || [];
+  const isCaughtUp = (replica: ReplicaId): boolean => figures !== undefined && !behind.includes(replica);
   const members = placed.replicas.map(
     ({ replica, node, learner }): ViewMember => ({
       node,
       replica,
       learner,
       damaged: isDamaged(node, placed.group),
-      caughtUp: figures !== undefined && !behind.includes(replica),
+      caughtUp: isCaughtUp(replica),
       unreachable: unreachable.includes(replica),
-      lagging: figures?.lagging?.includes(node) === true,
+      // A new leader needs several seconds to find that a voter lags, because a replica is closed while it installs a snapshot.
+      lagging:
+        figures?.lagging?.includes(node) === true ||
+        (!learner && !isCaughtUp(replica) && receivesSnapshot(node)),
     }),
   );
   return {
