@@ -96,7 +96,10 @@ export class BankApi {
         return json(200, { nowMs: await this.bank.forward(parse(FORWARD, body).forwardMs) });
       default:
         return json(404, {
-          error: { code: 'NOT_FOUND', message: 'unknown call: docs/payments.md lists the valid ones' },
+          error: {
+            code: 'NOT_FOUND',
+            message: 'unknown call: docs/reference/payments.md#the-sandbox-bank lists the valid ones',
+          },
         });
     }
   }
