@@ -2,7 +2,6 @@
 import { Option } from '@commander-js/extra-typings';
 import type { RailkvClient } from '../client/index.js';
 import { ignoreRefusal } from '../proto/errors.js';
-import { BRIEFLY, clocksDiffer, firstRunOf } from '../railway/sales/railway-locale.js';
 import { DEFAULT_TIMEZONE } from './dates.js';
 
 /** A command with this option warns when it connects. The default stays, because scripts rely on it. */
@@ -17,6 +16,8 @@ export class FixedZoneOption extends Option<'--timezone <zone>'> {
 
 /** Returns a warning if the trains run in another time zone than the default. */
 export async function defaultZoneWarnings({ tickets }: RailkvClient, nowMs: number): Promise<string[]> {
+  // Every command loads this file, including `serve`, and a node must not load the railway's code.
+  const { BRIEFLY, clocksDiffer, firstRunOf } = await import('../railway/sales/railway-locale.js');
   const zone = (await firstRunOf(tickets, BRIEFLY).catch(ignoreRefusal))?.fromTimezone;
   if (zone === undefined || !clocksDiffer(zone, DEFAULT_TIMEZONE, nowMs)) return [];
   return [

@@ -117,7 +117,8 @@ function renderEnded(
   const today = isoIn(timezone, terminal.now());
   const when = (ms: number): string => {
     const iso = isoIn(timezone, ms);
-    return iso.startsWith(today.slice(0, 10)) ? iso.slice(11) : `${iso.slice(0, 10)} ${iso.slice(11)}`;
+    const [date, time] = [iso.slice(0, 10), iso.slice(11, 19)];
+    return today.startsWith(date) ? time : `${date} ${time}`;
   };
   return renderTable(
     [
