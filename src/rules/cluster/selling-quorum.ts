@@ -51,8 +51,11 @@ export function sellsWithout(
   // A leader begins a transfer only if it reaches an election quorum itself.
   const transfers = leader === undefined || (stopped.includes(leader) && before.elect(leader));
   const electors = handOver && transfers ? before : after;
-  const candidates = group.voters.filter((node) => after.isFit(node) && electors.elect(node));
-  return candidates.length > 0 && candidates.every((node) => after.reachesAckQuorum(node));
+  const candidates = group.voters.filter((node) => after.isFit(node) && electors.mayElect(node));
+  return (
+    candidates.some((node) => electors.elect(node)) &&
+    candidates.every((node) => after.reachesAckQuorum(node))
+  );
 }
 
 class Voters {
@@ -91,9 +94,19 @@ class Voters {
 
   /** A lagging voter does not count, because it cannot vote while it installs a snapshot. */
   elect(candidate: string): boolean {
-    const votes = (node: string): boolean =>
-      !this.group.lagging.includes(node) && capabilitiesOf(this.cluster.conditionOf(node)).votes;
-    return this.#reachedBy(candidate).filter(votes).length >= this.#electionQuorum;
+    return (
+      this.#votersFor(candidate).filter((node) => !this.group.lagging.includes(node)).length >=
+      this.#electionQuorum
+    );
+  }
+
+  /** At any other time a lagging voter does vote, and can elect a leader that it cannot help to sell. */
+  mayElect(candidate: string): boolean {
+    return this.#votersFor(candidate).length >= this.#electionQuorum;
+  }
+
+  #votersFor(candidate: string): string[] {
+    return this.#reachedBy(candidate).filter((node) => capabilitiesOf(this.cluster.conditionOf(node)).votes);
   }
 
   #reachedBy(node: string): string[] {
