@@ -172,3 +172,18 @@ it('a leader stays if the voter that a sale needs is lost to all nodes', async (
   await cluster.run(30_000);
   expect(leader.replica(group)).toMatchObject({ isLeader: true, term });
 });
+
+it('a leader that needs a full disk for a sale hands over to a voter that does not', async () => {
+  const options = { nodes: 5, replicas: 5, ackQuorum: 4, storeLimits: { spaceScale: 1 / 64 } };
+  ({ cluster, group } = await trainOnSale({ ...options, limits: { lowDiskBytes: 0 } }));
+  const leader = await cluster.waitForLeader(group);
+  const [full, other] = cluster.nodes.filter((node) => node !== leader);
+  full!.disk.capacityBytes = full!.disk.usedBytes + 700 * 1_024;
+  cluster.network.cut(leader.id, other!.id);
+  await cluster.run(15_000);
+  const { answer } = await cluster.execute(group, purchase(cluster.time.nowMs, 'bridged'));
+  expect(answer?.order).toBeTruthy();
+  const before = terms().at(-1);
+  await cluster.run(90_000);
+  expect(terms().at(-1)).toBe(before);
+});

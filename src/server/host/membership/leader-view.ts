@@ -2,7 +2,7 @@
 
 import { type LogIndex, type ReplicaId, replicaId } from '../../../raft/ids.js';
 import type { Configuration } from '../../../raft/message.js';
-import { type Faulty, NODE_FAULTS } from '../../../rules/cluster/node-faults.js';
+import { type Faulty, NODE_FAULTS, storesSales } from '../../../rules/cluster/node-faults.js';
 import { isLive, lacksLinks, type Rank, rankOf } from '../../../shard/replica-ranking.js';
 import type { Member } from '../../../store/state/group-meta.js';
 import type { NodeView } from '../node-view.js';
@@ -83,11 +83,14 @@ export function rankOn(own: RankingNode, group: number, node: string): Rank {
 }
 
 /** Whether broken links would keep the group's replica on a node from leading. */
-export function lacksLinksOn(
-  own: RankingNode,
-  { group, meta, members }: HostedReplica,
-  candidate: string,
-): boolean {
+export function lacksLinksOn(own: RankingNode, replica: HostedReplica, candidate: string): boolean {
+  // `lacksLinks` counts a voter with a full disk, so it alone would return a leadership that `bypassBrokenLinks` has moved.
+  const wouldStopSales =
+    (conditionOn(own, candidate).stated?.unreachable.length ?? 0) > 0 &&
+    reachesAckQuorumOn(own, replica, own.config.nodeId) &&
+    !reachesAckQuorumOn(own, replica, candidate);
+  if (wouldStopSales) return true;
+  const { group, meta, members } = replica;
   const { voters, ackQuorum } = meta.configuration;
   const linked = voters.map((id) => {
     const node = members.get(id)?.node ?? '';
@@ -101,8 +104,8 @@ export function lacksLinksOn(
 }
 
 /**
- * Whether a node states that it is in contact with an ack quorum of the group's voters. Unlike `lacksLinksOn`, it also counts the
- * voters that this node does not reach.
+ * Whether a node states that it is in contact with an ack quorum of voters that can store a sale. Unlike `lacksLinks`, it
+ * also counts the voters that this node does not reach.
  */
 export function reachesAckQuorumOn(
   own: RankingNode,
@@ -113,7 +116,8 @@ export function reachesAckQuorumOn(
   if (missed === undefined) return false;
   const { voters, ackQuorum } = meta.configuration;
   const mayWork = (node: string): boolean =>
-    !own.liveness.isReachable(node) || isLive(rankOn(own, group, node));
+    !own.liveness.isReachable(node) ||
+    (isLive(rankOn(own, group, node)) && storesSales(conditionOn(own, node).can));
   const nodes = voters.map((id) => members.get(id)?.node ?? '');
   return nodes.filter((node) => !missed.includes(node) && mayWork(node)).length >= ackQuorum;
 }
