@@ -92,9 +92,9 @@ describe('a client that is cut off from the leader only', () => {
 
   it('administers the cluster with the default timeout', async () => {
     const client = await start();
-    await cluster.finish(client.operations.setSettings({ operatorsMax: 4 }));
+    await cluster.finish(client.operations.setSettings({}));
     cluster.network.cut(CLIENTS, (await cluster.waitForLeader(0)).id);
-    await expect(cluster.finish(client.operations.setSettings({ operatorsMax: 5 }))).resolves.toBeDefined();
+    await expect(cluster.finish(client.operations.setSettings({}))).resolves.toBeDefined();
   });
 
   it('cannot write through nodes that speak an older peer protocol, and writes again after the healing', async () => {

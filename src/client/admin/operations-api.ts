@@ -164,7 +164,7 @@ export interface OperationsApi {
 
   /**
    * Changes the placement settings. Omitted fields keep their values. An unknown name beside known ones causes a process warning.
-   * @throws RailkvError INVALID_REQUEST, also if the change names no known setting.
+   * @throws RailkvError INVALID_REQUEST, also if the change names only unknown settings.
    */
   setSettings(
     settings: pb.PlacementSettings.$Properties,

@@ -22,17 +22,18 @@ const NAMES = Object.keys({
 
 /**
  * Warns about each unknown name beside known ones.
- * @throws RailkvError INVALID_REQUEST if no name is known
+ * @throws RailkvError INVALID_REQUEST if there are only unknown names
  */
 export function checkSettingNames(settings: object, env: Pick<ClientEnv, 'warn'>): void {
   checkObject(settings, 'settings');
   const given = Object.entries(settings).flatMap(([name, value]) => (value == null ? [] : name));
   const unknown = given.filter((name) => !NAMES.includes(name));
   const known = `the settings are ${NAMES.join(', ')}`;
-  if (unknown.length === given.length) {
-    const only = given.length === 0 ? '' : `, only ${given.join(', ')}`;
-    throw invalidArgument('settings', `the change names no known setting${only}: ${known}`);
-  }
+  if (unknown.length > 0 && unknown.length === given.length)
+    throw invalidArgument(
+      'settings',
+      `the change names no known setting, only ${given.join(', ')}: ${known}`,
+    );
   for (const name of unknown)
     env.warn?.(`operations.setSettings ignores the unknown setting ${name}: ${known}`);
 }

@@ -366,12 +366,6 @@ export class NodeOperationsService implements OperationsService {
     request: pb.SetSettingsRequest.$Properties,
     deadlineMs: number,
   ): Promise<pb.SetSettingsResponse.$Properties> {
-    if (!Object.values(request.settings ?? {}).some(Boolean))
-      throw new RailkvError(
-        'INVALID_REQUEST',
-        'the change names no known setting: give at least one a value other than 0',
-        { metadata: { field: 'settings' } },
-      );
     const { settings } = await changePlacement(
       this.node.core,
       'settings',
