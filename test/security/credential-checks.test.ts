@@ -162,7 +162,7 @@ describe.skipIf(lacksOpenssl)("a process with a company's certificate", () => {
   });
 
   it('reports the earliest expiry of its chain, a revocation list and refused lists, also as metrics', async () => {
-    issue({}, root.intermediate('short', { days: 3.5 }));
+    issue({}, root.intermediate('short', { days: 3.5, fromDays: -10 }));
     write('client-ca.crt', root.pem + root.revocationList());
     const files = open();
     expect(logged).toEqual([

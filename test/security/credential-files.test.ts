@@ -12,7 +12,7 @@ afterEach(() => {
   for (const authority of authorities.splice(0)) authority.remove();
 });
 
-function open(of: TestAuthority, node = 'n1', says: string[] = []): CredentialFiles {
+function open(of: TestAuthority, node = 'n1', says: string[] = [], clock = testEnv.clock): CredentialFiles {
   const config = parseClusterConfig(
     [
       'cluster: { name: main, replicas: 1 }',
@@ -29,7 +29,7 @@ function open(of: TestAuthority, node = 'n1', says: string[] = []): CredentialFi
   const say = (_: object, message: string): number => says.push(message);
   const log = { ...testEnv.log, info: say, warn: say, error: say };
   if (config.security === undefined) throw new Error('the file has a security section');
-  return new CredentialFiles({ ...testEnv, log }, credentialsOfNode(config, config.security, node));
+  return new CredentialFiles({ ...testEnv, log, clock }, credentialsOfNode(config, config.security, node));
 }
 
 describe.each(PKIS)('the credentials of a node, from %s,', (_, Authority) => {
@@ -130,10 +130,11 @@ describe.each(PKIS)('the credentials of a node, from %s,', (_, Authority) => {
     expect(files.peer.current.cert).toBe(main.read('n1.peer.crt'));
   });
 
-  it('report their expiry date, and warn before it', () => {
+  it('report their expiry date, and warn in the last third of their lifetime', () => {
     const main = authority().node('n1', 10);
     const says: string[] = [];
-    const files = open(main, 'n1', says);
+    const inAWeek = Object.create(testEnv.clock, { wallMs: { value: () => Date.now() + 7 * 86_400_000 } });
+    const files = open(main, 'n1', says, inAWeek);
     files.start();
     files.stop();
     expect(files.report().certificates.map(({ use }) => use)).toEqual(['peer', 'client']);
