@@ -237,7 +237,7 @@ async function olderClients(trial: Trial): Promise<void> {
     .map(([host]) => pathOn(host, 'etc/railkv/cluster.yaml'))
     .map((path) => ({ path, text: readFileSync(path, 'utf8') }));
   try {
-    for (const { path, text } of files) writeFileSync(path, text.replace(/^ +shopUrl:.*\n/m, ''));
+    for (const { path, text } of files) writeFileSync(path, text.replace(/^ +trustedAgencies:.*\n/m, ''));
     await restartWith((host) => linkProgram(host, OLDER_CHECKOUT));
     for (const [host, unit] of units)
       trial.expect(
