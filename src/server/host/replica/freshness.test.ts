@@ -26,6 +26,12 @@ describe('how fresh a replica is', () => {
     expect(fresh.freshMs).toBe(1_000);
   });
 
+  it('does not follow a late message that is older than the snapshot from which the replica started', () => {
+    const fresh = new Freshness();
+    fresh.heard(append(5), at(7), 2_000);
+    expect(fresh.freshMs).toBe(Number.NEGATIVE_INFINITY);
+  });
+
   it('is the time of the leader message, not the time of applying', () => {
     const fresh = new Freshness();
     fresh.heard(append(7), at(5), 1_000);

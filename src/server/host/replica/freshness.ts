@@ -41,7 +41,9 @@ export class Freshness {
     // index.
     const committed = message.type === 'app' ? message.commit : Math.max(message.commit, message.index);
     // A message with an outdated commit index may have been overtaken by a heartbeat, so `sentMs` may be too late for it.
-    if (committed >= this.#knownCommit) this.committed(committed, message.term, applied, sentMs);
+    // The applied index shows that too, because a replica has heard nothing after a restart or a snapshot.
+    if (committed >= Math.max(this.#knownCommit, applied.index))
+      this.committed(committed, message.term, applied, sentMs);
   }
 
   /**
