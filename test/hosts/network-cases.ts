@@ -38,6 +38,8 @@ const NO_CLUSTER = 'exit code 4';
 interface Fault {
   /** The group whose leader is passed to `apply`. The default is the first line's. */
   readonly group?: string;
+  /** The ack quorum of the first line during the fault, in place of a majority. */
+  readonly ackQuorum?: number;
   apply(leader: Node, followers: readonly Host[]): Promise<unknown> | unknown;
   readonly durationMs?: number;
   /** The kind of problem that `railkv status` must report, or NO_CLUSTER. */
@@ -51,11 +53,15 @@ interface Fault {
   meanwhile?(trial: Trial, leader: Node): Promise<void>;
 }
 
+const setAckQuorum = (count: number): Promise<unknown> =>
+  railkv(`group set-ack-quorum ${count} --line ${LINE} --yes`);
+
 function underFault(name: string, summary: string, fault: Fault): Case {
   const { group = LINE, durationMs = FAULT_MS, isForwarded, settlesMs = isForwarded ? 0 : NOTICE_MS } = fault;
   async function run(trial: Trial): Promise<void> {
     // Otherwise the placement driver could move the leader, and nothing would need to be forwarded.
     if (isForwarded) await railkv('maintenance on');
+    if (fault.ackQuorum) await setAckQuorum(fault.ackQuorum);
     const load = await trial.startLoad();
     const leader = await leaderOf(group);
     const followers = (await nodes()).map(({ host }) => host).filter((host) => host !== leader.host);
@@ -73,6 +79,7 @@ function underFault(name: string, summary: string, fault: Fault): Case {
       await heal();
       process.kill(pidOf(leader.host, `railkv@${leader.id}`), 'SIGCONT');
       if (isForwarded) await eventually('maintenance to end', () => railkv('maintenance off'));
+      if (fault.ackQuorum) await eventually('the usual ack quorum', () => setAckQuorum(2));
     }
     const healedMs = Date.now();
     await trial.awaitSales(healedMs);
@@ -284,6 +291,11 @@ export const NETWORK_CASES: readonly Case[] = [
     steps: [callBehindTheCut],
   },
   underFault('partial-partition', 'the leader is cut from one follower', {
+    apply: ({ host }, followers) => sever([host], followers.slice(0, 1)),
+    reported: 'network-partition',
+  }),
+  underFault('leader-lacks-a-link', 'the leader is cut from one follower, and a sale needs all three', {
+    ackQuorum: 3,
     apply: ({ host }, followers) => sever([host], followers.slice(0, 1)),
     reported: 'network-partition',
   }),
