@@ -55,7 +55,7 @@ export function addQuery(parent: Command, cli: Cli) {
       'railkv query --from Beijing --to Shanghai --date tomorrow --time 14:00 --passengers 3 --sort duration',
       'railkv query --from VNP --to AOH --date +28d --read linearizable -o json',
     ],
-    'A stale read may count seats that are already sold. The age of the data is shown below the table.\nA train that has left the station is marked "departed", and cannot be bought.\n--changes needs the order service. It leaves out trains that are sold out or have departed, and any journey for which another leaves no earlier, arrives no later and has no more changes.',
+    'A stale read may count seats that are already sold. The age of the data is shown below the table.\nA train is marked "departed" from its timetabled departure, even if it is late, and cannot be bought then.\n--changes needs the order service. It leaves out trains that are sold out or have departed, and any journey for which another leaves no earlier, arrives no later and has no more changes.',
   );
   command.action((values) =>
     cli.run(command, 'reads', async (invocation) => {
