@@ -26,7 +26,7 @@ import type { LogStore } from './log/log-store.js';
 import { SLOTS_FILE, SlotFile } from './log/slot-file.js';
 import { type NodeParts, type OpenOptions, openParts } from './node-opening.js';
 import type { RecoveredReplica } from './node-recovery.js';
-import { type CompactionStep, Reclaimer } from './reclaimer.js';
+import { type CompactionStep, Reclaimer, type SpaceCheck } from './reclaimer.js';
 import { encodeDamage, encodeTombstone, type RecoveryRecord } from './replica-records.js';
 import { encodeIntent, installRows, metaOfHeader } from './snapshot/snapshot-install.js';
 import type { Staged } from './snapshot/staging.js';
@@ -380,16 +380,16 @@ export class NodeStore {
   }
 
   /** Frees the disk space of deleted rows. Call it periodically. */
-  reclaim(nowMs: number): void {
-    for (const reclaimer of this.#reclaimers) reclaimer.sweep(nowMs);
+  reclaim(nowMs: number, hasSpace: SpaceCheck): void {
+    for (const reclaimer of this.#reclaimers) reclaimer.sweep(nowMs, hasSpace);
   }
 
   /**
    * Frees all the space that can be freed, however little. Call it periodically instead of `reclaim` while the disk is full.
    * @param writes a number that changes whenever something is written
    */
-  reclaimAll(nowMs: number, writes: number): void {
-    for (const reclaimer of this.#reclaimers) reclaimer.sweepAll(nowMs, writes);
+  reclaimAll(nowMs: number, writes: number, pieceBytes: number, hasSpace: SpaceCheck): void {
+    for (const reclaimer of this.#reclaimers) reclaimer.sweepAll(nowMs, writes, pieceBytes, hasSpace);
   }
 
   /**

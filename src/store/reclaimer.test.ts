@@ -40,8 +40,14 @@ const onDisk = (): number => {
   return tables.reduce((sum, name) => sum + statSync(join(folder, name)).size, 0);
 };
 
+const always = async () => true;
+
 /** One look, to its end. */
-async function look(holdings: readonly Holding[], worthBytes = 4 * MIB): Promise<Reclaimer> {
+async function look(
+  holdings: readonly Holding[],
+  worthBytes = 4 * MIB,
+  hasSpace = always,
+): Promise<Reclaimer> {
   const env = testEnv();
   const clock = {
     ...env.clock,
@@ -51,7 +57,7 @@ async function look(holdings: readonly Holding[], worthBytes = 4 * MIB): Promise
     },
   };
   const reclaimer = new Reclaimer({ env: { ...env, clock }, engine, holdings: () => holdings, worthBytes });
-  reclaimer.sweep(0);
+  reclaimer.sweep(0, hasSpace);
   await reclaimer.settled();
   return reclaimer;
 }
@@ -106,16 +112,52 @@ test('a full disk gets back the space of a few deleted rows, and an idle one is 
   const reclaimer = new Reclaimer({ env: testEnv(), engine, holdings: () => [], worthBytes: 32 * MIB });
   const compact = vi.spyOn(engine, 'compact');
   let nowMs = 0;
-  const compacts = async (writes: number): Promise<boolean> => {
+  const compacts = async (writes: number, hasSpace = true): Promise<boolean> => {
     compact.mockClear();
     nowMs += 1e9;
-    reclaimer.sweepAll(nowMs, writes);
+    reclaimer.sweepAll(nowMs, writes, 16 * MIB, async () => hasSpace);
     await reclaimer.settled();
     return compact.mock.calls.length > 0;
   };
+  // Passes that find no space do not count.
+  expect([await compacts(1, false), await compacts(1, false)]).toEqual([false, false]);
   expect(await compacts(1)).toBe(true);
   expect(onDisk()).toBeLessThan(before - 0.9 * MIB);
   expect([await compacts(1), await compacts(1), await compacts(2)]).toEqual([true, false, true]);
+});
+
+describe('under an open view, which keeps the replaced tables,', () => {
+  /** Returns by how much the tables have grown. The disk has no space for a further step once they have grown by `freeBytes`. */
+  async function growth(freeBytes: number, run: (hasSpace: () => Promise<boolean>) => Promise<unknown>) {
+    for (let table = 10; table < 42; table += 1) await fill(`jinghu/${table}`, 2 * MIB);
+    // Every table must be rewritten, because every table loses a row.
+    const pairs = await engine.scan(all('jinghu'), 1e6, 1e9);
+    const ops = pairs.filter((_, at) => at % 16 === 0).map(({ key }) => ({ type: 'del', key }) as const);
+    await engine.write(ops, { sync: false });
+    const view = engine.snapshot();
+    const before = onDisk();
+    await run(async () => onDisk() - before < freeBytes);
+    const grown = onDisk() - before;
+    await view.close();
+    return grown;
+  }
+
+  test('the pass over a full disk ends when the space runs out', async () => {
+    const reclaimer = new Reclaimer({ env: testEnv(), engine, holdings: () => [], worthBytes: 32 * MIB });
+    const grown = await growth(8 * MIB, (hasSpace) => {
+      reclaimer.sweepAll(0, 1, 4 * MIB, hasSpace);
+      return reclaimer.settled();
+    });
+    expect(grown).toBeGreaterThanOrEqual(8 * MIB);
+    expect(grown).toBeLessThan(48 * MIB);
+  });
+
+  test('the periodic compaction ends when the space runs out', async () => {
+    const holdings = [{ owner: 'group 2', ranges: [all('jinghu')], liveBytes: MIB }];
+    const grown = await growth(8 * MIB, (hasSpace) => look(holdings, 4 * MIB, hasSpace));
+    expect(grown).toBeGreaterThanOrEqual(8 * MIB);
+    expect(grown).toBeLessThan(48 * MIB);
+  });
 });
 
 test('a complete compaction removes a row that was written and deleted in one write buffer', async () => {

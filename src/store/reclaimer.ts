@@ -29,6 +29,12 @@ export interface ReclaimerParts {
 /** Called before each step of a compaction with the fraction that is done. It returns false to end the compaction. */
 export type CompactionStep = (fraction: number) => boolean;
 
+/**
+ * Called before each step of a compaction that the node began by itself. It resolves to false to end the compaction. Every step must
+ * ask, because an open view keeps the tables that a step has replaced, so that a compaction takes space instead of freeing it.
+ */
+export type SpaceCheck = () => Promise<boolean>;
+
 const ALL: BoundedRange = { gte: Uint8Array.of(0), lt: Uint8Array.of(0xff) };
 const CHECK_INTERVAL_MS = 60_000;
 /** How much is compacted in one step. */
@@ -39,8 +45,6 @@ const REST = 4;
 /** The pause between two passes over a full disk. It doubles up to the maximum while the passes free nothing. */
 const FULL_PAUSE_MS = 2_000;
 const FULL_PAUSE_MS_MAX = 16_000;
-/** A pass over a full disk has about this many steps at most, because each one flushes the write buffer. */
-const FULL_PIECES_MAX = 16;
 /** Two passes follow the last write, because old log entries are deleted in the background, perhaps behind the first pass. */
 const FULL_PASSES = 2;
 
@@ -77,10 +81,10 @@ export class Reclaimer {
   }
 
   /** Starts a check if one is due. Call it periodically. */
-  sweep(nowMs: number): void {
+  sweep(nowMs: number, hasSpace: SpaceCheck): void {
     this.#full = undefined;
     if (this.#running !== undefined || this.#stopped || nowMs < this.#nextCheckMs) return;
-    this.#running = this.#check().finally(() => {
+    this.#running = this.#check(hasSpace).finally(() => {
       this.#running = undefined;
       this.#nextCheckMs = this.parts.env.clock.monotonicMs() + CHECK_INTERVAL_MS;
     });
@@ -90,16 +94,18 @@ export class Reclaimer {
    * Starts a pass over the whole database if one is due. Call it instead of `sweep` while the disk is full. Only the first pass is
    * expensive, because LevelDB rewrites only the files that newer writes overlap.
    * @param writes a number that changes whenever something is written. An idle node makes no passes, because they write too.
+   * @param pieceBytes how much is compacted in one step. Large steps are quicker, because each one flushes the write buffer.
    */
-  sweepAll(nowMs: number, writes: number): void {
+  sweepAll(nowMs: number, writes: number, pieceBytes: number, hasSpace: SpaceCheck): void {
     this.#full ??= { writes, passesLeft: FULL_PASSES, pauseMs: FULL_PAUSE_MS, nextMs: nowMs };
     const full = this.#full;
     if (writes !== full.writes) Object.assign(full, { writes, passesLeft: FULL_PASSES });
     if (this.#running !== undefined || this.#stopped || full.passesLeft === 0 || nowMs < full.nextMs) return;
     full.passesLeft -= 1;
-    this.#running = this.#compactAll(FULL_PIECES_MAX, () => true)
-      .then((freedBytes = 0) => {
-        full.pauseMs = freedBytes > 0 ? FULL_PAUSE_MS : Math.min(2 * full.pauseMs, FULL_PAUSE_MS_MAX);
+    this.#running = this.#compactAll(pieceBytes, hasSpace)
+      .then((freedBytes) => {
+        if (freedBytes === undefined) full.passesLeft += 1; // It has ended early, so it does not count.
+        full.pauseMs = freedBytes ? FULL_PAUSE_MS : Math.min(2 * full.pauseMs, FULL_PAUSE_MS_MAX);
         full.nextMs = this.parts.env.clock.monotonicMs() + full.pauseMs;
       })
       .finally(() => {
@@ -115,7 +121,7 @@ export class Reclaimer {
   async compact(step: CompactionStep): Promise<boolean> {
     while (this.#running !== undefined) await this.#running;
     if (this.#stopped) return false;
-    const pass = this.#compactAll(Number.POSITIVE_INFINITY, step).finally(() => {
+    const pass = this.#compactAll(PIECE_BYTES, step).finally(() => {
       this.#running = undefined;
     });
     this.#running = pass.then(
@@ -137,7 +143,7 @@ export class Reclaimer {
     await this.#running;
   }
 
-  async #check(): Promise<void> {
+  async #check(hasSpace: SpaceCheck): Promise<void> {
     this.diskBytes = await this.parts.engine.sizeOf(ALL);
     const holdings = this.parts.holdings();
     const owners = new Set(holdings.map(({ owner }) => owner));
@@ -154,7 +160,7 @@ export class Reclaimer {
     for (const [owner] of found) this.#deleted.delete(owner);
     for (const range of joined(found.flatMap(([, { ranges }]) => ranges)))
       for await (const piece of piecesOf(this.parts.engine, range, PIECE_BYTES)) {
-        if (this.#stopped) return;
+        if (!(await hasSpace()) || this.#stopped) return;
         await this.#compact(piece);
       }
     const atMs = this.parts.env.clock.monotonicMs();
@@ -165,16 +171,16 @@ export class Reclaimer {
   }
 
   /** @returns the freed bytes, or undefined if the pass ended early */
-  async #compactAll(piecesMax: number, step: CompactionStep): Promise<number | undefined> {
+  async #compactAll(pieceBytes: number, step: CompactionStep | SpaceCheck): Promise<number | undefined> {
     const { engine } = this.parts;
-    if (!step(0)) return undefined;
+    if (!(await step(0))) return undefined;
     // Compacting an empty range only flushes the write buffer, whose rows `sizeOf` does not count.
     await engine.compact({ gte: ALL.lt, lt: ALL.lt });
     this.diskBytes = await engine.sizeOf(ALL);
-    for await (const piece of piecesOf(engine, ALL, Math.max(PIECE_BYTES, this.diskBytes / piecesMax))) {
+    for await (const piece of piecesOf(engine, ALL, pieceBytes)) {
       const leftBytes = await engine.sizeOf({ gte: piece.gte, lt: ALL.lt });
       if (this.#stopped) return undefined;
-      if (!step(Math.max(0, 1 - leftBytes / Math.max(1, this.diskBytes)))) {
+      if (!(await step(Math.max(0, 1 - leftBytes / Math.max(1, this.diskBytes))))) {
         await this.#measureFreed();
         return undefined;
       }

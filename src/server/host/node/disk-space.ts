@@ -78,6 +78,11 @@ export class DiskSpace {
     return (this.#freeBytes ?? Number.POSITIVE_INFINITY) >= COMPACT_FACTOR * this.#thresholds.exhaustedBytes;
   }
 
+  /** How much a full disk compacts in one step. A step of twice this size still fits while `mayCompact` is true. */
+  get compactionStepBytes(): number {
+    return (COMPACT_FACTOR * this.#thresholds.exhaustedBytes) / 3;
+  }
+
   /** The free space at which a full disk accepts new data again. */
   get neededBytes(): number {
     return this.#thresholds.resumeBytes;

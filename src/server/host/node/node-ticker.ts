@@ -138,7 +138,23 @@ export class NodeTicker {
     }
     leadership.bypassBrokenLinks();
     this.core.cachePressure.sample(nowMs);
-    if (!disk.full) store.reclaim(nowMs);
-    else if (disk.mayCompact) store.reclaimAll(nowMs, store.log.submittedBytes + checkpoints.made);
+    this.#reclaim(nowMs);
+  }
+
+  #reclaim(nowMs: number): void {
+    const { disk, store, checkpoints } = this.core;
+    const hasSpace = async (): Promise<boolean> => {
+      // A disk that is low may fill up before the next sweep would end the scrubber's pass.
+      if (disk.low) await checkpoints.releaseScrub();
+      return disk.mayCompact;
+    };
+    if (!disk.full) store.reclaim(nowMs, hasSpace);
+    else if (disk.mayCompact)
+      store.reclaimAll(
+        nowMs,
+        store.log.submittedBytes + checkpoints.made,
+        disk.compactionStepBytes,
+        hasSpace,
+      );
   }
 }
