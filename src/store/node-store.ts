@@ -26,7 +26,7 @@ import type { LogStore } from './log/log-store.js';
 import { SLOTS_FILE, SlotFile } from './log/slot-file.js';
 import { type NodeParts, type OpenOptions, openParts } from './node-opening.js';
 import type { RecoveredReplica } from './node-recovery.js';
-import { type CompactionStep, Reclaimer, type SpaceCheck } from './reclaimer.js';
+import { Reclaimer, type SpaceGuard } from './reclaimer.js';
 import { encodeDamage, encodeTombstone, type RecoveryRecord } from './replica-records.js';
 import { encodeIntent, installRows, metaOfHeader } from './snapshot/snapshot-install.js';
 import type { Staged } from './snapshot/staging.js';
@@ -380,28 +380,32 @@ export class NodeStore {
   }
 
   /** Frees the disk space of deleted rows. Call it periodically. */
-  reclaim(nowMs: number, hasSpace: SpaceCheck): void {
-    for (const reclaimer of this.#reclaimers) reclaimer.sweep(nowMs, hasSpace);
+  reclaim(nowMs: number, guard: SpaceGuard): void {
+    for (const reclaimer of this.#reclaimers) reclaimer.sweep(nowMs, guard);
   }
 
   /**
    * Frees all the space that can be freed, however little. Call it periodically instead of `reclaim` while the disk is full.
    * @param writes a number that changes whenever something is written
    */
-  reclaimAll(nowMs: number, writes: number, pieceBytes: number, hasSpace: SpaceCheck): void {
-    for (const reclaimer of this.#reclaimers) reclaimer.sweepAll(nowMs, writes, pieceBytes, hasSpace);
+  reclaimAll(nowMs: number, writes: number, guard: SpaceGuard): void {
+    for (const reclaimer of this.#reclaimers) reclaimer.sweepAll(nowMs, writes, guard);
   }
 
   /**
    * Compacts the state database and then the log database.
    * @returns whether it reached the end
    */
-  async compact(step: CompactionStep): Promise<boolean> {
+  async compact(guard: SpaceGuard): Promise<boolean> {
     const [log, state] = this.#reclaimers as [Reclaimer, Reclaimer];
     const share = (state.diskBytes + 1) / (state.diskBytes + log.diskBytes + 2);
-    if (!(await state.compact((fraction) => step(share * fraction)))) return false;
+    const part = (from: number, size: number): SpaceGuard => ({
+      pieceBytes: guard.pieceBytes,
+      mayStep: (fraction) => guard.mayStep(from + size * fraction),
+    });
+    if (!(await state.compact(part(0, share)))) return false;
     await this.log.cleaned();
-    return await log.compact((fraction) => step(share + (1 - share) * fraction));
+    return await log.compact(part(share, 1 - share));
   }
 
   /** The disk usage as of the reclaimers' last check. */

@@ -8,13 +8,14 @@ export async function* piecesOf(
   bytes: number,
 ): AsyncGenerator<BoundedRange, void> {
   let { gte } = range;
+  const digits = Math.max(gte.length, range.lt.length) + KEY_BYTES;
   for (;;) {
     const left = await engine.sizeOf({ gte, lt: range.lt });
     if (left <= 2 * bytes) {
       if (left > 0) yield { gte, lt: range.lt };
       return;
     }
-    const lt = await cut(engine, { gte, lt: range.lt }, bytes);
+    const lt = await cut(engine, { gte, lt: range.lt }, bytes, digits);
     yield { gte, lt };
     gte = lt;
   }
@@ -31,8 +32,8 @@ async function cut(
   engine: Pick<Engine, 'sizeOf'>,
   { gte, lt }: BoundedRange,
   bytes: number,
+  digits: number,
 ): Promise<Uint8Array> {
-  const digits = Math.max(gte.length, lt.length) + KEY_BYTES;
   let low = numberOf(gte, digits);
   let high = numberOf(lt, digits);
   while (high - low > 1n) {

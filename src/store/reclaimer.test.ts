@@ -41,6 +41,7 @@ const onDisk = (): number => {
 };
 
 const always = async () => true;
+const guard = (mayStep = always, pieceBytes = 16 * MIB) => ({ mayStep, pieceBytes });
 
 /** One look, to its end. */
 async function look(
@@ -57,7 +58,7 @@ async function look(
     },
   };
   const reclaimer = new Reclaimer({ env: { ...env, clock }, engine, holdings: () => holdings, worthBytes });
-  reclaimer.sweep(0, hasSpace);
+  reclaimer.sweep(0, guard(hasSpace));
   await reclaimer.settled();
   return reclaimer;
 }
@@ -101,6 +102,7 @@ describe('disk space', () => {
     for (const [at, { gte, lt }] of pieces.entries()) {
       expect(await engine.sizeOf({ gte, lt })).toBeLessThanOrEqual(4 * MIB);
       if (at > 0) expect(gte).toEqual(pieces[at - 1]?.lt);
+      expect(lt.length).toBeLessThanOrEqual(pieces[0]!.lt.length); // or a large database would take quadratic time
     }
   });
 });
@@ -115,7 +117,11 @@ test('a full disk gets back the space of a few deleted rows, and an idle one is 
   const compacts = async (writes: number, hasSpace = true): Promise<boolean> => {
     compact.mockClear();
     nowMs += 1e9;
-    reclaimer.sweepAll(nowMs, writes, 16 * MIB, async () => hasSpace);
+    reclaimer.sweepAll(
+      nowMs,
+      writes,
+      guard(async () => hasSpace),
+    );
     await reclaimer.settled();
     return compact.mock.calls.length > 0;
   };
@@ -145,7 +151,7 @@ describe('under an open view, which keeps the replaced tables,', () => {
   test('the pass over a full disk ends when the space runs out', async () => {
     const reclaimer = new Reclaimer({ env: testEnv(), engine, holdings: () => [], worthBytes: 32 * MIB });
     const grown = await growth(8 * MIB, (hasSpace) => {
-      reclaimer.sweepAll(0, 1, 4 * MIB, hasSpace);
+      reclaimer.sweepAll(0, 1, guard(hasSpace, 4 * MIB));
       return reclaimer.settled();
     });
     expect(grown).toBeGreaterThanOrEqual(8 * MIB);
@@ -168,8 +174,8 @@ test('a complete compaction removes a row that was written and deleted in one wr
   const folder = join(directory, 'state');
   const isStored = () => readdirSync(folder).some((name) => readFileSync(join(folder, name)).includes(value));
   const reclaimer = await look([]);
-  expect([await reclaimer.compact(() => false), isStored()]).toEqual([false, true]);
-  expect([await reclaimer.compact(() => true), isStored()]).toEqual([true, false]);
+  expect([await reclaimer.compact(guard(async () => false)), isStored()]).toEqual([false, true]);
+  expect([await reclaimer.compact(guard()), isStored()]).toEqual([true, false]);
 });
 
 test('deleted rows count as reclaimable before they are worth a compaction', async () => {

@@ -26,18 +26,20 @@ export interface ReclaimerParts {
   readonly worthBytes: number;
 }
 
-/** Called before each step of a compaction with the fraction that is done. It returns false to end the compaction. */
-export type CompactionStep = (fraction: number) => boolean;
-
 /**
- * Called before each step of a compaction that the node began by itself. It resolves to false to end the compaction. Every step must
- * ask, because an open view keeps the tables that a step has replaced, so that a compaction takes space instead of freeing it.
+ * Keeps a compaction within the free space. Every step must ask, because an open view keeps the tables that a step has replaced, so
+ * that the compaction takes space instead of freeing it.
  */
-export type SpaceCheck = () => Promise<boolean>;
+export interface SpaceGuard {
+  /** The largest piece that fits if `mayStep` allows a step. */
+  readonly pieceBytes: number;
+  /** Called before each step with the fraction that is done, if that is known. It resolves to false to end the compaction. */
+  mayStep(fraction: number): Promise<boolean>;
+}
 
 const ALL: BoundedRange = { gte: Uint8Array.of(0), lt: Uint8Array.of(0xff) };
 const CHECK_INTERVAL_MS = 60_000;
-/** How much is compacted in one step. */
+/** The most that is compacted in one step, unless the disk is full. */
 const PIECE_BYTES = 16 << 20;
 const AGAIN_MS = 15 * 60_000;
 /** The pause after each step, as a multiple of the time that the step took. */
@@ -81,10 +83,10 @@ export class Reclaimer {
   }
 
   /** Starts a check if one is due. Call it periodically. */
-  sweep(nowMs: number, hasSpace: SpaceCheck): void {
+  sweep(nowMs: number, guard: SpaceGuard): void {
     this.#full = undefined;
     if (this.#running !== undefined || this.#stopped || nowMs < this.#nextCheckMs) return;
-    this.#running = this.#check(hasSpace).finally(() => {
+    this.#running = this.#check(guard).finally(() => {
       this.#running = undefined;
       this.#nextCheckMs = this.parts.env.clock.monotonicMs() + CHECK_INTERVAL_MS;
     });
@@ -94,15 +96,15 @@ export class Reclaimer {
    * Starts a pass over the whole database if one is due. Call it instead of `sweep` while the disk is full. Only the first pass is
    * expensive, because LevelDB rewrites only the files that newer writes overlap.
    * @param writes a number that changes whenever something is written. An idle node makes no passes, because they write too.
-   * @param pieceBytes how much is compacted in one step. Large steps are quicker, because each one flushes the write buffer.
    */
-  sweepAll(nowMs: number, writes: number, pieceBytes: number, hasSpace: SpaceCheck): void {
+  sweepAll(nowMs: number, writes: number, guard: SpaceGuard): void {
     this.#full ??= { writes, passesLeft: FULL_PASSES, pauseMs: FULL_PAUSE_MS, nextMs: nowMs };
     const full = this.#full;
     if (writes !== full.writes) Object.assign(full, { writes, passesLeft: FULL_PASSES });
     if (this.#running !== undefined || this.#stopped || full.passesLeft === 0 || nowMs < full.nextMs) return;
     full.passesLeft -= 1;
-    this.#running = this.#compactAll(pieceBytes, hasSpace)
+    // The pieces are as large as possible, because each step flushes the write buffer.
+    this.#running = this.#compactAll(guard.pieceBytes, guard)
       .then((freedBytes) => {
         if (freedBytes === undefined) full.passesLeft += 1; // It has ended early, so it does not count.
         full.pauseMs = freedBytes ? FULL_PAUSE_MS : Math.min(2 * full.pauseMs, FULL_PAUSE_MS_MAX);
@@ -118,10 +120,10 @@ export class Reclaimer {
    * before the call, unless an open view keeps its table.
    * @returns whether it reached the end
    */
-  async compact(step: CompactionStep): Promise<boolean> {
+  async compact(guard: SpaceGuard): Promise<boolean> {
     while (this.#running !== undefined) await this.#running;
     if (this.#stopped) return false;
-    const pass = this.#compactAll(PIECE_BYTES, step).finally(() => {
+    const pass = this.#compactAll(Math.min(PIECE_BYTES, guard.pieceBytes), guard).finally(() => {
       this.#running = undefined;
     });
     this.#running = pass.then(
@@ -143,7 +145,7 @@ export class Reclaimer {
     await this.#running;
   }
 
-  async #check(hasSpace: SpaceCheck): Promise<void> {
+  async #check(guard: SpaceGuard): Promise<void> {
     this.diskBytes = await this.parts.engine.sizeOf(ALL);
     const holdings = this.parts.holdings();
     const owners = new Set(holdings.map(({ owner }) => owner));
@@ -157,12 +159,12 @@ export class Reclaimer {
     const found = [...this.#deleted].filter(([, { isMost }]) => isMost);
     const deleted = found.reduce((sum, [, { bytes }]) => sum + bytes, 0);
     if (deleted < this.parts.worthBytes) return;
-    for (const [owner] of found) this.#deleted.delete(owner);
     for (const range of joined(found.flatMap(([, { ranges }]) => ranges)))
-      for await (const piece of piecesOf(this.parts.engine, range, PIECE_BYTES)) {
-        if (!(await hasSpace()) || this.#stopped) return;
+      for await (const piece of piecesOf(this.parts.engine, range, Math.min(PIECE_BYTES, guard.pieceBytes))) {
+        if (!(await guard.mayStep(0)) || this.#stopped) return;
         await this.#compact(piece);
       }
+    for (const [owner] of found) this.#deleted.delete(owner);
     const atMs = this.parts.env.clock.monotonicMs();
     for (const [owner, { ranges }] of found)
       this.#left.set(owner, { bytes: await this.#sizeOf(ranges), atMs });
@@ -171,16 +173,16 @@ export class Reclaimer {
   }
 
   /** @returns the freed bytes, or undefined if the pass ended early */
-  async #compactAll(pieceBytes: number, step: CompactionStep | SpaceCheck): Promise<number | undefined> {
+  async #compactAll(pieceBytes: number, guard: SpaceGuard): Promise<number | undefined> {
     const { engine } = this.parts;
-    if (!(await step(0))) return undefined;
+    if (!(await guard.mayStep(0))) return undefined;
     // Compacting an empty range only flushes the write buffer, whose rows `sizeOf` does not count.
     await engine.compact({ gte: ALL.lt, lt: ALL.lt });
     this.diskBytes = await engine.sizeOf(ALL);
     for await (const piece of piecesOf(engine, ALL, pieceBytes)) {
       const leftBytes = await engine.sizeOf({ gte: piece.gte, lt: ALL.lt });
       if (this.#stopped) return undefined;
-      if (!(await step(Math.max(0, 1 - leftBytes / Math.max(1, this.diskBytes))))) {
+      if (!(await guard.mayStep(Math.max(0, 1 - leftBytes / Math.max(1, this.diskBytes))))) {
         await this.#measureFreed();
         return undefined;
       }

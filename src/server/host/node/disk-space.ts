@@ -78,9 +78,15 @@ export class DiskSpace {
     return (this.#freeBytes ?? Number.POSITIVE_INFINITY) >= COMPACT_FACTOR * this.#thresholds.exhaustedBytes;
   }
 
-  /** How much a full disk compacts in one step. A step of twice this size still fits while `mayCompact` is true. */
-  get compactionStepBytes(): number {
-    return (COMPACT_FACTOR * this.#thresholds.exhaustedBytes) / 3;
+  /** The most that a compaction may take on in one step. A piece can be twice as large, and still fits while `mayCompact` is true. */
+  get pieceBytes(): number {
+    return (COMPACT_FACTOR * this.#thresholds.exhaustedBytes) / 3 || Number.POSITIVE_INFINITY;
+  }
+
+  /** Polls the disk and returns `mayCompact`, because a compaction can take all the free space between two regular polls. */
+  async mayStep(): Promise<boolean> {
+    await this.#pollOrWarn();
+    return this.mayCompact;
   }
 
   /** The free space at which a full disk accepts new data again. */
@@ -119,13 +125,15 @@ export class DiskSpace {
     if (this.#isPolling || (!isOutdated && nowMs < this.#polledMs + intervalMs)) return;
     this.#polledMs = nowMs;
     this.#isPolling = true;
-    this.#poll()
-      .catch((error: unknown) =>
-        this.node.env.log.warn({ error: describe(error) }, 'failed to read the free disk space'),
-      )
-      .finally(() => {
-        this.#isPolling = false;
-      });
+    void this.#pollOrWarn().finally(() => {
+      this.#isPolling = false;
+    });
+  }
+
+  #pollOrWarn(): Promise<void> {
+    return this.#poll().catch((error: unknown) =>
+      this.node.env.log.warn({ error: describe(error) }, 'failed to read the free disk space'),
+    );
   }
 
   async #poll(): Promise<void> {

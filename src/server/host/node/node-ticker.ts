@@ -143,18 +143,15 @@ export class NodeTicker {
 
   #reclaim(nowMs: number): void {
     const { disk, store, checkpoints } = this.core;
-    const hasSpace = async (): Promise<boolean> => {
-      // A disk that is low may fill up before the next sweep would end the scrubber's pass.
-      if (disk.low) await checkpoints.releaseScrub();
-      return disk.mayCompact;
+    const guard = {
+      pieceBytes: disk.pieceBytes,
+      async mayStep(): Promise<boolean> {
+        // A disk that is low may fill up before the next sweep would end the scrubber's pass.
+        if (disk.low) await checkpoints.releaseScrub();
+        return await disk.mayStep();
+      },
     };
-    if (!disk.full) store.reclaim(nowMs, hasSpace);
-    else if (disk.mayCompact)
-      store.reclaimAll(
-        nowMs,
-        store.log.submittedBytes + checkpoints.made,
-        disk.compactionStepBytes,
-        hasSpace,
-      );
+    if (!disk.full) store.reclaim(nowMs, guard);
+    else if (disk.mayCompact) store.reclaimAll(nowMs, store.log.submittedBytes + checkpoints.made, guard);
   }
 }

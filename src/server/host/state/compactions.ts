@@ -9,6 +9,7 @@ import { describe } from '../../../env/describe.js';
 import type { GroupId, LogIndex } from '../../../raft/ids.js';
 import { DELETED_KEPT_MS_MAX } from '../../../rules/retention.js';
 import type { NodeStore } from '../../../store/node-store.js';
+import type { SpaceGuard } from '../../../store/reclaimer.js';
 import type { NodeView } from '../node-view.js';
 import type { Checkpoints } from './checkpoints.js';
 import type { Purge, UpkeepProgress } from './upkeep.js';
@@ -41,7 +42,7 @@ export class Compactions {
   constructor(
     private readonly node: Pick<NodeView, 'env' | 'host'> & {
       readonly store: Pick<NodeStore, 'compact' | 'diskUse'>;
-      readonly disk: { readonly mayCompact: boolean };
+      readonly disk: SpaceGuard & { readonly mayCompact: boolean };
       readonly checkpoints: Pick<Checkpoints, 'writeOut' | 'truncateUpTo' | 'releaseScrub'>;
     },
     private readonly upkeep?: UpkeepProgress,
@@ -102,9 +103,12 @@ export class Compactions {
     }
     await checkpoints.releaseScrub(); // Its view would keep every replaced table on disk.
     await new Promise<void>((resolve) => env.clock.after(TRUNCATION_MS, resolve));
-    const complete = await store.compact((fraction) => {
-      this.fraction = Math.max(this.fraction, fraction);
-      return disk.mayCompact;
+    const complete = await store.compact({
+      pieceBytes: disk.pieceBytes,
+      mayStep: (fraction) => {
+        this.fraction = Math.max(this.fraction, fraction);
+        return disk.mayStep(fraction);
+      },
     });
     const result = { complete, freedBytes: store.diskUse.reclaimedBytes - before };
     env.log.info(result, 'databases compacted');
