@@ -80,7 +80,8 @@ export class ManualReader {
       const terminal = this.#open(command);
       this.#terminals.set(lasting, terminal);
       if (lasting === JOIN) await this.#awaitFourthNode(terminal);
-      else if (lasting !== SERVE) await terminal.printed(/^ready: .*\n/m);
+      // A Ctrl-C that arrives before the shell has started the command would never reach it.
+      else await terminal.printed(lasting === SERVE ? /the node listens/ : /^ready: .*\n/m);
       return;
     }
     const code = Number(/# exits with code (\d+)/.exec(command)?.[1] ?? 0);
