@@ -55,6 +55,7 @@ export const CANCELLATION_PROTOCOL = 5;
  * - 22: seats on one side of an aisle are closer than seats that it divides, an order stores its seller, and a
  *   compare-and-set of a buyer's list leaves no request record.
  *   An entry can sweep the key tree, whose leaves are divided by the shortest separators.
+ * - 23: the rules of level 32.
  */
 export const ENTRY_FORMAT = 1;
 export const SPLIT_ENTRY_FORMAT = 2;
@@ -81,7 +82,7 @@ export const SELLERS_ENTRY_FORMAT = 22;
 export const SWEEPS_ENTRY_FORMAT = 22;
 export const LIST_SWAPS_ENTRY_FORMAT = 22;
 /** The newest entry format that this program can apply. */
-export const ENTRY_FORMAT_MAX = 22;
+export const ENTRY_FORMAT_MAX = 23;
 
 /**
  * The newest entry format of group 0 (PlacementEntry.format).
@@ -105,9 +106,10 @@ export const ENTRY_FORMAT_MAX = 22;
  *   Stations store their language, and the translations of their name, their city and the signs of their trains.
  * - 16: the reports of groups can redraw the routing table after a recovery. A recovery may allow that below level 31.
  *   The settings can list the trusted agencies. A line stores the date until which it serves each station.
+ * - 17: the commands of level 32.
  */
 export const REDRAWING_PLACEMENT_FORMAT = 16;
-export const PLACEMENT_FORMAT = 16;
+export const PLACEMENT_FORMAT = 17;
 
 /** Returns which rules hold in a format, given the first format of each rule. */
 export function rulesAt<Rule extends string>(format: number, firstFormatOf: Record<Rule, number>) {
@@ -146,6 +148,7 @@ export const STATE_FORMAT = 1;
  * - 14: orders with the fields of entry format 19.
  * - 15: the cluster level is at least 30. An older version checks the level only after it has written to the directory.
  * - 16: the cluster level is at least 31, or the node has taken part in a recovery that changes key ranges.
+ * - 17: the cluster level is at least 32.
  */
 export const FIRST_DIRECTORY_FORMAT = 1;
 export const RECOVERIES_DIRECTORY_FORMAT = 2;
@@ -163,11 +166,12 @@ export const FACTS_DIRECTORY_FORMAT = 13;
 export const DISRUPTIONS_DIRECTORY_FORMAT = 14;
 export const PARTIES_DIRECTORY_FORMAT = 15;
 export const REDRAWING_DIRECTORY_FORMAT = 16;
-export const DIRECTORY_FORMAT = 16;
+export const DIRECTORY_FORMAT = 17;
 /** The lowest format of a directory whose node knows of this cluster level. Every new level needs a new directory format. */
 export function directoryFormatOf(level: number): number {
   if (level < LEVEL_OF.markedDirectories) return FIRST_DIRECTORY_FORMAT;
-  return level < LEVEL_OF.redrawing ? PARTIES_DIRECTORY_FORMAT : DIRECTORY_FORMAT;
+  if (level < LEVEL_OF.redrawing) return PARTIES_DIRECTORY_FORMAT;
+  return level < LEVEL_OF.safeDefaults ? REDRAWING_DIRECTORY_FORMAT : DIRECTORY_FORMAT;
 }
 /**
  * The format of a node's local index of each run (one train on one date). Changing it needs no new cluster level, because a node
@@ -192,11 +196,14 @@ export const RUN_INDEX_FORMAT = 1;
  * - 14: runs and orders may have the fields of entry format 18, such as waivers, which older versions would lose.
  * - 15: a waiting order may have left its run's waitlist, which older versions would take for damage.
  * - 16: the cluster level is at least 29. Older versions do not check the level, and would restore a cluster that they cannot run.
+ * - 17: the cluster level is at least 32.
  */
-export const MANIFEST_FORMAT = 16;
-/** A cluster that is held below level 29 can return to 0.6, which must then be able to restore its snapshots. */
-export const manifestFormatOf = (level: number): number =>
-  level < LEVEL_OF.ttlRestarts ? 15 : MANIFEST_FORMAT;
+export const MANIFEST_FORMAT = 17;
+/** A cluster whose level is held can return to the older release, which must then be able to restore its snapshots. */
+export function manifestFormatOf(level: number): number {
+  if (level < LEVEL_OF.ttlRestarts) return 15;
+  return level < LEVEL_OF.safeDefaults ? 16 : MANIFEST_FORMAT;
+}
 /**
  * The formats of a recovery plan. A plan has the lowest format that covers its contents.
  * - 1: each group continues from one replica.
@@ -257,6 +264,7 @@ const LEVELS: readonly { readonly entry: number; readonly placement: number }[] 
   { entry: 20, placement: 14 },
   { entry: 21, placement: 15 },
   { entry: 22, placement: 16 },
+  { entry: 23, placement: 17 },
 ];
 
 /** The cluster level that introduced each feature. A feature may be used once the cluster has reached that level. */
@@ -308,6 +316,7 @@ export const LEVEL_OF = {
   sellers: 31,
   keySweeps: 31,
   servedUntil: 31,
+  safeDefaults: 32,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

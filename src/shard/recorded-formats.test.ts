@@ -31,6 +31,7 @@ const RECORDED = [
   '128c9f09b09a85f8', // 14
   '3cd742c0ebf398f4', // 15
   '01dc4089b2b9b6d1', // 16
+  '3f12aece203fc7a8', // 17
 ];
 
 const RANDOM = fc.sample(anyCommand, { seed: 1, numRuns: 80, unbiased: true });

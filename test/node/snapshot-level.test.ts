@@ -23,6 +23,7 @@ it.each([
   [29, 16],
   [30, 16],
   [31, 16],
+  [32, 17],
 ])('a snapshot of level %i has format %i, because 0.6 checks only the format', async (level, format) => {
   const directory = await savedAt(level);
   expect(JSON.parse(readFileSync(join(directory, 'manifest.json'), 'utf8')).railkvSnapshot).toBe(format);
