@@ -27,7 +27,7 @@ freeRefundFromDelay: 1h
 # Who may use each reduced fare. The shop shows it before the payment. There are no conditions by default.
 # fareConditions: { child: { en: Aged 6 to 13 on the day of travel., zh: 乘车当日年满 6 周岁且未满 14 周岁。 } }
 
-freeNeedsPaying: false # true: a free passenger needs a paying one in every caller's orders, and not only in the shop
+freeNeedsPaying: true # false: outside the shop, a free passenger needs no paying one in the same order
 
 minTransfer: 20m # the time for changing trains within a station
 cityTransfer: 90m # the time for changing between two stations of one city, or off

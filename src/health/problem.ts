@@ -57,7 +57,6 @@ export const PROBLEM_KINDS = [
   'gateway-certificate',
   'no-fares',
   'fares-differ',
-  'free-fare-unlimited',
   'timetable-ended',
   'nothing-on-sale',
   'unpriced-sales',

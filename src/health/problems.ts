@@ -57,7 +57,6 @@ const NOTES: readonly string[] = [
   'run-suspended',
   'fares-missing',
   'fares-differ',
-  'free-fare-unlimited',
   'credential-note',
 ];
 

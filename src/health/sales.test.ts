@@ -245,7 +245,7 @@ describe('railkv status', () => {
     expect(JSON.parse(json.stdout).availability).toMatchObject({ canBuy: 'no', singlePointsOfFailure: [] });
   });
 
-  it('notes services whose fares differ, and a free fare that needs no paying passenger', async () => {
+  it('notes services whose fares differ', async () => {
     const notesOf = async (other: Partial<ServiceStatus>) => {
       const processes = { 'a:1': { ...running(ALL), faresHash: 'x' }, 'b:1': { ...running(ALL), ...other } };
       const { stdout, code } = await runWith(['status', '-o', 'json'], apisOf({ processes }));
@@ -256,7 +256,6 @@ describe('railkv status', () => {
     };
     expect(await notesOf({})).toEqual([]);
     expect(await notesOf({ faresHash: 'y' })).toEqual(['fares-differ']);
-    expect(await notesOf({ faresHash: 'x', freeAlone: ['infant'] })).toEqual(['free-fare-unlimited']);
   });
 
   it('exits with 0 if only some journeys lack a fare, which doctor still reports', async () => {

@@ -1,15 +1,16 @@
-/** Checks this build against every recorded release, as "What stays compatible" in CHANGELOG.md promises. */
+/** Checks this build against the record of the previous release, as "What stays compatible" in CHANGELOG.md promises. */
 import { execFile } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { BREAKS, type Break } from '../../src/health/upgrade/breaks.js';
 import { projectRoot } from '../cluster/project-root.js';
 import { readPage } from '../markdown.js';
 import { breaksBetween, type Surface } from './surface.js';
 
-const RELEASES = join(projectRoot, 'test/compatibility/releases');
+const RELEASED = join(projectRoot, 'test/compatibility/releases/0.9.0');
 const read = (...path: string[]): Surface => JSON.parse(readFileSync(join(...path), 'utf8'));
 
 let current: string;
@@ -22,19 +23,21 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(current, { recursive: true, force: true }));
 
-describe.each(readdirSync(RELEASES).filter((name) => /^\d/.test(name)))(
-  'a program for release %s',
-  (release) => {
-    it.each(['proto', 'sdk', 'cli', 'output', 'exits', 'http', 'config', 'errors', 'metrics'])(
-      'finds all that %s.json records',
-      (kind) => {
-        const released = read(RELEASES, release, `${kind}.json`);
-        expect(released).not.toEqual({});
-        expect(breaksBetween(released, read(current, `${kind}.json`))).toEqual([]);
-      },
-    );
-  },
-);
+const KINDS = ['proto', 'sdk', 'cli', 'output', 'exits', 'http', 'config', 'errors', 'metrics'];
+const LISTED: readonly Break[] = Object.values(BREAKS);
+const ACCEPTED = LISTED.flatMap(({ surface = [] }) => surface);
+
+const differences = (kind: string): string[] =>
+  breaksBetween(read(RELEASED, `${kind}.json`), read(current, `${kind}.json`));
+
+it.each(KINDS)('a program for 0.9 finds all that %s.json records, except for the listed breaks', (kind) => {
+  expect(read(RELEASED, `${kind}.json`)).not.toEqual({});
+  expect(differences(kind).filter((line) => !ACCEPTED.includes(line))).toEqual([]);
+});
+
+it('lists no break of the surface that has not happened', () => {
+  expect(KINDS.flatMap(differences)).toEqual(expect.arrayContaining(ACCEPTED));
+});
 
 it('records exactly the metrics that the manual lists', () => {
   const names = readPage('docs/metrics.md').match(/(?<=`)railkv_\w+(?<!_bucket|_count|_sum)(?=`)/g);

@@ -14,10 +14,14 @@ import type { Invocation } from '../invocation.js';
 import { aliasOption, clusterOptions } from '../options.js';
 import { hanging } from '../output/table.js';
 import { writeBundle } from './support-bundle.js';
+import { findUpgradeSteps, type UpgradeStep } from './upgrade-checks.js';
 
 const NOTES = `Reports every problem that status reports. It also finds gaps and overlaps between key ranges, epochs on which placement and a
 group disagree, replicas that differ at the same checkpoint, replicas that are missing, orphaned or far behind,
 and holds that are past their deadline. Exit code 5 means that it found a problem.
+
+Before an upgrade, run the doctor of the new release in the folder with the cluster file. Until the cluster has the new level, it
+also names each change of the release that concerns this cluster, with its step. Those do not change the exit code.
 
 --bundle writes one JSON file for a support request instead: the status, the findings, the versions, the cluster file, and the
 metrics of the processes that the cluster file lists. It contains no secret and no buyer's data, and also works while the cluster is down.`;
@@ -69,12 +73,15 @@ export function addDoctor(parent: Command, cli: Cli): void {
           ({ nodeId, bytes }) =>
             `note: ${nodeId} could free about ${formatBytes(bytes)} of deleted data: ${invocation.pasteable(`railkv node compact ${nodeId}`)}\n`,
         );
+      const upgrade = await findUpgradeSteps(examination, client, invocation.call, values.config);
+      notes.push(...upgrade.map((each) => renderStep(each, invocation)));
       return {
         human: `${diagnoses.map((each) => render(each, invocation)).join('')}${notes.join('')}${plural(nodes.length, 'node')}, ${plural(groups.length, 'group')}: ${findings.length === 0 ? 'nothing found' : plural(findings.length, 'finding')}\n`,
         json: {
           clusterId: examination.view.cluster.clusterId,
           findings: findings.map((finding) => ({ ...finding })),
           reclaimable,
+          upgrade: upgrade.map((each) => ({ ...each })),
           checks: diagnoses.map(({ check, findings: found }) => ({
             claim: check.claim,
             findings: found.length,
@@ -84,6 +91,11 @@ export function addDoctor(parent: Command, cli: Cli): void {
       };
     }),
   );
+}
+
+function renderStep({ title, because, step }: UpgradeStep, { colours, terminal }: Invocation): string {
+  const message = `${title} This concerns the cluster, because ${because}.`;
+  return `${colours.yellow('upgrade:')} ${hanging(message, 9, terminal.columns)}\n   ${colours.cyan('next:')} ${hanging(step, 9, terminal.columns)}\n`;
 }
 
 function render({ check, findings }: Diagnosis, { colours, terminal }: Invocation): string {

@@ -87,8 +87,8 @@ const rulesSchema = z
     reducedFares: reducedFares.prefault({}),
     /** Who may use each reduced fare. Buyers read it before they pay, and staff check it on the train. */
     fareConditions: fareConditions.prefault({}),
-    /** Whether every caller's order with a free passenger needs a paying one. The shop demands that even without this rule. */
-    freeNeedsPaying: z.boolean({ error: 'must be true or false' }).default(false),
+    /** Whether every caller's order with a free passenger needs a paying one. The shop demands that even if this is false. */
+    freeNeedsPaying: z.boolean({ error: 'must be true or false' }).default(true),
     ...transferRules,
     /** The time zone in which the daily limits reset at midnight. */
     timezone: timezone.default('Asia/Shanghai'),

@@ -18,6 +18,6 @@ it('the hash of the fares changes with a price or a reduction, but not with the 
 
 it('a free fare is reported only if it needs no paying passenger', () => {
   const rules = 'reducedFares: { child: 50%, infant: free }';
-  expect(statusOf(rules).freeAlone).toEqual(['infant']);
-  expect(statusOf(`${rules}\nfreeNeedsPaying: true`).freeAlone).toEqual([]);
+  expect(statusOf(rules).freeAlone).toEqual([]);
+  expect(statusOf(`${rules}\nfreeNeedsPaying: false`).freeAlone).toEqual(['infant']);
 });

@@ -114,6 +114,7 @@ describe('the correction of an unpaid order', () => {
   });
 
   it('keeps the seat if it makes the order free', async () => {
+    sim.services.rules = readRules('reducedFares: { infant: free }\nfreeNeedsPaying: false', 'rules.yaml');
     const { id } = await place([{ document: 'AAAAA1', seat: '1-3A' }]);
     const { order } = await place([{ document: 'AAAAA1', kind: 'infant' }], { replaces: id });
     expect([await stateOf(id), order.state, order.tickets[0]?.seat]).toEqual(['cancelled', 'sold', '3A']);
@@ -271,12 +272,13 @@ describe('the rule freeNeedsPaying', () => {
   const INFANT = { id: 'infant', kind: 'infant' };
   const REFUSAL = { reason: 'INVALID_REQUEST', metadata: { rule: 'freeNeedsPaying' } };
 
-  it('is off by default', async () => {
+  it('can be switched off', async () => {
+    sim.services.rules = readRules('reducedFares: { infant: free }\nfreeNeedsPaying: false', 'rules.yaml');
     expect((await place([INFANT])).order.state).toBe('sold');
   });
 
-  it('refuses an order, and a refund, that leaves a free passenger alone', async () => {
-    sim.services.rules = readRules('reducedFares: { infant: free }\nfreeNeedsPaying: true', 'rules.yaml');
+  it('by default refuses an order, and a refund, that leaves a free passenger alone', async () => {
+    sim.services.rules = readRules('reducedFares: { infant: free }', 'rules.yaml');
     await expect(place([INFANT])).rejects.toMatchObject(REFUSAL);
     const { id } = await place([{ id: 'adult' }, INFANT]);
     await sim.payAtBank((await sim.sales.pay(ALICE, id)).url);

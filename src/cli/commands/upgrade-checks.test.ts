@@ -1,0 +1,57 @@
+import { describe, expect, it } from 'vitest';
+import { BREAKS } from '../../health/upgrade/breaks.js';
+import { VERSIONS } from '../../proto/versions.js';
+import { runWith } from '../testing/fakes.js';
+import { sampleCluster, sampleGroup, sampleNode, sampleTimetable } from '../testing/samples.js';
+
+/** A cluster of the previous release, which differs from the samples by the given fields. */
+function apisOf({ cluster = {}, node = {}, service = {}, apis = {} } = {}) {
+  const level = VERSIONS.level - 1;
+  return {
+    cluster: {
+      describe: async () => ({ ...sampleCluster, services: ['a:1'], ...cluster }),
+      routes: async () => [],
+      serviceStatus: async () => ({ services: ['orders'], faults: [], ...service }),
+      nodeStatus: async (id: string) =>
+        sampleNode(id, [sampleGroup(0, Number(id.slice(1)) as 1, 1)], {
+          level,
+          clusterLevel: level,
+          ...node,
+        }),
+    },
+    operations: {
+      nodes: async () => ({ nodes: [] }) as never,
+      operators: async () => ({ operators: [], more: false }) as never,
+    },
+    tickets: sampleTimetable(),
+    ...apis,
+  };
+}
+
+const doctor = (differences: object, ...more: string[]) =>
+  runWith(['doctor', '--recheck', '0', ...more], apisOf(differences));
+
+async function named(differences: object = {}): Promise<string[]> {
+  const { stdout } = await doctor(differences, '-o', 'json');
+  return JSON.parse(stdout).upgrade.map(({ id }: { id: string }) => id);
+}
+
+describe('railkv doctor before an upgrade', () => {
+  const service = { freeAlone: ['infant'] };
+
+  it('names a break with its cause and its step, and keeps its exit code', async () => {
+    const { stdout, code } = await doctor({ service });
+    const text = stdout.replaceAll(/\s+/g, ' ');
+    expect(text).toContain('because its rules let infant travel free and alone');
+    expect(text).toContain(BREAKS['free-passengers'].step);
+    expect(code).toBe((await doctor({})).code);
+  });
+
+  it('leaves out a break that does not concern the cluster', async () => {
+    expect(await named()).not.toContain('free-passengers');
+  });
+
+  it('names nothing once the cluster has the level of this release', async () => {
+    expect(await named({ service, node: { clusterLevel: VERSIONS.level } })).toEqual([]);
+  });
+});

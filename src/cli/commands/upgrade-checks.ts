@@ -1,0 +1,57 @@
+/** Finds the breaks of this release that concern a cluster of the previous release, for `railkv doctor`. */
+import { existsSync } from 'node:fs';
+import type { RailkvClient } from '../../client/index.js';
+import { describe } from '../../env/describe.js';
+import type { Examination } from '../../health/doctor/examination.js';
+import { BREAKS, type BreakId } from '../../health/upgrade/breaks.js';
+import { type ClusterFile, readClusterFile } from '../../ops/local-cluster/cluster-file.js';
+import { DEFAULT_CONFIG } from '../../ops/local-cluster/data-directory.js';
+import { VERSIONS } from '../../proto/versions.js';
+
+export interface UpgradeFacts extends Examination {
+  readonly client: RailkvClient;
+  readonly call: { readonly timeoutMs?: number };
+  /** Returns the cluster file, or undefined if the command has none, as on a machine that only has the nodes' addresses. */
+  readonly file: () => ClusterFile | undefined;
+}
+
+/** Returns the fact that makes a break concern this cluster, as a clause, or undefined if it does not concern it. */
+type Check = (facts: UpgradeFacts) => string | undefined | Promise<string | undefined>;
+
+const CHECKS: Record<BreakId, Check> = {
+  'free-passengers': ({ view }) => {
+    const kinds = new Set(view.services.flatMap(({ status }) => status?.freeAlone ?? []));
+    return kinds.size > 0 ? `its rules let ${[...kinds].join(', ')} travel free and alone` : undefined;
+  },
+};
+
+export interface UpgradeStep {
+  readonly id: BreakId;
+  readonly title: string;
+  readonly because: string;
+  readonly step: string;
+}
+
+/** Returns nothing once the cluster has this release's level, because the upgrade is then complete. */
+export async function findUpgradeSteps(
+  examination: Examination,
+  client: RailkvClient,
+  call: UpgradeFacts['call'],
+  configPath: string | undefined,
+): Promise<UpgradeStep[]> {
+  if (examination.view.nodes.some(({ status }) => (status?.clusterLevel ?? 0) >= VERSIONS.level)) return [];
+  const hasFile = configPath !== undefined || existsSync(DEFAULT_CONFIG);
+  const file = (): ClusterFile | undefined => (hasFile ? readClusterFile(configPath) : undefined);
+  const steps: UpgradeStep[] = [];
+  for (const id of Object.keys(BREAKS) as BreakId[]) {
+    let because: string | undefined;
+    try {
+      because = await CHECKS[id]({ ...examination, client, call, file });
+    } catch (error) {
+      // A break that cannot be ruled out is listed, because silence would read as "nothing to do".
+      because = `it could not be ruled out: ${describe(error)}`;
+    }
+    if (because !== undefined) steps.push({ id, title: BREAKS[id].title, because, step: BREAKS[id].step });
+  }
+  return steps;
+}
