@@ -1,6 +1,8 @@
 /** Connects the CLI to the real process: its arguments, streams and exit code. */
+
 import { userInfo } from 'node:os';
 import { connect } from '../client/index.js';
+import { PRIVATE_UMASK } from '../env/private-files.js';
 import { versionAt } from '../ops/launch/package-root.js';
 import { EXIT, type ExitCode } from '../proto/exit-codes.js';
 import { garbledWord } from './arguments.js';
@@ -18,6 +20,7 @@ function defaultCaller(): string {
 
 /** @param main The path of the program's entry point. */
 export async function runThisProcess(main: string): Promise<void> {
+  process.umask(PRIVATE_UMASK);
   // A closed pipe (`railkv ... | head`) is not an error, so the command keeps its exit code.
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code === 'EPIPE') process.exit();

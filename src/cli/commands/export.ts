@@ -2,13 +2,13 @@
  * `railkv export orders`: writes the change feed of orders as JSON Lines. The cursor is saved only after the lines before it are
  * flushed, so a crash can repeat a line but cannot lose one.
  */
+
 import {
   closeSync,
   existsSync,
   fstatSync,
   fsyncSync,
   ftruncateSync,
-  openSync,
   readFileSync,
   readSync,
   writeFileSync,
@@ -16,6 +16,7 @@ import {
 import { dirname, resolve } from 'node:path';
 import type { Command } from '@commander-js/extra-typings';
 import { type ChangedOrder, RailkvError } from '../../client/index.js';
+import { openPrivate, PRIVATE_FILE } from '../../env/private-files.js';
 import { withoutPassengers } from '../../ops/backup/archiver.js';
 import { replaceFile } from '../../ops/deploy/folder-files.js';
 import { CommandFailed } from '../../text/command-failed.js';
@@ -32,7 +33,6 @@ import type { Terminal } from '../terminal.js';
 type ExportFlags = OptionsOf<typeof addExport>;
 
 /** Only their owner may read the files, because orders name their buyers. */
-const FILE_MODE = 0o600;
 /** The interval at which progress is reported, and at which a cursor is saved that has advanced without any order. */
 const REPORT_MS = 2_000;
 /** How every exported line begins. */
@@ -100,7 +100,7 @@ async function exportOrders(invocation: Invocation, values: ExportFlags): Promis
     written += changes.length;
     const isReportDue = terminal.now() >= reportMs || (caughtUp && !hasCaughtUp);
     if (cursorFile !== undefined && (changes.length > 0 || isReportDue))
-      replaceFile(cursorFile, `${batch.cursor}\n`, FILE_MODE);
+      replaceFile(cursorFile, `${batch.cursor}\n`, PRIVATE_FILE);
     if (isReportDue) reportMs = terminal.now() + REPORT_MS;
     if (isReportDue && !hasCaughtUp)
       invocation.note(
@@ -148,7 +148,7 @@ function removeTornLine(path: string): void {
 }
 
 function withFile(path: string, flags: string, use: (file: number) => void): void {
-  const file = openSync(path, flags, FILE_MODE);
+  const file = openPrivate(path, flags);
   try {
     use(file);
   } finally {

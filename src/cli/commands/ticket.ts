@@ -1,8 +1,9 @@
 /** `railkv ticket`: saves the tickets of an order as one HTML file, or its journey as a calendar entry. */
 
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { type Command, Option } from '@commander-js/extra-typings';
 import { describe } from '../../env/describe.js';
+import { writePrivate } from '../../env/private-files.js';
 import { brandOf, shopUrlOf } from '../../ops/launch/brand.js';
 import { readClusterFile } from '../../ops/local-cluster/cluster-file.js';
 import { DEFAULT_CONFIG } from '../../ops/local-cluster/data-directory.js';
@@ -82,7 +83,7 @@ export function addTicket(parent: Command, cli: Cli): void {
 /** Only its owner may read the file, because a barcode is proof of a ticket. */
 function save(path: string, content: string): void {
   try {
-    writeFileSync(path, content, { mode: 0o600 });
+    writePrivate(path, content);
   } catch (error) {
     throw new UsageError(`cannot write ${path}: ${describe(error)}`, 'name another file with --file PATH');
   }

@@ -1,8 +1,10 @@
 /** Streams one group's file of a cluster snapshot to and from the disk. */
+
 import { createHash } from 'node:crypto';
 import { createReadStream, statSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
+import { PRIVATE_FILE } from '../../env/private-files.js';
 import type { pb } from '../../proto/index.js';
 import {
   checkedChunks,
@@ -59,7 +61,7 @@ export async function encodeGroupFile(
 export const groupFilesIn =
   (directory: string): GroupWriter =>
   async (group, chunks, seen) => {
-    const file = await open(join(directory, fileOf(group)), 'w');
+    const file = await open(join(directory, fileOf(group)), 'w', PRIVATE_FILE);
     try {
       // Unlike `write`, `appendFile` fails if a full disk takes only some of the bytes.
       const saved = await encodeGroupFile(group, chunks, (bytes) => file.appendFile(bytes), seen);

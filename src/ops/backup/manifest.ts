@@ -1,9 +1,10 @@
 /** Reads and writes the manifest of a cluster snapshot. It is written last, so a folder without one is an unfinished snapshot. */
 
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe } from '../../env/describe.js';
+import { writePrivate } from '../../env/private-files.js';
 import { MANIFEST_FORMAT } from '../../proto/versions.js';
 import { CommandFailed } from '../../text/command-failed.js';
 
@@ -64,7 +65,7 @@ export const isSnapshotFile = (name: string): boolean =>
 export function writeManifest(directory: string, manifest: Manifest, format = MANIFEST_FORMAT): void {
   const file: ManifestFile = { railkvSnapshot: format, manifest, sha256: checksum(manifest) };
   const path = join(directory, FILE);
-  writeFileSync(`${path}.new`, `${JSON.stringify(file, undefined, 2)}\n`, { flush: true });
+  writePrivate(`${path}.new`, `${JSON.stringify(file, undefined, 2)}\n`, { flush: true });
   renameSync(`${path}.new`, path);
 }
 

@@ -3,14 +3,16 @@
  * complete. A listed node refuses to serve, and the next attempt recreates its directory. Existing data of unlisted nodes is
  * never touched.
  */
+
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { silentLogger } from '../../env/env.js';
+import { PRIVATE_FOLDER } from '../../env/private-files.js';
 import { realEnv } from '../../server/main/real-env.js';
 import { nodeConfig } from '../../server/main/run-node.js';
 import { RailNode } from '../../server/node.js';
-import { LevelDisk, OWNER_ONLY } from '../../store/level/level-disk.js';
+import { LevelDisk } from '../../store/level/level-disk.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import type { ClusterFile } from './cluster-file.js';
 import type { ClusterPaths } from './data-directory.js';
@@ -36,7 +38,7 @@ export async function createNodes(
   for (const id of nodes) {
     const directory = places.directoryOf(id);
     if (halfMade.includes(id)) emptyDirectory(directory);
-    mkdirSync(directory, { recursive: true, mode: OWNER_ONLY });
+    mkdirSync(directory, { recursive: true, mode: PRIVATE_FOLDER });
     await RailNode.init({
       config: nodeConfig({ config, nodeId: id, directory, clusterId, version, environment: process.env }),
       env: { ...realEnv(config.logLevel, id), log: silentLogger },
@@ -71,7 +73,7 @@ export const restoreUnfinished = (data: string): CommandFailed =>
 
 /** Deletes the leftovers of an interrupted init or restore. The directory itself stays, because it may be a mount point. */
 export function emptyDirectory(directory: string): void {
-  mkdirSync(directory, { recursive: true, mode: OWNER_ONLY });
+  mkdirSync(directory, { recursive: true, mode: PRIVATE_FOLDER });
   for (const name of readdirSync(directory)) {
     if (name !== 'lost+found') rmSync(join(directory, name), { recursive: true, force: true });
   }

@@ -4,9 +4,11 @@
  * The child has its own process group, so Ctrl-C reaches only `start`, which then shuts down all nodes in order. The child's
  * standard input is a pipe that closes when `start` exits, so a node never outlives a `start` that was killed.
  */
+
 import { spawn } from 'node:child_process';
-import { closeSync, mkdirSync, openSync, renameSync, statSync } from 'node:fs';
+import { closeSync, mkdirSync, renameSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { makePrivate, openPrivate } from '../../env/private-files.js';
 import { serverFlags } from '../../server/main/process-memory.js';
 import type { ClusterFile } from './cluster-file.js';
 import { PARENT_PIPE_ENV } from './parent-pipe.js';
@@ -86,7 +88,8 @@ function openLog(path: string): number {
   mkdirSync(dirname(path), { recursive: true });
   const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
   if (size > LOG_BYTES_MAX) renameSync(path, `${path}.1`);
-  return openSync(path, 'a');
+  makePrivate(`${path}.1`);
+  return openPrivate(path, 'a');
 }
 
 export function describeExit(exit: NodeExit): string {

@@ -2,8 +2,10 @@
  * Saves the orders that a repair deletes. A recovery by a release before 0.9 could leave two groups that sell the same trains. The orders
  * that only the group that gives way has are then lost sales, and their buyers hold tickets for seats that may have a second owner.
  */
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+
+import { existsSync, readFileSync, renameSync } from 'node:fs';
 import type { RailkvClient } from '../../client/index.js';
+import { writePrivate } from '../../env/private-files.js';
 import { inRange } from '../../proto/keys.js';
 import { checkedChunks } from '../../store/snapshot/snapshot-file.js';
 import { decodeRowKey, TABLE_ROWS } from '../../store/state/physical-key.js';
@@ -76,7 +78,6 @@ export function saveLostOrders(path: string, orders: readonly StoredOrder[]): vo
     ...earlier,
     ...orders.map(({ order, ...rest }) => `${JSON.stringify({ ...order, ...rest })}\n`),
   ]);
-  // The orders name passengers.
-  writeFileSync(`${path}.part`, [...lines].join(''), { flush: true, mode: 0o600 });
+  writePrivate(`${path}.part`, [...lines].join(''), { flush: true });
   renameSync(`${path}.part`, path);
 }

@@ -1,7 +1,8 @@
 /** Reads and writes the recovery plan file. It is JSON with a checksum, so that the applied plan is the one that was reviewed. */
 
 import { createHash } from 'node:crypto';
-import { readFileSync, statSync, writeFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
+import { writePrivate } from '../../env/private-files.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { FIRST_RECOVERY_PLAN_FORMAT, RECOVERY_PLAN_FORMAT } from '../../proto/versions.js';
 import { cryptoRandom } from '../../server/main/real-env.js';
@@ -39,7 +40,7 @@ export function writePlan(path: string, plan: RecoveryPlan, nowMs: number): void
     plan,
     sha256: checksum(plan),
   };
-  writeFileSync(path, `${JSON.stringify(file, undefined, 2)}\n`, { flush: true });
+  writePrivate(path, `${JSON.stringify(file, undefined, 2)}\n`, { flush: true });
 }
 
 /** @throws UsageError if the file is unreadable, is not a plan, has a newer format, or fails its checksum */

@@ -2,14 +2,20 @@
  * Reads and writes small files that are needed before the store is opened. A write replaces the file atomically and is durable
  * when the call returns. The calls are synchronous, because these files change rarely.
  */
-import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
 
-/** @throws Error Any file system error. */
-export function writeDurably(path: string, text: string): void {
+import { closeSync, fchmodSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { PRIVATE_FILE } from '../../env/private-files.js';
+
+/**
+ * @param mode By default only the owner can read the file.
+ * @throws Error Any file system error.
+ */
+export function writeDurably(path: string, text: string, mode: number = PRIVATE_FILE): void {
   const fresh = `${path}.new`;
-  const file = openSync(fresh, 'w');
+  const file = openSync(fresh, 'w', mode);
   try {
+    fchmodSync(file, mode); // The umask or a leftover file may have given it another mode.
     writeFileSync(file, text);
     fsyncSync(file);
   } finally {

@@ -2,6 +2,7 @@
 
 import { mkdir, open, readdir, rm, statfs } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
+import { makePrivate, PRIVATE_FOLDER } from '../../env/private-files.js';
 import type { Disk, DiskProbe, Engine, SyncedFile } from '../engine.js';
 import { writeBufferBytes } from '../space-budget.js';
 import { type LevelEngine, openLevelEngine, requireUnlocked } from './level-engine.js';
@@ -29,6 +30,7 @@ export class LevelDisk implements Disk {
       compress: name === 'state', // log entries are short-lived and mostly incompressible
       writeBufferBytes: writeBufferBytes(await this.totalBytes(), this.memoryBytes),
     });
+    makePrivate(join(this.directory, name)); // LevelDB takes no mode.
     if (options.create) await syncDirectory(this.directory);
     this.#opened.push(engine);
     return engine;
@@ -99,12 +101,9 @@ export class LevelDisk implements Disk {
   }
 }
 
-/** The mode of a data directory. It holds orders and passenger data, and LevelDB creates world-readable files. */
-export const OWNER_ONLY = 0o700;
-
 /** Creates the directory and syncs all its ancestors, because a power cut that loses any of them loses the files inside too. */
 async function makeDirectory(directory: string): Promise<void> {
-  await mkdir(directory, { recursive: true, mode: OWNER_ONLY });
+  await mkdir(directory, { recursive: true, mode: PRIVATE_FOLDER });
   for (let path = resolve(directory); dirname(path) !== path; path = dirname(path)) {
     try {
       await syncDirectory(dirname(path));

@@ -2,10 +2,12 @@
  * Offline ticket checks. A saved list holds a run's tickets and the public keys, so a device needs only that file. The device appends its
  * own checks to a second file beside it, which survives when the list is saved again.
  */
-import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+
+import { existsSync, readFileSync } from 'node:fs';
 import { z } from 'zod';
 import type { ListedOrder, RunKey, SignedTicket } from '../../../client/index.js';
 import { parseJson } from '../../../env/json.js';
+import { writePrivate } from '../../../env/private-files.js';
 import { writeNewFiles } from '../../../ops/deploy/pki/secret-files.js';
 import { TICKET_LIST_FORMAT } from '../../../proto/versions.js';
 import { CommandFailed } from '../../../text/command-failed.js';
@@ -139,7 +141,7 @@ export function checkOffline(
   const path = checksPath(listPath);
   // The line break comes first, so that an incomplete line does not spoil the next one.
   writing(path, () =>
-    appendFileSync(path, `\n${JSON.stringify({ ticket, ...check })}`, { mode: 0o600, flush: true }),
+    writePrivate(path, `\n${JSON.stringify({ ticket, ...check })}`, { flag: 'a', flush: true }),
   );
   // A listed ticket is valid even if it was only reserved when the list was saved, because only a sold ticket gets a barcode.
   if (listed !== undefined) return { verdict: 'valid', ...found };

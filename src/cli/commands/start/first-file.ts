@@ -1,8 +1,10 @@
 /** Reads the cluster file of `railkv start`, and creates it on the first start. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+
+import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, parse } from 'node:path';
 import type { Command } from '@commander-js/extra-typings';
 import { isSeq, parseDocument } from 'yaml';
+import { PUBLIC_FILE } from '../../../env/private-files.js';
 import { type ClusterFile, readClusterFile } from '../../../ops/local-cluster/cluster-file.js';
 import { DEFAULT_CONFIG } from '../../../ops/local-cluster/data-directory.js';
 import { UsageError } from '../../../text/usage-error.js';
@@ -30,6 +32,7 @@ export function clusterFileToStart(
   if ((config === undefined || single) && !existsSync(path) && existsSync(dirname(path))) {
     const text = readFileSync(template, 'utf8');
     writeFileSync(path, single ? withOneNode(text, path) : text, { flag: 'wx' });
+    chmodSync(path, PUBLIC_FILE);
     say(`created ${path}: ${single ? 'one node' : 'three nodes'} on this machine\n`);
   }
   const file = readClusterFile(config);

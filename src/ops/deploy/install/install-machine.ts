@@ -19,6 +19,7 @@ import {
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { isLoopback } from '../../../edge/address.js';
+import { PUBLIC_FILE } from '../../../env/private-files.js';
 import { readIfThere, writeDurably } from '../../../server/main/durable-file.js';
 import { serverFlags } from '../../../server/main/process-memory.js';
 import { CommandFailed } from '../../../text/command-failed.js';
@@ -34,7 +35,7 @@ import {
   planData,
 } from './node-data.js';
 import { UnitStarter, type Waiter, type WaitingUnit } from './start-units.js';
-import { Target, type TargetOptions } from './target.js';
+import { Target, type TargetOptions, withOpenFolders } from './target.js';
 
 export interface InstallOptions
   extends TargetOptions,
@@ -119,9 +120,8 @@ export async function installMachine(options: InstallOptions): Promise<InstallRe
     ),
   );
 
-  process.umask(0o022); // The user railkv must be able to enter the directories that root creates.
-  const installed = installFiles(folder, manifest, target, before.files);
-  const changed = [...installed.changed, ...linkProgram(manifest, target)];
+  const installed = withOpenFolders(() => installFiles(folder, manifest, target, before.files));
+  const changed = [...installed.changed, ...withOpenFolders(() => linkProgram(manifest, target))];
   // A unit that was set up by hand is running too, although no record lists it.
   const wasThere = (unit: string): boolean =>
     before.units.includes(unit) || installed.present.includes(unit.replace(/@.*\./, '@.'));
@@ -144,7 +144,7 @@ export async function installMachine(options: InstallOptions): Promise<InstallRe
     nodes: before.nodes,
     outdated,
   };
-  const save = (): void => writeDurably(recordPath, `${JSON.stringify(record, undefined, 2)}\n`);
+  const save = (): void => writeDurably(recordPath, `${JSON.stringify(record, undefined, 2)}\n`, PUBLIC_FILE);
   save();
   for (const directory of manifest.directories) target.makePrivateDirectory(target.at(directory));
   const nodes = [];

@@ -5,6 +5,7 @@
  * acknowledged. The directory is therefore refused if this machine has installed it before, if a running node has been in contact
  * with this one, or if it has expired. A node that passes these checks wrongly is still rejected by every peer that has its boot id.
  */
+
 import {
   closeSync,
   cpSync,
@@ -17,6 +18,7 @@ import {
   rmSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { makePrivate } from '../../../env/private-files.js';
 import { LevelDisk, syncDirectory } from '../../../store/level/level-disk.js';
 import { NodeStore } from '../../../store/node-store.js';
 import { CommandFailed } from '../../../text/command-failed.js';
@@ -130,6 +132,7 @@ export async function installInitialData(
   rmSync(partial, { recursive: true, force: true });
   target.makePrivateDirectory(partial);
   cpSync(join(folder, initialDataOf(manifest.clusterId, node.id)), partial, { recursive: true });
+  makePrivate(partial); // The copy to this machine may have widened the modes.
   target.chownToServiceUser(partial);
   const aside =
     replaces && `${directory}.replaced-${new Date(nowMs).toISOString().replaceAll(/[-:]|\.\d+/g, '')}`;

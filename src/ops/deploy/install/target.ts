@@ -89,7 +89,7 @@ export class Target {
 
   /** Creates a directory that only the user railkv can open. */
   makePrivateDirectory(path: string): void {
-    mkdirSync(dirname(path), { recursive: true, mode: 0o755 });
+    withOpenFolders(() => mkdirSync(dirname(path), { recursive: true }));
     mkdirSync(path, { recursive: true, mode: 0o700 });
     if (this.owner !== undefined) chownSync(path, this.owner.uid, this.owner.gid);
   }
@@ -125,6 +125,16 @@ export class Target {
   /** Does nothing without systemd. */
   systemctl(...args: string[]): void {
     if (this.#systemctl !== undefined) run(this.#systemctl, args);
+  }
+}
+
+/** Runs a synchronous step that creates directories as root, which the user railkv must be able to enter. */
+export function withOpenFolders<T>(step: () => T): T {
+  const umask = process.umask(0o022);
+  try {
+    return step();
+  } finally {
+    process.umask(umask);
   }
 }
 

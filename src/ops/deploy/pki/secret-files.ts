@@ -1,7 +1,9 @@
 /** Reads and writes key and certificate files. Only the owner can read a key (mode 0600), and no file is overwritten by accident. */
+
 import {
   closeSync,
   existsSync,
+  fchmodSync,
   fsyncSync,
   mkdirSync,
   openSync,
@@ -11,6 +13,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
+import { PRIVATE_FILE, PUBLIC_FILE } from '../../../env/private-files.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { whyUnreadable } from '../../../text/why-unreadable.js';
@@ -41,7 +44,9 @@ export function writeNewFiles(
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
     const temporary = `${path}.new`;
     rmSync(temporary, { force: true }); // Never reuse a leftover file: it may have wider permissions or be a symlink.
-    const file = openSync(temporary, 'wx', secret ? 0o600 : 0o644);
+    const mode = secret ? PRIVATE_FILE : PUBLIC_FILE;
+    const file = openSync(temporary, 'wx', mode);
+    fchmodSync(file, mode); // The umask has narrowed the mode of a public file.
     writeFileSync(file, text);
     fsyncSync(file);
     closeSync(file);

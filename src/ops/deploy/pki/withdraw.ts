@@ -1,4 +1,5 @@
 /** Reads and extends the list of withdrawn holders in the folder of a cluster's CAs. */
+
 import { X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,6 +12,7 @@ import {
   type Withdrawals,
 } from '../../../edge/identity/withdrawals.js';
 import { describe } from '../../../env/describe.js';
+import { PUBLIC_FILE } from '../../../env/private-files.js';
 import { type CallerRole, principalOfNames } from '../../../proto/principal.js';
 import { readIfThere, writeDurably } from '../../../server/main/durable-file.js';
 import { isEmptied, readWithdrawals } from '../../../server/main/withdrawal-file.js';
@@ -52,7 +54,7 @@ export function withdraw(
       `${path} already lists ${WITHDRAWALS_MAX} names`,
       'remove those whose old credentials have expired',
     );
-  writeDurably(path, formatWithdrawals(list));
+  writeDurably(path, formatWithdrawals(list), PUBLIC_FILE);
   return { path, fromMs, wasEmpty };
 }
 

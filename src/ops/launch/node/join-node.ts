@@ -2,6 +2,7 @@
 
 import { mkdirSync } from 'node:fs';
 import { silentLogger } from '../../../env/env.js';
+import { PRIVATE_FOLDER } from '../../../env/private-files.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import type { NodeAddress } from '../../../server/host/node-config.js';
 import { CredentialFiles, credentialsOfNode } from '../../../server/main/credential-files.js';
@@ -10,7 +11,7 @@ import { certificateProblem } from '../../../server/main/own-entry.js';
 import { realEnv } from '../../../server/main/real-env.js';
 import { nodeConfig } from '../../../server/main/run-node.js';
 import { RailNode } from '../../../server/node.js';
-import { LevelDisk, OWNER_ONLY } from '../../../store/level/level-disk.js';
+import { LevelDisk } from '../../../store/level/level-disk.js';
 import { UsageError } from '../../../text/usage-error.js';
 import type { ClusterFile } from '../../local-cluster/cluster-file.js';
 import { configOf, type JoinedNode, securityOf } from '../../local-cluster/joined-node.js';
@@ -75,7 +76,7 @@ async function makeStore(
   const { nodeId, clusterId, logLevel } = node;
   const config = configOf(data, node);
   const own = nodeConfig({ config, nodeId, directory, clusterId, version, environment: process.env });
-  mkdirSync(directory, { recursive: true, mode: OWNER_ONLY });
+  mkdirSync(directory, { recursive: true, mode: PRIVATE_FOLDER });
   const nodes = [...own.nodes, ...peers];
   await RailNode.init({
     config: { ...own, nodes },

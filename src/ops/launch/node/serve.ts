@@ -1,5 +1,6 @@
 /** Starts one node from the cluster file or from the options of a join, and runs it until the process is stopped. */
 
+import { makePrivate } from '../../../env/private-files.js';
 import { listenForStop } from '../../../env/stop-signals.js';
 import { EXIT, type ExitCode } from '../../../proto/exit-codes.js';
 import { nodesOnMachine } from '../../../server/config/cache-size.js';
@@ -131,6 +132,7 @@ async function serve(options: Omit<RunOptions, 'environment'>): Promise<ExitCode
     return rail;
   });
   const node = await exitOnSignalDuring(started, signals);
+  makePrivate(directory); // Only now is it certain that the directory is this node's.
   const serving = serveUntilStopped(warmsUp && rail ? withWarmUp(node, rail) : node, signals);
   onParentGone(() => serving.stop('the process that started this node is gone'));
   let removed = false;

@@ -46,7 +46,7 @@ export async function startCluster(options: TestClusterOptions = {}): Promise<Te
     throw new RangeError(`timeoutMs is ${String(timeoutMs)}: pass a positive number of milliseconds`);
   const directory = mkdtempSync(join(tmpdir(), 'railkv-test-'));
   const logPath = join(directory, 'cluster.log');
-  const log = openSync(logPath, 'a');
+  const log = openSync(logPath, 'a', 0o600);
   const args = [join(import.meta.dirname, 'main.js'), directory, String(nodes)];
   const child = spawn(process.execPath, args, {
     stdio: ['ignore', log, log, 'ipc'],

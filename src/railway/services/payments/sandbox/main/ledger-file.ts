@@ -1,9 +1,11 @@
 /** Stores the sandbox bank's ledger in an append-only file, which is synced before any response is sent. */
+
 import { constants } from 'node:fs';
 import { type FileHandle, mkdir, open, readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { die } from '../../../../../env/end-process.js';
 import type { Env } from '../../../../../env/env.js';
+import { makePrivate, PRIVATE_FILE } from '../../../../../env/private-files.js';
 import type { Journal } from '../bank.js';
 import type { Book } from '../book.js';
 import { readLedger } from '../ledger-lines.js';
@@ -38,8 +40,9 @@ export class LedgerFile implements Journal {
   ): Promise<{ readonly book: Book; readonly journal: LedgerFile }> {
     await mkdir(directory, { recursive: true });
     const path = join(directory, FILE);
-    const file = await open(path, constants.O_RDWR | constants.O_CREAT | constants.O_APPEND, 0o600);
+    const file = await open(path, constants.O_RDWR | constants.O_CREAT | constants.O_APPEND, PRIVATE_FILE);
     try {
+      makePrivate(path);
       const { book, wholeBytes } = readLedger(await file.readFile());
       await file.truncate(wholeBytes);
       await file.sync();
