@@ -317,6 +317,7 @@ export const LEVEL_OF = {
   keySweeps: 31,
   servedUntil: 31,
   safeDefaults: 32,
+  passengerSecret: 32,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

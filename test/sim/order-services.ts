@@ -2,6 +2,7 @@
  * Order and payment services for a simulated cluster, with an in-memory sandbox bank. There are several instances, each with its
  * own fares, because real instances read the fare files at different times.
  */
+
 import type { RailkvClient } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
 import type { pb } from '../../src/proto/index.js';
@@ -13,6 +14,7 @@ import { Itineraries } from '../../src/railway/services/itineraries/itineraries.
 import { BuyerOrders } from '../../src/railway/services/orders/buyer-orders.js';
 import { Orders } from '../../src/railway/services/orders/orders.js';
 import { PassengerIds } from '../../src/railway/services/orders/passenger-ids.js';
+import { PASSENGER_SECRET } from '../../src/railway/services/orders/testing/passenger-secret.js';
 import { ProviderPayments } from '../../src/railway/services/payments/payments-service.js';
 import { BankInMemory } from '../../src/railway/services/payments/testing/bank-in-memory.js';
 import { Rooms } from '../../src/railway/services/rooms/rooms.js';
@@ -66,7 +68,7 @@ export class OrderServices {
       railkv,
       payments: this.payments,
       rooms: this.rooms,
-      passengerIds: new PassengerIds(railkv.kv, cluster.random),
+      passengerIds: new PassengerIds(railkv, { ...env, random: cluster.random }, PASSENGER_SECRET),
       sendsMail: true,
       barcodes,
       contacts: new Contacts(

@@ -1,7 +1,9 @@
-/** `railkv init`: creates a new cluster's id and the data directories of its nodes. It starts no node. */
+/** `railkv init`: creates a new cluster's id, its passenger secret and the data directories of its nodes. It starts no node. */
+
 import type { Command } from '@commander-js/extra-typings';
 import { readClusterFile } from '../../ops/local-cluster/cluster-file.js';
 import { createNodes } from '../../ops/local-cluster/create-nodes.js';
+import { providePassengerSecret } from '../../ops/local-cluster/passenger-secret.js';
 import { shellWord } from '../../text/shell-word.js';
 import { addExamples, type Cli } from '../cli.js';
 import { outputOption } from '../options.js';
@@ -21,11 +23,13 @@ export function addInit(parent: Command, cli: Cli): void {
       const file = readClusterFile(values.config);
       const { config, places } = file;
       const clusterId = await createNodes(file, host.version);
+      const secret = providePassengerSecret(file);
       const directories = config.nodes.map(({ id }) => ({ node: id, directory: places.directoryOf(id) }));
       return {
         human: [
           `cluster ${clusterId} initialised: ${config.cluster.replicas} replicas per group, ack quorum ${config.cluster.ackQuorum}\n`,
           ...directories.map(({ node, directory }) => `  ${node}  ${directory}\n`),
+          secret === undefined ? '' : `${secret}\n`,
         ].join(''),
         next: `start all nodes (railkv start), or one at a time (railkv serve --node ${shellWord(config.nodes[0]?.id ?? 'ID')})`,
         json: { clusterId, directories },

@@ -41,6 +41,10 @@ export function addServices(parent: Command, cli: Cli): void {
       '--barcode-key-from <source>',
       'file with the key that signs barcodes (railkv cert barcode), or env:NAME',
     )
+    .option(
+      '--passenger-key-from <source>',
+      'file with the secret for passenger ids, or env:NAME (default: the one that railkv init or start has generated)',
+    )
     .option('--bank <url>', 'URL of the sandbox bank, as printed by railkv payments sandbox')
     .option('--bank-secret <file>', "file with the bank's secret")
     .option(

@@ -1,6 +1,10 @@
+import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { temporaryFolder } from '../../env/testing/temporary-folder.js';
 import { BREAKS } from '../../health/upgrade/breaks.js';
 import { VERSIONS } from '../../proto/versions.js';
+import { newKeyRecord } from '../../rules/orders/passenger-key-record.js';
 import { runWith } from '../testing/fakes.js';
 import { sampleCluster, sampleGroup, sampleNode, sampleTimetable } from '../testing/samples.js';
 
@@ -53,5 +57,35 @@ describe('railkv doctor before an upgrade', () => {
 
   it('names nothing once the cluster has the level of this release', async () => {
     expect(await named({ service, node: { clusterLevel: VERSIONS.level } })).toEqual([]);
+  });
+});
+
+describe('railkv doctor before the upgrade to private data', () => {
+  it.each([
+    ['has no secret', newKeyRecord('salt', ''), true],
+    ['has a secret', newKeyRecord('salt', 'secret'), false],
+    ['is not begun', undefined, true],
+  ])('judges a passenger key that %s', async (_, value, isNamed) => {
+    const kv = {
+      get: async (key: string) => (key === 'railkv/passenger-key' ? value && { value } : undefined),
+    };
+    expect((await named({ apis: { kv } })).includes('passenger-secret')).toBe(isNamed);
+  });
+
+  it.each([
+    [0o755, true],
+    [0o700, false],
+  ])('judges a folder of logs with the mode %i', async (mode, isNamed) => {
+    const folder = temporaryFolder();
+    const config = join(folder, 'cluster.yaml');
+    const nodes = "[{ id: n1, peer: '127.0.0.1:1', client: '127.0.0.1:2', http: '127.0.0.1:3' }]";
+    writeFileSync(
+      config,
+      `cluster: { name: a, replicas: 1, ackQuorum: 1 }\ninsecure: true\ndataDirectory: data\nnodes: ${nodes}\n`,
+    );
+    mkdirSync(join(folder, 'logs'));
+    chmodSync(join(folder, 'logs'), mode);
+    const { stdout } = await doctor({}, '--config', config, '-o', 'json');
+    expect(stdout.includes('private-files')).toBe(isNamed);
   });
 });

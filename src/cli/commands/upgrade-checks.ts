@@ -1,12 +1,15 @@
 /** Finds the breaks of this release that concern a cluster of the previous release, for `railkv doctor`. */
-import { existsSync } from 'node:fs';
+
+import { existsSync, statSync } from 'node:fs';
 import type { RailkvClient } from '../../client/index.js';
 import { describe } from '../../env/describe.js';
+import { PRIVATE_UMASK } from '../../env/private-files.js';
 import type { Examination } from '../../health/doctor/examination.js';
 import { BREAKS, type BreakId } from '../../health/upgrade/breaks.js';
 import { type ClusterFile, readClusterFile } from '../../ops/local-cluster/cluster-file.js';
 import { DEFAULT_CONFIG } from '../../ops/local-cluster/data-directory.js';
 import { VERSIONS } from '../../proto/versions.js';
+import { lacksSecret, PASSENGER_KEY } from '../../rules/orders/passenger-key-record.js';
 
 export interface UpgradeFacts extends Examination {
   readonly client: RailkvClient;
@@ -22,6 +25,22 @@ const CHECKS: Record<BreakId, Check> = {
   'free-passengers': ({ view }) => {
     const kinds = new Set(view.services.flatMap(({ status }) => status?.freeAlone ?? []));
     return kinds.size > 0 ? `its rules let ${[...kinds].join(', ')} travel free and alone` : undefined;
+  },
+  'passenger-secret': async ({ client, call, view, file }) => {
+    const record = (await client.kv.get(PASSENGER_KEY, { ...call, read: 'linearizable' }))?.value;
+    if (record !== undefined) return lacksSecret(record) ? 'its passenger key has no secret' : undefined;
+    return view.services.length > 0 && file()?.config.services?.passengerKeyFrom === undefined
+      ? 'it has no passenger key yet, and no cluster file here names a secret'
+      : undefined;
+  },
+  'private-files': ({ file }) => {
+    const { config, places } = file() ?? {};
+    const folders =
+      places && config ? [places.logs, ...config.nodes.map(({ id }) => places.directoryOf(id))] : [];
+    const open = folders.filter(
+      (path) => ((statSync(path, { throwIfNoEntry: false })?.mode ?? 0) & PRIVATE_UMASK) !== 0,
+    );
+    return open.length > 0 ? `other users can open ${open.join(', ')}` : undefined;
   },
 };
 

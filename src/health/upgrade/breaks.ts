@@ -23,6 +23,18 @@ export const BREAKS = {
     gain: 'One account could take every seat of a train for nothing.',
     step: 'If free passengers may travel alone, add `freeNeedsPaying: false` to the rules file before the upgrade.',
   },
+  'passenger-secret': {
+    title:
+      'Order services need a secret to begin the passenger key, and `status` reports a key that has none.',
+    gain: 'The reader of a snapshot could test guessed document numbers. Adding a secret keeps every passenger id.',
+    step: '`railkv start` adds the secret itself. Otherwise, once the cluster has level 32, create one with `openssl rand -hex 32`, name its file as `services.passengerKeyFrom`, and restart the order services. Back it up, save a new snapshot, and delete the older ones.',
+  },
+  'private-files': {
+    title:
+      'Only their owner can read the files that railkv writes, except certificates, public keys and cluster files.',
+    gain: 'Other users of a machine could read data directories, snapshots, logs and recovery plans. A node also closes its existing directory to them.',
+    step: 'Run a program that reads such files, such as a log shipper, a job that copies snapshots or the reader of an export, as their owner. Close older snapshots with `chmod -R go-rwx`.',
+  },
 } as const satisfies Record<string, Break>;
 
 export type BreakId = keyof typeof BREAKS;

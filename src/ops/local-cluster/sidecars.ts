@@ -5,15 +5,18 @@
  * The cluster can sell without them, so their failure never makes `railkv start` fail. Neither process loses state in a restart,
  * so each is restarted when it exits.
  */
+
 import { appendFileSync, existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type RailkvClient, RailkvError } from '../../client/index.js';
 import type { Problem } from '../../health/problem.js';
 import { pb } from '../../proto/index.js';
+import { lacksSecret, PASSENGER_KEY } from '../../rules/orders/passenger-key-record.js';
 import { ensureBarcodeKey } from './barcode-key.js';
 import type { ClusterFile } from './cluster-file.js';
 import { restoredFrom, unmarkRestored } from './data-directory.js';
 import { describeExit, type NodeProcess, spawnRailkv } from './node-process.js';
+import { providePassengerSecret } from './passenger-secret.js';
 import { Supervisor } from './supervisor.js';
 
 /** The outcome of starting the sidecars, for the start screen. */
@@ -96,6 +99,7 @@ export class Sidecars implements SidecarRunner {
       );
     if (isFirst && file.config.cluster.sales === 'open')
       await client.operations.setSettings({ sales: pb.SalesMode.SALES_MODE_TOLD });
+    const secret = isFirst ? undefined : await this.#provideSecret(client);
     let bank: string | undefined;
     if (file.config.services?.bank === undefined) {
       const address = `127.0.0.1:${await freePort()}`;
@@ -125,8 +129,25 @@ export class Sidecars implements SidecarRunner {
       `orders, payments and notifications: served on ${served}, by process ${services.running()[0]?.pid ?? '-'}`,
       describePayments(file.config.services?.payments?.provider, bank),
       'notifications to buyers are shown here',
+      ...(secret === undefined ? [] : [secret]),
     ];
     return { lines };
+  }
+
+  /**
+   * Gives an existing cluster a passenger secret, which the services then apply. A key that has a secret gets none, because a new
+   * one would not fit it, and would hide that the right one is missing.
+   */
+  async #provideSecret(client: RailkvClient): Promise<string | undefined> {
+    try {
+      const record = (await client.kv.get(PASSENGER_KEY, { read: 'linearizable' }))?.value;
+      return record === undefined || lacksSecret(record)
+        ? providePassengerSecret(this.options.file)
+        : undefined;
+    } catch (error) {
+      if (error instanceof RailkvError) return undefined; // The services report a missing secret themselves.
+      throw error;
+    }
   }
 
   /** Returns the error that the latest services process printed before it exited, such as the faulty line of a fare file. */

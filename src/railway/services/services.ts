@@ -87,6 +87,7 @@ export const FAULT_KINDS = [
   'rules-rejected',
   'transfers-unmatched',
   'passenger-key-differs',
+  'passenger-secret-missing',
   'node-unreachable',
   'provider-unreachable',
   'provider-refuses',

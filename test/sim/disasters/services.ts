@@ -1,9 +1,11 @@
 /** The order and payment services of a cluster that takes payments, and its sandbox bank. Neither is lost in a disaster. */
+
 import type { RailkvClient } from '../../../src/client/index.js';
 import { readRules } from '../../../src/railway/sales/rules/rules.js';
 import { factoriesOf } from '../../../src/railway/services/main/make-services.js';
 import type { Payments } from '../../../src/railway/services/main/run-services.js';
 import { readTemplates } from '../../../src/railway/services/main/template-files.js';
+import { PASSENGER_SECRET } from '../../../src/railway/services/orders/testing/passenger-secret.js';
 import { BankInMemory } from '../../../src/railway/services/payments/testing/bank-in-memory.js';
 import { Rooms } from '../../../src/railway/services/rooms/rooms.js';
 import { flatFares } from '../order-services.js';
@@ -54,6 +56,7 @@ export class Services {
       tariff: () => TARIFF,
       provider: 'sandbox',
       bank: undefined,
+      passengerSecret: PASSENGER_SECRET,
       providers: [this.bank.provider],
       notifications: { templates: TEMPLATES, show: () => {} },
     });

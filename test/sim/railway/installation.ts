@@ -20,6 +20,7 @@ import { factoriesOf } from '../../../src/railway/services/main/make-services.js
 import type { Notifications, Orders, Payments } from '../../../src/railway/services/main/run-services.js';
 import { readTemplates } from '../../../src/railway/services/main/template-files.js';
 import type { Tariff } from '../../../src/railway/services/orders/tariff.js';
+import { PASSENGER_SECRET } from '../../../src/railway/services/orders/testing/passenger-secret.js';
 import { cardOf } from '../../../src/railway/services/payments/sandbox/cards.js';
 import { BankInMemory } from '../../../src/railway/services/payments/testing/bank-in-memory.js';
 import { Rooms } from '../../../src/railway/services/rooms/rooms.js';
@@ -236,6 +237,7 @@ export class Installation {
       tariff: () => this.#tariff!,
       provider: 'sandbox',
       bank: undefined,
+      passengerSecret: PASSENGER_SECRET,
       providers: [this.bank.provider],
       notifications: { templates: TEMPLATES, show: (line) => this.messages.push(line) },
       barcodes: new BarcodeSigner(BARCODE_KEY),

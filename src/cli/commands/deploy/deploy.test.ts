@@ -303,6 +303,16 @@ describe('railkv deploy', () => {
     expect(site.contents('site')).toEqual(before);
   });
 
+  it('generates no passenger secret in a restore, even into the folder of a deployment', async () => {
+    const site = new TrialSite(FILE);
+    await site.deploy();
+    rmSync(site.path('site/authority/passenger.key'));
+    expect((await site.run('--restore', 'backup', '--yes')).stderr).toContain(
+      'the restored orders need the key',
+    );
+    expect(existsSync(site.path('site/authority/passenger.key'))).toBe(false);
+  });
+
   it('returns to a cluster that a restore of release 0.4 has replaced, and can take that back too', async () => {
     const site = new TrialSite(FILE);
     const { clusterId } = await site.deploy();

@@ -15,6 +15,7 @@ import type { ClusterFile } from '../../../ops/local-cluster/cluster-file.js';
 import { createNodes } from '../../../ops/local-cluster/create-nodes.js';
 import { DEFAULT_CONFIG } from '../../../ops/local-cluster/data-directory.js';
 import { spawnServe } from '../../../ops/local-cluster/node-process.js';
+import { providePassengerSecret } from '../../../ops/local-cluster/passenger-secret.js';
 import { requireNodePlatform } from '../../../ops/local-cluster/platform.js';
 import { checkPortsFree, freePort, isFree } from '../../../ops/local-cluster/ports.js';
 import { Sidecars } from '../../../ops/local-cluster/sidecars.js';
@@ -105,7 +106,11 @@ export function addStart(parent: Command, cli: Cli): void {
             prelude: [...clusterExport(values.config, given.config.nodes), ...preludeOf(file)],
             spawn: spawnServe({ main: host.main, file }),
             checkPorts: checkPortsFree,
-            createNodes: (file, beforeLast) => createNodes(file, host.version, beforeLast),
+            createNodes: (file, beforeLast) =>
+              createNodes(file, host.version, () => {
+                providePassengerSecret(file);
+                beforeLast();
+              }),
             connect: (seeds) => host.connect({ seeds, caller, readTimeoutMs: 2_000, ...security }),
             publishSample: (client, firstDate) =>
               publishSample({ client, feed: sampleFeedPath(host.main), firstDate, terminal }),

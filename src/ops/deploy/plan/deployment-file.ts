@@ -83,7 +83,7 @@ function chosenKeysIn(document: ConfigDocument, { bank }: DeploySection): Findin
   );
 }
 
-/** An adopted cluster gets no new passenger key, because a key that is set after the first sale changes the passengers' ids. */
+/** An adopted cluster gets no generated passenger secret, because it may have one already, which its file must then name. */
 function completeServices(
   written: Settings | undefined,
   { services, bank }: DeploySection,

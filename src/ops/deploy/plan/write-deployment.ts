@@ -184,8 +184,8 @@ function checkRestoredKeys(
   earlier: DeploymentRecord | undefined,
   authority: string,
 ): void {
-  if (restore === undefined || earlier !== undefined) return;
-  const lasting: readonly string[] = [SECRETS.passenger, SECRETS.name];
+  if (restore === undefined) return;
+  const lasting: readonly string[] = [SECRETS.passenger, ...(earlier === undefined ? [SECRETS.name] : [])];
   const missing = sourceFilesOf(deployment).find(
     (file) => isGenerated(file, authority) && lasting.includes(basename(file.path)) && !existsSync(file.path),
   );

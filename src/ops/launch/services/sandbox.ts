@@ -2,6 +2,7 @@
  * The defaults that `railkv services --sandbox` supplies for settings that are not configured: the sample fares and rules, and a
  * sandbox bank that runs in the same process. One command can then serve test orders on any cluster.
  */
+
 import { dirname, join } from 'node:path';
 import type { Env } from '../../../env/env.js';
 import {
@@ -11,6 +12,7 @@ import {
 } from '../../../railway/services/payments/sandbox/main/run-bank.js';
 import { UsageError } from '../../../text/usage-error.js';
 import type { ClusterFile } from '../../local-cluster/cluster-file.js';
+import { defaultPassengerSecret, ensurePassengerSecret } from '../../local-cluster/passenger-secret.js';
 import { BANK_DIRECTORY, bankSecret } from './sandbox-bank.js';
 import type { ServicesValues } from './settings.js';
 
@@ -27,6 +29,13 @@ export interface Sandbox {
 function runningBank(error: unknown): RunningBank {
   if (error instanceof LedgerInUse) return { address: error.address, stop: async () => {} };
   throw error;
+}
+
+/** Without a cluster file, a trial uses the secret that `railkv start` would use in this folder, as it does the bank. */
+function trialSecret(): ServicesValues['defaultSecret'] {
+  const path = defaultPassengerSecret(BANK_DIRECTORY);
+  ensurePassengerSecret(path);
+  return { path, origin: 'sandbox' };
 }
 
 /** @param samples The package's examples folder. */
@@ -46,6 +55,7 @@ export async function openSandbox(
   const completed = {
     ...(section?.fares === undefined && { fares: join(samples, 'sample-fares') }),
     ...(section?.rules === undefined && { rules: join(samples, 'sample-rules.yaml') }),
+    ...(file === undefined && values.passengerKeyFrom === undefined && { defaultSecret: trialSecret() }),
     ...values,
   };
   if (values.bank !== undefined || section?.bank !== undefined)

@@ -31,6 +31,7 @@ import { secretFilesOf } from '../../config/named-files.js';
 import { type ClusterFile, readClusterFile } from '../../local-cluster/cluster-file.js';
 import { DEFAULT_CONFIG } from '../../local-cluster/data-directory.js';
 import { onParentGone } from '../../local-cluster/parent-pipe.js';
+import { defaultPassengerSecret } from '../../local-cluster/passenger-secret.js';
 import { brandOf, shopUrlOf } from '../brand.js';
 import type { ConnectionValues, Launcher } from '../launcher.js';
 import { packageRoot } from '../package-root.js';
@@ -56,7 +57,7 @@ async function serve(values: ServicesValues & ConnectionValues, host: Launcher):
   const samples = join(packageRoot(host.main), 'examples');
   const env = realEnv(file?.config.logLevel ?? 'info', 'services');
   const sandbox = values.sandbox === true ? await openSandbox(values, file, samples, env) : undefined;
-  const completed = { ...values, ...sandbox?.values };
+  const completed = { defaultSecret: generatedSecretOf(file), ...values, ...sandbox?.values };
   try {
     await serveWith(completed, file, join(samples, 'messages'), env, host);
   } catch (error) {
@@ -91,8 +92,8 @@ async function serveWith(
     env,
     set.only.has('orders') || set.only.has('payments') ? (set.advertise ?? set.client) : undefined,
   );
-  const { barcodeKeyFrom, bankSecret, smtpPasswordFrom, queuePasswordFrom } = values;
-  const secrets = [barcodeKeyFrom, bankSecret, smtpPasswordFrom, queuePasswordFrom, token];
+  const { barcodeKeyFrom, passengerKeyFrom, bankSecret, smtpPasswordFrom, queuePasswordFrom } = values;
+  const secrets = [barcodeKeyFrom, passengerKeyFrom, bankSecret, smtpPasswordFrom, queuePasswordFrom, token];
   warnOfReadableSecrets(env.log, [...secrets, ...secretFilesOf(file?.config, 'services')]);
   if (credentials.listen === undefined && !isLoopback(parseAddress(set.client)?.host ?? ''))
     throw new UsageError(
@@ -143,6 +144,12 @@ async function serveWith(
     credentials.stop();
     tariff?.stop();
   }
+}
+
+/** Returns the passenger secret that `railkv init` or `railkv start` has generated for the cluster of this file, if it exists. */
+function generatedSecretOf(file: ClusterFile | undefined): ServicesValues['defaultSecret'] {
+  const path = file && defaultPassengerSecret(file.places.data);
+  return path !== undefined && existsSync(path) ? { path, origin: 'generated' } : undefined;
 }
 
 /** Reads the cluster file if --config names one. The default file is optional, and is ignored when --cluster is given. */

@@ -44,8 +44,22 @@ describe('the secret for passenger ids', () => {
   };
 
   it('is read from a file beside the cluster file, and must be long', () => {
-    expect(set({}, withSecret('s'.repeat(32))).passengerSecret).toBe('s'.repeat(32));
+    expect(set({}, withSecret('s'.repeat(32))).passengerSecret).toEqual({
+      text: 's'.repeat(32),
+      origin: 'configured',
+    });
     expect(refusal({}, withSecret('short'))).toContain('fewer than 32 characters');
+  });
+
+  it('is the generated one, unless the cluster file or an option names another', () => {
+    const [path, flag] = [join(folder, 'passenger.key'), join(folder, 'flag.key')];
+    writeFileSync(path, 'g'.repeat(32));
+    writeFileSync(flag, 'f'.repeat(32));
+    const defaultSecret = { path, origin: 'generated' } as const;
+    const named = withSecret('s'.repeat(32));
+    expect(set({ defaultSecret }).passengerSecret).toEqual({ text: 'g'.repeat(32), origin: 'generated' });
+    expect(set({ defaultSecret }, named).passengerSecret?.text).toBe('s'.repeat(32));
+    expect(set({ defaultSecret, passengerKeyFrom: flag }, named).passengerSecret?.text).toBe('f'.repeat(32));
   });
 });
 

@@ -12,6 +12,7 @@ import type { NotificationsOptions } from '../../../railway/services/main/make-n
 import type { ProviderSettings } from '../../../railway/services/main/make-providers.js';
 import type { BankSettings } from '../../../railway/services/main/make-services.js';
 import { SERVICE_NAMES, type ServiceName } from '../../../railway/services/main/run-services.js';
+import type { PassengerSecret } from '../../../railway/services/orders/passenger-ids.js';
 import type { ChargebackRule } from '../../../railway/services/payments/chargebacks.js';
 import type { BarcodeSigner } from '../../../rules/orders/barcode.js';
 import { addressProblem } from '../../../server/config/field-schemas.js';
@@ -33,6 +34,9 @@ export interface ServicesValues extends NotificationValues, SoldFares {
   readonly trialFares?: string;
   readonly rules?: string;
   readonly barcodeKeyFrom?: string;
+  readonly passengerKeyFrom?: string;
+  /** The file of the passenger secret that applies if no setting names one. It is not an option. */
+  readonly defaultSecret?: { readonly path: string; readonly origin: PassengerSecret['origin'] } | undefined;
   readonly bank?: string;
   readonly bankSecret?: string;
   readonly console?: true;
@@ -50,7 +54,7 @@ export interface ServicesSettings {
   readonly key: string | undefined;
   readonly tariff: (FareOrigin & { readonly rules: string | undefined }) | undefined;
   readonly barcodes: BarcodeSigner | undefined;
-  readonly passengerSecret: string | undefined;
+  readonly passengerSecret: PassengerSecret | undefined;
   /** The name of the provider that takes new payments. */
   readonly provider: string;
   readonly bank: BankSettings | undefined;
@@ -113,7 +117,7 @@ export function settingsOf(
     // The notification service needs no fares, but finds broken connections by the rules.
     tariff: (fares ?? rules) === undefined ? undefined : { fares: undefined, ...fares, rules },
     barcodes,
-    passengerSecret: only.has('orders') ? passengerSecretOf(section, { env, place }) : undefined,
+    passengerSecret: only.has('orders') ? passengerSecretOf(values, section, { env, place }) : undefined,
     provider,
     bank: charges && hasBank ? bankOf(values, section, place) : undefined,
     providers: charges ? providersOf(section.payments, { env, place }) : {},
@@ -163,16 +167,27 @@ const PASSENGER_SECRET_LENGTH_MIN = 32;
 
 /** @throws UsageError if the secret cannot be read, or is short enough to be guessed from the fingerprint that the cluster stores */
 function passengerSecretOf(
+  { passengerKeyFrom: flag, defaultSecret }: ServicesValues,
   { passengerKeyFrom }: ConfiguredServices,
-  sources: SecretSources,
-): string | undefined {
-  if (passengerKeyFrom === undefined) return undefined;
-  const secret = readSecret(passengerKeyFrom, 'services.passengerKeyFrom', sources);
-  if (secret.length >= PASSENGER_SECRET_LENGTH_MIN) return secret;
-  throw new UsageError(
-    `services.passengerKeyFrom names a secret of fewer than ${PASSENGER_SECRET_LENGTH_MIN} characters`,
-    'create one: openssl rand -hex 32',
-  );
+  { env, ...inFile }: SecretSources,
+): PassengerSecret | undefined {
+  const read = (source: string, setting: string, sources: SecretSources): string => {
+    const text = readSecret(source, setting, sources);
+    if (text.length >= PASSENGER_SECRET_LENGTH_MIN) return text;
+    throw new UsageError(
+      `${setting} names a secret of fewer than ${PASSENGER_SECRET_LENGTH_MIN} characters`,
+      "restore the cluster's secret from your backup; if it never had one, create one: openssl rand -hex 32",
+    );
+  };
+  if (flag !== undefined) return { text: read(flag, '--passenger-key-from', { env }), origin: 'configured' };
+  if (passengerKeyFrom !== undefined)
+    return {
+      text: read(passengerKeyFrom, 'services.passengerKeyFrom', { env, ...inFile }),
+      origin: 'configured',
+    };
+  if (defaultSecret === undefined) return undefined;
+  const { path, origin } = defaultSecret;
+  return { text: read(path, `the default of services.passengerKeyFrom, ${path},`, { env }), origin };
 }
 
 function onlyOf(text: string | undefined): ReadonlySet<ServiceName> {

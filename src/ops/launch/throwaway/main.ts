@@ -2,20 +2,24 @@
  * The process of a throwaway cluster. It runs all nodes itself, so that the program is loaded only once. It sends its parent the seeds
  * or the reason for a failed start, and removes its folder when the parent is gone.
  */
+
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { connect } from '../../../client/index.js';
 import { describe } from '../../../env/describe.js';
+import { PRIVATE_UMASK } from '../../../env/private-files.js';
 import { runNode } from '../../../server/main/run-node.js';
 import { RailNode } from '../../../server/node.js';
 import { readClusterFile } from '../../local-cluster/cluster-file.js';
 import { createNodes } from '../../local-cluster/create-nodes.js';
 import { DEFAULT_CONFIG } from '../../local-cluster/data-directory.js';
+import { providePassengerSecret } from '../../local-cluster/passenger-secret.js';
 import { freePort } from '../../local-cluster/ports.js';
 import { waitUntilReady } from '../../local-cluster/readiness.js';
 import { versionAt } from '../package-root.js';
 
+process.umask(PRIVATE_UMASK);
 const [directory = '', count] = process.argv.slice(2);
 
 /** A single node needs no votes, so its first election need not wait for the usual timeout of one to two seconds. */
@@ -47,6 +51,7 @@ async function start(): Promise<readonly string[]> {
   const { config, places } = file;
   const version = versionAt(import.meta.filename);
   const clusterId = await createNodes(file, version);
+  providePassengerSecret(file);
   await Promise.all(
     ids.map((nodeId) =>
       runNode(

@@ -13,7 +13,7 @@ import { Itineraries } from '../itineraries/itineraries.js';
 import { BuyerOrders } from '../orders/buyer-orders.js';
 import { FareRecorder } from '../orders/fare-recorder.js';
 import { Orders } from '../orders/orders.js';
-import { PassengerIds } from '../orders/passenger-ids.js';
+import { PassengerIds, type PassengerSecret } from '../orders/passenger-ids.js';
 import { PendingErasures } from '../orders/pending-erasures.js';
 import type { Tariff } from '../orders/tariff.js';
 import type { ChargebackRule } from '../payments/chargebacks.js';
@@ -40,11 +40,8 @@ export interface ServicesSettings {
   readonly notifications: NotificationsOptions;
   /** Undefined if tickets get no barcodes. */
   readonly barcodes?: BarcodeSigner | undefined;
-  /**
-   * The secret that the administrator configures. It is part of the key with which passenger ids are derived from document
-   * numbers.
-   */
-  readonly passengerSecret?: string | undefined;
+  /** The part of the passenger key that the cluster does not store. */
+  readonly passengerSecret?: PassengerSecret | undefined;
 }
 
 export interface BankSettings {
@@ -104,7 +101,7 @@ export function factoriesOf({
           new WebhookAddresses(notifications.webhookNetworks),
           railwayLanguage(railkv.tickets),
         ),
-        passengerIds: new PassengerIds(railkv.kv, env.random, passengerSecret),
+        passengerIds: new PassengerIds(railkv, env, passengerSecret),
         barcodes,
         sendsMail: notifications.mail !== undefined,
         tariff: tariff ?? fail('the order service needs fares'),

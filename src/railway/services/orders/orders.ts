@@ -68,7 +68,7 @@ export interface OrdersOptions {
   readonly payments: Pick<PaymentsService, 'begin' | 'look'> & ChecksPrices & TakesOrders;
   readonly rooms: Rooms;
   readonly contacts: Pick<Contacts, 'get' | 'set'>;
-  readonly passengerIds: Pick<PassengerIds, 'of' | 'faults'>;
+  readonly passengerIds: Pick<PassengerIds, 'of' | 'faults' | 'start' | 'stop'>;
   /** Whether the services have a mail server. */
   readonly sendsMail: boolean;
   /** Signs the barcodes of tickets. Without it, tickets have none. */
@@ -128,13 +128,14 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
     this.#refunds = new Refunds(railkv, this.#listed, clock);
   }
 
-  /** Starts checking the fares against the timetable. Requests are served without it too. */
+  /** Starts checking the fares and the passenger key. Requests are served without it too. */
   start(): void {
     this.#fareWatch.start();
+    this.options.passengerIds.start();
   }
 
   async stop(): Promise<void> {
-    await Promise.all([this.#fareWatch.stop(), this.#admission.drain()]);
+    await Promise.all([this.#fareWatch.stop(), this.options.passengerIds.stop(), this.#admission.drain()]);
   }
 
   metrics(): readonly MetricSample[] {

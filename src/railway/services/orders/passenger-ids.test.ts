@@ -1,45 +1,161 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { type Clock, silentLogger } from '../../../env/env.js';
 import { seededRandom } from '../../../env/seeded-random.js';
-import { PASSENGER_KEY, PassengerIds } from './passenger-ids.js';
+import { LEVEL_OF } from '../../../proto/versions.js';
+import { PassengerKey } from '../../../rules/orders/passenger-document.js';
+import { PASSENGER_KEY } from '../../../rules/orders/passenger-key-record.js';
+import { PassengerIds, type PassengerKeyStore, type PassengerSecret } from './passenger-ids.js';
 import { memoryKv } from './testing/memory-kv.js';
+
+const DOCUMENT = 'E12345678';
+const SALT = 'the-salt-of-a-cluster-of-0.9';
+const OLD_KEY = new PassengerKey(SALT, '');
+const OLD_RECORD = JSON.stringify({ salt: SALT, fingerprint: OLD_KEY.fingerprint });
+const OLD_ID = OLD_KEY.idOf(DOCUMENT);
+const REFUSED = { reason: 'SERVICES_AWAY' };
+
+/** Its pauses last a millisecond. */
+const clock = {
+  after(_ms: number, then: () => void) {
+    const timer = setTimeout(then, 1);
+    return { cancel: () => clearTimeout(timer) };
+  },
+} as Clock;
+
+/** A cluster in which node n1 lags behind group 0, and n3 is down. */
+function clusterAt(level: number, record?: string) {
+  const kv = memoryKv(new Map(record === undefined ? [] : [[PASSENGER_KEY, Buffer.from(record)]]));
+  const state = { level, seed: 0 };
+  const cluster = {
+    describe: async () => ({ nodes: ['n1', 'n2', 'n3'].map((nodeId) => ({ nodeId })) }),
+    nodeStatus: async (node: string) =>
+      node === 'n3'
+        ? await Promise.reject(new Error('down'))
+        : { clusterLevel: node === 'n1' ? 1 : state.level },
+  } as unknown as PassengerKeyStore['cluster'];
+  function service(text?: string, origin: PassengerSecret['origin'] = 'configured'): PassengerIds {
+    const env = { clock, random: seededRandom(++state.seed), log: silentLogger };
+    const ids = new PassengerIds({ kv, cluster }, env, text === undefined ? undefined : { text, origin });
+    onTestFinished(() => ids.stop());
+    return ids;
+  }
+  return { kv, state, service, stored: () => String(kv.keys.get(PASSENGER_KEY)) };
+}
+const [HELD, PRESENT] = [LEVEL_OF.passengerSecret - 1, LEVEL_OF.passengerSecret];
+const idFrom = async (ids: PassengerIds, typed = DOCUMENT) => (await ids.of([typed], {}))[0];
 
 describe('the passenger ids of order services', () => {
   it('are equal in two processes that create the key concurrently, and neither stores a number or the secret', async () => {
-    const kv = memoryKv();
+    const { kv, service, stored } = clusterAt(PRESENT);
     const [one, other] = await Promise.all(
-      ['E12345678', 'e 1234 5678'].map((typed, seed) =>
-        new PassengerIds(kv, seededRandom(seed + 1), 'hidden').of([typed], {}),
-      ),
+      [DOCUMENT, 'e 1234 5678'].map((typed) => idFrom(service('hidden'), typed)),
     );
     expect(one).toEqual(other);
     expect([...kv.keys.keys()]).toEqual([PASSENGER_KEY]);
-    expect(String(kv.keys.get(PASSENGER_KEY))).not.toMatch(/E12345678|hidden/);
+    expect(stored()).not.toMatch(/E12345678|hidden/);
   });
 
-  it('are refused by a process with another secret, until the operator deletes the recorded key', async () => {
-    const kv = memoryKv();
-    await new PassengerIds(kv, seededRandom(1)).of(['E12345678'], {});
-    const changed = new PassengerIds(kv, seededRandom(2), 'new');
-    await expect(changed.of(['E12345678'], {})).rejects.toMatchObject({ reason: 'SERVICES_AWAY' });
-    expect(changed.faults()).toMatchObject([{ kind: 'passenger-key-differs' }]);
-    await kv.delete(PASSENGER_KEY);
-    expect(await changed.of(['E12345678'], {})).toHaveLength(1);
-    expect(changed.faults()).toEqual([]);
-  });
+  it.each(['new', undefined])(
+    'are refused with the secret %s in place of the right one, until the key is deleted',
+    async (text) => {
+      const { kv, service } = clusterAt(PRESENT);
+      await idFrom(service('old'));
+      const changed = service(text);
+      await expect(idFrom(changed)).rejects.toMatchObject(REFUSED);
+      expect(changed.faults()).toMatchObject([{ kind: 'passenger-key-differs' }]);
+      await kv.delete(PASSENGER_KEY);
+      const fresh = service('new');
+      expect(await idFrom(fresh)).toMatch(/^5678~/);
+      expect(fresh.faults()).toEqual([]);
+    },
+  );
 
-  it('are refused if the recorded key is corrupt, which is not overwritten', async () => {
-    const kv = memoryKv();
-    await kv.put(PASSENGER_KEY, 'oops');
-    await expect(new PassengerIds(kv, seededRandom(1)).of(['E12345678'], {})).rejects.toThrow(PASSENGER_KEY);
-    expect(String(kv.keys.get(PASSENGER_KEY))).toBe('oops');
-  });
+  it.each(['oops', '{"wrappedSalt":"AAAA","fingerprint":"0"}'])(
+    'are refused if the record is %s, which is not overwritten',
+    async (record) => {
+      const { service, stored } = clusterAt(PRESENT, record);
+      await expect(idFrom(service('secret'))).rejects.toThrow(PASSENGER_KEY);
+      expect(stored()).toBe(record);
+    },
+  );
 
   it('need one to five valid numbers, and an error names the position but not the number', async () => {
-    const ids = new PassengerIds(memoryKv(), seededRandom(1));
+    const ids = clusterAt(PRESENT).service('secret');
     for (const count of [0, 6])
-      await expect(ids.of(Array<string>(count).fill('E12345678'), {})).rejects.toThrow('send 1 to 5');
-    const invalid = ids.of(['E12345678', 'E8765432!'], {});
+      await expect(ids.of(Array<string>(count).fill(DOCUMENT), {})).rejects.toThrow('send 1 to 5');
+    const invalid = ids.of([DOCUMENT, 'E8765432!'], {});
     await expect(invalid).rejects.toMatchObject({ reason: 'INVALID_REQUEST', metadata: { index: '1' } });
     await expect(invalid).rejects.not.toThrow('8765432');
+  });
+});
+
+describe('a cluster without a passenger key', () => {
+  it('gets none from a service without a secret', async () => {
+    const { kv, service } = clusterAt(PRESENT);
+    const ids = service();
+    await expect(idFrom(ids)).rejects.toThrow('services.passengerKeyFrom');
+    expect(ids.faults()).toMatchObject([{ kind: 'passenger-secret-missing' }]);
+    expect(kv.keys.size).toBe(0);
+  });
+
+  it.each([
+    [undefined, 'configured', ''],
+    ['secret', 'generated', ''],
+    ['secret', 'configured', 'secret'],
+  ] as const)(
+    'gets the key that 0.9 can read while its level is held: %s, %s',
+    async (text, origin, secretOfOld) => {
+      const { service, stored } = clusterAt(HELD);
+      const id = await idFrom(service(text, origin));
+      const { salt } = JSON.parse(stored()) as { salt: string };
+      const key = new PassengerKey(salt, secretOfOld);
+      expect([id, stored()]).toEqual([
+        key.idOf(DOCUMENT),
+        JSON.stringify({ salt, fingerprint: key.fingerprint }),
+      ]);
+    },
+  );
+});
+
+describe('a cluster whose passenger key has no secret', () => {
+  it.each([undefined, 'of a trial'])(
+    'keeps its ids and reports the fault, if the secret is %s',
+    async (text) => {
+      const { service, stored } = clusterAt(PRESENT, OLD_RECORD);
+      const ids = service(text, 'sandbox');
+      expect([await idFrom(ids), stored()]).toEqual([OLD_ID, OLD_RECORD]);
+      expect(ids.faults()).toMatchObject([{ kind: 'passenger-secret-missing' }]);
+    },
+  );
+
+  it('gets the secret once its level has risen, without a request, and keeps every id', async () => {
+    const { service, stored, state } = clusterAt(HELD, OLD_RECORD);
+    const ids = service('secret', 'generated');
+    ids.start();
+    await vi.waitFor(() => expect(ids.faults()[0]?.next).toContain('railkv level release'));
+    expect([await idFrom(ids), stored()]).toEqual([OLD_ID, OLD_RECORD]);
+    state.level = PRESENT;
+    await vi.waitFor(() => expect(ids.faults()).toEqual([]));
+    expect(stored()).not.toMatch(/the-salt|"salt"/);
+    expect(await idFrom(service('secret'))).toBe(OLD_ID);
+    for (const text of [undefined, 'another'])
+      await expect(idFrom(service(text))).rejects.toMatchObject(REFUSED);
+  });
+
+  it('keeps selling through a process that has yet to be restarted with the secret', async () => {
+    const { service } = clusterAt(PRESENT, OLD_RECORD);
+    const waiting = service();
+    waiting.start();
+    await vi.waitFor(() => expect(waiting.faults()).toMatchObject([{ kind: 'passenger-secret-missing' }]));
+    await idFrom(service('secret'));
+    await vi.waitFor(() => expect(waiting.faults()).toMatchObject([{ kind: 'passenger-key-differs' }]));
+    expect(await idFrom(waiting)).toBe(OLD_ID);
+  });
+
+  it('takes one of two secrets that arrive concurrently, and the process with the other reports that', async () => {
+    const { service } = clusterAt(PRESENT, OLD_RECORD);
+    const both = [service('one'), service('other')];
+    expect(await Promise.all(both.map((ids) => idFrom(ids)))).toEqual([OLD_ID, OLD_ID]);
+    expect(both.flatMap((ids) => ids.faults())).toMatchObject([{ kind: 'passenger-key-differs' }]);
   });
 });

@@ -1,43 +1,108 @@
 /**
- * Turns document numbers into passenger ids for all sales channels. The key has two parts. The first service that needs it stores a
- * random salt in the plain key `railkv/passenger-key`, so no configuration is required. The operator can add a secret that the cluster
- * never stores, so that a disk or a backup is not enough to test guessed numbers.
+ * Turns document numbers into passenger ids for all sales channels. The key has two parts: a random salt, which the first service that
+ * needs it stores in the cluster, and a secret that the cluster never stores, so that a disk or a backup is not enough to test guessed numbers.
+ *
+ * If the cluster began its key without a secret, the first service that has one wraps the salt with it, once the cluster level allows that.
  */
 
-import { z } from 'zod';
-import type { CallOptions, KvApi } from '../../../client/index.js';
-import type { Random } from '../../../env/env.js';
-import { parseJson } from '../../../env/json.js';
+import type { CallOptions, RailkvClient } from '../../../client/index.js';
+import { describe } from '../../../env/describe.js';
+import type { Env } from '../../../env/env.js';
+import { PeriodicTask } from '../../../env/periodic-task.js';
 import { RailkvError } from '../../../proto/errors.js';
-import { serviceKey } from '../../../rules/cluster/service-records.js';
+import { LEVEL_OF } from '../../../proto/versions.js';
 import { PASSENGERS_MAX } from '../../../rules/orders/passenger-choices.js';
-import { DOCUMENT_SHAPE, normalizeDocument, PassengerKey } from '../../../rules/orders/passenger-document.js';
-import type { Fault } from '../services.js';
+import {
+  DOCUMENT_SHAPE,
+  normalizeDocument,
+  type PassengerKey,
+} from '../../../rules/orders/passenger-document.js';
+import {
+  lacksSecret,
+  newKeyRecord,
+  openKeyRecord,
+  PASSENGER_KEY,
+  wrapKeyRecord,
+} from '../../../rules/orders/passenger-key-record.js';
+import type { Fault, HasFaults, Worker } from '../services.js';
 
-export const PASSENGER_KEY = serviceKey('passenger-key');
 const SALT_BYTES = 32;
+const POLL_MS = 3_000;
+const LEVEL_TIMEOUT_MS = 2_000;
 
-const storedSchema = z.object({ salt: z.string().min(1), fingerprint: z.string() });
+export interface PassengerSecret {
+  readonly text: string;
+  /**
+   * - `configured`: a setting names it.
+   * - `generated`: it lies beside the cluster's data. Release 0.9 does not look there, so it is not used while the cluster can return to 0.9.
+   * - `sandbox`: it belongs to a trial that does not know the cluster's folder, so it must never wrap an existing key.
+   */
+  readonly origin: 'configured' | 'generated' | 'sandbox';
+}
 
-const MISMATCH: Fault = {
-  kind: 'passenger-key-differs',
-  cause: `the passenger key of this order service differs from the one recorded in ${PASSENGER_KEY}, so it accepts no document numbers`,
-  next: 'give every order service the same services.passengerKeyFrom as before (docs/orders.md, "The passenger key")',
-};
+const GUIDE = '(docs/orders.md, "The passenger key")';
+const ADD_SECRET = `create a secret with openssl rand -hex 32, name its file as services.passengerKeyFrom, and restart every order service with it; railkv start does this itself ${GUIDE}`;
+const EXPOSED =
+  'the passenger key has no secret, so the reader of a snapshot or a disk can test guessed document numbers';
 
-export class PassengerIds {
-  /** The key never changes, so it is read once. */
+const FAULTS = {
+  differs: {
+    kind: 'passenger-key-differs',
+    cause: `this order service lacks the secret of the passenger key in ${PASSENGER_KEY}, so it cannot load the key, which it needs for document numbers`,
+    next: `set services.passengerKeyFrom to the cluster's secret, which railkv init and start keep as certs/passenger.key beside the data directory ${GUIDE}`,
+  },
+  notBegun: {
+    kind: 'passenger-secret-missing',
+    cause: 'this order service has no passenger secret, which it needs for document numbers',
+    next: ADD_SECRET,
+  },
+  exposed: { kind: 'passenger-secret-missing', cause: EXPOSED, next: ADD_SECRET },
+  awaitsLevel: {
+    kind: 'passenger-secret-missing',
+    cause: EXPOSED,
+    next: `finish the upgrade, and run railkv level release if the level is held: the services apply their secret at cluster level ${LEVEL_OF.passengerSecret}`,
+  },
+} as const satisfies Record<string, Fault>;
+
+export interface PassengerKeyStore {
+  readonly kv: Pick<RailkvClient['kv'], 'get' | 'compareAndSet'>;
+  readonly cluster: Pick<RailkvClient['cluster'], 'describe' | 'nodeStatus'>;
+}
+
+export class PassengerIds implements HasFaults, Worker {
+  /** The key never changes, so a process keeps it, even if another process wraps the record with a secret that this one lacks. */
   #key: PassengerKey | undefined;
-  #differs = false;
+  #fault: Fault | undefined;
+  /** Loads the key before the first request, and then polls for as long as there is a fault. */
+  readonly #poller: PeriodicTask;
+  #isStarted = false;
 
-  /** @param secret The content of `services.passengerKeyFrom`, or empty. */
   constructor(
-    private readonly kv: Pick<KvApi, 'get' | 'compareAndSet'>,
-    private readonly random: Random,
-    private readonly secret = '',
-  ) {}
+    private readonly railkv: PassengerKeyStore,
+    private readonly env: Pick<Env, 'clock' | 'random' | 'log'>,
+    private readonly secret?: PassengerSecret,
+  ) {
+    this.#poller = new PeriodicTask(env.clock, POLL_MS, async () => {
+      try {
+        await this.#load(await this.#read({}), {});
+        if (this.#fault === undefined) this.#poller.stop();
+      } catch (error) {
+        env.log.info({ error: describe(error) }, 'passenger key could not be read, will retry');
+      }
+    });
+  }
 
-  /** @throws RailkvError INVALID_REQUEST, whose message never quotes a number, or SERVICES_AWAY if this process has the wrong secret. */
+  start(): void {
+    this.#isStarted = true;
+    this.#poller.start({ immediately: true });
+  }
+
+  async stop(): Promise<void> {
+    this.#isStarted = false;
+    this.#poller.stop();
+  }
+
+  /** @throws RailkvError INVALID_REQUEST, whose message never quotes a number, or SERVICES_AWAY if this process lacks the right secret. */
   async of(documents: readonly string[], call: CallOptions): Promise<string[]> {
     if (documents.length === 0 || documents.length > PASSENGERS_MAX)
       throw new RailkvError(
@@ -46,44 +111,73 @@ export class PassengerIds {
         { metadata: { field: 'documents' } },
       );
     const canonical = documents.map((text, index) => normalizeDocument(text) ?? rejectDocument(index));
-    const key = this.#key ?? (await this.#load(call));
+    const key = this.#key ?? (await this.#requireKey(call));
     return canonical.map((document) => key.idOf(document));
   }
 
   faults(): readonly Fault[] {
-    return this.#differs ? [MISMATCH] : [];
+    return this.#fault === undefined ? [] : [this.#fault];
+  }
+
+  /** A key from another secret is refused, because it would give a document a second id, and its holder a second ticket for one run. */
+  async #requireKey(call: CallOptions): Promise<PassengerKey> {
+    await this.#load((await this.#read(call)) ?? (await this.#begin(call)), call);
+    if (this.#fault !== undefined && this.#isStarted) this.#poller.start();
+    if (this.#key !== undefined) return this.#key;
+    const { cause, next } = this.#fault ?? FAULTS.notBegun;
+    throw new RailkvError('SERVICES_AWAY', `${cause}: ${next}`);
+  }
+
+  async #read(call: CallOptions): Promise<Uint8Array | undefined> {
+    return (await this.railkv.kv.get(PASSENGER_KEY, { ...call, read: 'linearizable' }))?.value;
+  }
+
+  /** Takes the key from the record, gives the record a secret if it lacks one, and notes the fault that remains. */
+  async #load(record: Uint8Array | undefined, call: CallOptions): Promise<void> {
+    const { secret } = this;
+    if (record === undefined) {
+      this.#fault = secret === undefined ? FAULTS.notBegun : undefined;
+      return;
+    }
+    const key = openKeyRecord(record, secret?.text ?? '');
+    this.#key = key ?? this.#key;
+    if (key === undefined) this.#fault = FAULTS.differs;
+    else if (!lacksSecret(record)) this.#fault = undefined;
+    else if (secret === undefined || secret.origin === 'sandbox') this.#fault = FAULTS.exposed;
+    else if (await this.#isBelowLevel()) this.#fault = FAULTS.awaitsLevel;
+    else {
+      const value = wrapKeyRecord(record, secret.text);
+      const result = await this.railkv.kv.compareAndSet(PASSENGER_KEY, { expected: record, value }, call);
+      if (result.swapped) this.env.log.info({}, 'passenger key protected with the secret');
+      await this.#load(result.swapped ? value : result.value, call);
+    }
   }
 
   /**
-   * Loads the key. It fails if this process has a different secret than the process that stored the salt. A different secret
-   * would give the same document another id, so that its holder could buy a second ticket for one run.
+   * Stores a new salt, unless another service was first. A cluster that can still return to 0.9 gets the key that 0.9 would have begun.
+   * @returns the stored record, or undefined if the key needs a secret that this process lacks
    */
-  async #load(call: CallOptions): Promise<PassengerKey> {
-    const stored = parse(
-      (await this.kv.get(PASSENGER_KEY, { ...call, read: 'linearizable' }))?.value ??
-        (await this.#create(call)),
-    );
-    const key = stored && new PassengerKey(stored.salt, this.secret);
-    this.#differs = key === undefined || key.fingerprint !== stored?.fingerprint;
-    if (key === undefined || this.#differs)
-      throw new RailkvError('SERVICES_AWAY', `${MISMATCH.cause}: ${MISMATCH.next}`);
-    this.#key = key;
-    return key;
-  }
-
-  /** Stores a new salt, unless another service was first. Returns the stored value. */
-  async #create(call: CallOptions): Promise<Uint8Array | undefined> {
-    const bytes = Array.from({ length: SALT_BYTES }, () => Math.floor(this.random.next() * 256));
-    const salt = Buffer.from(bytes).toString('base64url');
-    const { fingerprint } = new PassengerKey(salt, this.secret);
-    const value = Buffer.from(JSON.stringify({ salt, fingerprint }));
-    const result = await this.kv.compareAndSet(PASSENGER_KEY, { expected: null, value }, call);
+  async #begin(call: CallOptions): Promise<Uint8Array | undefined> {
+    const isWithoutSecret = this.secret?.origin !== 'configured' && (await this.#isBelowLevel());
+    const secret = isWithoutSecret ? '' : this.secret?.text;
+    if (secret === undefined) return undefined;
+    const bytes = Array.from({ length: SALT_BYTES }, () => Math.floor(this.env.random.next() * 256));
+    const value = newKeyRecord(Buffer.from(bytes).toString('base64url'), secret);
+    const result = await this.railkv.kv.compareAndSet(PASSENGER_KEY, { expected: null, value }, call);
     return result.swapped ? value : result.value;
   }
-}
 
-function parse(value: Uint8Array | undefined): z.output<typeof storedSchema> | undefined {
-  return storedSchema.safeParse(parseJson(value)).data;
+  /** Asks every node, because one that lags behind group 0 reports an older level. @throws RailkvError if no node responds */
+  async #isBelowLevel(): Promise<boolean> {
+    const { cluster } = this.railkv;
+    const call = { timeoutMs: LEVEL_TIMEOUT_MS };
+    const { nodes } = await cluster.describe(call);
+    const asked = await Promise.allSettled(nodes.map(({ nodeId }) => cluster.nodeStatus(nodeId, call)));
+    const levels = asked.flatMap((each) => (each.status === 'fulfilled' ? each.value.clusterLevel : []));
+    if (levels.length === 0)
+      throw new RailkvError('SERVER_BUSY', 'no node has reported the cluster level: try again');
+    return Math.max(...levels) < LEVEL_OF.passengerSecret;
+  }
 }
 
 function rejectDocument(index: number): never {
