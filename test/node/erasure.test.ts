@@ -1,10 +1,12 @@
 /** Tests the erasure of a buyer on three whole nodes: the keys, the check for unsettled orders, and the Raft logs. */
+
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { RailkvError } from '../../src/proto/errors.js';
 import type { pb } from '../../src/proto/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import { LEVEL_OF, VERSIONS, type Versions } from '../../src/proto/versions.js';
 import { lossNotices } from '../../src/railway/services/loss-notices.js';
+import { pruneBuyerLists } from '../../src/railway/services/orders/list-pruning.js';
 import { DifferenceBook } from '../../src/railway/services/payments/difference-book.js';
 import { LOG_KEPT_MS_MAX } from '../../src/rules/retention.js';
 import type { Cluster } from '../sim/cluster.js';
@@ -16,6 +18,7 @@ const OPERATOR = { id: 'dora', role: 'operator' } as const;
 const RUN = { train: 'G1', date: '2026-12-02' };
 const JOURNEY = { from: 'VNP', to: 'AOH', date: RUN.date };
 const KEYS_GROUP = 1;
+const ERASED_PAGE = 'railkv/orders/alice/0';
 const HOUR = 3_600_000;
 
 let cluster: Cluster;
@@ -82,7 +85,7 @@ describe('erasing a buyer', () => {
       lastRunDate: '2026-12-02',
       unsettled: [],
     });
-    expect(await keys()).toEqual(['railkv/contact/alice/1', 'railkv/orders/alice/1/0']);
+    expect(await keys()).toEqual(['railkv/contact/alice/1', ERASED_PAGE, 'railkv/orders/alice/1/0']);
     expect(await erase()).toMatchObject({ hadContact: false, listedOrders: 0 });
     await expect(erase({ buyer: '' })).rejects.toMatchObject({ reason: 'INVALID_REQUEST' });
   });
@@ -104,7 +107,29 @@ describe('erasing a buyer', () => {
     await cluster.run(1_000);
     expect(await causes()).toEqual(['notification']);
     expect(await erase({ force: true })).toMatchObject({ hadContact: true, unsettledOrders: 1 });
+    expect(await keys()).toEqual([ERASED_PAGE]);
+    await passHours(1);
     expect(await keys()).toEqual([]);
+  });
+
+  it('is not undone by a delayed duplicate of the first write of the list, and lets the buyer return', async () => {
+    await start();
+    const { kv } = shop.railkv;
+    const listed = async () =>
+      (await shop.finish(shop.orders.list(ALICE, {}, shop.byMs))).orders?.map(
+        ({ order }) => order?.reference,
+      );
+    const swaps = vi.spyOn(kv, 'compareAndSet');
+    await place('k1');
+    const [key, firstWrite] = swaps.mock.calls.find(([each]) => each === ERASED_PAGE)!;
+    await erase({ force: true });
+    await shop.finish(pruneBuyerLists(shop.railkv, { before: '2026-01-01', nowMs: 0, call: {} }));
+    expect(await shop.finish(kv.compareAndSet(key, firstWrite))).toMatchObject({ swapped: false });
+    expect(await listed()).toEqual([]);
+    const reference = (await shop.finish(shop.place('k2', { passengers: [{ passengerId: 'other' }] }))).order
+      ?.reference;
+    await passHours(1);
+    expect(await listed()).toEqual([reference]);
   });
 
   it('waits for the refund and the notice of an order that the store has lost, and deletes the notice', async () => {
@@ -119,7 +144,7 @@ describe('erasing a buyer', () => {
     await shop.finish(notices.put('p2', { ...notice, buyer: 'bob' }));
     expect(await causes()).toEqual(['notification']);
     await erase({ force: true });
-    expect(await keys()).toEqual(['railkv/notices/p2']);
+    expect(await keys()).toEqual(['railkv/notices/p2', ERASED_PAGE]);
   });
 
   it('empties the logs of leaders and followers within the promised time, and a node that was down catches up', async () => {

@@ -7,6 +7,7 @@
  * who orders or sets a contact at the same time gets a new list or contact.
  */
 
+import { NOT_AFTER_MS_MAX } from '../../../client/delivery/command.js';
 import type { CallOptions, Order, RailkvClient } from '../../../client/index.js';
 import type { Clock } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
@@ -21,7 +22,7 @@ import { plural } from '../../../text/format.js';
 import { contactKey } from '../contacts.js';
 import { lossNotices } from '../loss-notices.js';
 import { DifferenceBook } from '../payments/difference-book.js';
-import { decodePage, pagesAround, parsePageKey } from './list-page.js';
+import { decodePage, encodeErasedPage, pageKey, pagesAround, parsePageKey } from './list-page.js';
 import { finishStep, operationCall } from './operation-call.js';
 import { decodeSavedPassengers, savedPassengersKey } from './saved-passengers.js';
 
@@ -29,6 +30,8 @@ import { decodeSavedPassengers, savedPassengersKey } from './saved-passengers.js
 const TASKS_MAX = 1_000;
 /** The number of unsettled orders that a response names. */
 const NAMED_MAX = 100;
+/** It exceeds the lifetime of a command by a margin for the clocks. */
+const ERASED_PAGE_MS = NOT_AFTER_MS_MAX + 60_000;
 
 export interface ErasureParts {
   readonly railkv: Pick<RailkvClient, 'kv' | 'ledger'>;
@@ -75,6 +78,7 @@ export async function eraseBuyer(
     for (const [name, rule] of Object.entries(SERVICE_RECORDS))
       for (const key of await finish(() => keysOf(kv, SERVICE_KEYS.from + name, rule, buyer, {})))
         await finish(() => kv.delete(key));
+    await finish(() => eraseFirstPage(parts, buyer));
   }
   const references = new Set([...pages.values()].flat());
   const dates = [...references].map((reference) => parseOrderReference(reference)?.date ?? '');
@@ -88,7 +92,18 @@ export async function eraseBuyer(
   };
 }
 
-/** Returns the buyer's keys below a prefix, in the order in which they must be deleted. */
+/** Replaces page 0 with an empty one, which expires once every write that was sent before the erasure has expired. */
+async function eraseFirstPage({ railkv: { kv }, clock }: ErasureParts, buyer: string): Promise<void> {
+  const key = pageKey(buyer, 0);
+  try {
+    await kv.put(key, encodeErasedPage(clock.wallMs()), { ttlMs: ERASED_PAGE_MS });
+  } catch (error) {
+    if (!(error instanceof RailkvError) || error.reason !== 'VERSION_TOO_OLD') throw error;
+    await kv.delete(key); // At a cluster level without TTLs, request records stop the duplicates.
+  }
+}
+
+/** Returns the buyer's keys below a prefix that are deleted. */
 async function keysOf(
   kv: RailkvClient['kv'],
   prefix: string,
@@ -116,8 +131,11 @@ async function keysOf(
     case 'name and id':
       return await scan(`${prefix}${buyer} `, () => true);
     case 'pages':
-      // Page 0 is last, because it records which other pages exist.
-      return (await scan(`${prefix}${buyer}/`, (key) => parsePageKey(key)?.buyer === buyer)).reverse();
+      // Page 0 is left for `eraseFirstPage`, because it records which other pages exist.
+      return await scan(
+        `${prefix}${buyer}/`,
+        (key) => parsePageKey(key)?.buyer === buyer && key !== pageKey(buyer, 0),
+      );
     case 'field':
       return await scan(
         prefix,

@@ -10,7 +10,7 @@
  */
 
 import { z } from 'zod';
-import { parseJson } from '../../../env/json.js';
+import { field, parseJson } from '../../../env/json.js';
 import { serviceKey } from '../../../rules/cluster/service-records.js';
 
 export const PAGE_ORDERS = 50;
@@ -66,6 +66,14 @@ export type ListedOrder = PageContent['orders'][number];
 export type FreeRefund = PageContent['free'][number];
 
 export const EMPTY_PAGE: PageContent = { full: 0, deleted: 0, orders: [], open: [], droppedMs: [], free: [] };
+
+/**
+ * The empty page 0 that an erasure leaves for a while. A write of a list has no request record, so a delayed duplicate of the first
+ * one would find the key absent again, and recreate the list. The time makes each such page differ from an earlier one.
+ */
+export const encodeErasedPage = (erasedMs: number): string => JSON.stringify({ orders: [], erasedMs });
+
+export const isErasedPage = (value: Uint8Array): boolean => field(parseJson(value), 'erasedMs') !== undefined;
 
 /** Returns undefined if the value is not a valid page. */
 export function decodePage(value: Uint8Array): PageContent | undefined {

@@ -13,6 +13,7 @@ import {
   decodePage,
   encodePage,
   FREE_KEPT_MS,
+  isErasedPage,
   type ListedOrder,
   NEWEST_ORDERS_MAX,
   type PageContent,
@@ -76,7 +77,7 @@ class Pass {
   async prune(key: string, value: Uint8Array): Promise<void> {
     const at = parsePageKey(key);
     const page = decodePage(value);
-    if (at === undefined || page === undefined) return;
+    if (at === undefined || page === undefined || isErasedPage(value)) return;
     if (at.page === 0) await this.#pruneNewest(at.buyer, value, page);
     else await this.#pruneArchived(key, value, page);
   }
