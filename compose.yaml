@@ -1,8 +1,8 @@
 # A trial of railkv on one machine: three nodes, the services, a sandbox bank and the gateway, with a sample timetable on sale.
-#   docker compose up
+#   sh deploy/trial/name.sh && docker compose up
 # docs/containers.md has the next steps. This is no production set-up, because the containers share one disk and can read each
 # other's keys, and because the bank takes no real money. For production, follow docs/deploy.md.
-name: railkv
+name: '${COMPOSE_PROJECT_NAME:?run sh deploy/trial/name.sh once, which gives the trial of this checkout a name of its own}'
 
 x-container: &container
   image: railkv

@@ -1,6 +1,6 @@
-/** Runs the entry point of the container image with a stand-in for `railkv` that prints its arguments. */
+/** Runs the entry point of the container image with a stand-in for `railkv` that prints its arguments, and names trials. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -21,4 +21,23 @@ it.each([
     ...(args.length > 0 ? args : instruction('CMD')),
   ];
   expect(execFileSync(program, rest, { env: { PATH: folder, NODE: 'n2' }, encoding: 'utf8' })).toBe(expected);
+});
+
+it('gives the trials of two checkouts with one folder name different project names, and keeps an existing name', () => {
+  const nameIn = (checkout: string): string =>
+    execFileSync('sh', [join(checkout, 'deploy/trial/name.sh')], { encoding: 'utf8' }).trim();
+  const [one = '', other = '', old = ''] = ['N3=n5', '', 'COMPOSE_PROJECT_NAME=railkv\n'].map((settings) => {
+    const checkout = join(mkdtempSync(join(tmpdir(), 'railkv-checkout-')), 'railkv');
+    cpSync(new URL('../deploy/trial', import.meta.url), join(checkout, 'deploy/trial'), { recursive: true });
+    if (settings !== '') writeFileSync(join(checkout, '.env'), settings);
+    return checkout;
+  });
+  const name = nameIn(one);
+  expect(name).toMatch(/^railkv-[0-9a-f]{8}$/);
+  expect([nameIn(one), nameIn(old)]).toEqual([name, 'railkv']);
+  expect(nameIn(other)).not.toBe(name);
+  expect(readFileSync(join(one, '.env'), 'utf8')).toBe(`N3=n5\nCOMPOSE_PROJECT_NAME=${name}\n`);
+  expect(readFileSync(new URL('../compose.yaml', import.meta.url), 'utf8')).toMatch(
+    /^name: '\$\{COMPOSE_PROJECT_NAME:\?/m,
+  );
 });

@@ -32,7 +32,7 @@ async function runPart(reader: Reader, part: (reader: Reader, step: Step) => Pro
   } finally {
     await reader.run(`(${CONTAINERS}) | xargs -r podman rm --force --depend --volumes --time 0
       (${VOLUMES}) | xargs -r podman volume rm
-      podman network rm --force railkv railkv_default; rm -rf .env trial-certs`);
+      podman network rm --force railkv "$(sh deploy/trial/name.sh)_default"; rm -rf .env trial-certs`);
   }
 }
 

@@ -10,6 +10,7 @@ import type { Step } from '../step.js';
 import { Buyers, connectFromHost, payInBrowser } from './buyers.js';
 import { blocksOf, IMAGE, type Reader } from './reader.js';
 
+const NAME = 'sh deploy/trial/name.sh';
 const ADMIN = 'docker compose exec admin railkv';
 const CONTAINERS = '$(docker compose ps --quiet)';
 
@@ -37,9 +38,9 @@ async function compose(reader: Reader, step: Step): Promise<void> {
 
   await step('a first start that is killed four times', async () => {
     for (const seconds of [0, 1, 3, 6])
-      await reader.run(`docker compose up -d; sleep ${seconds}; docker compose kill`);
+      await reader.run(`${NAME}; docker compose up -d; sleep ${seconds}; docker compose kill`);
   });
-  const terminal = reader.start(blocksOf('Start the trial')[0]!);
+  const terminal = reader.start(blocksOf('Start the trial')[0]!.trim().split('\n').at(-1)!);
   await step('the start', () => eventually('the links', () => terminal.output().includes('Console:')));
   await step('a paid ticket in the shop', () => payInBrowser(terminal.output()));
   await step('Ctrl-C', async () => {
@@ -123,7 +124,7 @@ async function compose(reader: Reader, step: Step): Promise<void> {
     await eventually('the refusal', async () =>
       /NODE_DIRECTORY_MISSING.*decommission n3 --lost/s.test(await log()),
     );
-    assert.equal(await reader.run('podman run --rm -v railkv_n3:/n3 --entrypoint ls railkv /n3'), '');
+    assert.equal(await reader.run(`podman run --rm -v "$(${NAME})_n3:/n3" --entrypoint ls railkv /n3`), '');
     await eventually('n3 to be unresponsive', async () =>
       (await nodes()).some(({ nodeId, health }) => nodeId === 'n3' && health !== 'up'),
     );
@@ -138,13 +139,13 @@ async function compose(reader: Reader, step: Step): Promise<void> {
   });
   await step('deleting the trial', async () => {
     await reader.follow('Delete the trial');
-    assert.doesNotMatch(await reader.run('podman volume ls --quiet'), /railkv_/);
+    assert.doesNotMatch(await reader.run('podman volume ls --quiet'), /railkv-\w+_/);
   });
 }
 
 async function podmanCompose(reader: Reader, step: Step): Promise<void> {
   await step('podman-compose', async () => {
-    await reader.run('podman-compose up -d');
+    await reader.run(`${NAME}; podman-compose up -d`);
     await payInBrowser(await reader.run('podman-compose exec -T admin railkv-trial links'));
     await reader.run('podman-compose down --volumes');
   });
