@@ -1,13 +1,15 @@
-/** Runs the command in the surroundings of other developers' machines: on Windows, which is imitated, and behind a proxy. */
+/** Runs the command in the surroundings of other developers' machines: on Windows and macOS, which are imitated, and behind a proxy. */
+
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { exemptLoopbackFromProxy } from '../src/cli/loopback-proxy.js';
+import { requireLocalOnMacos } from '../src/ops/local-cluster/platform.js';
 import { freePorts, mainOf } from './cluster/node-processes.js';
 import { projectRoot } from './cluster/project-root.js';
 import { lacksProgram } from './prerequisites.js';
@@ -29,17 +31,46 @@ async function clusterFolder() {
   return { cwd, port: ports[0] };
 }
 
-describe('on Windows', () => {
-  // The native modules are loaded first, because they select their binaries by the platform.
+/** Runs Node.js as if on another platform. The native modules are loaded first, because they select their binaries by the platform. */
+async function runOn(platform: NodeJS.Platform, cwd: string, args: readonly string[]) {
   const native = `for (const name of ['level', '@node-rs/crc32']) require(require.resolve(name, { paths: [${JSON.stringify(projectRoot)}] }));`;
-  async function onWindows(...args: string[]) {
+  const preload = join(cwd, 'platform.cjs');
+  writeFileSync(preload, `${native} Object.defineProperty(process, 'platform', { value: '${platform}' });`);
+  const env = { ...process.env, UV_THREADPOOL_SIZE: '16' };
+  return await run(process.execPath, ['--require', preload, ...args], { cwd, env });
+}
+
+describe('on macOS', () => {
+  const refusal = { code: 2, stderr: expect.stringContaining('a node on macOS serves only its own machine') };
+
+  it('start refuses to serve other machines', async () => {
     const { cwd } = await clusterFolder();
-    writeFileSync(
-      join(cwd, 'windows.cjs'),
-      `${native} Object.defineProperty(process, 'platform', { value: 'win32' });`,
-    );
-    return await run(process.execPath, ['--require', './windows.cjs', ...args], { cwd });
-  }
+    await expect(
+      runOn('darwin', cwd, [mainOf(), 'start', '--secure', '--host', 'rail.example']),
+    ).rejects.toMatchObject(refusal);
+    expect(existsSync(join(cwd, 'data'))).toBe(false);
+  });
+
+  it('serve refuses to serve other machines', async () => {
+    const { cwd } = await clusterFolder();
+    await runOn('darwin', cwd, [mainOf(), 'start', '--secure', '--host', 'rail.example']).catch(() => {});
+    await run(process.execPath, [mainOf(), 'init', '--config', 'secure.yaml'], { cwd });
+    await expect(
+      runOn('darwin', cwd, [mainOf(), 'serve', '--config', 'secure.yaml', '--node', 'n1']),
+    ).rejects.toMatchObject(refusal);
+  });
+
+  it('a node may have loopback addresses', () => {
+    const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('darwin');
+    onTestFinished(() => platform.mockRestore());
+    const node = { id: 'n1', peer: '[::1]:7101', client: 'localhost:7201' };
+    expect(() => requireLocalOnMacos(node)).not.toThrow();
+    expect(() => requireLocalOnMacos({ ...node, listen: '0.0.0.0' })).toThrow('0.0.0.0');
+  });
+});
+
+describe('on Windows', () => {
+  const onWindows = async (...args: string[]) => await runOn('win32', (await clusterFolder()).cwd, args);
 
   it.each([
     ['npm start', [join(projectRoot, 'scripts/check-platform.mjs')]],

@@ -1,4 +1,5 @@
 /** The operating systems on which nodes run. Clients are not restricted. */
+import { isLoopback, parseAddress } from '../../edge/address.js';
 import { UsageError } from '../../text/usage-error.js';
 
 /** @throws UsageError on Windows */
@@ -7,5 +8,24 @@ export function requireNodePlatform(): void {
     throw new UsageError(
       'a railkv node needs WSL on Windows, because Node.js cannot sync a directory to disk there',
       'run this command in WSL',
+    );
+}
+
+interface NodeAddresses {
+  readonly id: string;
+  readonly peer: string;
+  readonly client: string;
+  readonly listen?: string | undefined;
+}
+
+/** @throws UsageError on macOS, if another machine could reach the node */
+export function requireLocalOnMacos({ id, peer, client, listen }: NodeAddresses): void {
+  if (process.platform !== 'darwin') return;
+  const hosts = [...[peer, client].map((address) => parseAddress(address)?.host), listen];
+  const reachable = hosts.find((host) => host !== undefined && !isLoopback(host));
+  if (reachable !== undefined)
+    throw new UsageError(
+      `${id} has the address ${reachable}, but a node on macOS serves only its own machine, because a power cut can lose its acknowledged sales`,
+      'use 127.0.0.1 for development, or run the node on Linux',
     );
 }

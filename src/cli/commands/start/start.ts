@@ -16,7 +16,7 @@ import { createNodes } from '../../../ops/local-cluster/create-nodes.js';
 import { DEFAULT_CONFIG } from '../../../ops/local-cluster/data-directory.js';
 import { spawnServe } from '../../../ops/local-cluster/node-process.js';
 import { providePassengerSecret } from '../../../ops/local-cluster/passenger-secret.js';
-import { requireNodePlatform } from '../../../ops/local-cluster/platform.js';
+import { requireLocalOnMacos, requireNodePlatform } from '../../../ops/local-cluster/platform.js';
 import { checkPortsFree, freePort, isFree } from '../../../ops/local-cluster/ports.js';
 import { Sidecars } from '../../../ops/local-cluster/sidecars.js';
 import { WebSidecar } from '../../../ops/local-cluster/web-sidecar.js';
@@ -83,6 +83,7 @@ export function addStart(parent: Command, cli: Cli): void {
       const template = join(packageRoot(host.main), DEFAULT_CONFIG);
       const given = clusterFileToStart(values, template, (text) => terminal.out(text));
       const file = values.secure === true ? secureCluster(given, terminal.now(), values.host) : given;
+      for (const node of file.config.nodes) requireLocalOnMacos(node);
       const security = operatorSecurity(file, values, terminal.env);
       const samples = join(packageRoot(host.main), 'examples');
       if (values.feed !== undefined) terminal.out(`reading ${values.feed}\n`);

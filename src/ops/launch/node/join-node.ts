@@ -15,6 +15,7 @@ import { LevelDisk } from '../../../store/level/level-disk.js';
 import { UsageError } from '../../../text/usage-error.js';
 import type { ClusterFile } from '../../local-cluster/cluster-file.js';
 import { configOf, type JoinedNode, securityOf } from '../../local-cluster/joined-node.js';
+import { requireLocalOnMacos } from '../../local-cluster/platform.js';
 import { addressesOf, checkPortsFree, type ListeningNode } from '../../local-cluster/ports.js';
 import type { Launcher } from '../launcher.js';
 import { type JoinResult, joinCluster } from './join-cluster.js';
@@ -31,16 +32,13 @@ export async function joinNode(
     connect: connectorOf(request, host),
     version: host.version,
     checkCertificate: (node) => checkCertificate(node, request, file),
-    checkPorts: (node) =>
-      checkPortsFree(
-        addressesOf(
-          file?.config.nodes.find(({ id }) => id === node.id) ?? node,
-          file === undefined ? (use) => `with --${use}` : undefined,
-        ),
-        {
-          exitCode: EXIT.unavailable,
-        },
-      ),
+    checkPorts: (node) => {
+      const own = file?.config.nodes.find(({ id }) => id === node.id) ?? node;
+      requireLocalOnMacos(own); // The cluster must not register a node that will refuse to serve.
+      return checkPortsFree(addressesOf(own, file === undefined ? (use) => `with --${use}` : undefined), {
+        exitCode: EXIT.unavailable,
+      });
+    },
     makeStore: (made, directory, peers) => makeStore(request.data, made, directory, peers, host.version),
     say: (text) => host.terminal.err(`${text}\n`),
     wait: (ms) => host.terminal.pause(ms),

@@ -23,7 +23,7 @@ import { restoreUnfinished } from '../../local-cluster/create-nodes.js';
 import { unfinishedIn } from '../../local-cluster/init-marker.js';
 import { configOf, storeOf } from '../../local-cluster/joined-node.js';
 import { onParentGone, PARENT_PIPE_ENV } from '../../local-cluster/parent-pipe.js';
-import { requireNodePlatform } from '../../local-cluster/platform.js';
+import { requireLocalOnMacos, requireNodePlatform } from '../../local-cluster/platform.js';
 import type { Launcher } from '../launcher.js';
 import { isWarmUpOn, withWarmUp } from '../warm-up/warm-up.js';
 import { joinsByFile, missingDirectoryError, readFileJoin } from './file-node.js';
@@ -115,7 +115,8 @@ async function serveJoined(
 }
 
 async function serve(options: Omit<RunOptions, 'environment'>): Promise<ExitCode> {
-  const { directory, clusterId } = options;
+  const { directory, clusterId, config, nodeId } = options;
+  for (const node of config.nodes) if (node.id === nodeId) requireLocalOnMacos(node);
   const gone = readKnownCluster(directory, clusterId)?.removed ?? '';
   if (gone !== '')
     throw new CommandFailed('NODE_REMOVED', gone, {
