@@ -176,7 +176,7 @@ export function leaderNodeOf({ leader, replicas }: GroupView, network: Network):
     .find((nodeId) => !replicas.some((replica) => replica.nodeId === nodeId));
 }
 
-function clusterFacts(view: ClusterView, network: Network): ClusterFacts {
+export function clusterFacts(view: ClusterView, network: Network): ClusterFacts {
   const running = view.nodes.map(({ node }) => node.nodeId).filter((nodeId) => network.isRunning(nodeId));
   const conditions = new Map(running.map((nodeId) => [nodeId, conditionOf(view, nodeId)]));
   // Each link is looked up once, because every group asks for it once for every node that could fail.
@@ -188,7 +188,7 @@ function clusterFacts(view: ClusterView, network: Network): ClusterFacts {
   };
 }
 
-function groupFacts(group: GroupView, network: Network): GroupFacts {
+export function groupFacts(group: GroupView, network: Network): GroupFacts {
   const working = group.replicas.filter(({ status }) => status.role !== 'damaged');
   const status = (group.leader ?? working[0])?.status;
   const { voters = [], ackQuorum = 1 } = status?.configuration ?? {};

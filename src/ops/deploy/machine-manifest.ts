@@ -4,6 +4,9 @@ import { MACHINE_FORMAT } from '../../proto/versions.js';
 
 export const MANIFEST_FILE = 'machine.json';
 
+/** The folder of a machine with nodes has this token of the role `reader`, with which an installation checks the cluster before a restart. */
+export const RESTART_TOKEN_FILE = 'restart-check.jwt';
+
 /** The places on a machine. The units in deploy/ name the same ones. */
 export const PLACES = {
   config: '/etc/railkv',

@@ -9,7 +9,7 @@ import { type Cluster, RailkvError } from '../../../client/index.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { DAY_MS } from '../../../rules/dates.js';
 import type { FakeApis } from '../../testing/fakes.js';
-import { sampleNode } from '../../testing/samples.js';
+import { sampleCluster, sampleGroup, sampleNode } from '../../testing/samples.js';
 import { TrialSite } from '../../testing/trial-site.js';
 
 const NO_NODE_RUNS: FakeApis = {
@@ -248,6 +248,50 @@ describe('railkv install with running units', () => {
     const { install, set } = await running();
     set({ rolloutz: 'no contact', next: 'no contact' });
     expect((await install(['--restart'])).code).toBe(EXIT.ok);
+  });
+
+  /** Three voters, of which `down` does not respond. */
+  const clusterWithout = (down: string, ackQuorum = 2): FakeApis => ({
+    cluster: {
+      describe: async () => sampleCluster,
+      nodeStatus: async (id) => {
+        if (id === down) throw new RailkvError('UNREACHABLE', 'no response');
+        const group = sampleGroup(1, Number(id.slice(1)) as 1, 1);
+        return sampleNode(id, [{ ...group, configuration: { ...group.configuration, ackQuorum } }]);
+      },
+    },
+  });
+
+  it('installs and restarts nothing while another node is down, unless the outage is allowed', async () => {
+    const { site, copy, install } = await running();
+    site.edit('nodes:', 'logLevel: warn\nnodes:');
+    await site.deploy();
+    copy();
+    const before = site.contents('root');
+    const { code, stderr } = await install(['--restart'], clusterWithout('n3'));
+    expect(stderr).toMatch(
+      /restarting n1 would stop 1 group, because n3 is unavailable[\s\S]*--allow-outage/,
+    );
+    expect([code, site.read('systemctl.log'), site.contents('root')]).toEqual([EXIT.refused, '', before]);
+    expect((await install(['--restart', '--allow-outage'], clusterWithout('n3'))).code).toBe(EXIT.ok);
+    expect(site.read('systemctl.log')).toContain('restart railkv@n2.service');
+  });
+
+  it.each([
+    ['a healthy cluster', clusterWithout('')],
+    ['a cluster whose ack quorum always needs every node', clusterWithout('', 3)],
+  ])('restarts the nodes of %s', async (_, apis) => {
+    const { site, install } = await running();
+    expect((await install(['--restart'], apis)).code).toBe(EXIT.ok);
+    expect(site.read('systemctl.log')).toContain('restart railkv@n2.service');
+  });
+
+  it('restarts nothing if the cluster rejects the check', async () => {
+    const { install } = await running();
+    const describe = () => Promise.reject(new RailkvError('UNAUTHENTICATED', 'the token has expired'));
+    expect((await install(['--restart'], { cluster: { describe } })).stderr).toContain(
+      'the token has expired',
+    );
   });
 
   it('fails if a job reports a fault of its own', async () => {

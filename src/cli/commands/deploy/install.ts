@@ -1,14 +1,22 @@
 /** `railkv install`: installs a folder that `railkv deploy` wrote. The folder's install.sh unpacks railkv and runs this command. */
+
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type Command, Option } from '@commander-js/extra-typings';
 import { RailkvError } from '../../../client/index.js';
+import { describe } from '../../../env/describe.js';
+import { viewCluster } from '../../../health/cluster-view.js';
+import { outageOfRestart } from '../../../health/restart-impact.js';
 import {
   type InstallOptions,
   type InstallReport,
   installMachine,
 } from '../../../ops/deploy/install/install-machine.js';
-import type { MachineManifest, ManifestNode } from '../../../ops/deploy/machine-manifest.js';
+import {
+  type MachineManifest,
+  type ManifestNode,
+  RESTART_TOKEN_FILE,
+} from '../../../ops/deploy/machine-manifest.js';
 import { readFileJoin } from '../../../ops/launch/node/file-node.js';
 import { joinNode } from '../../../ops/launch/node/join-node.js';
 import { nodeOf, readClusterFile } from '../../../ops/local-cluster/cluster-file.js';
@@ -33,6 +41,7 @@ export function addInstall(parent: Command, cli: Cli): void {
     .description("Install a machine's folder that railkv deploy wrote.")
     .argument('<folder>', 'the copy of the folder on this machine')
     .option('--restart', "restart this machine's processes one at a time; do this on one machine at a time")
+    .option('--allow-outage', 'restart even if that stops sales, because another node is down or behind')
     .option('--replace-data', "after a restore: stop the nodes, and move the old cluster's data aside")
     .option('--token <file>', "an operator's token for a node that joins, if the folder's token has expired")
     .option('--root <directory>', 'install under this directory instead of / (env RAILKV_ROOT)')
@@ -57,6 +66,7 @@ export function addInstall(parent: Command, cli: Cli): void {
         systemctl: values.systemctl ?? (terminal.env['RAILKV_SYSTEMCTL'] || undefined),
         nowMs: terminal.now(),
         restarts: values.restart === true,
+        allowsOutage: values.allowOutage === true,
         replacesData: values.replaceData === true,
         token: values.token,
         waiter: {
@@ -76,17 +86,19 @@ const seedsFor = ({ client }: ManifestNode, { seeds }: MachineManifest): string[
 
 function clusterOf(host: CliHost, folder: string): InstallOptions['cluster'] {
   const ca = join(folder, 'etc/certs/client-ca.crt');
+  const connect = (seeds: readonly string[], token: string) =>
+    host.connect({
+      seeds,
+      caller: 'install',
+      readTimeoutMs: ASK_MS,
+      tls: { ca: readFileSync(ca, 'utf8') },
+      token,
+    });
   /** Asks one node, and treats a node that gives no response as one that knows nothing. */
   const hasHeard = async (seed: string, id: string, clusterId: string, token: string): Promise<boolean> => {
     const call = { timeoutMs: ASK_MS };
     try {
-      const client = await host.connect({
-        seeds: [seed],
-        caller: 'install',
-        readTimeoutMs: ASK_MS,
-        tls: { ca: readFileSync(ca, 'utf8') },
-        token,
-      });
+      const client = await connect([seed], token);
       try {
         const cluster = await client.cluster.describe(call);
         const asked = cluster.nodes.find(({ clientAddress }) => clientAddress === seed);
@@ -108,6 +120,17 @@ function clusterOf(host: CliHost, folder: string): InstallOptions['cluster'] {
         seedsFor(node, manifest).map((seed) => hasHeard(seed, node.id, manifest.clusterId, token)),
       );
       return heard.includes(true);
+    },
+    async outageOfRestart(nodes, { seeds }) {
+      try {
+        const client = await connect(seeds, readFileSync(join(folder, RESTART_TOKEN_FILE), 'utf8').trim());
+        const view = await viewCluster(client, { timeoutMs: ASK_MS }).finally(() => client.close());
+        return nodes.map(({ id }) => outageOfRestart(view, id)).find((outage) => outage !== undefined);
+      } catch (error) {
+        // If not even this machine's nodes can be reached, they take part in no sale.
+        if (error instanceof RailkvError && error.reason === 'UNREACHABLE') return undefined;
+        return `the restart may stop sales, because the other nodes could not be checked (${describe(error)})`;
+      }
     },
     async join(node, manifest, clusterFile, token) {
       const file = readClusterFile(clusterFile);

@@ -41,9 +41,12 @@ export interface InstallOptions
   extends TargetOptions,
     Pick<DataSources, 'folder' | 'nowMs' | 'replacesData' | 'token'> {
   readonly restarts: boolean;
+  readonly allowsOutage: boolean;
   readonly waiter: Waiter;
   readonly cluster: {
     isKnownToPeers(node: ManifestNode, manifest: MachineManifest, token: string): Promise<boolean>;
+    /** Returns why the restart of one of these nodes would or might stop sales, or undefined if it would not. */
+    outageOfRestart(nodes: readonly ManifestNode[], manifest: MachineManifest): Promise<string | undefined>;
     /** Does what `railkv serve --join` does before it serves. @param token The path of an operator's token. */
     join(node: ManifestNode, manifest: MachineManifest, clusterFile: string, token: string): Promise<void>;
   };
@@ -109,6 +112,7 @@ export async function installMachine(options: InstallOptions): Promise<InstallRe
       },
     );
   await checkReachable(manifest.dialled);
+  await checkRestart(steps, manifest, target, options);
   const starting = steps.filter(({ action }) => action !== 'kept').map(({ node }) => node);
   const removedUnits = before.units.filter((unit) => !units.includes(unit));
   for (const unit of removedUnits) target.systemctl('disable', '--now', unit);
@@ -195,6 +199,24 @@ export async function installMachine(options: InstallOptions): Promise<InstallRe
     hasSystemd: target.hasSystemd,
     unitDirectory: target.at(PLACES.units),
   };
+}
+
+/** @throws CommandFailed WOULD_STOP_SALES if the cluster cannot spare a node that the installation would restart */
+async function checkRestart(
+  steps: readonly DataStep[],
+  manifest: MachineManifest,
+  target: Target,
+  { restarts, allowsOutage, replacesData, cluster }: InstallOptions,
+): Promise<void> {
+  if (!restarts || allowsOutage || replacesData || !target.hasSystemd) return;
+  const running = steps
+    .filter(({ action, node }) => action === 'kept' && target.stateOf(unitOf(node))?.isActive !== false)
+    .map(({ node }) => node);
+  const outage = running.length === 0 ? undefined : await cluster.outageOfRestart(running, manifest);
+  if (outage !== undefined)
+    throw new CommandFailed('WOULD_STOP_SALES', `${outage}, and nothing was installed`, {
+      next: 'start or repair the other nodes first (railkv status), or accept an outage with --allow-outage',
+    });
 }
 
 /** Debian and Ubuntu map a machine's own name to 127.0.1.1. A process that binds such a name is unreachable. */

@@ -143,6 +143,14 @@ export class AuthorityFolder {
       : `${makeToken(this.options.directory, caller, role, validity)}\n`;
   }
 
+  /** Signs a token that is valid for as long as a certificate, and so is renewed with it. */
+  tokenBeside(certificate: string, caller: string, role: CallerRole): string {
+    if (this.#unwritten.has(certificate)) return UNWRITTEN;
+    const { validFrom, validTo } = new X509Certificate(this.read(certificate));
+    const nowMs = Date.parse(validFrom);
+    return this.token(caller, role, { nowMs, lengthMs: Date.parse(validTo) - nowMs });
+  }
+
   /** Returns the time at which the first CA expires. No certificate is valid beyond it. */
   expiresMs(): number {
     if (this.#unwritten.has('client-ca.crt')) return Number.POSITIVE_INFINITY;

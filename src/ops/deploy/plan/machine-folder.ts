@@ -10,6 +10,7 @@ import {
   MANIFEST_FILE,
   type MachineManifest,
   type ManifestNode,
+  RESTART_TOKEN_FILE,
 } from '../machine-manifest.js';
 import { machinesOf } from './deployment.js';
 import { findInitialData, firstStartOf } from './first-start.js';
@@ -56,6 +57,10 @@ export function writeMachineFolder(contents: MachineContents, sources: FolderSou
     tokens.push(token);
     return { ...node, firstStart: entry };
   });
+  for (const { id } of nodes.slice(0, 1)) {
+    const content = sources.authority.tokenBeside(`${id}.client.crt`, `restart-${id}`.slice(0, 64), 'reader');
+    tokens.push({ path: RESTART_TOKEN_FILE, content, secret: true });
+  }
   const manifest: MachineManifest = {
     format: MACHINE_FORMAT,
     clusterId: record.clusterId,
