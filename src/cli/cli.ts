@@ -23,6 +23,27 @@ export interface Cli {
   finish(code: ExitCode): void;
 }
 
+/** The commands whose output, which a shell may redirect into a file, holds orders, contacts or a credential. */
+const PRIVATE_OUTPUTS = [
+  'cert token',
+  'contact',
+  'export',
+  'messages list',
+  'order',
+  'orders',
+  'passengers',
+  'payments differences',
+  'payments ledger',
+  'saved-passengers',
+  'store dump',
+];
+
+function printsPrivateData(command: CliCommand): boolean {
+  const names: string[] = [];
+  for (let each: CliCommand | null = command; each?.parent; each = each.parent) names.unshift(each.name());
+  return PRIVATE_OUTPUTS.some((start) => `${names.join(' ')} `.startsWith(`${start} `));
+}
+
 /**
  * @param addOthers Loads the definitions of all other commands. A next-step hint repeats the user's connection options (such as
  *   --cluster), so the CLI must know which of those options the suggested command accepts.
@@ -36,6 +57,7 @@ export function makeCli(
     host,
     finish,
     async run(command, kind, work) {
+      if (printsPrivateData(command)) host.terminal.makeOutputPrivate?.();
       const needsOthers = repeatsOptions(command);
       if (needsOthers && kind !== 'serves') await addOthers();
       const attempt = async (invocation: Invocation): Promise<Result> => {

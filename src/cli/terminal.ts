@@ -1,7 +1,9 @@
 /** A command's access to its streams, environment and clock. Tests pass a fake in place of `processTerminal`. */
-import { fstatSync, fsyncSync, writeSync } from 'node:fs';
+
+import { fchmodSync, fstatSync, fsyncSync, writeSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { PRIVATE_FILE } from '../env/private-files.js';
 
 export interface Terminal {
   /**
@@ -11,6 +13,8 @@ export interface Terminal {
   out(text: string | Uint8Array): void;
   /** Waits until the output so far has left this process, and is on disk if it goes to a file. Absent if `out` buffers nothing. */
   flush?(): Promise<void>;
+  /** Closes standard output to other users, if it is a file. */
+  makeOutputPrivate?(): void;
   /** Writes to standard error, as is. */
   err(text: string): void;
   readonly outIsTty: boolean;
@@ -60,11 +64,20 @@ async function flushOutput(): Promise<void> {
   if (error) throw new OutputLost(error.code ?? error.message);
 }
 
+function makeOutputPrivate(): void {
+  try {
+    if (fstatSync(process.stdout.fd).isFile()) fchmodSync(process.stdout.fd, PRIVATE_FILE);
+  } catch {
+    // The file belongs to another user, as under sudo, or its file system has no modes.
+  }
+}
+
 /** The terminal of this process. */
 export function processTerminal(): Terminal {
   return {
     out: isFile(process.stdout.fd) ? writeToFile : (text) => void process.stdout.write(text),
     flush: flushOutput,
+    makeOutputPrivate,
     err: (text) => void process.stderr.write(text),
     outIsTty: process.stdout.isTTY === true,
     errIsTty: process.stderr.isTTY === true,

@@ -1,5 +1,5 @@
 /** Runs a cluster under the umask 0, in folders that are open to everybody, and checks what its files and its snapshots reveal. */
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import {
   chmodSync,
   cpSync,
@@ -94,6 +94,13 @@ it('only the owner can read what the commands write, and everybody can read cert
   await run('ticket', reference, '--file', 'ticket.html');
   await run('check', '--save', 'train.list', '--keys', 'certs/barcode.pub', ...TRAIN);
   await run('export', 'orders', '--cursor', 'orders.cursor', '--out', 'orders.jsonl');
+  for (const [file, ...args] of [
+    ['list.csv', 'passengers', ...TRAIN],
+    ['all.jsonl', 'export', 'orders'],
+  ] as const)
+    execFileSync('sh', ['-c', `umask 0; "$@" > ${file}`, 'sh', process.execPath, RAILKV, ...args], {
+      cwd: at('.'),
+    });
   await run('snapshot', 'save', 'snapshot');
   await launch('doctor', '--recheck', '0', '--bundle', 'bundle.json').ended;
   await eventually('a base of the backup', () => files().some(([path]) => /^backup\/.*base/.test(path)));
