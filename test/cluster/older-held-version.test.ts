@@ -1,4 +1,4 @@
-/** Opens what releases 0.6 to 0.8 wrote: three killed nodes that know each other's boot ids, a held cluster level, and a continuous backup. */
+/** Opens what releases 0.6 to 0.9 wrote: three killed nodes that know each other's boot ids, a held cluster level, and a continuous backup. */
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -39,6 +39,7 @@ describe.each([
   ['ba68ff37', 28],
   ['a74bfaa5', 29],
   ['193552e1', 30],
+  ['b520e9d8', 31],
 ])('of commit %s', (commit, level) => {
   const script = scriptOf(commit) as Script;
   beforeEach(() => setClock(script.endedMs));

@@ -232,12 +232,7 @@ async function olderClients(trial: Trial): Promise<void> {
       await eventually(`${host} to be ready`, async () => (await readiness(host)).isReady);
     await awaitHealth();
   };
-  // An older build runs with a cluster file of its own time, because it rejects keys that it does not know.
-  const files = units
-    .map(([host]) => pathOn(host, 'etc/railkv/cluster.yaml'))
-    .map((path) => ({ path, text: readFileSync(path, 'utf8') }));
   try {
-    for (const { path, text } of files) writeFileSync(path, text.replace(/^ +trustedAgencies:.*\n/m, ''));
     await restartWith((host) => linkProgram(host, OLDER_CHECKOUT));
     for (const [host, unit] of units)
       trial.expect(
@@ -254,7 +249,6 @@ async function olderClients(trial: Trial): Promise<void> {
     await trial.stopLoad();
     trial.noFailure(load.history, 'with the older build');
   } finally {
-    for (const { path, text } of files) writeFileSync(path, text);
     await restartWith(relinkProgram);
   }
 }
