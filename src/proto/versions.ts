@@ -55,7 +55,8 @@ export const CANCELLATION_PROTOCOL = 5;
  * - 22: seats on one side of an aisle are closer than seats that it divides, an order stores its seller, and a
  *   compare-and-set of a buyer's list leaves no request record.
  *   An entry can sweep the key tree, whose leaves are divided by the shortest separators.
- * - 23: the rules of level 32.
+ * - 23: the buyer of an order with a price is notified in every sales mode, an order that was paid stays until it is archived,
+ *   and a resend records the channels that still fail.
  */
 export const ENTRY_FORMAT = 1;
 export const SPLIT_ENTRY_FORMAT = 2;
@@ -81,6 +82,7 @@ export const AISLES_ENTRY_FORMAT = 22;
 export const SELLERS_ENTRY_FORMAT = 22;
 export const SWEEPS_ENTRY_FORMAT = 22;
 export const LIST_SWAPS_ENTRY_FORMAT = 22;
+export const BOOKS_ENTRY_FORMAT = 23;
 /** The newest entry format that this program can apply. */
 export const ENTRY_FORMAT_MAX = 23;
 
@@ -166,6 +168,7 @@ export const FACTS_DIRECTORY_FORMAT = 13;
 export const DISRUPTIONS_DIRECTORY_FORMAT = 14;
 export const PARTIES_DIRECTORY_FORMAT = 15;
 export const REDRAWING_DIRECTORY_FORMAT = 16;
+export const BOOKS_DIRECTORY_FORMAT = 17;
 export const DIRECTORY_FORMAT = 17;
 /** The lowest format of a directory whose node knows of this cluster level. Every new level needs a new directory format. */
 export function directoryFormatOf(level: number): number {

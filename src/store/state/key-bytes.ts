@@ -1,5 +1,6 @@
 /** The bytes of database keys that both the storage layer and the state machines know. They are part of the storage format. */
 import {
+  BOOKS_DIRECTORY_FORMAT,
   CORRECTIONS_DIRECTORY_FORMAT,
   DISRUPTIONS_DIRECTORY_FORMAT,
   FACTS_DIRECTORY_FORMAT,
@@ -62,6 +63,8 @@ export const ROW_DISRUPTIONS: RowKey = 'u';
 export const ROW_PARTIES: RowKey = 'p';
 /** The group keeps parties on one side of an aisle, and the separators of its key tree short. */
 export const ROW_AISLES: RowKey = 'a';
+/** The group notifies the buyer of an order with a price in every sales mode, and keeps a paid order until it is archived. */
+export const ROW_BOOKS: RowKey = 'b';
 
 interface FormatRow {
   /** The oldest format of a data directory that may contain the row. */
@@ -84,4 +87,5 @@ export const FORMAT_ROWS: ReadonlyMap<RowKey, FormatRow> = new Map([
   [ROW_DISRUPTIONS, { format: DISRUPTIONS_DIRECTORY_FORMAT, isMarker: true }],
   [ROW_PARTIES, { format: PARTIES_DIRECTORY_FORMAT, isMarker: true }],
   [ROW_AISLES, { format: REDRAWING_DIRECTORY_FORMAT, isMarker: true }],
+  [ROW_BOOKS, { format: BOOKS_DIRECTORY_FORMAT, isMarker: true }],
 ]);

@@ -3,6 +3,7 @@
 import * as versions from '../../proto/versions.js';
 import {
   ROW_AISLES,
+  ROW_BOOKS,
   ROW_CORRECTIONS,
   ROW_DISRUPTIONS,
   ROW_FACTS,
@@ -48,6 +49,7 @@ const MARKERS = [
   [ROW_DISRUPTIONS, versions.DISRUPTIONS_ENTRY_FORMAT],
   [ROW_PARTIES, versions.PARTIES_ENTRY_FORMAT],
   [ROW_AISLES, versions.AISLES_ENTRY_FORMAT],
+  [ROW_BOOKS, versions.BOOKS_ENTRY_FORMAT],
 ] as const;
 
 export const rulesOf = versions.byFormat(versions.ENTRY_FORMAT_MAX, (format) => {

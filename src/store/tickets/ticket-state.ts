@@ -17,6 +17,7 @@ import {
   BUCKET_LINE,
   BUCKET_PLAIN,
   ROW_AISLES,
+  ROW_BOOKS,
   ROW_CLOCK,
   ROW_CORRECTIONS,
   ROW_DISRUPTIONS,
@@ -432,6 +433,16 @@ export class TicketState {
   /** Whether the group has applied an entry of `AISLES_ENTRY_FORMAT`. */
   get countsAisles(): boolean {
     return this.markers.has(ROW_AISLES);
+  }
+
+  /** Whether the group has applied an entry of `BOOKS_ENTRY_FORMAT`. */
+  get keepsBooks(): boolean {
+    return this.markers.has(ROW_BOOKS);
+  }
+
+  /** Whether the buyer is notified of an order's changes. */
+  notifies(hasPrice: boolean): boolean {
+    return this.notes || (hasPrice && this.keepsBooks);
   }
 
   /** Whether an order records its changes. One with a price always does, because its refund fee depends on them. */

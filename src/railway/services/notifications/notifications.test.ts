@@ -27,6 +27,7 @@ function service(order: Order, pauseMsMax?: number) {
     },
     close: () => sent.push('closed'),
   };
+  const channels = [way];
   const kept = (reference: string) => ledger.orders.get(reference);
   const railkv = {
     tickets: {
@@ -50,11 +51,12 @@ function service(order: Order, pauseMsMax?: number) {
   const env = { clock, random: seededRandom(1), log: silentLogger };
   const deadlineMs = clock.wallMs() + 5_000;
   return {
-    notifications: new Notifications({ railkv, contacts, channels: [way], pauseMsMax, env }),
+    notifications: new Notifications({ railkv, contacts, channels, pauseMsMax, env }),
     clock,
     ledger,
     sent,
     way,
+    channels,
     world,
     deadlineMs,
   };
@@ -170,7 +172,18 @@ describe('a manually resent message', () => {
       state: 'given up',
       failure: 'webhook: nobody listens there',
     });
-    expect(ledger.said).toEqual([]);
+    expect(ledger.orders.get(REFERENCE)?.order.untold).toContainEqual(
+      expect.objectContaining({ revision: 3 }),
+    );
+  });
+
+  it('records only the channels that still fail', async () => {
+    const untold = [{ revision: 3, failure: 'webhook: it answered 500; e-mail: the mailbox is full' }];
+    const { notifications, ledger, sent, channels, way, deadlineMs } = service({ ...HALF_TOLD, untold });
+    channels.push({ ...way, name: 'e-mail', send: async () => ({ why: 'the mailbox is still full' }) });
+    await notifications.resend(OPERATOR, { id: `${REFERENCE}#3/alice/1`, onlyFailed: true }, deadlineMs);
+    expect(sent).toHaveLength(1);
+    expect(ledger.said).toMatchObject([{ revision: 3, failure: 'e-mail: the mailbox is still full' }]);
   });
 
   it('does not mark earlier pending messages as delivered', async () => {

@@ -31,7 +31,7 @@ import { LossNotifier } from './loss-notifier.js';
 import { type Message, messagesOf, parseMessageId } from './message.js';
 import { Notifier, type NotifierParts } from './notifier.js';
 import type { QueuedOrders } from './queued-orders.js';
-import { hasFailed } from './stored-failure.js';
+import { type ChannelFailure, hasFailed, storedFailure } from './stored-failure.js';
 
 const LIST_DEFAULT = 100;
 const LIST_MAX = 1_000;
@@ -166,12 +166,23 @@ export class Notifications implements NotificationsService, Worker, HasMetrics, 
       );
     const before = shown(message);
     if (onlyFailed === true && before.state !== 'given up') return before;
-    const failure = await this.#sendNow(
+    const stored = before.failure ?? '';
+    const failures = await this.#sendNow(
       await this.#withFreeLegs(message),
-      onlyFailed === true ? (before.failure ?? '') : '',
+      onlyFailed === true ? stored : '',
     );
-    if (failure !== undefined)
-      return { ...shown(message), state: failure === NO_CONTACT ? failure : 'given up', failure };
+    if (failures === undefined) return { ...before, state: NO_CONTACT, failure: NO_CONTACT };
+    if (failures === 'unreached') return before;
+    if (failures.length > 0) {
+      // Record the channels that still fail, so that the next resend does not repeat the message on a repaired one.
+      const left = failures.filter(({ channel }) => hasFailed(stored, channel));
+      if (before.state === 'given up') {
+        const result = { revision: asked.revision, failure: left.length > 0 ? storedFailure(left) : '' };
+        await this.parts.railkv.ledger.recordNotification(order.reference, result, { buyer: whose });
+      }
+      const failure = failures.map(({ channel, why }) => `${channel}: ${why}`).join('; ');
+      return { ...before, state: 'given up', failure };
+    }
     // Do not record the delivery while earlier messages are pending, because that would mark them as delivered too.
     if (asked.revision > (order.told ?? 0) + 1) return { ...shown(message), state: 'told' };
     // A slow receiver may have used up the caller's deadline. The delivery is recorded anyway, so that it is not repeated.
@@ -184,24 +195,24 @@ export class Notifications implements NotificationsService, Worker, HasMetrics, 
   }
 
   /**
-   * Returns the reasons of any failures, or undefined if every channel delivered the message.
    * @param stored A stored failure, to send only on the channels that it names. If empty, all channels are used.
+   * @returns The channels that failed, `unreached` if the contact has none of the named channels, or undefined if it has no channel.
    */
-  async #sendNow(message: Message, stored: string): Promise<string | undefined> {
+  async #sendNow(message: Message, stored: string): Promise<ChannelFailure[] | 'unreached' | undefined> {
     const contact = await this.parts.contacts.get(message.buyer);
     const reaching = this.#delivery.channelsTo(contact);
-    if (reaching.length === 0) return NO_CONTACT;
+    if (reaching.length === 0) return undefined;
     const channels = reaching.filter(({ name }) => hasFailed(stored, name));
-    if (channels.length === 0) return stored;
+    if (channels.length === 0) return 'unreached';
     const failures = await Promise.all(
       channels.map(async (channel) => {
         const tried = await this.#attempt(channel, message, contact);
-        if (tried === undefined) return `${channel.name}: too many messages are queued for this receiver`;
-        return tried.failure && `${channel.name}: ${tried.failure.why}`;
+        const why =
+          tried === undefined ? 'too many messages are queued for this receiver' : tried.failure?.why;
+        return why === undefined ? [] : [{ channel: channel.name, why }];
       }),
     );
-    const found = failures.filter((failure) => failure !== undefined);
-    return found.length === 0 ? undefined : found.join('; ');
+    return failures.flat();
   }
 
   /** A leg that cannot be read is left out, because the news of a disruption must not wait for another line. */

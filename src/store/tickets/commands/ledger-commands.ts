@@ -164,7 +164,8 @@ export function noteTold(
 ): Result | undefined {
   const { history } = record.outcome.order;
   if (history === undefined || (revision ?? 0) > history.changes.length) return refuse('CHANGE_NOT_FOUND');
-  if (recordDelivery(history, revision ?? 0, cut(failure ?? ''))) changed(at, run, record);
+  if (recordDelivery(history, revision ?? 0, cut(failure ?? ''), at.state.keepsBooks))
+    changed(at, run, record);
   return undefined;
 }
 

@@ -6,7 +6,6 @@
 import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
 import { payerLink } from '../../../rules/orders/order-links.js';
-import { OLD_REFUNDED_ORDER_KEPT_MS, REFUNDED_ORDER_KEPT_MS } from '../limits.js';
 import { decideLinks } from '../orders/link.js';
 import { CLOSING, debtOf, type MoneyState, OPEN, PAID, sumOf } from '../orders/money.js';
 import {
@@ -100,16 +99,11 @@ export function changed(
   const { order } = record.outcome;
   if (!addsUp(order)) fail('the amount paid does not equal the fares plus the fees and refunds');
   if (change !== undefined) noteChange(at, order, change, details);
-  run.changed(
-    record,
-    at.nowMs,
-    at.state.usesTerms ? REFUNDED_ORDER_KEPT_MS : OLD_REFUNDED_ORDER_KEPT_MS,
-    at.state.recordsFacts,
-  );
+  run.changed(record, at.nowMs, at.state);
   order.revision = at.state.runChanged(run);
 }
 
-/** Records a change. If notifications are off, it marks all changes as delivered, so that none stays pending. */
+/** Records a change. If the buyer is not to be notified, it marks all changes as delivered, so that none stays pending. */
 function noteChange(
   { state, nowMs }: Applying,
   order: Order,
@@ -121,7 +115,8 @@ function noteChange(
     if (history === undefined) order.history = startHistory(change, nowMs, amount, tickets, planVersion);
     else recordChange(history, change, nowMs, amount, tickets, planVersion);
   }
-  if (!state.notes && order.history !== undefined) order.history.told = order.history.changes.length;
+  if (!state.notifies(hasPrice(order)) && order.history !== undefined)
+    order.history.told = order.history.changes.length;
 }
 
 export const hasPrice = ({ money }: Order): boolean => money !== undefined && money.fares.length > 0;

@@ -154,13 +154,22 @@ function skipSilent(history: OrderHistory): void {
 /**
  * Records that the notifications up to a revision were delivered or, if `failure` is set, abandoned. A repeated or late report
  * changes nothing, except that a successful delivery clears an earlier failure of that revision.
+ * @param replaces whether a failure replaces an earlier one, which records the channels that a resend has repaired
  * @returns whether anything changed
  */
-export function recordDelivery(history: OrderHistory, revision: number, failure: string): boolean {
+export function recordDelivery(
+  history: OrderHistory,
+  revision: number,
+  failure: string,
+  replaces: boolean,
+): boolean {
   if (revision <= history.told) {
     const givenUp = history.untold.findIndex((each) => each.revision === revision);
-    if (failure !== '' || givenUp < 0) return false;
-    history.untold.splice(givenUp, 1);
+    if (givenUp < 0) return false;
+    if (failure === '') history.untold.splice(givenUp, 1);
+    else if (replaces && failure !== history.untold[givenUp]!.failure)
+      history.untold[givenUp] = { revision, failure };
+    else return false;
     return true;
   }
   for (let each = history.told + 1; failure !== '' && each <= revision; each += 1)

@@ -19,12 +19,11 @@ import type { CacheEntry } from '../../state/row-cache.js';
 import { inventoryRow, ROW_INDEX_HEAD, ROW_RUN, ROW_WAITLIST } from '../buckets.js';
 import { damage } from '../damage.js';
 import { type Delays, delaysFor, delaysOf } from '../delays.js';
-import { ENDED_ORDER_KEPT_MS, GIVEN_UP_KEPT_MS, PRIMARY_KEPT_MS } from '../limits.js';
+import { PRIMARY_KEPT_MS } from '../limits.js';
 import { exchangeSeats, FREEING, type Revision } from '../orders/adjustment.js';
 import { Effects } from '../orders/amendment-effects.js';
 import { borrowedSpan, stopBorrowing, takenSpans } from '../orders/borrowed-seats.js';
 import { lastPaidDepartureMs } from '../orders/link.js';
-import { PAID } from '../orders/money.js';
 import {
   amendedOf,
   describeOrder,
@@ -38,8 +37,9 @@ import {
   SOLD,
   type TicketStatus,
 } from '../orders/order.js';
+import { orderKeptMs, type RetentionRules } from '../orders/order-retention.js';
 import type { Suspension } from '../orders/order-times.js';
-import { type GroupOutbox, pendingTasksOf, TASK_BITS } from '../orders/outbox.js';
+import { type GroupOutbox, pendingTasksOf } from '../orders/outbox.js';
 import type { OrderRecord } from '../requests/request-record.js';
 import type { RequestTable } from '../requests/request-table.js';
 import type { Stretch } from '../run-plan.js';
@@ -516,17 +516,10 @@ export class Run {
   /**
    * Must be called after every change to an order. It sets the retention time, which starts once no ticket is live and no payment
    * or refund is pending.
-   * @param refundedKeptMs the retention time of an order that has a refund record, or that shares its payment with other orders
-   * @param keepsFailed whether a failed refund keeps the order until an operator resolves it
    */
-  changed(record: OrderRecord, nowMs: number, refundedKeptMs: number, keepsFailed = false): void {
+  changed(record: OrderRecord, nowMs: number, rules: RetentionRules): void {
     const { order } = record.outcome;
     this.#noteTasks(record);
-    const tasks = pendingTasksOf(order);
-    const isActive = order.states.some(isLive) || (tasks & TASK_BITS.money) !== 0;
-    const sharesPayment = order.links !== undefined && order.money?.state === PAID;
-    const settledMs = order.money?.debts.length || sharesPayment ? refundedKeptMs : ENDED_ORDER_KEPT_MS;
-    const keptMs = tasks === 0 ? settledMs : GIVEN_UP_KEPT_MS;
     const linkedMs = order.links === undefined ? 0 : lastPaidDepartureMs(order.links);
     this.noteLinkedDeparture(linkedMs);
     if (!this.hasConnections && (order.links?.[0]?.arriveByMs || order.links?.[0]?.transferTimes)) {
@@ -534,8 +527,9 @@ export class Run {
       this.#dirtyPlan = true;
     }
     const neededUntilMs = linkedMs > 0 ? linkedMs + PRIMARY_KEPT_MS : 0;
-    const isKept = isActive || (keepsFailed && (tasks & TASK_BITS.failedMoney) !== 0);
-    this.requests.keep(record, isKept ? 0 : Math.max(record.notAfterMs, nowMs + keptMs, neededUntilMs));
+    const keptMs = orderKeptMs(order, rules);
+    const untilMs = keptMs === undefined ? 0 : Math.max(record.notAfterMs, nowMs + keptMs, neededUntilMs);
+    this.requests.keep(record, untilMs);
   }
 
   // --- rows ---

@@ -1,6 +1,7 @@
 /** A test fixture with one priced order of the buyer `ann`, in a group that records order changes. */
 import { expect } from 'vitest';
 import type { pb } from '../../../proto/index.js';
+import { ENTRY_FORMAT_MAX } from '../../../proto/versions.js';
 import { getOrder, missingOrder } from '../reads/reads.js';
 import { MINUTE, publish, purchase, RUN, report, T0 } from './commands.js';
 import { encodeEntry, Replica } from './replica.js';
@@ -17,7 +18,8 @@ export const closed = { unpaid: { payment: 'p1' } };
 export class Sale {
   readonly replica = new Replica();
 
-  constructor(fares: readonly number[] = [FARE]) {
+  constructor(fares: readonly number[] = [FARE], format = ENTRY_FORMAT_MAX) {
+    this.replica.format = format;
     this.send(T0, publish({}, { requestId: 'publish' }));
     const passengers = fares.map((_, at) => `p${at}`);
     const hold = purchase({ fares, passengers, holdMs: PAY_BY - T0 }, { requestId: 'o' });
@@ -26,7 +28,9 @@ export class Sale {
 
   /** @param latestMs the latest time that any correct clock can show */
   send(timeMs: number, command: pb.Command.$Properties, latestMs = 0): pb.Answer.$Properties {
-    return this.replica.apply(encodeEntry(timeMs, [{ command }], { notes: true, latestMs }))[0]!;
+    return this.replica.apply(
+      encodeEntry(timeMs, [{ command }], { notes: true, latestMs, format: this.replica.format }),
+    )[0]!;
   }
 
   /** @returns the reason of the refusal, or the order's state afterwards */

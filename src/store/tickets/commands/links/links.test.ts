@@ -156,23 +156,24 @@ describe('a ticket change', () => {
   });
 
   it.each([
-    [true, 229, 'linked', true],
-    [false, 231, 'money', true],
-    [true, 231, undefined, false],
+    [true, 229, 'linked'],
+    [false, 231, 'money'],
+    [true, 231, undefined],
   ])(
-    'keeps the old order and its run while they are needed (settled: %s, day %i)',
-    (isSettled, day, cause, isKept) => {
+    'keeps the old order, and its run while that is needed (settled: %s, day %i)',
+    (isSettled, day, cause) => {
       const train = withOrder();
       train.replica.notes = false;
       train.send(
         pay('a'),
         transfer('a', { departureMs: T0 + 200 * DAY_MS }),
         linked('a', isSettled ? 60 : 0),
+        report('a', { told: { revision: 3 } }),
       );
       train.replica.restart();
       train.nowMs += day * DAY_MS;
       train.send(setSale(false));
-      expect(train.replica.run().requests.hasOrders()).toBe(isKept);
+      expect(train.replica.run().requests.hasOrders()).toBe(true);
       expect(train.replica.one(train.nowMs, seal()).refusal?.metadata?.cause).toBe(cause);
     },
   );
