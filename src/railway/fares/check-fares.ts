@@ -1,7 +1,6 @@
 /**
  * Compares the fare tables with the published timetable. It finds journeys that cannot be priced, and rows that match nothing in
- * the timetable. Such rows matter because, if a fixed fare has a mistyped station, the journey is silently priced by distance
- * instead.
+ * the timetable.
  */
 import type { CallOptions, RailkvClient, RunDetail, RunKey } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';

@@ -19,7 +19,11 @@ export interface FareTable {
   readonly notes: readonly string[];
   /** True if railkv has invented the fares (see `trial-fares.ts`). */
   readonly isTrial?: boolean;
+  /** If present, the tables price only these trains, each given by its `trainName`. */
+  readonly trains?: ReadonlySet<string>;
 }
+
+export const trainName = ({ line, train }: Pick<FareTrip, 'line' | 'train'>): string => `${line}/${train}`;
 
 /** The fares of a railway that has none. No amount is ever charged in its currency. */
 export const NO_FARES: FareTable = { currency: 'EUR', pairs: [], rates: [], positions: [], notes: [] };

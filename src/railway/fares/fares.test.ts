@@ -127,6 +127,38 @@ it.each<[string, Files, string[]]>([
   expect([...(await faresOf(files)).lines]).toEqual(lines);
 });
 
+describe('while a fixed fare matches nothing', () => {
+  const positions = distances('hill,ASH,0', 'hill,MUE,100', 'hill,MUN,200', 'lake,ASH,0', 'lake,ELM,10');
+  const priced = async (row: string) => {
+    const fares = await faresOf({ ...positions, ...pairs('hill,ASH,MUN,second,7', row) });
+    return [
+      price(fares, 'ASH', 'MUE'),
+      price(fares, 'ASH', 'MUN'),
+      price(fares, 'ASH', 'ELM', { line: 'lake' }),
+    ];
+  };
+
+  it.each([
+    ['a station', 'hill,Ashbi,MUE,second,5'],
+    ['a station of a row without a line', ',Ashbi,MUE,second,5'],
+    ['a station of another line', 'hill,ELM,MUE,second,5'],
+    ['the line', 'hil,ASH,MUE,second,5'],
+  ])('because of %s, its line sells only its other fixed fares', async (_what, row) => {
+    expect(await priced(row)).toEqual(['conflict', 700, 450]);
+  });
+
+  it('because its line is not imported yet, no other line is affected', async () => {
+    expect(await priced('coast,ASH,NEW,second,5')).toEqual([4_600, 700, 450]);
+  });
+});
+
+it('a table that lists its trains prices no other train', async () => {
+  const { table, names } = await faresOf(pairs('hill,ASH,MUE,second,5'));
+  const priceWith = (train: string) =>
+    price(new Fares({ ...table, trains: new Set([train]) }, names), 'ASH', 'MUE');
+  expect([priceWith('hill/T1'), priceWith('hill/T2')]).toEqual([500, 'missing']);
+});
+
 it('sample fares cover only the lines that they name', async () => {
   const { table, names } = await faresOf(pairs('coast,ASH,MUE,second,5'));
   expect([...new Fares(table, names, true).lines]).toEqual([]);

@@ -3,8 +3,16 @@ import { LRUCache } from 'lru-cache';
 import { append } from '../../env/lists.js';
 import { contentHash } from '../../rules/trains/plan-hash.js';
 import { classKey } from './class-names.js';
-import type { FareStop, FareTable, FareTrip, PairFare, Position, Rate } from './fare-table.js';
-import { coveredLines, linesInDoubt } from './resolve-fares.js';
+import {
+  type FareStop,
+  type FareTable,
+  type FareTrip,
+  type PairFare,
+  type Position,
+  type Rate,
+  trainName,
+} from './fare-table.js';
+import { coveredLines, linesInDoubt, strayFares } from './resolve-fares.js';
 import { stationNamesOf, type TimetableNames } from './timetable-names.js';
 
 /** A journey on a train that has the given classes. */
@@ -36,6 +44,7 @@ export class Fares {
   readonly #pairs = new Map<string, PairFare[]>();
   readonly #positions = new Map<string, Position[]>();
   readonly #rates: ReadonlyMap<string, Rate>;
+  readonly #stray: ReadonlyMap<string, PairFare>;
   readonly #lineNames: ReadonlyMap<string, string>;
   readonly #dayKinds = new LRUCache<number, string>({ max: DAY_KINDS_MAX });
   #hash: string | undefined;
@@ -58,6 +67,7 @@ export class Fares {
         append(this.#pairs, key(id, pair.from, pair.to, classKey(pair.class)), pair);
     for (const position of table.positions)
       for (const id of idsOf(position.line)) append(this.#positions, key(id, position.station), position);
+    this.#stray = strayFares(table, names);
     this.#lineNames = new Map(names.lines.map(({ line, name }) => [line, name]));
     this.#rates = new Map(table.rates.map((rate) => [classKey(rate.class), rate]));
   }
@@ -93,22 +103,34 @@ export class Fares {
   }
 
   quote(journey: Journey, className: string): Quote {
-    return this.#byTables(journey, className) ?? this.#byFeed(journey);
+    return this.#byTables(journey, className) ?? this.#unlessStray(journey, this.#byFeed(journey));
   }
 
   /** Returns the quote of each of the journey's classes. The feed is asked only once, because its fares have no classes. */
   quoteAll(journey: Journey): Quote[] {
     const own = journey.classes.map((each) => this.#byTables(journey, each));
     if (own.every((quote) => quote !== undefined)) return own;
-    const byFeed = this.#byFeed(journey);
+    const byFeed = this.#unlessStray(journey, this.#byFeed(journey));
     return own.map((quote) => quote ?? byFeed);
   }
 
   #byTables(journey: Journey, className: string): Quote | undefined {
     if (this.#pairs.size + this.#rates.size === 0) return undefined;
+    if (this.table.trains?.has(trainName(journey)) === false)
+      return { kind: 'missing', why: 'the sample fares price only the trains of the sample timetable' };
     const wanted = classKey(className);
-    return (
-      (this.#pairs.size > 0 ? this.#byPair(journey, wanted) : undefined) ?? this.#byDistance(journey, wanted)
+    const fixed = this.#pairs.size > 0 ? this.#byPair(journey, wanted) : undefined;
+    if (fixed !== undefined) return fixed;
+    const byDistance = this.#byDistance(journey, wanted);
+    return byDistance && this.#unlessStray(journey, byDistance);
+  }
+
+  /** Withholds a fare that applies only for lack of a fixed one, while a misspelt row may be that fixed fare. */
+  #unlessStray({ line }: Journey, quote: Quote): Quote {
+    const row = quote.kind === 'fare' ? this.#stray.get(line) : undefined;
+    if (row === undefined) return quote;
+    return conflict(
+      `${row.at} (${row.from} to ${row.to}) matches no journey, and may be meant for this one: correct or remove that row`,
     );
   }
 

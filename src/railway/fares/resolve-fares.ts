@@ -1,5 +1,5 @@
 /** Finds the lines of the cluster's timetable that a fare table covers. */
-import type { FareTable } from './fare-table.js';
+import type { FareTable, PairFare } from './fare-table.js';
 import type { TimetableNames } from './timetable-names.js';
 
 /**
@@ -28,6 +28,25 @@ export function coveredLines(
       for (const id of names.station(station).lines) (seen.has(id) ? covered : seen).add(id);
   }
   return covered;
+}
+
+/**
+ * Returns, by line id, the first fixed fare that seems to be meant for the line but matches none of its journeys. A row is meant for
+ * the line that it names. If it names none, and one of its stations is unknown, it may be meant for every line of the other.
+ */
+export function strayFares({ pairs }: FareTable, names: TimetableNames): ReadonlyMap<string, PairFare> {
+  const stray = new Map<string, PairFare>();
+  for (const pair of pairs) {
+    const [from, to] = [names.station(pair.from).lines, names.station(pair.to).lines];
+    const both = [...from].filter((id) => to.has(id));
+    const named = pair.line === '' ? undefined : names.lineIds(pair.line);
+    if ((named ?? both).some((id) => both.includes(id))) continue;
+    // A line that is not imported yet usually starts at an existing station, so an unknown line needs both stations.
+    const known = from.size > 0 && to.size > 0 ? [] : [...from, ...to];
+    const meant = named === undefined ? known : named.length > 0 ? named : both;
+    for (const id of meant) if (!stray.has(id)) stray.set(id, pair);
+  }
+  return stray;
 }
 
 /**

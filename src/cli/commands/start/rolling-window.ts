@@ -55,6 +55,14 @@ export interface WindowOptions {
   readonly terminal: Terminal;
 }
 
+function storedIn(data: string): z.output<typeof schema> | undefined {
+  const file = join(data, WINDOW_FILE);
+  return existsSync(file) ? parseYaml(readTextFile(file), file, schema) : undefined;
+}
+
+/** Whether a start has published the sample timetable into the cluster of this data directory. */
+export const hasSample = (data: string): boolean => storedIn(data)?.feed === 'sample';
+
 export class RollingWindow {
   constructor(private readonly options: WindowOptions) {}
 
@@ -122,8 +130,7 @@ export class RollingWindow {
     settleMs: number,
   ): TimetableFollower | undefined {
     const { data, sample, terminal } = this.options;
-    const file = join(data, WINDOW_FILE);
-    const stored = existsSync(file) ? parseYaml(readTextFile(file), file, schema) : undefined;
+    const stored = storedIn(data);
     if (stored?.clusterId !== clusterId) return undefined;
     const { feed } = stored;
     const common = { client, settleMs, clock: { nowMs: () => terminal.now(), wait } };

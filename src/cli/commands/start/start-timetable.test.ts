@@ -67,6 +67,13 @@ describe('start --feed', () => {
     expect(later.feed?.lineBy).toBe('train:8');
   });
 
+  it("never charges the sample's fares in a cluster that began without the sample", async () => {
+    const start = starter();
+    const first = await start({ sample: false });
+    first.remember();
+    expect([first.fareArguments, (await start({})).fareArguments]).toEqual([['--no-fares'], ['--no-fares']]);
+  });
+
   it("never charges the sample's fares for another feed", async () => {
     const start = starter();
     const first = await start({ feed: writeFeed({}), from: '2026-12-01' });

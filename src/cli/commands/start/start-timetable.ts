@@ -10,9 +10,14 @@ import type { Terminal } from '../../terminal.js';
 import { feedOptions, shiftOption } from '../timetable/feed-options.js';
 import { type OwnFeed, readOwnFeed } from './own-feed.js';
 import { hasRememberedFeed, rememberedFeed, rememberFeed } from './remembered-feed.js';
+import { hasSample } from './rolling-window.js';
 import { fareArguments, fareOptions, keptSettings, ownFares, usesSandboxBank } from './start-fares.js';
 
-export type TimetableFlags = OptionsOf<typeof timetableOptions> & { readonly services: boolean };
+export type TimetableFlags = OptionsOf<typeof timetableOptions> & {
+  readonly services: boolean;
+  /** False with --no-sample. */
+  readonly sample?: boolean;
+};
 
 export interface StartTimetable {
   /** Undefined without --feed. */
@@ -83,7 +88,11 @@ export async function startTimetable(
   // The fares of a feed end a trial that an earlier start began.
   const saved =
     feed?.hasFares === true ? { ...values, feedWithFares: given.feed, trialFares: undefined } : values;
-  const isSample = !hasRememberedFeed(file.places.data) && (given.feed ?? given.fares) === undefined;
+  const { data } = file.places;
+  const isSample =
+    !hasRememberedFeed(data) &&
+    (given.feed ?? given.fares) === undefined &&
+    (given.sample !== false || hasSample(data));
   const fares = isSample ? { fares: join(examples, 'sample-fares') } : ownFares(saved);
   const isTrial = fares.isTrial === true && services?.fares === undefined && given.services;
   if (isTrial && !usesSandboxBank(file))

@@ -30,6 +30,12 @@ it('keeps the previous fares and reports the cause until a wrong edit is correct
   expect(await edit('f.csv', table('16'))).toEqual({ amount: 1_600, rejected: [] });
 });
 
+it("limits the package's sample fares to the trains of the sample timetable", async () => {
+  const paths = { fares: 'examples/sample-fares', rules: undefined, isSample: true };
+  const { fares } = (await TariffFiles.open(paths, { clock: new VirtualClock(), log: silentLogger })).current;
+  expect([fares.trains?.has('jinghu/G1'), fares.trains?.has('jinghu/ICE1')]).toEqual([true, false]);
+});
+
 it('reloads the fares while the rules are invalid', async () => {
   const edit = await opened();
   await edit('rules.yaml', 'unpaidOrders: many\n');

@@ -10,6 +10,7 @@ import { readTextFile } from '../../../text/text-file.js';
 import { fareFilesIn } from '../../fares/fare-folder.js';
 import { type FareOrigin, loadOrigin } from '../../fares/fare-origin.js';
 import type { FareTable } from '../../fares/fare-table.js';
+import { sampleTrains } from '../../fares/sample-fares.js';
 import { DEFAULT_RULES, type Rules, readRules } from '../../sales/rules/rules.js';
 import type { Tariff } from '../orders/tariff.js';
 import type { Fault } from '../services.js';
@@ -44,7 +45,12 @@ export class TariffFiles {
       await Reloaded.open({
         name: 'fares',
         files: () => (fares === undefined ? [] : fareFilesIn(fares).files),
-        read: () => readFares(paths, env.log),
+        read: async () => {
+          const table = await readFares(paths, env.log);
+          return paths.isSample === true && fares !== undefined
+            ? { ...table, trains: await sampleTrains(fares) }
+            : table;
+        },
       }),
       await Reloaded.open({
         name: 'rules',

@@ -1,0 +1,21 @@
+/** The package's sample fares are invented for the sample timetable, so they must not price a railway's own trains. */
+import { createReadStream } from 'node:fs';
+import { join } from 'node:path';
+import { fail } from '../../env/invariant.js';
+import { readTable } from '../../text/table.js';
+import { trainName } from './fare-table.js';
+
+/** Returns the trains of the sample timetable. @param fares The folder of the sample fares. */
+export async function sampleTrains(fares: string): Promise<ReadonlySet<string>> {
+  const read = () => createReadStream(join(fares, '..', 'sample-feed', 'trips.txt'));
+  const trains = new Set<string>();
+  for await (const row of readTable(
+    { encoding: undefined, read },
+    {
+      required: ['route_id', 'trip_short_name'],
+      onOverlong: () => fail('the sample timetable has a row with too many fields'),
+    },
+  ))
+    trains.add(trainName({ line: row.get('route_id'), train: row.get('trip_short_name') }));
+  return trains;
+}
