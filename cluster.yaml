@@ -4,7 +4,6 @@ cluster:
   name: railkv-local
   replicas: 3 # replicas of each line
   ackQuorum: 2 # how many replicas must have a sale on disk before it is acknowledged
-  trustedAgencies: [] # the agencies that may sell without a payment in the sales mode paid
 insecure: true # plaintext, on loopback only
 dataDirectory: .railkv/data # each node has its own subdirectory
 nodes:

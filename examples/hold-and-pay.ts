@@ -8,12 +8,14 @@ import { connect, type Order, RailkvError } from 'railkv/client';
 const inFourDays = new Date(Date.now() + 4 * 86_400_000).toISOString().slice(0, 10);
 const [seeds = '127.0.0.1:7201', date = inFourDays] = process.argv.slice(2);
 const railkv = await connect({ seeds: seeds.split(','), caller: 'hold-and-pay' });
+// The sample timetable has fares, so a sale that railkv does not charge must be declared.
+const noPrice = true;
 
 /** A purchase has three possible outcomes: it succeeded, it was rejected, or it is not known yet. */
 async function hold(passengers: readonly string[]): Promise<Order> {
   const train = { train: 'G1', date, from: '北京南', to: '上海虹桥' };
   try {
-    return await railkv.tickets.hold({ ...train, class: 'second', passengers, holdMs: 10 * 60_000 });
+    return await railkv.tickets.hold({ ...train, class: 'second', passengers, holdMs: 10 * 60_000, noPrice });
   } catch (error) {
     if (!(error instanceof RailkvError) || error.reason !== 'UNKNOWN') throw error;
     // No leader responded within ten seconds. With the reference, settle finds out the outcome, immediately or after a restart.
@@ -27,7 +29,7 @@ const family = [crypto.randomUUID(), crypto.randomUUID()];
 const held = await hold(family);
 console.log(`held until ${new Date(held.holdUntilMs ?? 0).toISOString()}: ${seatsOf(held)}`);
 
-const sold = await railkv.tickets.confirm(held.reference);
+const sold = await railkv.tickets.confirm(held.reference, { noPrice });
 console.log(`sold: ${seatsOf(sold)}`);
 
 const left = await railkv.tickets.refund(held.reference, { passengers: family.slice(1) });

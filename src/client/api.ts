@@ -121,7 +121,7 @@ export interface TicketsApi {
   /**
    * Buys seats without a hold, and returns the order in the state `sold`.
    * @throws RailkvError SOLD_OUT, SEAT_TAKEN, SEAT_NOT_FOUND, NOT_YET_ON_SALE, SALE_CLOSED, DEPARTED, RUN_NOT_FOUND, RUN_CANCELLED, RUN_CHANGING,
-   *   CLASS_NOT_FOUND, STATION_MISMATCH or PASSENGER_HOLDS_TRAIN.
+   *   CLASS_NOT_FOUND, STATION_MISMATCH or PASSENGER_HOLDS_TRAIN, or PAYMENT_REQUIRED on a line with fares unless `noPrice` is set.
    */
   buy(request: BuyRequest & CommandOptions & BuyerOption & NoPriceOption): Promise<Order>;
 
@@ -134,7 +134,7 @@ export interface TicketsApi {
   /**
    * Turns a hold into sold tickets.
    * @param reference The order's reference.
-   * @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED or NOT_A_HOLD.
+   * @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED or NOT_A_HOLD, or PAYMENT_REQUIRED on a line with fares unless `noPrice` is set.
    */
   confirm(reference: string, options?: CommandOptions & BuyerOption & NoPriceOption): Promise<Order>;
 

@@ -32,8 +32,8 @@ export interface BuyerOption {
 /** Lets staff declare that a purchase, hold or confirmation deliberately has no price. */
 export interface NoPriceOption {
   /**
-   * Writes the sale to the audit log as one without a price, and permits it in the sales mode `paid`. Only the roles `seller`, `agency`,
-   * `operator` and `service` may set it. Other roles get PERMISSION_DENIED.
+   * Permits a sale without a price on a line that has fares, or in the sales mode `paid`, and writes it to the audit log. Only the roles
+   * `seller`, `operator` and `service` and trusted agencies may use it. Other roles get PERMISSION_DENIED, and other agencies PAYMENT_REQUIRED.
    */
   readonly noPrice?: boolean;
 }

@@ -2,7 +2,6 @@
 
 import { hasExpiredCertificate, hasWrongCertificate } from '../proto/connection-faults.js';
 import { formatBytes } from '../text/format.js';
-import { agencyNotes } from './agencies.js';
 import { backupProblems } from './backup.js';
 import { isCallerRefused } from './caller-refused.js';
 import { type ClusterView, clusterLevel, type NodeView } from './cluster-view.js';
@@ -24,7 +23,7 @@ import type { Problem } from './problem.js';
 import { recoveryConflicts } from './recovery-conflicts.js';
 import { Remedies } from './remedies.js';
 import { replicationNotes, stalledProblems } from './replication.js';
-import { isTimetableNote, type SalesView, salesProblems, unpricedSales } from './sales.js';
+import { isTimetableNote, type SalesView, salesProblems } from './sales.js';
 import { advice } from './step.js';
 import { withdrawalProblems } from './withdrawals.js';
 
@@ -48,8 +47,6 @@ const NOTES: readonly string[] = [
   'learner-unexplained',
   'ack-quorum-differs',
   'nothing-on-sale',
-  'unpriced-sales',
-  'agencies-sell-unpaid',
   'window-short',
   'room-misses-opening',
   'room-misses-runs',
@@ -82,8 +79,6 @@ export const problemsOf = (view: SalesView, placement?: PlacementStatus): Proble
   ...overloadNotes(view),
   ...levelHoldNotes(view),
   ...replicationNotes(view, placement?.replication),
-  ...unpricedSales(view),
-  ...agencyNotes(view),
 ];
 
 /**

@@ -202,7 +202,7 @@ describe('railkv status', () => {
     ['messages-given-up', 'given up: mail: 550 5.1.1 no such user', { owed: { untold: 1 } }],
   ])('reports %s: %s', async (kind, text, shop) => {
     const { stdout, code, kinds } = await statusOf(shop);
-    expect(kinds).toEqual(text === '1 line has fares' ? [kind, 'unpriced-sales'] : [kind]);
+    expect(kinds).toEqual([kind]);
     expect(stdout.replaceAll(/\s+/g, ' ')).toContain(text);
     expect(stdout).toMatch(/^attention: /);
     expect(code).toBe(EXIT.attention);

@@ -170,21 +170,6 @@ function missingServices(view: SalesView): Problem[] {
   return [];
 }
 
-/** While buyers cannot order, a program may fall back to a direct purchase. */
-export function unpricedSales(view: SalesView): Problem[] {
-  if (view.cluster.sales === 'paid' || !needsServices(view) || !isMissing(view.services, 'orders')) return [];
-  const message =
-    'the nodes still sell tickets without a price on lines that have fares, if a program buys directly';
-  return [
-    {
-      kind: 'unpriced-sales',
-      subject: 'orders',
-      message,
-      next: 'to refuse such purchases: railkv sales paid',
-    },
-  ];
-}
-
 const IMPORT = 'railkv timetable import FEED --from today --days 14';
 
 /**

@@ -1,6 +1,6 @@
 /**
- * The record of which rail lines have fares. It is part of group 0's state, so the CLI can read it even while no order service is
- * running, and can refuse a purchase that would bypass the fare.
+ * The record of which rail lines have fares. It is part of group 0's state, so that the nodes refuse a purchase that would
+ * bypass the fare even while no order service is running.
  *
  * A line stays recorded until a command explicitly removes it. Otherwise a service that starts with the wrong fare files would
  * make the line's tickets free.
@@ -48,14 +48,20 @@ export function changedFareRecord(
   return { withFares, withoutFares, othersAssumed };
 }
 
-export const encodeFareRecord = ({ withFares, withoutFares, othersAssumed }: FareRecord): Uint8Array =>
-  pb.FareReport.encode({
-    withFares: [...withFares].sort(compareText),
-    withoutFares: [...withoutFares].sort(compareText),
-    othersAssumed,
-  }).finish();
+export const fareRecordToWire = (record: FareRecord): pb.FareReport.$Properties => ({
+  withFares: [...record.withFares].sort(compareText),
+  withoutFares: [...record.withoutFares].sort(compareText),
+  othersAssumed: record.othersAssumed,
+});
 
-export function decodeFareRecord(bytes: Uint8Array): FareRecord {
-  const { withFares, withoutFares, othersAssumed } = pb.FareReport.decode(bytes);
-  return { withFares: new Set(withFares), withoutFares: new Set(withoutFares), othersAssumed };
-}
+export const fareRecordFromWire = (wire: pb.FareReport.$Properties): FareRecord => ({
+  withFares: new Set(wire.withFares),
+  withoutFares: new Set(wire.withoutFares),
+  othersAssumed: wire.othersAssumed ?? false,
+});
+
+export const encodeFareRecord = (record: FareRecord): Uint8Array =>
+  pb.FareReport.encode(fareRecordToWire(record)).finish();
+
+export const decodeFareRecord = (bytes: Uint8Array): FareRecord =>
+  fareRecordFromWire(pb.FareReport.decode(bytes));

@@ -47,7 +47,7 @@ export interface PlacementSettings {
   readonly sales: SalesMode;
   /** Present only while a continuous backup is expected, so that the row is otherwise identical to that of older versions. */
   readonly backup?: { readonly expected: true };
-  /** The agencies that may sell without a payment. A cluster without this list trusts every agency. */
+  /** The agencies that may sell without a payment. A cluster without this list trusts none. */
   readonly trustedAgencies?: readonly string[];
 }
 

@@ -131,6 +131,7 @@ export class PlacementState {
           break;
         case 'fares':
           state.#fares = decodeFareRecord(value);
+          state.view.fares = state.#fares;
           break;
         case 'rooms':
           state.view.rooms = pb.RoomsRow.decode(value).rooms.map(roomSettingsFromWire);
@@ -223,6 +224,7 @@ export class PlacementState {
   setFares(fares: FareRecord): void {
     if (Buffer.compare(encodeFareRecord(fares), encodeFareRecord(this.#fares)) === 0) return;
     this.#fares = fares;
+    this.view.fares = fares;
     this.#dirty.add(FARES_ROW);
     this.touch();
   }

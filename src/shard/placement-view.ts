@@ -25,6 +25,7 @@ import {
   type PlacedNode,
   routeToWire,
 } from './descriptor.js';
+import { type FareRecord, fareRecordFromWire, fareRecordToWire, NO_FARES } from './fare-record.js';
 import { type Recovery, recoveriesFromWire, recoveriesToWire } from './recoveries.js';
 import { inKeyOrder, pageOf } from './route-pages.js';
 
@@ -50,8 +51,10 @@ export class PlacementView {
   defaults = { defaultReplicas: 0, defaultAckQuorum: 0 };
   /** Whether orders are paid and buyers are notified. */
   sales: SalesMode = 'open';
-  /** The agencies that may sell without a payment, or undefined if all may. */
+  /** The agencies that may sell without a payment, or undefined if no list was ever set. */
   trustedAgencies: readonly string[] | undefined;
+  /** The lines that have fares. Undefined in a view that came from a node of release 0.9. */
+  fares: FareRecord | undefined = NO_FARES;
   /** Whether nodes keep their logs for a continuous backup. */
   backupExpected = false;
   /**
@@ -168,6 +171,7 @@ export class PlacementView {
       recoveries: recoveriesToWire(this.#recoveries),
       sales: salesToWire(this.sales),
       ...trustedAgenciesToWire(this.trustedAgencies),
+      ...(this.fares && { fares: fareRecordToWire(this.fares) }),
       ...this.defaults,
       ...(this.backupExpected && { backupExpected: true }),
       ...(this.rooms.length > 0 && { rooms: this.rooms.map(roomSettingsToWire) }),
@@ -193,7 +197,10 @@ export class PlacementView {
    * @returns the groups that were added or changed
    */
   applyDelta(delta: pb.PlacementDelta.$Properties): readonly PlacedGroup[] {
+    const fares = delta.fares ? fareRecordFromWire(delta.fares) : undefined;
+    if (delta.revision === this.#revision) this.fares ??= fares;
     if ((delta.revision ?? 0) <= this.#revision) return [];
+    this.fares = fares;
     if (delta.whole === true) this.#forget();
     for (const wire of delta.nodes ?? []) this.putNode(nodeFromWire(wire));
     const changed = (delta.groups ?? [])

@@ -20,15 +20,17 @@ import { clusterOptions } from '../options.js';
 const LINES_SHOWN = 10;
 
 const MEANING: Readonly<Record<SalesMode, string>> = {
-  open: 'tickets are sold without payment, and buyers are not notified',
-  told: 'order changes are recorded, and buyers are notified of them',
-  paid: 'buyers must order through the order service and pay, and are notified',
+  open: 'lines without fares sell without a payment, and those buyers are not notified',
+  told: 'lines without fares sell without a payment, and every buyer is notified',
+  paid: 'buyers must order through the order service and pay on every line, and are notified',
 };
 
 export function addSales(parent: Command, cli: Cli): void {
   const command = parent
     .command('sales')
-    .description('Show or set the sales mode: whether orders need payment, and whether buyers are notified.')
+    .description(
+      'Show or set the sales mode, the lines with fares, and the agencies that may sell without a payment.',
+    )
     .addArgument(new Argument('[mode]', 'the new sales mode').choices(SALES_MODE_INPUTS))
     .option(
       '--forget-fares <line>',
@@ -51,13 +53,12 @@ export function addSales(parent: Command, cli: Cli): void {
     ],
     `${SALES_MODES.map((mode) => `${salesModeName(mode).padEnd(6)}  ${MEANING[mode]}`).join('\n')}
 
-"told" is an alias of "notify", and is the name of that mode in JSON output. The modes notify and paid need running services (see
-railkv services --help). Existing orders are not changed. In every mode, railkv buy sells without a price on a line that has
-fares only with --no-price, which needs the role seller, agency, service or operator. An order service records the lines that its fares
-cover. Before you use --forget-fares, remove the line's fares from the files, because the service would record them again.
+In every mode, a line with fares sells only at its price, and a buyer who pays is notified. The exception is a sale with --no-price,
+which needs the role seller, service or operator, or a trusted agency. An order service records the lines that its fares cover. Before
+you use --forget-fares, remove the line's fares from the files, because the service would record them again.
 
-In the mode paid, an agency that is not trusted has only a buyer's rights for each of its customers, so it orders and pays through the
-order service. A cluster that has no list trusts every agency. A list needs cluster level 31.`,
+"told" is an alias of "notify", and is the name of that mode in JSON output. The modes notify and paid need running services (see
+railkv services --help). Existing orders are not changed. No agency is trusted until you list it.`,
   );
   clusterOptions(command).action((mode, { forgetFares, trustedAgencies: trusted }) =>
     cli.run(command, (mode ?? forgetFares ?? trusted) === undefined ? 'reads' : 'changes', (invocation) =>
@@ -118,11 +119,9 @@ async function run(
     withFares.length === 0 ? '' : `lines with fares: ${withFares.slice(0, LINES_SHOWN).join(', ')}${more}\n`;
   const forgotten =
     forget === undefined ? '' : `${invocation.colours.green('done')} line ${forget} has no fares\n`;
-  const listed =
-    agencies === undefined ? 'all, because the cluster has no list' : agencies.join(', ') || 'none';
   const trust =
-    agencies !== undefined || sales === 'paid'
-      ? `${trusted ? `${invocation.colours.green('done')} ` : ''}agencies that may sell without a payment${sales === 'paid' ? '' : ' once the mode is paid'}: ${listed}\n`
+    agencies !== undefined || sales === 'paid' || withFares.length > 0
+      ? `${trusted ? `${invocation.colours.green('done')} ` : ''}agencies that may sell without a payment: ${agencies?.join(', ') || 'none'}\n`
       : '';
   return {
     human: `${forgotten}${done}the sales mode is ${invocation.colours.bold(salesModeName(sales))}: ${MEANING[sales]}\n${trust}${where}${priced}`,

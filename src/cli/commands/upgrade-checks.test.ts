@@ -51,6 +51,26 @@ describe('railkv doctor before an upgrade', () => {
     expect(code).toBe((await doctor({})).code);
   });
 
+  const selling = (fares?: string) => ({
+    tickets: { ...sampleTimetable(), lines: async () => [{ line: 'jinghu', name: '', group: 2, fares }] },
+  });
+  const unmatched = { faults: [{ kind: 'fares-unmatched', cause: 'fares.csv:2 matches nothing', next: '' }] };
+  it.each([
+    ['lines-with-fares', { apis: selling('recorded') }, { apis: selling() }],
+    ['sample-fares', { apis: selling('recorded') }, { apis: selling() }],
+    ['trusted-agencies', { cluster: { sales: 'paid' } }, { cluster: { sales: 'paid', trustedAgencies: [] } }],
+    ['trusted-agencies', { apis: selling('assumed'), cluster: { trustedAgencies: [] } }, {}],
+    [
+      'paying-buyers-notified',
+      { apis: selling('recorded') },
+      { apis: selling('recorded'), cluster: { sales: 'told' } },
+    ],
+    ['stray-fares', { service: unmatched }, {}],
+  ])('names %s only for a cluster that it concerns', async (id, concerned, other) => {
+    expect(await named(concerned)).toContain(id);
+    expect(await named(other)).not.toContain(id);
+  });
+
   it('leaves out a break that does not concern the cluster', async () => {
     expect(await named()).not.toContain('free-passengers');
   });

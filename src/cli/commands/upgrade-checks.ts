@@ -10,6 +10,7 @@ import { type ClusterFile, readClusterFile } from '../../ops/local-cluster/clust
 import { DEFAULT_CONFIG } from '../../ops/local-cluster/data-directory.js';
 import { VERSIONS } from '../../proto/versions.js';
 import { lacksSecret, PASSENGER_KEY } from '../../rules/orders/passenger-key-record.js';
+import { plural } from '../../text/format.js';
 
 export interface UpgradeFacts extends Examination {
   readonly client: RailkvClient;
@@ -21,7 +22,36 @@ export interface UpgradeFacts extends Examination {
 /** Returns the fact that makes a break concern this cluster, as a clause, or undefined if it does not concern it. */
 type Check = (facts: UpgradeFacts) => string | undefined | Promise<string | undefined>;
 
+const linesWithFares = ({ view }: UpgradeFacts): string[] =>
+  view.lines?.flatMap(({ line, fares }) => (fares === undefined ? [] : line)) ?? [];
+
 const CHECKS: Record<BreakId, Check> = {
+  'lines-with-fares': (facts) => {
+    const { length } = linesWithFares(facts);
+    return length > 0 ? `it has fares for ${plural(length, 'line')}` : undefined;
+  },
+  'trusted-agencies': (facts) => {
+    const { cluster, nodes } = facts.view;
+    const isPaid = cluster.sales === 'paid';
+    if (isPaid ? cluster.trustedAgencies !== undefined : linesWithFares(facts).length === 0) return undefined;
+    const seen = new Set(nodes.flatMap(({ status }) => status?.unpaidAgencies ?? []));
+    const bought = seen.size > 0 ? `, and these have done so: ${[...seen].sort().join(', ')}` : '';
+    return `it lets every agency buy without a payment${bought}`;
+  },
+  'paying-buyers-notified': (facts) =>
+    facts.view.cluster.sales === 'open' && linesWithFares(facts).length > 0
+      ? 'it has fares, and its sales mode is open'
+      : undefined,
+  'stray-fares': ({ view }) =>
+    view.services.flatMap(({ status }) => status?.faults ?? []).find(({ kind }) => kind === 'fares-unmatched')
+      ?.cause,
+  'sample-fares': (facts) => {
+    const lines = linesWithFares(facts).filter((line) => line === 'jinghu' || line === 'huning');
+    const fares = facts.file()?.config.services?.fares;
+    return lines.length > 0 && (fares === undefined || fares.includes('examples/sample-fares'))
+      ? `the sample fares may be those of ${lines.join(' and ')}`
+      : undefined;
+  },
   'free-passengers': ({ view }) => {
     const kinds = new Set(view.services.flatMap(({ status }) => status?.freeAlone ?? []));
     return kinds.size > 0 ? `its rules let ${[...kinds].join(', ')} travel free and alone` : undefined;

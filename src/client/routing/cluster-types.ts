@@ -43,11 +43,11 @@ export interface Cluster {
   /** The id of the node that responded. */
   readonly answeredBy: string;
   /**
-   * The sales mode. `open`: buyers buy directly and are not notified. `told`: order changes are recorded and buyers are notified.
-   * `paid`: as `told`, and buyers must buy through the order service.
+   * The sales mode, which applies to tickets without a price. `open`: their buyers are not notified. `told`: they are.
+   * `paid`: as `told`, and buyers must use the order service even on a line without fares.
    */
   readonly sales: SalesMode;
-  /** The agencies that may sell without a payment in the mode `paid`. It is absent if the cluster has no list, and so trusts every agency. */
+  /** The agencies that may sell without a payment where tickets have a price. It is absent if no list was ever set, which trusts none. */
   readonly trustedAgencies?: readonly string[];
   /** Present while a restore stops all sales. */
   readonly salesStopped?: true;
@@ -373,7 +373,7 @@ export interface NodeStatus {
   };
   /** Absent unless the memory is too small for the node or its cache. It includes the remedy. */
   readonly memoryWarning?: string;
-  /** Up to 16 agencies whose purchases without a payment the node has accepted since its start, in the sales mode `paid`. */
+  /** The agencies that have bought without a payment at this node. Only a node of release 0.9 reports them. */
   readonly unpaidAgencies?: readonly string[];
   /** The gateways that have reported to the node within the last 10 seconds. Absent if there is none. */
   readonly gateways?: readonly ReportedGateway[];

@@ -18,6 +18,32 @@ export interface Break {
 }
 
 export const BREAKS = {
+  'lines-with-fares': {
+    title: 'A line with fares sells nothing without a price, in every sales mode.',
+    gain: 'A buyer could get a free ticket at a node, and `tickets.buy` ignored the fare.',
+    step: 'Before the upgrade, make each program that calls `tickets.buy`, `hold` or `confirm`, or `Sales/Buy`, on such a line use `orders.place`, or pass `noPrice` with the role seller, operator or service.',
+  },
+  'trusted-agencies': {
+    title: 'An agency sells without a payment only if it is listed.',
+    gain: 'A cluster without a list, or outside the sales mode `paid`, gave every agency tickets for nothing.',
+    step: 'Before the upgrade, list the agencies that take the money themselves: `railkv sales --trusted-agencies NAME...`.',
+  },
+  'paying-buyers-notified': {
+    title: 'From level 32, the buyer of an order with a price is notified in the sales mode `open` too.',
+    gain: 'A paying passenger never heard that the train was cancelled.',
+    step: 'Before the level rises, let a service process run the notification service, which it does unless `--only` leaves it out.',
+  },
+  'stray-fares': {
+    title:
+      'While a fixed fare has a station or a line that matches nothing, its line sells only journeys with a fixed fare.',
+    gain: 'The journey of a misspelt row was charged by distance.',
+    step: 'Before the upgrade, correct or remove the rows that `railkv fares check` lists.',
+  },
+  'sample-fares': {
+    title: "The package's sample fares price only the trains of the sample timetable.",
+    gain: "A railway's own trains on a line named `jinghu` or `huning` were sold at invented prices.",
+    step: 'To keep those prices for your own trains, copy `examples/sample-fares`, and name the copy in `services.fares` or `--fares`.',
+  },
   'free-passengers': {
     title: 'A passenger who travels free needs a paying one in the same order.',
     gain: 'One account could take every seat of a train for nothing.',

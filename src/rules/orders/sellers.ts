@@ -27,13 +27,17 @@ export const agencyOf = (seller: string | undefined): string | undefined =>
 
 export interface SalesPolicy {
   readonly sales: string;
-  /** Undefined if the cluster has no list, and therefore trusts every agency. */
+  /** Undefined if the cluster has no list, and therefore trusts no agency. */
   readonly trustedAgencies?: readonly string[] | undefined;
 }
 
+/** Whether the agency may sell without a payment where tickets have a price. */
+export const isTrusted = ({ trustedAgencies = [] }: SalesPolicy, agency: string): boolean =>
+  trustedAgencies.includes(agency);
+
 /** Whether the agency has only a buyer's rights for each of its customers. */
-export const isConfined = ({ sales, trustedAgencies }: SalesPolicy, agency: string): boolean =>
-  sales === 'paid' && trustedAgencies !== undefined && !trustedAgencies.includes(agency);
+export const isConfined = (policy: SalesPolicy, agency: string): boolean =>
+  policy.sales === 'paid' && !isTrusted(policy, agency);
 
 export function trustedAgenciesProblem(names: readonly string[]): string | undefined {
   if (names.length > TRUSTED_AGENCIES_MAX) return `at most ${TRUSTED_AGENCIES_MAX} agencies can be trusted`;

@@ -1,7 +1,7 @@
 /**
  * Records in the cluster which railway lines have fares, when the order service cannot do so because it failed to start (for
  * example, because a fare file is invalid). If no order service has run before, the cluster would otherwise not know that any
- * line has fares, and `railkv buy` would sell seats for free.
+ * line has fares, and the nodes would sell seats for free.
  */
 
 import { dirname, resolve } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Keeps the cluster's record of which lines have fares up to date. The CLI reads that record while no order service is running, so
- * that it does not sell a seat without its price.
+ * Keeps the cluster's record of which lines have fares up to date. The nodes read that record, so
+ * that they do not sell a seat without its price.
  */
 import type { CallOptions, Line, RailkvClient } from '../../../client/index.js';
 import { describe } from '../../../env/describe.js';

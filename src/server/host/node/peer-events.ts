@@ -113,6 +113,7 @@ function takeFrame(
   if (event !== undefined) wakeGroupsOf(host.replicas(), fromNode);
   if (heartbeat) {
     agent.heard(heartbeat.placementRevision ?? 0, fromNode);
+    if (heartbeat.leadsPlacement) agent.heardLeader(heartbeat.placementRevision ?? 0, fromNode);
     for (const group of heartbeat.damagedGroups ?? []) wakeUnder(host.get(group), fromNode);
   }
   const sentMs = liveness.sentAfterMs(fromNode);

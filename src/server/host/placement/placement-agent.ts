@@ -20,13 +20,17 @@ import type { GroupSeed } from '../../../store/state/group-meta.js';
 import type { PeerTransport } from '../../peer-transport.js';
 import { nodesHosting } from '../hosting-nodes.js';
 import { firstMeta } from '../new-group.js';
+import { ledUntilMs } from '../replica/freshness.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import type { PlacementNode } from './placement-proposals.js';
+import { ViewAge } from './view-age.js';
 
 /** A new group's preferred leader campaigns repeatedly at this interval, because the other replicas may not exist yet. */
 const CAMPAIGN_AGAIN_MS = 250;
 const CAMPAIGNS_MAX = 20;
 const PULL_AGAIN_MS = 500;
+/** A view from a node of release 0.9 lacks the lines with fares. The leader of group 0 is asked for them at this interval. */
+const PULL_FARES_MS = 5_000;
 /** The delay before retrying to create a replica whose key range is still owned by another local replica. */
 const CREATE_AGAIN_MS = 2_000;
 
@@ -54,7 +58,10 @@ export class PlacementAgent {
   #first: string | undefined;
   #pullAgain = false;
   #syncedRevision = 0;
-  #sales: PlacementView['sales'] | undefined;
+  /** The rules of the sale that the local replica's last requested checkpoint has. */
+  #stored: readonly unknown[] | undefined;
+  readonly #age = new ViewAge();
+  #faresDueMs = 0;
   readonly #creating = new Map<GroupId, Promise<void>>();
   #stopped = false;
 
@@ -70,17 +77,36 @@ export class PlacementAgent {
   applied({ bootstrapped, view }: PlacementMachine): void {
     if (!bootstrapped || view.revision < this.#pulled.revision) return;
     this.node.view = view;
-    this.#storeSalesMode(view);
+    this.#storeSaleRules(view);
     if (view.revision > this.#syncedRevision) this.#sync(view.groupsOn(this.node.config.nodeId));
   }
 
-  /** After a crash, the node has the sales mode of its last checkpoint until group 0 has a leader, so an old one would give tickets away. */
-  #storeSalesMode({ sales }: PlacementView): void {
+  /** After a crash, the node has the rules of its last checkpoint until group 0 has a leader, so old ones would give tickets away. */
+  #storeSaleRules({ sales, fares }: PlacementView): void {
     const { placement, checkpoints, disk } = this.node;
-    this.#sales ??= sales;
-    if (sales === this.#sales || placement === undefined || !disk.mayCompact) return;
-    this.#sales = sales;
+    const rules = [sales, fares];
+    this.#stored ??= rules;
+    const isStored = this.#stored.every((rule, at) => rule === rules[at]);
+    if (isStored || placement === undefined || !disk.mayCompact) return;
+    this.#stored = rules;
     void checkpoints.writeOut(placement);
+  }
+
+  /** How long ago the view was last known to be up to date. It is Infinity if that has not happened since the start. */
+  get viewAgeMs(): number {
+    const { placement, liveness, view, env } = this.node;
+    const ledMs = placement?.isCurrentLeader ? ledUntilMs(placement, liveness) : Number.NEGATIVE_INFINITY;
+    this.#age.note(view.revision, ledMs, view.revision);
+    return env.clock.monotonicMs() - this.#age.freshMs(view.revision);
+  }
+
+  /** Called for each heartbeat of the node that leads group 0. */
+  heardLeader(revision: number, fromNode: string): void {
+    const { liveness, view, env } = this.node;
+    this.#age.note(revision, liveness.sentAfterMs(fromNode), view.revision);
+    if (view.fares !== undefined || env.clock.monotonicMs() < this.#faresDueMs) return;
+    this.#faresDueMs = env.clock.monotonicMs() + PULL_FARES_MS;
+    this.#pull(0, fromNode);
   }
 
   /** Called when the local replica of group 0 closes. Its view is kept, and is updated by pulling from then on. */
