@@ -1,6 +1,6 @@
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { temporaryFolder } from '../../env/testing/temporary-folder.js';
 import { BREAKS } from '../../health/upgrade/breaks.js';
 import { VERSIONS } from '../../proto/versions.js';
@@ -107,5 +107,23 @@ describe('railkv doctor before the upgrade to private data', () => {
     chmodSync(join(folder, 'logs'), mode);
     const { stdout } = await doctor({}, '--config', config, '-o', 'json');
     expect(stdout.includes('private-files')).toBe(isNamed);
+  });
+});
+
+describe('railkv doctor before the upgrade of a local cluster', () => {
+  it('names the project name only for the container trial', async () => {
+    expect(await named({ cluster: { services: ['services:7401'] } })).toContain('trial-name');
+    expect(await named()).not.toContain('trial-name');
+  });
+
+  it.each([
+    ['darwin', true],
+    ['linux', false],
+  ] as const)('judges a node of this machine that others reach, on %s', async (name, isNamed) => {
+    const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue(name);
+    onTestFinished(() => platform.mockRestore());
+    const nodes = sampleCluster.nodes.map((node) => ({ ...node, clientAddress: '192.0.2.1:7201' }));
+    const found = await named({ cluster: { nodes }, node: { dataDirectory: temporaryFolder() } });
+    expect(found.includes('macos-loopback')).toBe(isNamed);
   });
 });

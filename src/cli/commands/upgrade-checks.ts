@@ -8,6 +8,7 @@ import type { Examination } from '../../health/doctor/examination.js';
 import { BREAKS, type BreakId } from '../../health/upgrade/breaks.js';
 import { type ClusterFile, readClusterFile } from '../../ops/local-cluster/cluster-file.js';
 import { DEFAULT_CONFIG } from '../../ops/local-cluster/data-directory.js';
+import { reachableHostOf } from '../../ops/local-cluster/platform.js';
 import { VERSIONS } from '../../proto/versions.js';
 import { lacksSecret, PASSENGER_KEY } from '../../rules/orders/passenger-key-record.js';
 import { plural } from '../../text/format.js';
@@ -72,6 +73,19 @@ const CHECKS: Record<BreakId, Check> = {
     );
     return open.length > 0 ? `other users can open ${open.join(', ')}` : undefined;
   },
+  'trial-name': ({ view }) =>
+    view.cluster.services.includes('services:7401')
+      ? 'it has the addresses of the container trial'
+      : undefined,
+  'macos-loopback': ({ view }) =>
+    process.platform === 'darwin' &&
+    view.nodes.some(
+      ({ node, status }) =>
+        existsSync(status?.dataDirectory ?? '') &&
+        reachableHostOf({ client: node.clientAddress }) !== undefined,
+    )
+      ? 'a node on this machine serves other machines'
+      : undefined,
 };
 
 export interface UpgradeStep {

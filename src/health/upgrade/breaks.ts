@@ -61,6 +61,16 @@ export const BREAKS = {
     gain: 'Other users of a machine could read data directories, snapshots, logs and recovery plans. A node also closes its existing directory to them.',
     step: 'Run a program that reads such files, such as a log shipper, a job that copies snapshots or the reader of an export, as their owner. Close older snapshots with `chmod -R go-rwx`.',
   },
+  'trial-name': {
+    title: 'The container trial of each checkout has a Compose project name of its own.',
+    gain: 'Deleting one trial deleted the sales and keys of every other checkout.',
+    step: 'To keep an existing trial, run `echo COMPOSE_PROJECT_NAME=railkv >> .env` in its checkout. For a new one, run `sh deploy/trial/name.sh` before `docker compose up`.',
+  },
+  'macos-loopback': {
+    title: 'A node on macOS accepts only loopback addresses.',
+    gain: 'A power cut can lose acknowledged sales there.',
+    step: 'Before the upgrade, move a node that serves other machines to Linux, or give it loopback addresses.',
+  },
 } as const satisfies Record<string, Break>;
 
 export type BreakId = keyof typeof BREAKS;

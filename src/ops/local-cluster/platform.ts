@@ -12,17 +12,20 @@ export function requireNodePlatform(): void {
 }
 
 interface NodeAddresses {
-  readonly id: string;
-  readonly peer: string;
   readonly client: string;
+  readonly peer?: string;
   readonly listen?: string | undefined;
 }
 
-/** @throws UsageError on macOS, if another machine could reach the node */
-export function requireLocalOnMacos({ id, peer, client, listen }: NodeAddresses): void {
-  if (process.platform !== 'darwin') return;
+/** Returns a host of the node that is not a loopback address, if it has one. */
+export function reachableHostOf({ client, peer = client, listen }: NodeAddresses): string | undefined {
   const hosts = [...[peer, client].map((address) => parseAddress(address)?.host), listen];
-  const reachable = hosts.find((host) => host !== undefined && !isLoopback(host));
+  return hosts.find((host) => host !== undefined && !isLoopback(host));
+}
+
+/** @throws UsageError on macOS, if another machine could reach the node */
+export function requireLocalOnMacos({ id, ...addresses }: NodeAddresses & { readonly id: string }): void {
+  const reachable = process.platform === 'darwin' ? reachableHostOf(addresses) : undefined;
   if (reachable !== undefined)
     throw new UsageError(
       `${id} has the address ${reachable}, but a node on macOS serves only its own machine, because a power cut can lose its acknowledged sales`,
