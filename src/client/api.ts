@@ -46,6 +46,7 @@ import type {
   HoldRequest,
   Line,
   LineRegistration,
+  LostOrder,
   Order,
   Registration,
   RunDetail,
@@ -134,9 +135,20 @@ export interface TicketsApi {
   /**
    * Turns a hold into sold tickets.
    * @param reference The order's reference.
-   * @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED or NOT_A_HOLD, or PAYMENT_REQUIRED on a line with fares unless `noPrice` is set.
+   * @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED or NOT_A_HOLD, PAYMENT_REQUIRED on a line with fares unless `noPrice` is set, or
+   *   SALE_CLOSED while a restore or a recovery stops the sale.
    */
   confirm(reference: string, options?: CommandOptions & BuyerOption & NoPriceOption): Promise<Order>;
+
+  /**
+   * Enters an order that a restore or a recovery has lost, from the railway's own records, and returns it in the state `sold`. It works
+   * while the sale is stopped, needs the role `operator`, and is written to the audit log. The order has no price, also on a line with fares.
+   *
+   * It is idempotent. If the cluster still has the order with the same journey, passengers and seats, the call returns it, and
+   * confirms it first if it is a hold.
+   * @throws RailkvError REQUEST_ID_REUSED if the id belongs to an order that differs or has ended, PERMISSION_DENIED, or the reasons of `buy`.
+   */
+  enterLost(lost: LostOrder & CallOptions & BuyerOption): Promise<Order>;
 
   /**
    * Cancels a hold and releases its seats.

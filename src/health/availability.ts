@@ -29,13 +29,13 @@ export interface Availability {
 const STOPPING: Readonly<Record<string, string>> = {
   'no-order-service': 'no order service is connected',
   'no-payment-service': 'no payment service is connected',
-  'restore-stops-sales': 'the payments have not been reconciled since the restore',
+  'restore-stops-sales': 'no operator has resumed the sale since the restore',
   'timetable-ended': 'every published train has departed',
   'no-fares': 'no train on sale has a fare',
   'nothing-on-sale': 'nothing is on sale',
 };
 
-const RECOVERED = 'the payments have not been reconciled since the recovery';
+const RECOVERED = 'no operator has resumed the sale since the recovery';
 
 /** The kinds of note that limit what passengers can buy. */
 const LIMITING: Readonly<Record<string, string>> = {

@@ -1,5 +1,6 @@
-/** Reports the recovered groups that may have lost sales, until their payments are reconciled. */
+/** Reports the recovered groups that may have lost sales, until their payments are reconciled, or their sale is resumed in a cluster without payments. */
 import {
+  involvePayments,
   lossesAmong,
   namedGroups,
   type RecoveredGroup,
@@ -23,8 +24,9 @@ export function lossProblems(view: ClusterView): Problem[] {
   const since = new Date(Math.min(...losses.map(({ sinceMs }) => sinceMs))).toISOString();
   const groups = groupsOf(losses);
   const stopped = groupsOf(losses.filter(stopsSales));
-  const cause = `the recovery of ${namedGroups(groups)} may have lost sales since ${since}, and the payments have not been reconciled`;
-  const step = { action: 'reconcile', nodes: [], groups } as const;
+  const hasPayments = involvePayments(losses);
+  const cause = `the recovery of ${namedGroups(groups)} may have lost sales since ${since}${hasPayments ? ', and the payments have not been reconciled' : ''}`;
+  const step = { action: hasPayments ? 'reconcile' : 'resume-sales', nodes: [], groups } as const;
   if (stopped.length === 0)
     return [{ kind: 'recovery-unreconciled', subject: 'orders', message: cause, ...advice(step) }];
   return [
@@ -32,7 +34,9 @@ export function lossProblems(view: ClusterView): Problem[] {
       kind: 'recovery-stops-sales',
       subject: 'orders',
       message: `nothing is sold in ${namedGroups(stopped)}, because ${cause}`,
-      ...advice({ ...step, otherwise: { action: 'resume-sales', nodes: [], groups: stopped } }),
+      ...advice(
+        hasPayments ? { ...step, otherwise: { action: 'resume-sales', nodes: [], groups: stopped } } : step,
+      ),
     },
   ];
 }

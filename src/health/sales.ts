@@ -24,6 +24,7 @@ import {
   isServed,
   serviceProblems,
 } from './services.js';
+import { advice } from './step.js';
 import { findSuspended, suspensionProblems } from './suspended-runs.js';
 
 export interface SalesView extends OutboxView {
@@ -124,17 +125,22 @@ export const salesProblems = (view: SalesView): Problem[] => [
 ];
 
 /** Adds the nodes' stop of sales after a restore, unless a service already reports it. */
-function withSalesStop({ cluster }: SalesView, problems: readonly Problem[]): readonly Problem[] {
+function withSalesStop(view: SalesView, problems: readonly Problem[]): readonly Problem[] {
   const kind = 'restore-stops-sales';
-  if (!cluster.salesStopped || problems.some((problem) => problem.kind === kind)) return problems;
-  const message = 'nothing is sold, because the payments have not been reconciled since the restore';
+  if (!view.cluster.salesStopped || problems.some((problem) => problem.kind === kind)) return problems;
+  const message = 'nothing is sold, because the restore may have lost sales';
+  if (!needsServices(view) && view.cluster.services.length === 0)
+    return [
+      ...problems,
+      { kind, subject: 'orders', message, ...advice({ action: 'resume-sales', nodes: [], groups: [] }) },
+    ];
   const next =
     'start the services with services.formerly, and reconcile (docs/backup.md#restoring); to sell before that: railkv payments resume-sales --reason TEXT';
   return [...problems, { kind, subject: 'orders', message, next }];
 }
 
 /** Whether passengers can buy only through the order and payment services. */
-export const needsServices = ({ cluster, lines = [] }: SalesView): boolean =>
+export const needsServices = ({ cluster, lines = [] }: Pick<SalesView, 'cluster' | 'lines'>): boolean =>
   cluster.sales === 'paid' || lines.some(hasFares);
 
 function missingServices(view: SalesView): Problem[] {

@@ -28,7 +28,7 @@ export type Action =
   /** The nodes of both recoveries are the lost ones. Without any, `recover` repairs what an earlier recovery has left. */
   | { readonly action: 'recover' | 'recover-directories' }
   | { readonly action: 'restore' | 'unblock'; readonly group: number }
-  /** The groups are those that a recovery has left with a possible loss of sales. */
+  /** The groups are those that a recovery has left with a possible loss of sales. After a restore there are none. */
   | { readonly action: 'reconcile' | 'resume-sales'; readonly groups: readonly number[] }
   /** `ca` is the subject of a CA in the chain that expires first. */
   | { readonly action: 'renew-certificate'; readonly host?: string; readonly ca?: string }
@@ -116,7 +116,7 @@ function sentenceOf(step: Step): string {
     case 'reconcile':
       return 'refund the lost orders, with a payment service of this release: railkv payments reconcile';
     case 'resume-sales':
-      return 'sell although the buyers of lost orders still hold tickets: railkv payments resume-sales --reason TEXT';
+      return 'enter the lost tickets that your own records have (docs/backup.md#entering-lost-tickets), and then sell again: railkv payments resume-sales --reason TEXT';
     case 'unblock':
       return `remove that cause, and it continues by itself; for the details: railkv group why ${step.group}`;
     case 'replace-credential':

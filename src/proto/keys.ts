@@ -125,6 +125,10 @@ export const plainKey = (key: string): Uint8Array => encodeKey(SPACE_PLAIN, [key
 /** Returns true if an encoded key, or the start of a range, is in the key space of plain keys. */
 export const isPlainSpace = (key: Uint8Array): boolean => key[0] === SPACE_PLAIN;
 
+/** Whether a group holds lines. Group 0 and the groups of plain keys sell no tickets. */
+export const sellsTickets = (group: number, range: { readonly start: Uint8Array }): boolean =>
+  group !== PLACEMENT_GROUP && !isPlainSpace(range.start);
+
 /** Compares keys bytewise, as LevelDB does, and returns -1, 0 or 1. Keys are too short to be worth a call into native code. */
 export function compareKeys(a: Uint8Array, b: Uint8Array): number {
   const length = Math.min(a.length, b.length);

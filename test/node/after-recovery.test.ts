@@ -113,9 +113,9 @@ it('reconciliation reaches back to the loss, refunds it, closes open payments an
 });
 
 it.each([
-  ['stops the sale if a line has fares', ['jinghu'], true],
-  ['does not stop the sale if no line has fares', [], false],
-])('in the sales mode notify, a recovery without running services %s', async (_, withFares, stops) => {
+  ['waits for the reconciliation if a line has fares', ['jinghu'], 'reconcile'],
+  ['waits only for an operator if no line has fares', [], 'resume-sales'],
+])('in the sales mode notify, a recovery without running services %s', async (_, withFares, action) => {
   const { cluster } = await trainOnSale();
   onTestFinished(() => cluster.shutDown());
   const operator = await connect(cluster, 'operator');
@@ -132,7 +132,9 @@ it.each([
   await apply(cluster, await planned(cluster, gone));
   await cluster.run(10_000);
   const { problems } = JSON.parse((await runOn(cluster, 'status -o json')).out);
-  expect(problems.some(({ kind }: { kind: string }) => kind === 'recovery-stops-sales')).toBe(stops);
+  expect(problems.find(({ kind }: { kind: string }) => kind === 'recovery-stops-sales')).toMatchObject({
+    step: { action },
+  });
 });
 
 it('the stop remains if a payment cannot be compared', async () => {
@@ -188,7 +190,7 @@ it('resume-sales fails and names the group while it has no leader', async () => 
   const { code, err } = await runOn(cluster, 'payments resume-sales --reason outage', {
     alter: withoutLeader,
   });
-  expect([code === 0, err]).toEqual([false, expect.stringContaining(`stays stopped in group ${group}`)]);
+  expect([code === 0, err]).toEqual([false, expect.stringContaining(`stays stopped in groups 0, ${group}`)]);
 });
 
 it('ending a loss includes the child of a later split, but no loss that the survey lacks', async () => {

@@ -48,8 +48,9 @@ async function restored(
   return { cluster, railkv, buy, clusterId: manifest.clusterId };
 }
 
-it('a cluster without payments sells at once, and its followers are held until they are released', async () => {
+it('the followers stay held after the sale is resumed, until they are released', async () => {
   const { cluster, railkv, buy } = await restored('no payments');
+  await runOn(cluster, 'payments resume-sales --reason entered');
   expect((await buy()).state).toBe('sold');
   expect(await cluster.finish(isHeldByRestore(railkv.kv))).toBe(true);
   for (const released of [true, false])
@@ -57,7 +58,7 @@ it('a cluster without payments sells at once, and its followers are held until t
   expect(await cluster.finish(isHeldByRestore(railkv.kv))).toBe(false);
 });
 
-it.each(['an order', 'the mode paid'] as const)(
+it.each(['an order', 'the mode paid', 'no payments'] as const)(
   'a cluster with %s refuses direct purchases until an operator resumes the sale without a service',
   async (history) => {
     const { cluster, buy } = await restored(history);

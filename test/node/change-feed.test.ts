@@ -6,7 +6,7 @@ import { PLAIN_GROUP } from '../../src/shard/descriptor.js';
 import { Cluster, type SimNode } from '../sim/cluster.js';
 import { OPERATOR } from '../sim/operators.js';
 import { readFeed } from '../sim/read-feed.js';
-import { apply, planned } from '../sim/recover.js';
+import { apply, planned, resumeSales } from '../sim/recover.js';
 import { lineEntry, notAfter, publish, purchase, RUN } from '../sim/sample-commands.js';
 import { connect } from '../sim/split-world.js';
 import { AnsweredSales, lose } from './answered-sales.js';
@@ -57,6 +57,7 @@ it('expires a cursor from before the recovery of its group, and starts again wit
   const plan = await planned(cluster, lost);
   await apply(cluster, plan);
   await sale.expectVerified(plan);
+  await resumeSales(cluster);
   await sale.buy(1);
   await expect(read({ cursor })).rejects.toMatchObject({ reason: 'CURSOR_EXPIRED' });
   const again = await read();

@@ -8,7 +8,7 @@ import { BUCKET_PLACEMENT } from '../../src/store/state/key-bytes.js';
 import { TABLE_ROWS } from '../../src/store/state/physical-key.js';
 import { changeGroup } from '../sim/change-group.js';
 import type { Cluster, ClusterOptions } from '../sim/cluster.js';
-import { recoverDirectories } from '../sim/recover.js';
+import { recoverDirectories, resumeSales } from '../sim/recover.js';
 import { LINE, lineEntry, purchase } from '../sim/sample-commands.js';
 import { at, connect, onSale, runOf, soldOf } from '../sim/split-world.js';
 
@@ -76,6 +76,7 @@ describe('a recovery from images of all disks', () => {
       for (const { next } of refused) expect(next).toContain('railkv recover directories');
       await recoverDirectories(cluster, []);
       expect(await sold()).toBe(nodes);
+      await resumeSales(cluster);
       expect(await buy()).toBe(['1B', '1C', '1D', '', '2A'][nodes - 1]);
     },
   );
@@ -98,7 +99,7 @@ describe('a recovery from images of all disks', () => {
     expect(views).toMatchObject(views.map(() => ({ level: 29, salesStopped: true })));
     const command = purchase(cluster.time.nowMs, 'early');
     const outcome = await cluster.execute(group, command, { role: 'service' });
-    expect(JSON.stringify(outcome)).toContain('its payments are not reconciled yet');
+    expect(JSON.stringify(outcome)).toContain('the cluster was restored and may have lost sales');
   });
 
   it('refuses the two sides of a fork, and continues from either alone', async () => {
@@ -138,6 +139,7 @@ describe('a recovery from images of all disks', () => {
     putImagesBack();
     await recoverDirectories(cluster, []);
     expect([await sold('G1'), await sold('G7')]).toEqual([1, 2]);
+    await resumeSales(cluster);
     expect([await buy('G1'), await buy('G7', child)]).toEqual(['1B', '1C']);
   });
 
@@ -151,6 +153,7 @@ describe('a recovery from images of all disks', () => {
     putImagesBack();
     await recoverDirectories(cluster, []);
     expect(await sold('G7')).toBe(1);
+    await resumeSales(cluster);
     expect(await buy('G7', child)).toBe('1B');
   });
 

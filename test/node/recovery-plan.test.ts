@@ -5,7 +5,7 @@ import { differences } from '../../src/ops/recovery/plan-differences.js';
 import { changeGroup } from '../sim/change-group.js';
 import type { Cluster, ClusterOptions, SimNode } from '../sim/cluster.js';
 import { OPERATOR } from '../sim/operators.js';
-import { apply, planned, survey } from '../sim/recover.js';
+import { apply, planned, resumeSales, survey } from '../sim/recover.js';
 import { AnsweredSales, lose } from './answered-sales.js';
 
 let cluster: Cluster;
@@ -58,6 +58,7 @@ describe('a plan', () => {
     await expect(apply(cluster, plan)).rejects.toMatchObject({ reason: 'PLAN_STALE' });
     expect(survivor.running.core.store.recoveries.size).toBe(0);
     await apply(cluster, await planned(cluster, lost));
+    await resumeSales(cluster);
     await sale.buy(1);
     await sale.expectKept();
   });
@@ -91,6 +92,7 @@ describe('a plan', () => {
     await cluster.run(500);
     expect(store.log.has(group)).toBe(false);
     await changeGroup(cluster, group, { addReplica: { nodeId: free.id }, ackQuorum: 1 });
+    await resumeSales(cluster);
     await sale.buy(2);
     await sale.expectKept();
   });
@@ -135,6 +137,7 @@ describe('a plan', () => {
     const { lost } = await dead();
     const plan = await planned(cluster, lost);
     expect(await apply(cluster, plan)).toBe(plan.groups.length);
+    await resumeSales(cluster);
     await sale.buy(1);
     expect(differences(plan, await survey(cluster))).toEqual([]);
     expect(await apply(cluster, plan)).toBe(0);
@@ -166,6 +169,7 @@ describe('a plan', () => {
       expect(differences(plan, await survey(cluster))).toEqual([]);
       await apply(cluster, plan);
       await sale.expectVerified(plan);
+      await resumeSales(cluster);
       await sale.buy(2);
       await sale.expectKept();
     },

@@ -19,6 +19,7 @@ it.each([1, 5, 6])('is finished by the same plan after a power cut at write %i',
   await cluster.finish(survivor.start());
   await cluster.run(5_000);
   expect((await disaster.cli(`recover apply ${file} --yes`)).code).toBe(0);
+  await disaster.resumeSales();
   const seats = [];
   for (const train of ['G1', 'G3', 'G7']) seats.push((await disaster.buy(train)).seat);
   expect(seats).toEqual(['1-1B', '1-1C', '1-1B']);

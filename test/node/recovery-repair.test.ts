@@ -83,6 +83,8 @@ describe('the repair of an earlier recovery', () => {
     expect([code, err]).toEqual([4, expect.stringContaining('apply the same plan again')]);
     expect((await disaster.cluster.waitForLeader(child)).replica(child)?.meta.recoveryEpoch).toBe(2);
     expect((await disaster.cli(apply)).code).toBe(0);
+    await expect(disaster.buy('G7')).rejects.toMatchObject({ reason: 'SALE_CLOSED' });
+    await disaster.resumeSales();
     expect([(await disaster.buy('G1')).seat, (await disaster.buy('G7')).seat]).toEqual(['1-1A', '1-1A']);
   });
 

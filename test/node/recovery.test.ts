@@ -12,7 +12,7 @@ import { testEnv } from '../../src/store/testing/world.js';
 import { changeGroup } from '../sim/change-group.js';
 import { Cluster, type ClusterOptions } from '../sim/cluster.js';
 import { ask } from '../sim/operators.js';
-import { apply, planned } from '../sim/recover.js';
+import { apply, planned, resumeSales } from '../sim/recover.js';
 import { LINE, lineEntry, purchase } from '../sim/sample-commands.js';
 import { AnsweredSales, lose } from './answered-sales.js';
 
@@ -80,7 +80,6 @@ describe('a line that lost two of three disks', () => {
     await apply(cluster, plan);
     await sale.expectVerified(plan);
     await sale.expectKept();
-    await sale.buy(3);
     for (const { id } of cluster.live()) {
       if (sale.carriers().some((node) => node.id === id)) continue;
       await changeGroup(cluster, group, { addReplica: { nodeId: id }, ackQuorum: 2 });
@@ -89,6 +88,7 @@ describe('a line that lost two of three disks', () => {
     const { meta } = cluster.leaderOf(group)!.replica(group)!;
     expect(meta).toMatchObject({ recoveryEpoch: 1, configuration: { ackQuorum: 2 } });
     expect(meta.members.every(({ replica }) => replica >= replicaId(1, 1))).toBe(true);
+    await resumeSales(cluster);
     await sale.buy(3);
     await sale.expectKept();
     survivor!.kill();
@@ -110,6 +110,7 @@ describe('a line that lost two of three disks', () => {
     const plan = await planned(cluster, lost);
     await apply(cluster, plan);
     await sale.expectVerified(plan);
+    await resumeSales(cluster);
     await sale.buy(1);
     await cluster.until(
       () => cluster.leaderOf(group)?.replica(group)?.meta.configuration.ackQuorum === 3,
@@ -205,6 +206,7 @@ describe('a line that lost two of three disks', () => {
     expect(mine.others[0]?.behind).toBeGreaterThan(0);
     await apply(cluster, plan);
     await sale.expectVerified(plan);
+    await resumeSales(cluster);
     await sale.buy(2);
     await cluster.run(5_000);
     const rows = (): number =>
@@ -297,6 +299,7 @@ describe('a cluster that lost two of three disks', () => {
     await apply(cluster, plan);
     await sale.expectVerified(plan);
     await sale.expectKept();
+    await resumeSales(cluster);
     await sale.buy(2);
     expect(cluster.leaderOf(0)).toBe(survivor);
     await cluster.until(
@@ -341,6 +344,7 @@ describe('placement that lost two of three disks', () => {
     await apply(cluster, plan);
     await sale.expectVerified(plan);
     await sale.expectKept();
+    await resumeSales(cluster);
     await sale.buy(1);
   });
 });
@@ -364,6 +368,7 @@ describe('a lost node that comes back', () => {
       expect(node.exitReason).toContain('declared lost in recovery epoch 1');
       expect(node.exitReason).toContain('join as a new node');
     }
+    await resumeSales(cluster);
     await sale.buy(2);
     for (const node of [one!, two!]) node.kill();
     for (const node of [one!, two!]) await cluster.finish(node.start());

@@ -1,4 +1,5 @@
 /** Saves a snapshot during a sale and restores it as a new cluster, which must have every sale acknowledged before the save. */
+
 import { afterEach, expect, it } from 'vitest';
 import type { pb } from '../../src/proto/index.js';
 import { plainKey } from '../../src/proto/keys.js';
@@ -23,6 +24,7 @@ import { testEnv } from '../../src/store/testing/world.js';
 import { changeGroup } from '../sim/change-group.js';
 import { Cluster } from '../sim/cluster.js';
 import { readFeed } from '../sim/read-feed.js';
+import { resumeSales } from '../sim/recover.js';
 import { lineEntry, purchase, RUN } from '../sim/sample-commands.js';
 import { connect } from '../sim/split-world.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
@@ -198,6 +200,7 @@ it('a new cluster has every sale acknowledged before the save, keeps selling, an
     const [ticket] = found.order?.tickets ?? [];
     expect(`${ticket?.coach}/${ticket?.seat}`).toBe(seat);
   }
+  await resumeSales(next);
   for (let at = 0; at < 5; at += 1) {
     const seat = await buy(next, line, `new-${at}`);
     expect([...seats.values()]).not.toContain(seat);

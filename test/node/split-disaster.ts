@@ -86,11 +86,17 @@ export class SplitDisaster {
   }
 
   /** Plans and applies. @returns the text of the plan, and all that the second command printed */
+  async resumeSales(): Promise<void> {
+    const { code, err } = await this.cli('payments resume-sales --reason recovered');
+    expect(code, err).toBe(0);
+  }
+
   async recover(options = ` --lost ${this.lost}`): Promise<{ plan: string; applied: string }> {
     const plan = await this.cli(`recover plan${options} --out ${this.file}`);
     expect(plan, plan.err).toMatchObject({ code: 0 });
     const applied = await this.cli(`recover apply ${this.file} --yes`);
     expect(applied.code, applied.out + applied.err).toBe(0);
+    await this.resumeSales();
     return { plan: plan.out, applied: applied.out + applied.err };
   }
 

@@ -88,7 +88,7 @@ export class Disaster {
     await cluster.finish(sale.audit(this.#plans), 600_000);
   }
 
-  /** Does what `railkv payments resume-sales` does, because a recovery may stop the sales of a cluster that has taken payments. */
+  /** Does what `railkv payments resume-sales` does, because a recovery that may have lost sales stops them. */
   async #resumeSales(): Promise<void> {
     const { cluster, world } = this;
     const client = await cluster.finish(world.connect('operator'));

@@ -4,6 +4,8 @@
  */
 
 import { recoveryToWire } from '../../src/client/admin/cluster.js';
+import { resumeRecovered } from '../../src/client/admin/possible-losses.js';
+import { liftSalesStop } from '../../src/client/admin/sales-stop.js';
 import { nodeStatusFrom } from '../../src/client/routing/cluster-results.js';
 import type { Chunk } from '../../src/ops/backup/group-file.js';
 import { encodeGroupFile } from '../../src/ops/backup/group-file.js';
@@ -26,6 +28,8 @@ import { metaOfHeader } from '../../src/store/snapshot/snapshot-install.js';
 import { testEnv } from '../../src/store/testing/world.js';
 import type { Cluster, SimNode } from './cluster.js';
 import { OPERATOR } from './operators.js';
+import { connect } from './split-world.js';
+import { NodeClock } from './virtual-clock.js';
 
 export async function survey(cluster: Cluster): Promise<Survey> {
   const nodes: Survey['nodes'][number][] = [];
@@ -71,6 +75,18 @@ export async function apply(cluster: Cluster, plan: RecoveryPlan): Promise<numbe
     changed += response.changed ?? 0;
   }
   return changed;
+}
+
+/** Ends the stops of sales at the nodes, as `railkv payments resume-sales` does. It first gives a takeover time to be applied. */
+export async function resumeSales(cluster: Cluster): Promise<void> {
+  await cluster.run(1_000);
+  const client = await connect(cluster, 'operator');
+  const clock = new NodeClock(cluster.time);
+  const pause = (ms: number) => new Promise<void>((resolve) => clock.after(ms, resolve));
+  await cluster.finish(resumeRecovered(client, { now: () => clock.wallMs(), pause }));
+  if (cluster.live().some(({ running }) => running.core.view.salesStopped))
+    await cluster.finish(liftSalesStop(client, 'the lost tickets are entered', pause));
+  await cluster.finish(client.close());
 }
 
 /**

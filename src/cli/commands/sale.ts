@@ -1,17 +1,20 @@
-/** `railkv sale open|close|times`: starts, stops or schedules ticket sales for a run (one train on one date). */
+/** `railkv sale open|close|times|enter-lost`: starts, stops or schedules ticket sales for a run (one train on one date). */
 import type { Command } from '@commander-js/extra-typings';
 import { addExamples, type Cli } from '../cli.js';
 import { checkDate } from '../dates.js';
 import { findRun } from '../find-run.js';
 import { clusterOptions, requestIdOf, requestIdOption, timezoneOption } from '../options.js';
 import { settled } from '../settled.js';
+import { addEnterLost } from './enter-lost.js';
 import { runOptions } from './run/run-options.js';
 import { addSaleTimes } from './run/sale-times.js';
 
 export function addSale(parent: Command, cli: Cli): void {
   const sale = parent
     .command('sale')
-    .description('Open, close or schedule the sale of a train on a date. Existing orders are not changed.');
+    .description(
+      'Open, close or schedule the sale of a train on a date, or enter a lost order. Existing orders are not changed.',
+    );
   addSetSale(sale, cli, 'open', 'Put a run on sale again.', true);
   addSetSale(
     sale,
@@ -21,6 +24,7 @@ export function addSale(parent: Command, cli: Cli): void {
     false,
   );
   addSaleTimes(sale, cli);
+  addEnterLost(sale, cli);
 }
 
 function addSetSale(sale: Command, cli: Cli, name: string, description: string, open: boolean): void {

@@ -4,7 +4,7 @@
  */
 import { z } from 'zod';
 import { RailkvError } from '../../proto/errors.js';
-import { isPlainSpace, PLACEMENT_GROUP } from '../../proto/keys.js';
+import { isPlainSpace, PLACEMENT_GROUP, sellsTickets } from '../../proto/keys.js';
 import { overlaps } from '../../rules/cluster/range-map.js';
 import { serviceKey } from '../../rules/cluster/service-records.js';
 import type { GroupLoss, NodeStatus, RailkvClient } from '../index.js';
@@ -38,9 +38,12 @@ export interface LossSurvey {
   readonly losses: readonly RecoveredGroup[];
 }
 
-/** Group 0 and the groups of plain keys sell no tickets. */
+/** Whether the losses end with a reconciliation of payments. Otherwise they end when an operator resumes the sale. */
+export const involvePayments = (losses: readonly Pick<GroupLoss, 'withoutPayments'>[]): boolean =>
+  losses.some(({ withoutPayments }) => !withoutPayments);
+
 export const stopsSales = ({ group, range, resumed }: RecoveredGroup): boolean =>
-  !resumed && group !== PLACEMENT_GROUP && !isPlainSpace(range.start);
+  !resumed && sellsTickets(group, range);
 
 /**
  * Returns one loss for each group, in the order of the groups. A leader's report overrides those of other replicas, which may lag.
@@ -111,9 +114,12 @@ export async function endLosses(
   timing: Timing,
 ): Promise<number[]> {
   const isDue = (loss: RecoveredGroup): boolean =>
-    (reconciled || !loss.resumed) && losses.some((surveyed) => isPartOf(loss, surveyed));
+    (reconciled || !loss.resumed || loss.withoutPayments === true) &&
+    losses.some((surveyed) => isPartOf(loss, surveyed));
   let due = losses.filter(isDue);
-  const epochs = new Set(due.map(({ recoveryEpoch }) => recoveryEpoch));
+  const epochs = new Set(
+    due.filter((loss) => !loss.withoutPayments).map(({ recoveryEpoch }) => recoveryEpoch),
+  );
   const startedMs = timing.now();
   for (let round = 0; round < ROUNDS_MAX && due.length > 0; round += 1) {
     await Promise.all(
@@ -134,7 +140,7 @@ export async function endLosses(
 }
 
 /**
- * Lets every recovered group sell before its payments are reconciled.
+ * Lets every recovered group sell, although its payments, if any, are not reconciled.
  * @returns false if no group has a possible loss
  * @throws RailkvError NO_LEADER if a group still refuses purchases. The other groups sell.
  */
@@ -145,7 +151,7 @@ export async function resumeRecovered(
   const survey = await surveyLosses(railkv);
   const left = await endLosses(
     railkv,
-    { ...survey, losses: survey.losses.filter(stopsSales) },
+    { ...survey, losses: survey.losses.filter(({ range }) => !isPlainSpace(range.start)) },
     false,
     timing,
   );

@@ -19,8 +19,8 @@ export async function liftSalesStop(
   try {
     await railkv.operations.liftSalesStop(reason);
   } catch (error) {
-    // A cluster whose level lacks the command has no stop either.
-    if (error instanceof RailkvError && error.reason === 'VERSION_TOO_OLD') return false;
+    // A cluster whose level lacks the command can have a stop only from the restore of an old snapshot, and must raise its level first.
+    if (error instanceof RailkvError && error.reason === 'VERSION_TOO_OLD' && !salesStopped) return false;
     throw error;
   }
   await pause(PROPAGATION_MS);

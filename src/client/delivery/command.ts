@@ -21,7 +21,12 @@ type Identity = Pick<
   CommandOptions & BuyerOption & HoldOptions,
   'requestId' | 'buyer' | 'soleAttempt' | 'room'
 > &
-  NoPriceOption & { readonly auditReason?: string; readonly auditSeller?: string; readonly soldBy?: string };
+  NoPriceOption & {
+    readonly auditReason?: string;
+    readonly auditSeller?: string;
+    readonly soldBy?: string;
+    readonly lostTicket?: boolean;
+  };
 
 /** The fields that GetOutcome needs to identify a command. */
 export interface CommandIdentity {
@@ -53,7 +58,7 @@ export class Command implements CommandIdentity {
     readonly needsRecord: boolean,
     /** Extra facts that the caller sends with the command, for the node's audit log or its waiting room check. Usually undefined. */
     readonly declared:
-      | Required<Pick<Identity, 'noPrice' | 'auditReason' | 'auditSeller' | 'soldBy' | 'room'>>
+      | Required<Pick<Identity, 'noPrice' | 'auditReason' | 'auditSeller' | 'soldBy' | 'room' | 'lostTicket'>>
       | undefined,
   ) {}
 
@@ -74,6 +79,7 @@ export class Command implements CommandIdentity {
       auditSeller = '',
       soldBy = '',
       room = 0,
+      lostTicket = false,
     }: Identity,
     timeoutMs: number,
     notAfterMsMin = 0,
@@ -96,7 +102,7 @@ export class Command implements CommandIdentity {
       repeated,
       repeated && !soleAttempt,
       noPrice || auditReason !== '' || auditSeller !== '' || soldBy !== '' || room > 0
-        ? { noPrice, auditReason, auditSeller, soldBy, room }
+        ? { noPrice, auditReason, auditSeller, soldBy, room, lostTicket }
         : undefined,
     );
   }

@@ -10,9 +10,12 @@ const recordSchema = z.object({
   addresses: z.array(z.string()),
   exact: z.boolean().optional(),
   hadPayments: z.boolean().optional(),
+  stoppedSales: z.boolean().optional(),
+  expiresBackup: z.boolean().optional(),
   holdsFollower: z.boolean().optional(),
   /** When the former cluster was found to be gone. */
   goneMs: z.number().optional(),
+  /** When the payments were reconciled, or when the sale was resumed in a cluster without payments. */
   reconciledMs: z.number().optional(),
   /** When an operator resumed the sale without waiting for reconciliation. */
   resumedMs: z.number().optional(),
@@ -21,3 +24,7 @@ export type Restore = z.output<typeof recordSchema>;
 
 export const restoreRecords = (kv: RecordStore): StoredRecords<Restore> =>
   new StoredRecords(kv, RESTORE_KEYS, recordSchema);
+
+/** Whether the restore has stopped the sales, and is not reconciled yet. A restore of plain keys alone needs no reconciliation. */
+export const awaitsReconciliation = ({ hadPayments, stoppedSales, reconciledMs }: Restore): boolean =>
+  (hadPayments === true || stoppedSales === true) && reconciledMs === undefined;

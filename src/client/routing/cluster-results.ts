@@ -102,6 +102,7 @@ const backupFrom = ({ report, reportAgeMs }: pb.BackupStatus.$Properties): Backu
   cause: report?.cause ?? '',
   retentionOverdue: report?.retentionOverdue ?? false,
   ...(report?.damage && { damage: report.damage }),
+  ...(report?.formerClusters?.length && { formerClusters: [...report.formerClusters] }),
 });
 
 function conditionField(wire: pb.NodeCondition.$Properties | null | undefined): {
@@ -209,13 +210,14 @@ export function nodeStatusFrom(status: pb.NodeStatusResponse): NodeStatus {
   };
 }
 
-const lossFrom = ({ group, range, loss, leader }: pb.GroupLoss): GroupLoss => ({
+const lossFrom = ({ group, range, loss, leader, withoutPayments }: pb.GroupLoss): GroupLoss => ({
   group,
   range: rangeFrom(range),
   recoveryEpoch: loss?.recoveryEpoch ?? 0,
   sinceMs: loss?.sinceMs ?? 0,
   resumed: loss?.resumed ?? false,
   leader,
+  ...(withoutPayments && { withoutPayments }),
 });
 
 const pendingSplitFrom = ({ birth, index, term }: pb.PendingSplit): PendingSplit => ({

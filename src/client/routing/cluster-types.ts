@@ -239,6 +239,8 @@ export interface GroupLoss {
   readonly resumed: boolean;
   /** True if the replica leads the group. Any other may be out of date. */
   readonly leader: boolean;
+  /** Present if the cluster takes no payments, so that resuming the sale also removes the loss. */
+  readonly withoutPayments?: true;
 }
 
 /** A split in a replica's log that the replica has not applied. */
@@ -400,6 +402,8 @@ export interface BackupStatus {
   readonly retentionOverdue: boolean;
   /** Describes the missing or truncated objects that no operator has acknowledged. Absent if there are none. */
   readonly damage?: string;
+  /** The clusters whose backup in the target is no longer written, and does not expire by itself. Absent if there are none. */
+  readonly formerClusters?: readonly string[];
 }
 
 /** A node's cache of decoded rows. */

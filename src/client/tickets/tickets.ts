@@ -34,6 +34,7 @@ import type {
   HoldRequest,
   Line,
   LineRegistration,
+  LostOrder,
   Order,
   Registration,
   RunDetail,
@@ -50,6 +51,7 @@ import type {
 } from '../types/ticket-types.js';
 import { previewFrom, saleTimesToWire, sinceToWire } from './amendment-results.js';
 import { delaysToWire } from './delay-results.js';
+import { enterLostOrder } from './lost-orders.js';
 import { type OrderCommands, requireOrderAddress } from './order-commands.js';
 import { selectedPassengers } from './refund-selection.js';
 import { registrationBatches } from './registration-batches.js';
@@ -99,6 +101,10 @@ export class Tickets implements TicketsApi {
     return this.#sell(options, () =>
       this.orders.change(reference, (order) => ({ confirm: { order } }), options),
     );
+  }
+
+  enterLost(lost: LostOrder & CallOptions & BuyerOption): Promise<Order> {
+    return enterLostOrder(this, this.orders, lost, this.context.readDeadline(lost).remainingMs);
   }
 
   /**

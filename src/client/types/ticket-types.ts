@@ -174,6 +174,16 @@ export type HoldRequest = BuyRequest & {
   readonly holdMs: number;
 };
 
+/** The parameters of `tickets.enterLost`. */
+export type LostOrder = TripChoice & {
+  /** The id that the order had, which is the last part of its reference. */
+  readonly orderId: string;
+  /** The seat class, such as `second`. */
+  readonly class: string;
+  /** The 1 to 5 passengers, each with the seat on their ticket, such as `3-12A`. */
+  readonly passengers: readonly (Passenger & { readonly seat: string })[];
+};
+
 /** The state of an order or ticket. A hold ends as `sold`, `expired` or `cancelled`, and a sold ticket can become `refunded`. */
 export type OrderState = (typeof ORDER_STATES)[number];
 

@@ -36,7 +36,7 @@ export interface RestoreValues {
   readonly data?: string;
 }
 
-export interface Restored extends Pick<RestorePlan, 'defaults' | 'weakened' | 'hadPayments'> {
+export interface Restored extends Pick<RestorePlan, 'defaults' | 'weakened' | 'stopsSales' | 'hadPayments'> {
   readonly config: ClusterFile['config'];
   /** The folder that contains the nodes' directories. */
   readonly data: string;
@@ -146,6 +146,7 @@ export async function restoreSnapshot(
     manifest: snapshot.manifest,
     recoveryEpoch: plan.recoveryEpoch,
     groups: plan.groups.length,
+    stopsSales: plan.stopsSales,
     hadPayments: plan.hadPayments,
     defaults: plan.defaults,
     weakened: plan.weakened,

@@ -6,7 +6,7 @@ import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import type { GroupId } from '../../raft/ids.js';
 import { lostNodesOf, recoveryEpochOf } from '../../server/host/peers/lost-nodes.js';
 import type { PossibleLoss } from '../../server/host/replica/host-row.js';
-import { lastChangeMs } from '../../server/recovery/possible-loss.js';
+import { hasLines, lastChangeMs } from '../../server/recovery/possible-loss.js';
 import { encodeTakeover } from '../../server/recovery/reset-entries.js';
 import { takePlacementRows } from '../../server/recovery/restore.js';
 import { PlacementState } from '../../shard/placement-state.js';
@@ -82,5 +82,7 @@ async function placementLoss(store: NodeStore, recoveryEpoch: number): Promise<P
   for await (const chunk of store.state.openGroup(PLACEMENT_GROUP).exportSnapshot())
     takePlacementRows(rows, chunk);
   const { view, takesPayments } = PlacementState.fromRows(rows);
-  return takesPayments ? { recoveryEpoch, sinceMs: lastChangeMs(view), resumed: false } : undefined;
+  return takesPayments || hasLines(view)
+    ? { recoveryEpoch, sinceMs: lastChangeMs(view), resumed: false }
+    : undefined;
 }

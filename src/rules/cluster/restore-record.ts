@@ -16,8 +16,12 @@ export interface RestoreRecord {
   readonly addresses: readonly string[];
   /** True if the snapshot was consistent across groups. */
   readonly exact?: boolean;
-  /** True if `from` had taken payments, so that the restore has stopped all sales. */
+  /** True if `from` took payments, which must be reconciled. */
   readonly hadPayments?: boolean;
+  /** True if the restore has stopped all sales. Release 0.9 omits it, and stops them only with `hadPayments`. */
+  readonly stoppedSales?: boolean;
+  /** True if the continuous backup of `from` expires after the reconciliation. Release 0.9 omits it, and keeps that backup. */
+  readonly expiresBackup?: boolean;
   /** True until an operator lets the timetable followers cancel runs again. */
   readonly holdsFollower?: boolean;
 }
@@ -29,7 +33,7 @@ export const PENDING_ERASURE_KEYS = serviceKey('pending-erasures/');
 export const salesStopped = (): RailkvError =>
   new RailkvError(
     'SALE_CLOSED',
-    'no orders are taken, because the cluster was restored from a snapshot and its payments are not reconciled yet: an operator must run railkv payments reconcile',
+    'no orders are taken, because the cluster was restored and may have lost sales: an operator must resume the sale, as railkv status describes',
     { metadata: { cause: 'restore' } },
   );
 

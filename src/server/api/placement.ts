@@ -14,6 +14,7 @@ import { clusterResponse } from '../../shard/cluster-response.js';
 import { checkRegisterLines } from '../../shard/placement-check.js';
 import { registrationAt } from '../../shard/placement-entry.js';
 import type { NodeRef } from '../host/node/node-core.js';
+import { lossOf } from '../host/replica/host-row.js';
 import type { PlacementService } from '../node-api.js';
 import { changePlacement, placementHere, placementLeader } from './placement-leader.js';
 import { readAt } from './reads.js';
@@ -76,11 +77,19 @@ export class NodePlacementService implements PlacementService {
     if (refusal !== undefined) throw new RailkvError(refusal.reason, refusal.message);
     // Until every node has reported, the state machine refuses new groups itself.
     const lost = machine.reconciledEpoch < meta.recoveryEpoch ? [] : lostCandidates(machine);
-    if (lost.length > 0 && request.lines?.some(({ line }) => view.groupForLine(line ?? '') === undefined))
+    const addsLine = request.lines?.some(({ line }) => view.groupForLine(line ?? '') === undefined);
+    if (lost.length > 0 && addsLine)
       throw new RailkvError(
         'RECOVERY_PENDING',
         `a new line would be placed on the lost nodes ${lost.join(', ')}, and could not sell: replace them first, beginning with railkv node decommission ${lost[0]} --lost`,
         { retryAfterMs: 1_000 },
+      );
+    // A line that group 0 has forgotten would get an empty group, which would sell all its seats again.
+    if (addsLine && lossOf(meta)?.resumed === false)
+      throw new RailkvError(
+        'SALE_CLOSED',
+        'no new line is registered, because the recovery of group 0 may have lost lines and their sales: an operator must resume the sale, as railkv status describes',
+        { metadata: { cause: 'recovery' } },
       );
     const registerLines = registrationAt(view.level, request);
     const answer = await changePlacement(core, 'registered', caller, { registerLines }, deadlineMs);

@@ -117,11 +117,11 @@ export class NodeTicketsService implements TicketsService {
 
   /**
    * Refuses a purchase for which there is no disk space, that bypasses a waiting room, or whose passenger id contains leftovers
-   * from pasting, such as invisible characters.
+   * from pasting, such as invisible characters. It also refuses a purchase or a confirmation during a stop of sales.
    *
    * It first checks whether the order is already stored, because the purchase may be the retry of an order that was
    * accepted before the rule applied. Such a retry must get the stored result, because its caller would otherwise conclude that
-   * the order does not exist.
+   * the order does not exist. Likewise, a confirmation is refused only if its order is still held.
    */
   async #refuseUnlessStored(
     { unlessStored: _, ...unchecked }: Submission,
@@ -130,20 +130,21 @@ export class NodeTicketsService implements TicketsService {
     deadlineMs: number,
   ): Promise<void> {
     const { core } = this.node;
-    const { requestId, purchase } = pb.Command.decode(item.command ?? NOTHING);
+    const { requestId, purchase, confirm } = pb.Command.decode(item.command ?? NOTHING);
     const request = {
       routed: item.routed ?? null,
       read: { level: pb.ReadLevel.READ_LEVEL_LINEARIZABLE },
-      order: { run: purchase?.run ?? null, orderId: requestId },
+      order: confirm?.order ?? { run: purchase?.run ?? null, orderId: requestId },
     };
     try {
-      await readResponse(core, request, deadlineMs, ({ machine }) => ({
+      const { order } = await readResponse(core, request, deadlineMs, ({ machine }) => ({
         missing: () => missingOrder(machine, request),
         read: () => getOrder(machine, unchecked.caller, request),
       }));
+      if (confirm && order?.state === 'held') throw refusal;
       this.#submitAgain(unchecked, item);
     } catch (error) {
-      const isNew = error instanceof RailkvError && error.reason === 'ORDER_NOT_FOUND';
+      const isNew = !confirm && error instanceof RailkvError && error.reason === 'ORDER_NOT_FOUND';
       const failure = failureOf(isNew ? refusal : error, core.env.log);
       unchecked.reply([{ sequence: item.sequence ?? 0, failure }]);
     }

@@ -1,8 +1,9 @@
 /**
- * Decides which paid sales a recovery may have lost, and ends the stop of sales that follows from that. The loss is part of the group's
+ * Decides which sales a recovery may have lost, and ends the stop of sales that follows from that. The loss is part of the group's
  * own metadata, so it needs neither group 0 nor a cluster level, which the lost nodes may both have taken away.
  */
 import { pb } from '../../proto/index.js';
+import { isPlainSpace, PLACEMENT_GROUP, sellsTickets } from '../../proto/keys.js';
 import type { PlacementView } from '../../shard/placement-view.js';
 import type { NodeCore } from '../host/node/node-core.js';
 import { lossOf, type PossibleLoss } from '../host/replica/host-row.js';
@@ -17,7 +18,7 @@ export type LossCore = Pick<
 const NOTHING = new Uint8Array(0);
 
 /** Whether buyers pay, by any of the signs that a node has. Its own state of group 0 may be missing or days old. */
-export function takesPayments({ view, outbox, registry, placement }: LossCore, group: number): boolean {
+function takesPayments({ view, outbox, registry, placement }: LossCore, group: number): boolean {
   const state = registry.tickets(group)?.replica.machine.state;
   const knowsFares = placement?.machine.bootstrapped === true;
   return (
@@ -30,17 +31,38 @@ export function takesPayments({ view, outbox, registry, placement }: LossCore, g
   );
 }
 
-/** Returns the loss that a takeover by this replica records, unless the cluster takes no payments. */
+export const hasLines = (view: PlacementView): boolean =>
+  view.groups().some(({ group, range }) => sellsTickets(group, range));
+
+/**
+ * Whether a recovery that may have lost entries of this group records that. Group 0 may have lost whole lines. Plain keys matter only
+ * to the reconciliation of payments.
+ */
+export const recordsLoss = (core: LossCore, { group, meta }: HostedReplica): boolean =>
+  sellsTickets(group, meta.range) ||
+  (group === PLACEMENT_GROUP && hasLines(core.placement?.machine.view ?? core.view)) ||
+  takesPayments(core, group);
+
+/** Whether no payment has to be reconciled. A group of plain keys has recorded its loss because of payments. */
+function isWithoutPayments(core: LossCore, { group, meta }: HostedReplica): boolean {
+  const machine = (group === PLACEMENT_GROUP ? core.placement : core.registry.tickets(group)?.replica)
+    ?.machine;
+  const isLoaded = machine?.missing(NOTHING).length === 0;
+  return isLoaded && !isPlainSpace(meta.range.start) && !takesPayments(core, group);
+}
+
+/** Returns the loss that a takeover by this replica records, if any. */
 export async function lossAtTakeover(
   core: LossCore,
-  { group }: HostedReplica,
+  survivor: HostedReplica,
   recoveryEpoch: number,
 ): Promise<PossibleLoss | undefined> {
+  const { group } = survivor;
   const tickets = core.registry.tickets(group)?.replica;
   for (const replica of [tickets, core.placement])
     while (replica?.closed === false && replica.machine.missing(NOTHING).length > 0)
       await replica.load(replica.machine.missing(NOTHING));
-  if (!takesPayments(core, group)) return undefined;
+  if (!recordsLoss(core, survivor)) return undefined;
   const sinceMs =
     tickets === undefined
       ? lastChangeMs(core.placement?.machine.view ?? core.view)
@@ -57,22 +79,30 @@ export function lastChangeMs(view: PlacementView): number {
   return times.reduce((latest, each) => Math.max(latest, each), 0);
 }
 
-export function lossesOf({ host }: LossCore): pb.GroupLoss.$Properties[] {
-  return [...host.replicas()].flatMap(({ group, meta, isCurrentLeader: leader }) => {
+export function lossesOf(core: LossCore): pb.GroupLoss.$Properties[] {
+  return [...core.host.replicas()].flatMap((replica) => {
+    const { group, meta, isCurrentLeader: leader } = replica;
     const loss = lossOf(meta);
-    return loss === undefined ? [] : [{ group, range: { ...meta.range }, loss, leader }];
+    if (loss === undefined) return [];
+    return [
+      { group, range: { ...meta.range }, loss, leader, withoutPayments: isWithoutPayments(core, replica) },
+    ];
   });
 }
 
-/** @throws RailkvError as `atLeader` */
+/**
+ * Without payments, resuming the sale counts as the reconciliation.
+ * @throws RailkvError as `atLeader`
+ */
 export async function endLoss(
   core: LossCore,
   request: pb.EndLossRequest.$Properties,
   deadlineMs: number,
 ): Promise<void> {
-  const { group, recoveryEpoch, reconciled } = new pb.EndLossRequest(request);
+  const { group, recoveryEpoch, reconciled: isCompared } = new pb.EndLossRequest(request);
   await atLeader(core, group, deadlineMs, (replica) => {
     const loss = lossOf(replica.meta);
+    const reconciled = isCompared || isWithoutPayments(core, replica);
     if (loss === undefined || loss.recoveryEpoch > recoveryEpoch || (loss.resumed && !reconciled))
       return true;
     const { ackQuorum } = replica.meta.configuration;

@@ -9,7 +9,7 @@ import type { PlacementView } from '../../shard/placement-view.js';
 import { lossOf, type PossibleLoss } from '../host/replica/host-row.js';
 import { type HostedReplica, noteOf } from '../host/replica/hosted-replica.js';
 import { atLeader } from './at-leader.js';
-import { type LossCore, takesPayments } from './possible-loss.js';
+import { type LossCore, recordsLoss } from './possible-loss.js';
 import { type Cut, encodeCuts, resetContext } from './reset-entries.js';
 
 export interface Repair {
@@ -46,7 +46,7 @@ export function isBehindPlacement(
 }
 
 /**
- * Stops the group's purchases, whether or not the cluster takes payments.
+ * Stops the group's purchases.
  * @returns whether that changed anything
  * @throws RailkvError PLAN_STALE, or as `atLeader`
  */
@@ -66,7 +66,7 @@ export async function stopGroup(core: LossCore, repair: Repair, deadlineMs: numb
 
 /**
  * Makes the group's cuts, and then moves its versions and its term into the recovery epoch. In the other order, its new range version
- * would claim the keys that it has yet to give up. The stop stays only if payments must be reconciled.
+ * would claim the keys that it has yet to give up. The stop stays until an operator ends it, unless `recordsLoss` is false.
  * @returns whether that changed anything
  * @throws RailkvError PLAN_STALE, or as `atLeader`
  */
@@ -79,16 +79,16 @@ export async function resetGroup(core: LossCore, repair: Repair, deadlineMs: num
     const { meta, raft } = replica;
     const { ackQuorum } = meta.configuration;
     const cuts = repair.cuts.filter(({ key }) => inRange(key, meta.range.start, meta.range.end));
-    const isPaid = takesPayments(core, group);
+    const keepsLoss = recordsLoss(core, replica);
     const needsReset = !isReset(replica, repair);
     if (needsReset && cuts.length > 0) {
       if (replica.applied.index < proposed || meta.configuration.votersOutgoing.length > 0) return false;
       for (const data of encodeCuts(cuts, meta.members, epoch, meta.epoch)) replica.propose(data, UNAWAITED);
       proposed = raft.lastIndex;
     } else if (needsReset) {
-      const loss = mayLose && isPaid && repair.cuts.length === 0 ? lossIn(core, replica, repair) : null;
+      const loss = mayLose && keepsLoss && repair.cuts.length === 0 ? lossIn(core, replica, repair) : null;
       replica.proposeConfChange(noteOf(ackQuorum, { ...resetContext(epoch), loss }));
-    } else if (!isPaid && lossOf(meta) !== undefined) {
+    } else if (!keepsLoss && lossOf(meta) !== undefined) {
       replica.proposeConfChange(noteOf(ackQuorum, { loss: {} }));
     } else {
       if (replica.term >= epochStart(epoch)) return true;

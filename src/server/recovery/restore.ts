@@ -7,7 +7,7 @@ import { fail } from '../../env/invariant.js';
 import { append } from '../../env/lists.js';
 import { compareText } from '../../env/sorted.js';
 import { pb } from '../../proto/index.js';
-import { inRange, PLACEMENT_GROUP, plainKey } from '../../proto/keys.js';
+import { inRange, PLACEMENT_GROUP, plainKey, sellsTickets } from '../../proto/keys.js';
 import { ENTRY_FORMAT, formatsOf, LEVEL_OF, SPLIT_ENTRY_FORMAT } from '../../proto/versions.js';
 import { type GroupId, replicaId } from '../../raft/ids.js';
 import { PENDING_ERASURE_KEYS, type RestoreRecord, restoreKey } from '../../rules/cluster/restore-record.js';
@@ -60,7 +60,9 @@ export interface RestorePlan {
   readonly defaults: Replication;
   readonly weakened: readonly WeakenedGroup[];
   readonly placementRows: Rows;
-  /** Whether the nodes refuse purchases until the payments are reconciled. */
+  /** Whether the nodes refuse purchases until an operator resumes the sale. It is false if the cluster has only plain keys. */
+  readonly stopsSales: boolean;
+  /** Whether the saved cluster took payments, which must be reconciled. */
   readonly hadPayments: boolean;
   /** The log entries that write the restore record and the pending erasures, by the group that owns their keys. */
   readonly entries: ReadonlyMap<number, readonly Uint8Array[]>;
@@ -164,9 +166,9 @@ export function planRestore(
     return withIntent(group, { ...intent, adoptedConfVersion: confVersion });
   });
   const { clusterId } = config;
-  const hadPayments =
-    head.level >= LEVEL_OF.salesStop &&
-    (hasOrderLists || PlacementState.fromRows(rows).settings.sales === 'paid');
+  const hadPayments = hasOrderLists || PlacementState.fromRows(rows).takesPayments;
+  // A line without runs counts too, because the lost period may have published and sold some.
+  const stopsSales = hadPayments || groups.some(({ group, range }) => sellsTickets(group, range));
   const placementRows = new Map<string, Uint8Array>();
   for (const [key, value] of rows) if (IS_COPIED[parseRow(key).kind]) placementRows.set(key, value);
   placementRows.set(
@@ -180,7 +182,7 @@ export function planRestore(
       // The new cluster has its own nodes, so none of them is lost, and placement already knows every group.
       recoveries: [],
       reconciledEpoch: recoveryEpoch,
-      ...(hadPayments && { salesStopped: true }),
+      ...(stopsSales && { salesStopped: true }),
     }),
   );
   for (const node of nodes) placementRows.set(nodeRow(node.node), encodeNode(node));
@@ -192,6 +194,8 @@ export function planRestore(
     ...point,
     addresses: addressesOf(rows),
     hadPayments,
+    stoppedSales: stopsSales,
+    expiresBackup: true,
     holdsFollower: true,
   };
   return {
@@ -201,6 +205,7 @@ export function planRestore(
     defaults,
     weakened,
     placementRows,
+    stopsSales,
     hadPayments,
     entries: firstEntries(clusterId, record, pendingErasures, groups, head.level),
   };

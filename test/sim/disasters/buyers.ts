@@ -83,8 +83,10 @@ export class Buyers {
     const buyer = this.services === undefined ? 'shop' : `buyer-${key}`;
     const askedMs = this.site.cluster.time.nowMs;
     let order: Order;
-    if (this.services === undefined) order = await client.tickets.buy(request);
-    else {
+    if (this.services === undefined) {
+      order = await client.tickets.buy(request);
+      this.onOrder?.(run, askedMs);
+    } else {
       const { reference } = (await client.orders.place({ ...request, key, buyer })).order;
       this.onOrder?.(run, askedMs);
       order = await this.#pay(client, this.services, reference, buyer);

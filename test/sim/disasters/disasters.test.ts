@@ -13,6 +13,7 @@ it('keeps the guarantees when disks are lost during a change, and an operator fo
   expect([...events]).toEqual(
     expect.arrayContaining([
       'cluster: takes payments',
+      'the sale is resumed without payments',
       'moment: split, in progress',
       'way back: recover apply',
       'way back: recover placement',

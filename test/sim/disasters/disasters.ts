@@ -191,6 +191,7 @@ class DisasterScene extends Scene {
     await disaster.approach();
     const salesStop = new SalesStop(site.cluster, story);
     buyers.onOrder = this.#isHeld ? undefined : (run, askedMs) => salesStop.check(run, askedMs);
+    newCluster.onReplace = () => salesStop.beginRestore();
     const lostQuorum = new LostQuorum(site, this.#ledger, salesStop, story, random.fork(), this.#folder);
     if (way === 'images') {
       const pauseMsMax = random.pick([0, 20, 500]);

@@ -18,6 +18,8 @@ import { MAIN_RUNS } from './timetable.js';
 export class NewCluster {
   /** The ids of the clusters that were replaced, oldest first. */
   readonly formerly: string[] = [];
+  /** Called once the buyers of the former cluster have stopped. */
+  onReplace: (() => void) | undefined;
   #snapshot: { readonly directory: string; readonly atMs: number } | undefined;
   readonly #images = new Map<SimNode, MemoryDiskImage>();
   #imagedMs = 0;
@@ -110,6 +112,7 @@ export class NewCluster {
     await buyers.stop();
     const old = buyers.clients[0]!;
     await this.services?.stop();
+    this.onReplace?.();
     this.formerly.push(site.clusterId);
     await restore(`sim-${this.formerly.length}`);
     await site.wait(3_000);

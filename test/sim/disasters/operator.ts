@@ -55,7 +55,7 @@ export class Operator {
     private readonly nodes: number,
   ) {}
 
-  /** Works until the status names no step, the recovery is verified and the payments are reconciled. */
+  /** Works until the status names no step, the recovery is verified and the payments are reconciled or the sale is resumed. */
   async restoreService(): Promise<void> {
     const { site, lostQuorum, story } = this.parts;
     for (let looks = 0; looks < LOOKS_MAX; looks += 1) {
@@ -119,6 +119,8 @@ export class Operator {
     const isVerified = await lostQuorum.verify();
     const isHealthy = isVerified && steps.length === 0;
     if (isVerified && site.services !== undefined && !this.#isReconciled) await this.#reconcile(isHealthy);
+    if (isVerified && steps.some(({ action }) => action === 'resume-sales') && site.services === undefined)
+      await this.#resumeSales();
     const dead = steps.flatMap(({ action, nodes }) => (action === 'declare-lost' ? nodes : []));
     for (const id of new Set(dead)) {
       if (site.intact.some((node) => node.id === id))
@@ -152,6 +154,14 @@ export class Operator {
     if (code !== 0 && text.includes('--no-archive'))
       ({ code, text } = await site.cli(...args, '--no-archive'));
     this.#isReconciled = code === 0 || (code === 5 && acceptsDifferences);
+    if (code !== 0) this.#complaint = text;
+  }
+
+  async #resumeSales(): Promise<void> {
+    const { site, salesStop, story } = this.parts;
+    story.count('the sale is resumed without payments');
+    salesStop.end();
+    const { code, text } = await site.cli('payments', 'resume-sales', '--reason', 'no records');
     if (code !== 0) this.#complaint = text;
   }
 

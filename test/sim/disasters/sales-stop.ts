@@ -1,4 +1,4 @@
-/** SalesStayStopped: in a cluster that takes payments, a group that may have lost sales accepts no order before the reconciliation. */
+/** SalesStayStopped: a group that may have lost sales accepts no order until the operator reconciles the payments or resumes the sale. */
 import type { RunKey } from '../../../src/client/index.js';
 import { inRange, PLACEMENT_GROUP } from '../../../src/proto/keys.js';
 import type { Cluster } from '../cluster.js';
@@ -9,6 +9,7 @@ import { keyOf } from './timetable.js';
 export class SalesStop {
   /** When each group's sales had to stop. */
   readonly #sinceMs = new Map<number, number>();
+  #isRestored = false;
 
   constructor(
     private readonly cluster: Cluster,
@@ -20,16 +21,30 @@ export class SalesStop {
     this.#sinceMs.delete(PLACEMENT_GROUP);
   }
 
+  /** Stops every group, also those that a split creates later. */
+  beginRestore(): void {
+    this.#isRestored = true;
+  }
+
   end(): void {
     this.#sinceMs.clear();
+    this.#isRestored = false;
   }
 
   /** Judges an order that the cluster has just accepted. */
   check(run: RunKey, askedMs: number): void {
+    if (this.#isRestored)
+      this.story.fail(
+        'SalesStayStopped',
+        `the restored cluster sells ${run.train} before the operator allows it`,
+      );
     for (const [group, sinceMs] of this.#sinceMs) {
       const range = newestMetas(this.cluster).get(group)?.range;
       if (range !== undefined && askedMs > sinceMs && inRange(keyOf(run), range.start, range.end))
-        this.story.fail('SalesStayStopped', `group ${group} sells ${run.train} before the reconciliation`);
+        this.story.fail(
+          'SalesStayStopped',
+          `group ${group} sells ${run.train} before the operator allows it`,
+        );
     }
   }
 }

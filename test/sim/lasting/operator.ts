@@ -7,7 +7,7 @@ import { askStatus } from '../../../src/health/status.js';
 import { describeStep, NO_NODE_RESPONDS, type Step } from '../../../src/health/step.js';
 import { RailkvError } from '../../../src/proto/errors.js';
 import type { Cluster, SimNode } from '../cluster.js';
-import { apply, planned, recoverDirectories } from '../recover.js';
+import { apply, planned, recoverDirectories, resumeSales } from '../recover.js';
 import { connect } from '../split-world.js';
 import { EPOCH_MS } from '../virtual-clock.js';
 import { admit } from './newcomers.js';
@@ -109,6 +109,9 @@ export class Operator {
         return await this.#recover(nodes);
       case 'recover-directories':
         return await this.#recoverDirectories(nodes);
+      case 'resume-sales':
+        await resumeSales(cluster);
+        return true;
       case 'restore':
         this.written.add(step.group);
         return true;

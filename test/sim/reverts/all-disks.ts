@@ -7,6 +7,7 @@
  * - ForksAreNotMixed: the recovery is refused if an old copy has worked and a witness against it takes part.
  * - ImagesAreUsable: images on which no node has run are never refused.
  * - EarlierSalesAreKept: every sale from before the first image is kept, unless as many disks are lost as the ack quorum counts.
+ * - SalesStayStopped: the recovered cluster sells nothing until the operator resumes the sale.
  * - OneOwner: the recovered cluster sells every run, and no seat of an order that it has kept.
  */
 import type { Order, RailkvClient } from '../../../src/client/index.js';
@@ -16,7 +17,7 @@ import { CommandFailed } from '../../../src/text/command-failed.js';
 import { changeGroup } from '../change-group.js';
 import type { Cluster, SimNode } from '../cluster.js';
 import { shuffled } from '../faults/fault.js';
-import { recoverDirectories } from '../recover.js';
+import { recoverDirectories, resumeSales } from '../recover.js';
 import { lineEntry } from '../sample-commands.js';
 import { Scene } from '../scene.js';
 import { at, connect, runOf, TRAINS } from '../split-world.js';
@@ -225,6 +226,10 @@ export class AllDisksScene extends Scene {
       if (now === undefined ? earlier.includes(order) : seatOf(now) !== seatOf(order))
         this.fail('EarlierSalesAreKept', `order ${order.reference} has lost the seat ${seatOf(order)}`);
     }
+    const early = await cluster.finish(this.#buy(client, 'G1', 20_000).catch(unlessRailkv));
+    if (!('reason' in early) || early.reason !== 'SALE_CLOSED')
+      this.fail('SalesStayStopped', `a purchase before the sale is resumed gets ${JSON.stringify(early)}`);
+    await resumeSales(cluster);
     const later = await cluster.finish(Promise.all(TRAINS.map((train) => this.#buy(client, train, 20_000))));
     const seats = [...found, ...later].flatMap((order) => (order === undefined ? [] : [seatOf(order)]));
     if (new Set(seats).size < seats.length)

@@ -5,6 +5,7 @@ import { join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type Command, Option } from '@commander-js/extra-typings';
 import { RailkvError } from '../../../client/index.js';
+import { type Restored, restoreSnapshot } from '../../../ops/backup/restore.js';
 import type { Deployment } from '../../../ops/deploy/plan/deployment.js';
 import type { CreateData } from '../../../ops/deploy/plan/first-start.js';
 import type { FolderChanges } from '../../../ops/deploy/plan/output-folder.js';
@@ -26,7 +27,8 @@ import type { Invocation, Result } from '../../invocation.js';
 import { collect, type OptionsOf, outputOption } from '../../options.js';
 import { renderTable, right } from '../../output/table.js';
 import { validityOf } from '../cert/cert-options.js';
-import { restore } from '../snapshot/results.js';
+import { stepsAfterStart } from '../snapshot/restore-steps.js';
+import { jobOf } from '../snapshot/results.js';
 
 type DeployFlags = OptionsOf<typeof addDeploy>;
 
@@ -80,6 +82,13 @@ export function addDeploy(parent: Command, cli: Cli) {
           `'${values.adopt}' is not a valid cluster id`,
           'use the id that railkv status shows',
         );
+      let restored: Restored | undefined;
+      const restoreOf =
+        (snapshot: string): CreateData =>
+        async (config) => {
+          restored = await restoreSnapshot(jobOf(invocation), snapshot, { config });
+          return restored.clusterId;
+        };
       const report = await writeDeployment({
         file: values.config ?? DEFAULT_CONFIG,
         output: values.out,
@@ -90,20 +99,18 @@ export function addDeploy(parent: Command, cli: Cli) {
         acceptedSecrets: values.acceptSecret ?? [],
         withProgram: values.program,
         isDryRun: values.dryRun === true,
-        restore: values.restore === undefined ? undefined : restoreOf(invocation, values.restore),
+        restore: values.restore === undefined ? undefined : restoreOf(values.restore),
         adopt: values.adopt,
         confirmReplacing: (clusterId) => confirmReplacing(clusterId, values, invocation),
         checkContents: checkFares,
       });
-      return resultOf(report, values, invocation);
+      return resultOf({ ...report, restored }, values, invocation);
     }),
   );
   return command;
 }
 
-function restoreOf(invocation: Invocation, snapshot: string): CreateData {
-  return async (config) => String(Object((await restore(invocation, snapshot, { config })).json).clusterId);
-}
+type Report = DeployReport & { readonly restored: Restored | undefined };
 
 /** A script needs --yes only while the cluster runs, because the restore is then probably a drill. */
 async function confirmReplacing(
@@ -159,7 +166,7 @@ export async function checkFares({ config, processes, base }: Deployment): Promi
 const countOf = ({ added, changed, removed }: FolderChanges): number =>
   added.length + changed.length + removed.length;
 
-function resultOf(report: DeployReport, values: DeployFlags, invocation: Invocation): Result {
+function resultOf(report: Report, values: DeployFlags, invocation: Invocation): Result {
   const { clusterId, credentials, machines, removedMachines, operator, listeners, notes } = report;
   const until = (ms: number): string => isoIn(invocation.timezone, ms);
   return {
@@ -229,7 +236,7 @@ function humanOf(
 }
 
 function nextOf(
-  { machines, createsData }: DeployReport,
+  { machines, createsData, restored }: Report,
   { dryRun, out, restore }: DeployFlags,
 ): Pick<Result, 'next'> {
   const changed = machines.filter((machine) => countOf(machine) > 0).map(({ name }) => name);
@@ -246,12 +253,11 @@ function nextOf(
           `for your own commands, run: . ${path('operator/env')}`,
         ]
       : []),
-    ...(restore === undefined
+    ...(restored === undefined
       ? []
-      : [
-          'then repeat the cancellations of trains since the snapshot, and create the waiting rooms that it lacks (docs/backup.md, Restoring, step 5)',
-          'then settle the lost orders, which reopens the sale: railkv payments reconcile (docs/backup.md, Restoring, from step 6)',
-        ]),
+      : stepsAfterStart(restored).map(
+          ([number, step]) => `then ${step} (docs/backup.md, Restoring, step ${number})`,
+        )),
   ];
   return { next: steps.join('\n') };
 }

@@ -1,22 +1,30 @@
-/** `railkv payments resume-sales`: ends the stop of sales after a restore or a recovery, before the payments are reconciled. */
+/** `railkv payments resume-sales`: ends the stop of sales after a restore or a recovery. */
 import type { Command } from '@commander-js/extra-typings';
-import { resumeRecovered } from '../../../client/admin/possible-losses.js';
+import { involvePayments, resumeRecovered, surveyLosses } from '../../../client/admin/possible-losses.js';
 import { liftSalesStop } from '../../../client/admin/sales-stop.js';
 import { RailkvError } from '../../../client/index.js';
-import { restoreRecords } from '../../../client/kv/restore-records.js';
+import { awaitsReconciliation, restoreRecords } from '../../../client/kv/restore-records.js';
+import { needsServices } from '../../../health/sales.js';
 import { NOTE_LENGTH_MAX } from '../../../proto/order-reports.js';
 import { addExamples, type Cli } from '../../cli.js';
 import type { Invocation } from '../../invocation.js';
 import { clusterOptions } from '../../options.js';
 
-const RESUME_NOTES = `Use it only if reconciliation cannot finish, for example while a provider cannot list its payments. The buyers of lost
-orders still hold genuine tickets and have not been notified, and their seats may be sold again. It needs no running service.`;
+const RESUME_NOTES = `The buyers of lost orders still hold genuine tickets, and their seats may be sold again, so first enter those orders with railkv sale enter-lost.
+In a cluster without payments, this command completes the restore or the recovery. In a cluster with payments, railkv payments reconcile does that, so use
+this command only if reconciliation cannot finish, for example while a provider cannot list its payments. It needs no running service.`;
+
+interface Resumed {
+  /** False if nothing was waiting for an operator. */
+  readonly wasWaiting: boolean;
+  /** True if payments have yet to be reconciled. */
+  readonly unreconciled: boolean;
+}
 
 /**
  * Ends the stops at the nodes whatever a payment service has done, because an older one does not know those of recoveries.
- * @returns false if nothing was waiting for reconciliation
  */
-async function resumeSales(reason: string, { client, call, terminal }: Invocation): Promise<boolean> {
+async function resumeSales(reason: string, { client, call, terminal }: Invocation): Promise<Resumed> {
   if (reason.trim() === '' || reason.length > NOTE_LENGTH_MAX)
     throw new RailkvError(
       'INVALID_REQUEST',
@@ -27,7 +35,8 @@ async function resumeSales(reason: string, { client, call, terminal }: Invocatio
   // The recovered groups come first, because they need neither a service nor a leader of group 0.
   const isRecovered = await resumeRecovered(railkv, terminal);
   if (isRecovered) terminal.err('no recovered group stops its sale any more\n');
-  const { clusterId, services } = await railkv.cluster.describe(call);
+  const cluster = await railkv.cluster.describe(call);
+  const { clusterId, services } = cluster;
   const isKnownToService =
     services.length > 0 &&
     (await railkv.payments.resumeSales(reason, call).catch((error: unknown) => {
@@ -35,25 +44,51 @@ async function resumeSales(reason: string, { client, call, terminal }: Invocatio
       return false;
     }));
   const wasStopped = await liftSalesStop(railkv, reason, (ms) => terminal.pause(ms));
-  const resumed = await restoreRecords(railkv.kv).update(clusterId, (restore) =>
-    restore.reconciledMs === undefined ? { resumedMs: terminal.now(), ...restore } : undefined,
-  );
-  return isRecovered || isKnownToService || wasStopped || resumed !== undefined;
+  const records = restoreRecords(railkv.kv);
+  const restore = await records.get(clusterId);
+  const isRestored = restore !== undefined && restore.reconciledMs === undefined;
+  // The present state counts too, because payments may have begun after the snapshot.
+  const hasPayments =
+    isRestored &&
+    (restore.hadPayments === true ||
+      services.length > 0 ||
+      needsServices({ cluster, lines: await railkv.tickets.lines(call) }));
+  const nowMs = terminal.now();
+  if (isRestored)
+    await records.update(clusterId, (latest) => ({
+      resumedMs: nowMs,
+      ...(!hasPayments && awaitsReconciliation(latest) && { reconciledMs: nowMs }),
+      ...latest,
+    }));
+  return {
+    wasWaiting:
+      isRecovered ||
+      isKnownToService ||
+      wasStopped ||
+      hasPayments ||
+      (isRestored && awaitsReconciliation(restore)),
+    unreconciled: hasPayments || (isRecovered && involvePayments((await surveyLosses(railkv)).losses)),
+  };
 }
 
 export function addResumeSales(parent: Command, cli: Cli): void {
   const command = parent
     .command('resume-sales')
-    .description(
-      'After a restore or a recovery, take orders although the payments have not been reconciled yet.',
-    )
-    .requiredOption('--reason <text>', 'why the sale cannot wait, for the audit log');
-  addExamples(command, ["railkv payments resume-sales --reason 'the provider is down'"], RESUME_NOTES);
+    .description('After a restore or a recovery, take orders again. It refunds no lost order.')
+    .requiredOption('--reason <text>', 'why the sale may resume, for the audit log');
+  addExamples(
+    command,
+    [
+      "railkv payments resume-sales --reason 'the lost tickets are entered'",
+      "railkv payments resume-sales --reason 'the provider is down'",
+    ],
+    RESUME_NOTES,
+  );
   clusterOptions(command).action(({ reason }) =>
     cli.run(command, 'changes', async (invocation) => {
-      const unreconciled = await resumeSales(reason, invocation);
+      const { wasWaiting, unreconciled } = await resumeSales(reason, invocation);
       return {
-        human: unreconciled
+        human: wasWaiting
           ? 'orders are taken again\n'
           : 'no restore or recovery is waiting for reconciliation: nothing was changed\n',
         ...(unreconciled && {

@@ -1,6 +1,8 @@
 /** `railkv recover verify`: checks that a recovery plan has taken full effect. */
 
 import type { Command } from '@commander-js/extra-typings';
+import { involvePayments } from '../../../client/admin/possible-losses.js';
+import { describeStep } from '../../../health/step.js';
 import { type Verified, verifyRecovery } from '../../../ops/recovery/carry-out.js';
 import { compareReplicaDigests } from '../../../ops/recovery/compare-digests.js';
 import type { RecoveryPlan } from '../../../ops/recovery/plan.js';
@@ -108,9 +110,9 @@ export function reconcileAdvice({ nodes }: Surveyed): string[] {
   const stopped = nodes.flatMap(({ losses = [] }) =>
     losses.filter(({ leader, resumed }) => leader && !resumed),
   );
-  return stopped.length === 0
-    ? []
-    : [
-        'railkv payments reconcile, which refunds the lost orders; until then, the groups that may have lost sales take no orders',
-      ];
+  if (stopped.length === 0) return [];
+  const step = involvePayments(stopped)
+    ? 'railkv payments reconcile, which refunds the lost orders'
+    : describeStep({ action: 'resume-sales', nodes: [], groups: [] });
+  return [`${step}; until then, the groups that may have lost sales take no orders`];
 }

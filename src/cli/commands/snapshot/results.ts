@@ -12,9 +12,8 @@ import type { Invocation, Result } from '../../invocation.js';
 import { startProgress } from '../../output/progress.js';
 import { renderTable, right } from '../../output/table.js';
 import type { Terminal } from '../../terminal.js';
+import { remainingSteps } from './restore-steps.js';
 
-/** The steps have the numbers that they have in docs/backup.md, where the restore itself is the second. */
-const FIRST_REMAINING_STEP = 3;
 const GROUPS_NAMED_MAX = 20;
 
 export const jobOf = (invocation: Invocation): SaveJob => ({
@@ -115,11 +114,14 @@ export async function restore(
   directory: string,
   values: RestoreValues,
 ): Promise<Result> {
-  const restored = await restoreSnapshot(jobOf(invocation), directory, values);
+  return restoreResult(invocation, await restoreSnapshot(jobOf(invocation), directory, values));
+}
+
+function restoreResult(invocation: Invocation, restored: Restored): Result {
   const { config, data, clusterId, manifest, recoveryEpoch, groups, nodes, defaults, weakened } = restored;
-  const { hadPayments } = restored;
+  const { stopsSales } = restored;
   const erasures = manifest.pendingErasures?.length ?? 0;
-  const steps = remainingSteps(config, clusterId, manifest.clusterId);
+  const steps = remainingSteps(restored);
   return {
     human: [
       `${invocation.colours.green('restored')} ${plural(groups, 'group')} of cluster ${manifest.clusterId}, saved at ${manifest.savedAt}, as cluster ${clusterId}\n`,
@@ -127,20 +129,19 @@ export async function restore(
       `new groups get ${describeNumbers(defaults)}\n`,
       ...describeWeakened(weakened).map((line) => `${invocation.colours.yellow('weakened')} ${line}\n`),
       'audited: every replica matches the snapshot\n',
-      hadPayments ? 'nothing is sold until step 7, because the cluster had taken payments\n' : '',
+      stopsSales ? 'nothing is sold until step 7, because the buyers of lost sales still hold tickets\n' : '',
       erasures > 0
         ? `the payment service repeats ${plural(erasures, 'later erasure')} after the reconciliation\n`
         : '',
       'the remaining steps (docs/backup.md#restoring):\n',
-      ...steps.map((step, at) => `  ${at + FIRST_REMAINING_STEP}. ${step}\n`),
-      hadPayments ? '' : 'a cluster that stores only plain keys needs only steps 3, 8 and 10\n',
+      ...steps.map(([number, step]) => `  ${number}. ${step}\n`),
     ].join(''),
     next: `railkv serve --node ${shellWord(config.nodes[0]?.id ?? 'ID')} on each machine, or railkv start with the same options as before`,
     json: {
       clusterId,
       from: manifest.clusterId,
       recoveryEpoch,
-      salesStopped: hadPayments,
+      salesStopped: stopsSales,
       groups,
       data,
       defaults: { ...defaults },
@@ -149,7 +150,7 @@ export async function restore(
         saved: { ...each.saved },
         restored: { ...each.restored },
       })),
-      steps,
+      steps: steps.map(([, step]) => step),
     },
   };
 }
@@ -169,19 +170,4 @@ function describeWeakened(weakened: Restored['weakened']): string[] {
     const named = `${groups.slice(0, GROUPS_NAMED_MAX).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
     return `${groups.length === 1 ? 'group' : 'groups'} ${named} ${change}: join more nodes, then run railkv replication set`;
   });
-}
-
-/** Returns the steps that follow the restore of the data. The list `formerly` keeps the clusters that earlier restores replaced. */
-function remainingSteps({ file, services }: Restored['config'], clusterId: string, from: string): string[] {
-  const formerly = [...new Set([...(services?.formerly ?? []), from])].join(', ');
-  return [
-    "copy each node's directory to its machine, and start the nodes; a restore drill ends here",
-    `make sure that ${from} is stopped permanently; then, under services in ${file}, set clusterId: ${clusterId} and formerly: [${formerly}], and copy the file to every machine`,
-    'start the services; they take no orders until step 7; now repeat the cancellations of trains since the snapshot, and create the waiting rooms that it lacks',
-    'list the losses: railkv payments reconcile --dry-run',
-    'refund the lost orders, notify their buyers and resume the sale: railkv payments reconcile',
-    'restart the gateways and every other client, because a client stays with the cluster id that it first saw; start the continuous backup if you have one',
-    'repeat the timetable imports, amendments, closing notes and unrecorded erasures since the snapshot; resume the suspended trains that have run, and then let the followers cancel again: railkv timetable release',
-    'check the result: railkv status',
-  ];
 }

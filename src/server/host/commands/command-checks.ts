@@ -23,6 +23,7 @@ import { lossOf } from '../replica/host-row.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { respondingVoters } from '../replica/responding-voters.js';
 import { siblingRoutes } from '../replica/siblings.js';
+import { checkLostTicket } from './lost-ticket.js';
 import { PaymentChecks } from './payment-checks.js';
 import { appendRefusal, newDataRefusal, type SpaceView } from './space-check.js';
 
@@ -182,32 +183,50 @@ export class CommandChecks {
   }
 
   /**
-   * Returns the reason why a purchase may not create a new order, if any. It does not apply to the retry of a stored order.
+   * Returns the reason why a purchase may not create a new order, or a confirmation may not sell a hold, if any. It does not apply to
+   * the retry of a command that has run.
    * @param notes as in `PaymentChecks.check`. Only a group whose orders record their changes can have a waiting room.
-   * @throws RailkvError NO_LEADER if the node does not know the waiting rooms yet
+   * @throws RailkvError NO_LEADER if the node does not know the waiting rooms or the stop of sales yet, or as `checkLostTicket`
    */
   purchaseBlocker(
     { meta }: HostedReplica,
     notes: boolean,
     role: CallerRole,
     routed: pb.Routed.$Properties | null | undefined,
-    { purchase }: pb.Command.$Properties,
+    command: pb.Command.$Properties,
   ): RailkvError | undefined {
+    const { purchase, confirm } = command;
+    if (routed?.lostTicket) {
+      checkLostTicket(role, routed, command);
+      return passengerIdRefusal(purchase?.passengers);
+    }
+    if (confirm) return this.#salesStop(meta);
     if (!purchase) return undefined;
     if (notes && this.node.view.revision === 0)
       throw this.#placementUnknown('determine whether the run has a waiting room');
-    if (this.node.view.salesStopped) return salesStopped();
-    if (lossOf(meta)?.resumed === false)
-      return new RailkvError(
-        'SALE_CLOSED',
-        `no orders are taken for this train, because a recovery of group ${meta.group} may have lost sales, and the payments are not reconciled yet: an operator must run railkv payments reconcile`,
-        { metadata: { cause: 'recovery' } },
-      );
+    const stop = this.#salesStop(meta);
+    if (stop) return stop;
     // An old service could receive the payment's webhook or the buyer's next request, and could complete neither.
     const tooOld =
       usesLinks(purchase) && this.#oldServiceBlocker(LEVEL_OF.links, 'linked and waiting orders');
     if (tooOld) return tooOld;
     return passengerIdRefusal(purchase.passengers) ?? this.#roomBlocker(role, routed?.room ?? 0, purchase);
+  }
+
+  /** Returns the refusal of a sale after a restore or a recovery, whose lost sales may have the same seats. */
+  #salesStop(meta: HostedReplica['meta']): RailkvError | undefined {
+    const { view } = this.node;
+    if (view.salesStopped) return salesStopped();
+    if (lossOf(meta)?.resumed === false)
+      return new RailkvError(
+        'SALE_CLOSED',
+        `no orders are taken for this train, because a recovery of group ${meta.group} may have lost sales: an operator must resume the sale, as railkv status describes`,
+        { metadata: { cause: 'recovery' } },
+      );
+    // Every restored group has a recovery epoch, and only group 0 knows whether its sale was resumed.
+    if (view.revision === 0 && meta.recoveryEpoch > 0)
+      throw this.#placementUnknown('determine whether a restore has stopped the sale');
+    return undefined;
   }
 
   /**

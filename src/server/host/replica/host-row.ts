@@ -29,7 +29,7 @@ export interface PossibleLoss {
   readonly resumed: boolean;
 }
 
-/** Returns the paid sales that a recovery of the group may have lost, until they are reconciled. */
+/** Returns the sales that a recovery of the group may have lost, until they are reconciled. */
 export function lossOf(meta: GroupMeta): PossibleLoss | undefined {
   const { loss } = hostRowOf(meta);
   if (!loss) return undefined;

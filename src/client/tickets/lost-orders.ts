@@ -1,0 +1,52 @@
+/** Implements `tickets.enterLost`. */
+import { RailkvError } from '../../proto/errors.js';
+import { REQUEST_ID } from '../../proto/order-limits.js';
+import { formatOrderReference } from '../../rules/orders/order-reference.js';
+import type { TicketsApi } from '../api.js';
+import type { BuyerOption, CallOptions } from '../call-options.js';
+import type { LostOrder, Order, Trip } from '../types/ticket-types.js';
+import type { OrderCommands } from './order-commands.js';
+
+const DECLARED = { lostTicket: true, noPrice: true, auditReason: 'lost ticket' } as const;
+
+/** @param timeoutMs The time for finding the train. */
+export async function enterLostOrder(
+  tickets: Pick<TicketsApi, 'order'>,
+  orders: OrderCommands,
+  lost: LostOrder & CallOptions & BuyerOption,
+  timeoutMs: number,
+): Promise<Order> {
+  const { orderId } = lost;
+  if (typeof orderId !== 'string' || !REQUEST_ID.test(orderId))
+    throw new RailkvError(
+      'INVALID_REQUEST',
+      'orderId must be 1 to 64 printable ASCII characters, without spaces',
+      {
+        metadata: { field: 'orderId' },
+      },
+    );
+  const offer = await orders.tripOf(lost, timeoutMs);
+  const reference = formatOrderReference({ ...offer.run, orderId });
+  const stored = await tickets.order(reference, { ...lost, read: 'linearizable' }).catch((error: unknown) => {
+    if (error instanceof RailkvError && error.reason === 'ORDER_NOT_FOUND') return undefined;
+    throw error;
+  });
+  const declared = { ...lost, ...DECLARED };
+  if (stored === undefined) return await orders.purchase({ ...declared, offer, requestId: orderId }, 0);
+  const isSame = matches(stored, offer, lost);
+  if (isSame && stored.state === 'sold') return stored;
+  if (isSame && stored.state === 'held')
+    return await orders.change(reference, (order) => ({ confirm: { order } }), declared);
+  throw new RailkvError(
+    'REQUEST_ID_REUSED',
+    `order ${reference} exists already, and ${isSame ? `is ${stored.state}` : 'has another journey, passenger or seat'}: compare it with your records, and enter a valid ticket under another order id`,
+    { metadata: { requestId: orderId, reference } },
+  );
+}
+
+const matches = ({ from, to, tickets }: Order, trip: Trip, { passengers }: LostOrder): boolean =>
+  from.station === trip.from.station &&
+  to.station === trip.to.station &&
+  passengers.every(({ id, seat }) =>
+    tickets.some((ticket) => ticket.passengerId === id && `${ticket.coach}-${ticket.seat}` === seat),
+  );
