@@ -10,6 +10,7 @@ web:
   consoleUrl: https://localhost:7501
   staffUrl: https://localhost:7503
 deploy:
+  noBackup: true
   # Clients on the host dial the published ports.
   certificateHosts: [localhost, 127.0.0.1]
   services:

@@ -32,6 +32,7 @@ it.each([
     /^backup-behind: .*has not reported for 29\.0 s$/,
   ],
   [{ lagMs: 1_000, reportAgeMs: 5, retentionOverdue: true }, /^backup-overdue: /],
+  [{ lagMs: 1_000, reportAgeMs: 5, formerClusters: ['main-1'] }, /^former-backup: .*main-1/],
   [{ lagMs: 1_000, reportAgeMs: 5, damage: 'x is missing' }, /^backup-damaged: .*x is missing$/],
 ])('reports %j with its cause', (report, expected) => {
   expect(problemsWith(report)).toEqual([expect.stringMatching(expected)]);

@@ -1,6 +1,7 @@
 /** Reports a continuous backup that is behind or damaged, or that keeps data for too long. A cluster that expects none reports nothing. */
 import type { BackupStatus } from '../client/index.js';
 import { formatElapsed } from '../text/format.js';
+import { shellWord } from '../text/shell-word.js';
 import type { ClusterView } from './cluster-view.js';
 import type { Problem } from './problem.js';
 
@@ -48,6 +49,13 @@ export function backupProblems(view: Pick<ClusterView, 'nodes'>): Problem[] {
       message:
         'the backup has objects that are older than backup.keep allows, so it may still contain erased data',
       next: 'read the log of railkv backup run, which must be able to write a new base and to delete objects',
+    });
+  for (const id of backup.formerClusters ?? [])
+    problems.push({
+      kind: 'former-backup',
+      subject: id,
+      message: `the target has the backup of the former cluster ${id}, which does not expire, so it may contain erased data`,
+      next: `move it elsewhere if it must stay, and otherwise delete it: railkv backup prune ${shellWord(id)}; the backup process notices that within ten minutes`,
     });
   return problems;
 }

@@ -36,6 +36,7 @@ export const PROBLEM_KINDS = [
   'backup-behind',
   'backup-damaged',
   'backup-overdue',
+  'former-backup',
   'clock',
   'certificate',
   'credential-refused',

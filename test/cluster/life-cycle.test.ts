@@ -89,7 +89,7 @@ it('sells a chosen seat, follows a delay, and finds the order in the archive', a
   onTestFinished(useRealClock);
   setClock(Date.now() + 40 * DAY_MS);
   await start('start --no-sample --no-services').printed(/^ready: /m);
-  expect(await run('archive archive')).toMatch(/archived \d+ runs with 1 order/);
+  expect(await run('archive archive --single-copy')).toMatch(/archived \d+ runs with 1 order/);
   expect(await run(`order ${ORDER} --archive archive`)).toMatch(/#2 \(child\) +1 +2B +sold/);
   expect(await run(`run cancel ${G1} --reason late --yes`, 1)).toContain('RUN_RETIRED');
   expect(await run(`report --date ${DATE}`)).toContain('leaves out the archived runs of huning, jinghu');

@@ -17,6 +17,7 @@ import { followOptions } from '../../src/cli/commands/timetable/follow.js';
 import { each, FakeTerminal, runWith } from '../../src/cli/testing/fakes.js';
 import { connectOver } from '../../src/client/connect.js';
 import type { RailkvClient, RunKey } from '../../src/client/index.js';
+import { restoreRecords } from '../../src/client/kv/restore-records.js';
 import { ManyRuns } from '../../src/client/staff/many-runs.js';
 import { silentLogger } from '../../src/env/env.js';
 import { ArchiveFolder, type ArchiveWriter } from '../../src/ops/backup/archive-files.js';
@@ -28,6 +29,7 @@ import { stopTimes, writeFeed } from '../../src/railway/timetable/testing/feeds.
 import { addDays, DAY_MS } from '../../src/rules/dates.js';
 import { runBucket } from '../../src/store/tickets/buckets.js';
 import type { TicketMachine } from '../../src/store/tickets/ticket-machine.js';
+import { lacksLinux } from '../prerequisites.js';
 import { SimClientTransport } from '../sim/client-transport.js';
 import { Cluster } from '../sim/cluster.js';
 import { ALICE, OrderServices } from '../sim/order-services.js';
@@ -165,7 +167,7 @@ describe('railkv archive', () => {
     const killed = clientWith({ retire: () => Promise.reject(new Error('killed')) });
     await expect(finish(archive(new ArchiveFolder(folder, 'former'), killed))).rejects.toThrow('killed');
     expect(await reports('--archive', folder)).toEqual(before);
-    await command('archive', folder);
+    await command('archive', folder, '--single-copy');
     expect(await reports('--archive', folder)).toEqual(before);
     expect((await command('report', '--archive', join(folder, 'none'))).code).toBe(2);
   });
@@ -175,14 +177,14 @@ describe('railkv archive', () => {
     const report = async (...more: string[]): Promise<string> =>
       (await command('report', '--date', dateOf(1), '--per-seller', '-o', 'csv', ...more)).stdout;
     const before = await report();
-    await command('archive', folder);
+    await command('archive', folder, '--single-copy');
     expect(await report()).not.toBe(before);
     expect(await report('--archive', folder)).toBe(before);
   });
 
   it('says that the date of a booking code is archived, and finds the code in the archive', async () => {
     const [reference = ''] = await twoDeparted();
-    await command('archive', folder);
+    await command('archive', folder, '--single-copy');
     const search = ['order', bookingCode(reference.split('/')[3]!), '--date', dateOf(1), '--train'];
     expect((await command(...search, 'G1')).stderr).toContain('have been archived');
     expect((await command(...search, 'g1', '--archive', folder)).stdout).toContain(reference);
@@ -193,7 +195,7 @@ describe('railkv archive', () => {
     const [reference = ''] = await twoDeparted();
     expect((await command('archive', folder, '--dry-run')).stdout).toContain('would archive 2 runs');
     expect([await inStore(reference), files()]).toEqual(['sold', []]);
-    const { stdout } = await command('archive', folder, '-o', 'json');
+    const { stdout } = await command('archive', folder, '--single-copy', '-o', 'json');
     expect(JSON.parse(stdout)).toMatchObject({
       runs: 2,
       orders: 2,
@@ -212,7 +214,7 @@ describe('railkv archive', () => {
     expect((await command('order', reference, '--archive', folder, '--buyer', 'bob')).stderr).toContain(
       'ORDER_NOT_FOUND',
     );
-    expect((await command('archive', folder)).stdout).toContain('no run was archived');
+    expect((await command('archive', folder, '--single-copy')).stdout).toContain('no run was archived');
     writeFileSync(files()[0]!, 'rotten');
     expect((await command('order', reference, '--archive', folder)).stderr).toContain('ARCHIVE_CORRUPT');
   });
@@ -235,7 +237,7 @@ describe('railkv archive', () => {
       return found;
     };
     expect(await warnings()).toEqual([false, false, false, false]);
-    await command('archive', folder);
+    await command('archive', folder, '--single-copy');
     expect(await warnings()).toEqual([true, true, true, false]);
     const G1 = ['--train', 'G1', '--date', dateOf(1)];
     for (const args of [
@@ -294,7 +296,7 @@ describe('railkv archive', () => {
 
   it('overwrites no file if a cluster that was restored to an earlier state archives the same run again', async () => {
     const [lost = ''] = await twoDeparted();
-    await command('archive', folder);
+    await command('archive', folder, '--single-copy');
     const [file = ''] = files();
     const written = readFileSync(file);
     cluster.shutDown();
@@ -302,7 +304,7 @@ describe('railkv archive', () => {
     await finish(publish(1));
     const soldAfterwards = await finish(sell('c', runOf(1)));
     goToDay(KEEP_DAYS + 2);
-    await command('archive', folder);
+    await command('archive', folder, '--single-copy');
     expect(files().map(dirname)).toEqual([dirname(file), dirname(file)]);
     expect(readFileSync(file)).toEqual(written);
     expect([await inArchive(lost), await inArchive(soldAfterwards)]).toEqual([true, true]);
@@ -311,7 +313,7 @@ describe('railkv archive', () => {
   it('keeps a run that owes a refund, and says why', async () => {
     const [owing = '', other = ''] = await twoDeparted();
     await finish(railkv.ledger.refund(owing, { owed: 100 }, { buyer: ALICE.id }));
-    expect((await command('archive', folder, '--with-passengers')).stdout).toMatch(
+    expect((await command('archive', folder, '--single-copy', '--with-passengers')).stdout).toMatch(
       /archived 1 run[\s\S]*kept jinghu\/G1\/.*refunds to issue/,
     );
     expect([await inStore(owing), await inStore(other)]).toEqual(['refunded', 'RUN_RETIRED']);
@@ -324,7 +326,9 @@ describe('railkv archive', () => {
       expect((await command('archive', folder, '--keep', keep)).code).toBe(2);
     expect((await command('order', reference, '--archive', join(folder, 'none'))).code).toBe(2);
     writeFileSync(join(folder, 'file'), '');
-    expect((await command('archive', join(folder, 'file'))).stderr).toContain('ARCHIVE_UNWRITABLE');
+    expect((await command('archive', join(folder, 'file'), '--single-copy')).stderr).toContain(
+      'ARCHIVE_UNWRITABLE',
+    );
     const full = new ArchiveFolder(folder, 'sim', Number.MAX_SAFE_INTEGER);
     await expect(finish(archive(full))).rejects.toMatchObject({ reason: 'ARCHIVE_UNWRITABLE' });
     expect(await finish(railkv.ledger.refund(reference, { owed: 0 }, { buyer: ALICE.id }))).toMatchObject({
@@ -465,7 +469,15 @@ describe('a rolling window with archiving', () => {
       const { offers } = await finish(railkv.tickets.search({ from: 'VNP', to: 'AOH', date: tomorrow.date }));
       expect(offers).toMatchObject([{ run: tomorrow, open: true }]);
       references.push(await finish(sell(`o${1000 + day}`, tomorrow)));
-      const { code, stdout } = await command('archive', folder, '--keep', `${KEEP_DAYS}d`, '-o', 'json');
+      const { code, stdout } = await command(
+        'archive',
+        folder,
+        '--single-copy',
+        '--keep',
+        `${KEEP_DAYS}d`,
+        '-o',
+        'json',
+      );
       expect(code).toBe(0);
       archived += (JSON.parse(stdout) as { orders: number }).orders;
       if (day % 50 === 0) sizes.push(await measure(day));
@@ -485,4 +497,58 @@ describe('a rolling window with archiving', () => {
     operate(100));
 
   it('does so for 400 days', { tags: ['campaign'] }, () => operate(DAYS_MAX));
+});
+
+describe('a run is not retired', () => {
+  const runsLeft = async (): Promise<number> =>
+    (await finish(departedRuns(railkv, clock.wallMs() - KEEP_DAYS * DAY_MS, {}))).flatMap(({ runs }) => runs)
+      .length;
+
+  it('while its file would be on one disk only', async () => {
+    await twoDeparted();
+    for (const more of [[], ['--copy', join(folder, 'copy')]]) {
+      const { code, stderr } = await command('archive', join(folder, 'first'), ...more);
+      expect([code, stderr]).toEqual([1, expect.stringContaining('ARCHIVE_ON_ONE_DISK')]);
+    }
+    expect(await runsLeft()).toBe(2);
+  });
+
+  // Linux has a second file system at /dev/shm.
+  it.skipIf(lacksLinux)('until its copy is verified, which is an archive too', async () => {
+    const [reference = ''] = await twoDeparted();
+    const copy = mkdtempSync('/dev/shm/railkv-archive-');
+    onTestFinished(() => rmSync(copy, { recursive: true }));
+    const losesCopy = new ArchiveFolder(folder, 'sim', 0).withCopyIn(
+      new ArchiveFolder(join(copy, 'lost'), 'sim', 0),
+    );
+    const write: ArchiveWriter['write'] = (...call) => {
+      rmSync(join(copy, 'lost'), { recursive: true });
+      return losesCopy.write(...call);
+    };
+    await expect(finish(archive({ ...losesCopy, write }))).rejects.toMatchObject({
+      reason: 'ARCHIVE_UNWRITABLE',
+    });
+    expect(await runsLeft()).toBe(2);
+    await finish(archive(new ArchiveFolder(folder, 'sim', 0).withCopyIn(new ArchiveFolder(copy, 'sim', 0))));
+    expect(await runsLeft()).toBe(0);
+    for (const each of [folder, copy])
+      expect((await command('order', reference, '--archive', each)).code).toBe(0);
+  });
+
+  it.each([
+    [{ hadPayments: true, resumedMs: 1 }, 'railkv payments reconcile'],
+    [{ hadPayments: false, stoppedSales: true }, 'resume-sales'],
+  ])('until a restore with %j is reconciled', async (facts, step) => {
+    await twoDeparted();
+    const records = restoreRecords(railkv.kv);
+    const record = { from: 'former', savedMs: 0, restoredMs: 0, addresses: [], ...facts };
+    await finish(records.put('sim', record));
+    expect((await command('archive', folder, '--single-copy')).stderr).toMatch(
+      new RegExp(`UNRECONCILED.*${step}`, 's'),
+    );
+    expect(await runsLeft()).toBe(2);
+    await finish(records.put('sim', { ...record, reconciledMs: 1 }));
+    await command('archive', folder, '--single-copy');
+    expect(await runsLeft()).toBe(0);
+  });
 });

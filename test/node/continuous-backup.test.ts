@@ -5,11 +5,12 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { connectOver } from '../../src/client/connect.js';
 import type { RailkvClient } from '../../src/client/index.js';
+import { restoreRecords } from '../../src/client/kv/restore-records.js';
 import { silentLogger } from '../../src/env/env.js';
 import { BASE_REQUEST_KEY, retentionLockKey } from '../../src/ops/backup/backup-keys.js';
 import { periodsOf, readContents } from '../../src/ops/backup/continuous/backup-contents.js';
 import { type BackupStore, clustersAt } from '../../src/ops/backup/continuous/backup-store.js';
-import { pieceName } from '../../src/ops/backup/continuous/bases.js';
+import { baseFolder, pieceName } from '../../src/ops/backup/continuous/bases.js';
 import { newBackupKey } from '../../src/ops/backup/continuous/encryption.js';
 import { changesAfter, changesSince } from '../../src/ops/backup/continuous/later-changes.js';
 import { snapshotOfPoint, verifyBackup } from '../../src/ops/backup/continuous/point-snapshot.js';
@@ -17,6 +18,7 @@ import { choosePoint, type Wanted } from '../../src/ops/backup/continuous/restor
 import { pruneCluster } from '../../src/ops/backup/continuous/retention.js';
 import { encodeSegment, hashOf, readSegment, segmentName } from '../../src/ops/backup/continuous/segments.js';
 import { Shipper } from '../../src/ops/backup/continuous/shipper.js';
+import { unusable } from '../../src/ops/backup/continuous/target.js';
 import { MemoryTarget, seededStore } from '../../src/ops/backup/continuous/testing/memory-target.js';
 import { LogGap, LogTail } from '../../src/ops/backup/log/log-tail.js';
 import { verifyDirectory } from '../../src/ops/backup/verify.js';
@@ -394,7 +396,7 @@ it('frees a full target once it has the lock, but leaves an unfinished base unti
   running.stop();
   const unfinished = store.pathOf(pieceName(old! - 1, 0));
   target.objects.set(unfinished, Buffer.of(1));
-  const full = vi.spyOn(target, 'create').mockRejectedValue(new Error('no space left'));
+  const full = vi.spyOn(target, 'create').mockRejectedValue(unusable(target, 'no space left', true));
   const lock = await sim.cluster.finish(client.kv.lock(retentionLockKey('tickets')));
   clock.offsetMs += 2 * DAY_MS;
   await restart();
@@ -482,7 +484,7 @@ it('keeps the older base if the next one is corrupt at its right size, and reads
   expect(get.mock.calls.filter(([path]) => path === piece)).toHaveLength(1);
   expect(running.shipper.report.damage).toContain(piece);
   expect(await restored({ number })).toEqual(['one']);
-  for (let day = 0; day < 2; day += 1) await nextDay();
+  for (let day = 0; day < 3; day += 1) await nextDay();
   expect([target.objects.has(piece), running.shipper.report.damage]).toEqual([false, undefined]);
 });
 
@@ -515,4 +517,80 @@ it.each(['base', 'erasures'])('finds and prunes a backup that has only its folde
   expect(await clustersAt(target)).toEqual(['tickets']);
   await pruneCluster(store);
   expect(target.objects.size).toBe(0);
+});
+
+it('lets a restore with read access alone finish a point that expires meanwhile, and deletes it half a day later', async () => {
+  await buy('one');
+  const number = await newest();
+  await nextDay();
+  await nextDay();
+  const refuse = (): never => expect.unreachable('the restore writes to the target');
+  const { name } = target;
+  const reader = store.through({
+    ...{ name, create: refuse, delete: refuse, close() {} },
+    get: (path) => target.get(path),
+    list: (...call) => target.list(...call),
+  });
+  const contents = await readContents(reader);
+  const chosen = await choosePoint(job, contents, { number });
+  await nextDay();
+  await expect(choose({ number })).rejects.toMatchObject({ reason: 'NO_RESTORE_POINT' });
+  await restart();
+  const { manifest } = await verifyDirectory(job, await snapshotOfPoint(job, contents, chosen, [], work));
+  expect(manifest.groups.length).toBeGreaterThan(0);
+  clock.offsetMs += DAY_MS / 2;
+  await restart();
+  const pieces = [...target.objects.keys()].filter((path) =>
+    path.startsWith(store.pathOf(baseFolder(chosen.base.number))),
+  );
+  expect([pieces, target.objects.has(store.pathOf(segmentName(number)))]).toEqual([[], false]);
+});
+
+describe('the backup of a former cluster', () => {
+  const record = { from: 'tickets', savedMs: 0, restoredMs: 0, addresses: [], stoppedSales: true };
+  const isStored = (): boolean => [...target.objects.keys()].some((path) => path.startsWith('tickets/'));
+  const setRecord = (facts: object) =>
+    sim.cluster.finish(restoreRecords(client.kv).put('next', { ...record, ...facts }));
+
+  /** Restarts the backup under the id of the restored cluster, because a start checks the target. */
+  async function afterDays(days: number): Promise<void> {
+    running.stop();
+    clock.offsetMs += days * DAY_MS;
+    running = start(store.of('next'));
+    await sim.sleep(8_000);
+  }
+
+  it('expires when the retention has passed since the reconciliation', async () => {
+    await setRecord({ expiresBackup: true });
+    await afterDays(5);
+    await setRecord({ expiresBackup: true, reconciledMs: clock.wallMs() });
+    await afterDays(1.5);
+    expect((await choose()).point.exact).toBe(true);
+    await afterDays(1);
+    await expect(choose()).rejects.toMatchObject({ reason: 'NO_RESTORE_POINT' });
+    expect(isStored()).toBe(true);
+    await afterDays(1);
+    expect([isStored(), running.shipper.report.formerClusters]).toEqual([false, undefined]);
+  });
+
+  it('stays while that cluster still writes it, as it does beside a drill', async () => {
+    await setRecord({ expiresBackup: true, reconciledMs: clock.wallMs() - 30 * DAY_MS });
+    await afterDays(0);
+    expect((await choose()).point.exact).toBe(true);
+  });
+
+  it.each([
+    ['release 0.9 has restored it', () => setRecord({ reconciledMs: 0 })],
+    ['no restore names it', async () => {}],
+  ])('is only reported until it is pruned, if %s', async (_, prepare) => {
+    await prepare();
+    await afterDays(10);
+    await afterDays(10);
+    expect((await choose()).point.exact).toBe(true);
+    const { backup } = await sim.cluster.finish(client.cluster.nodeStatus(sim.cluster.nodes[0]!.id));
+    expect(backup?.formerClusters).toEqual(['tickets']);
+    await pruneCluster(store);
+    await afterDays(0);
+    expect(running.shipper.report.formerClusters).toBeUndefined();
+  });
 });

@@ -2,6 +2,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { surveyLosses } from '../../src/client/admin/possible-losses.js';
 import { restoreRecords } from '../../src/client/kv/restore-records.js';
+import { requireReconciled } from '../../src/ops/backup/archiver.js';
 import { pb } from '../../src/proto/index.js';
 import { VERSIONS } from '../../src/proto/versions.js';
 import { Cluster, type ClusterOptions } from '../sim/cluster.js';
@@ -90,6 +91,8 @@ describe.each(['restore', 'recovery'] as const)('after a %s without payments', (
     }
     await expect(cluster.finish(tickets.buy(trip('early')))).rejects.toMatchObject(CLOSED);
 
+    await expect(cluster.finish(requireReconciled(railkv))).rejects.toMatchObject({ reason: 'UNRECONCILED' });
+
     const resumed = await runOn(cluster, 'payments resume-sales --reason entered');
     expect([resumed.out, resumed.err]).toEqual([
       'orders are taken again\n',
@@ -97,6 +100,7 @@ describe.each(['restore', 'recovery'] as const)('after a %s without payments', (
     ]);
     expect((await cluster.finish(tickets.buy(trip('next')))).tickets).toMatchObject([{ seat: '1D' }]);
     expect(await problems()).toEqual([]);
+    await cluster.finish(requireReconciled(railkv));
     expect((await cluster.finish(surveyLosses(railkv))).losses).toEqual([]);
     for (const restore of (await cluster.finish(restoreRecords(railkv.kv).all())).values())
       expect(restore.reconciledMs).toBeDefined();

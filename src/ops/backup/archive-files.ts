@@ -7,8 +7,9 @@
  */
 import { createHash, randomUUID } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { mkdir, open, readdir, rename, rm, statfs } from 'node:fs/promises';
+import { mkdir, open, readdir, rename, rm, stat, statfs } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
+import { PassThrough, type Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
 import type { ArchivedShare, ListedOrder, RunDetail, RunKey } from '../../client/index.js';
@@ -29,7 +30,7 @@ export type LineDay = Pick<RunKey, 'line' | 'date'>;
 export interface ArchiveWriter {
   /** Checks that a file for these runs can be written. It is called before the runs are sealed (made permanently read-only). */
   prepare(day: LineDay): Promise<void>;
-  /** Resolves once the records are durable and verified. If it rejects, no file was added. @returns the size of the file */
+  /** Resolves once the records are durable and verified. If it rejects, no incomplete file was added. @returns the size of the file */
   write(day: LineDay, records: AsyncIterable<ArchiveRecord>): Promise<number>;
 }
 
@@ -42,6 +43,11 @@ const FILE_NAME = /^(.*)\.([0-9a-f]{64})\.jsonl\.gz$/;
 /** Makes a name safe for any file system. Two names may give the same result, which is harmless because records name their run. */
 export const slugOf = (name: string): string => name.replace(/[^\w-]/gu, '_');
 
+interface StoredFile {
+  readonly path: string;
+  readonly bytes: number;
+}
+
 export class ArchiveFolder implements ArchiveWriter {
   readonly #root: string;
 
@@ -53,9 +59,31 @@ export class ArchiveFolder implements ArchiveWriter {
     this.#root = join(resolve(directory), slugOf(clusterId));
   }
 
-  prepare({ date }: LineDay): Promise<void> {
+  /** Returns a writer that stores each file here and in `copy`, and refuses two folders on one file system. */
+  withCopyIn(copy: ArchiveFolder): ArchiveWriter {
+    return {
+      prepare: async (day) => {
+        await this.prepare(day);
+        await copy.prepare(day);
+        const [own, other] = [await stat(this.#folderOf(day)), await stat(copy.#folderOf(day))];
+        if (own.dev === other.dev)
+          throw onOneDisk(`${copy.directory} is on the same file system as ${this.directory}`);
+      },
+      write: async (day, records) => {
+        const { path, bytes } = await this.#write(day, records);
+        await copy.#store(day, (temporary) => writeSynced(temporary, chunksOf(path), new PassThrough()));
+        return bytes;
+      },
+    };
+  }
+
+  #folderOf({ date }: LineDay): string {
+    return join(this.#root, slugOf(date));
+  }
+
+  prepare(day: LineDay): Promise<void> {
     return this.#explaining(async () => {
-      const folder = join(this.#root, slugOf(date));
+      const folder = this.#folderOf(day);
       const first = await mkdir(folder, { recursive: true, mode: 0o700 });
       // A new folder survives a power cut only once its parent is synced.
       if (first !== undefined)
@@ -70,16 +98,27 @@ export class ArchiveFolder implements ArchiveWriter {
     });
   }
 
-  write({ line, date }: LineDay, records: AsyncIterable<ArchiveRecord>): Promise<number> {
-    const folder = join(this.#root, slugOf(date));
+  async write(day: LineDay, records: AsyncIterable<ArchiveRecord>): Promise<number> {
+    return (await this.#write(day, records)).bytes;
+  }
+
+  #write({ line, date }: LineDay, records: AsyncIterable<ArchiveRecord>): Promise<StoredFile> {
     const header = { format: ARCHIVE_FORMAT, cluster: this.clusterId, line, date };
+    return this.#store({ line, date }, (temporary) =>
+      writeSynced(temporary, linesOf(header, records), createGzip()),
+    );
+  }
+
+  #store(day: LineDay, fill: (temporary: string) => ReturnType<typeof writeSynced>): Promise<StoredFile> {
+    const folder = this.#folderOf(day);
     return this.#explaining(() =>
-      withTemporary(folder, async (path) => {
-        const { bytes, hash } = await writeSynced(path, linesOf(header, records));
-        await verify(path, hash);
-        await rename(path, join(folder, `${slugOf(line)}.${hash}.jsonl.gz`));
+      withTemporary(folder, async (temporary) => {
+        const { bytes, hash } = await fill(temporary);
+        await verify(temporary, hash);
+        const path = join(folder, `${slugOf(day.line)}.${hash}.jsonl.gz`);
+        await rename(temporary, path);
         await syncFolder(folder);
-        return bytes;
+        return { path, bytes };
       }),
     );
   }
@@ -97,6 +136,15 @@ const unwritable = (directory: string, why: string): CommandFailed =>
   new CommandFailed('ARCHIVE_UNWRITABLE', `cannot write to the archive ${directory}: ${why}`, {
     next: 'free some space or correct the path, and run the command again; runs that are not in the archive are still in the store',
   });
+
+export const onOneDisk = (why: string): CommandFailed =>
+  new CommandFailed(
+    'ARCHIVE_ON_ONE_DISK',
+    `no run was retired, because its orders would then be on one disk only: ${why}`,
+    {
+      next: 'pass a folder on another disk as --copy, or pass --single-copy if the archive is protected in another way (docs/archive.md)',
+    },
+  );
 
 const corrupt = (path: string, why: string): CommandFailed =>
   new CommandFailed('ARCHIVE_CORRUPT', `the archive file ${path} is corrupt: ${why}`, {
@@ -123,14 +171,20 @@ async function* linesOf(header: object, records: AsyncIterable<ArchiveRecord>): 
   for await (const record of records) yield `${JSON.stringify(record)}\n`;
 }
 
+/** Opens the file only when the first chunk is read, so that a caller that fails earlier leaves no open stream. */
+async function* chunksOf(path: string): AsyncGenerator<Buffer> {
+  yield* createReadStream(path);
+}
+
 async function writeSynced(
   path: string,
-  lines: AsyncIterable<string>,
+  source: AsyncIterable<string | Buffer>,
+  encoder: Transform,
 ): Promise<{ bytes: number; hash: string }> {
   const hash = createHash('sha256');
   const file = await open(path, 'wx', 0o600);
   try {
-    await pipeline(lines, createGzip(), async (chunks: AsyncIterable<Buffer>) => {
+    await pipeline(source, encoder, async (chunks: AsyncIterable<Buffer>) => {
       for await (const chunk of chunks) {
         hash.update(chunk);
         await file.appendFile(chunk);

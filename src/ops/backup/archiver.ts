@@ -4,6 +4,7 @@
  * if the process is killed, and the next attempt continues with the runs that are still in the store.
  */
 
+import { involvePayments, namedGroups, surveyLosses } from '../../client/admin/possible-losses.js';
 import {
   type CallOptions,
   type ListedOrder,
@@ -12,7 +13,9 @@ import {
   type RunDetail,
   type RunKey,
 } from '../../client/index.js';
+import { awaitsReconciliation, restoreRecords } from '../../client/kv/restore-records.js';
 import { pruneBuyerLists } from '../../railway/services/orders/list-pruning.js';
+import { restoreKey } from '../../rules/cluster/restore-record.js';
 import { DAY_MS } from '../../rules/dates.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { dateIn } from '../../text/time-zones.js';
@@ -71,6 +74,34 @@ export async function departedRuns(
     }
   }
   return batches.sort((a, b) => a.date.localeCompare(b.date));
+}
+
+/**
+ * An order may lack a lost refund until the reconciliation, which cannot repair it once its run is retired.
+ * @throws CommandFailed UNRECONCILED
+ */
+export async function requireReconciled(client: Pick<RailkvClient, 'cluster' | 'kv'>): Promise<void> {
+  const { clusterId, losses } = await surveyLosses(client);
+  const restore = await restoreRecords(client.kv).get(clusterId);
+  const refusal = (event: string, hasPayments: boolean, otherwise = ''): CommandFailed =>
+    new CommandFailed(
+      'UNRECONCILED',
+      `no run was archived, because ${event} may have lost refunds, and is not reconciled yet`,
+      {
+        next: `${hasPayments ? 'railkv payments reconcile' : 'repeat the lost refunds, and then run railkv payments resume-sales --reason TEXT'}${otherwise}`,
+      },
+    );
+  if (restore !== undefined && awaitsReconciliation(restore))
+    throw refusal(
+      `the restore from ${restore.from}`,
+      restore.hadPayments === true || restore.resumedMs !== undefined,
+      `; if this cluster is only a copy: railkv kv del ${restoreKey(clusterId)}`,
+    );
+  if (losses.length > 0)
+    throw refusal(
+      `the recovery of ${namedGroups(losses.map(({ group }) => group))}`,
+      involvePayments(losses),
+    );
 }
 
 /** @param batches The result of `departedRuns`. */

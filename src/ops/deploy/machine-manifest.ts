@@ -22,6 +22,8 @@ export const PLACES = {
 
 /** The target of a continuous backup that is not sent to S3. */
 export const BACKUP_DIRECTORY = `${PLACES.backups}/continuous`;
+/** The archive job copies its files there, and retires no run while this is the file system of the archive. */
+export const ARCHIVE_COPY_DIRECTORY = `${PLACES.backups}/archive-copy`;
 
 const relativePath = z.string().refine((path) => !path.startsWith('/') && !path.split('/').includes('..'));
 

@@ -101,7 +101,7 @@ async function live(site: Installation, directory: string, weeks: Census[]): Pro
     for (const [at, line] of lines.entries()) await sell(site, week, line, dateOf(day + 3 + at));
     await useKeys(site, week);
     if (week >= 10) await site.cli(['buyer', 'erase', `once-coast-${week - 10}`, '--yes']);
-    await site.cli(['archive', archive, '--keep', '35d']);
+    await site.cli(['archive', archive, '--single-copy', '--keep', '35d']);
     await site.settle();
   }
   const grown = [...quarters(weeks)].filter(

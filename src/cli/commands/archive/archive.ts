@@ -1,13 +1,14 @@
 /** `railkv archive`: writes departed runs to files, removes them from the store, and drops them from the buyers' order lists. */
 
-import type { Command } from '@commander-js/extra-typings';
-import { ArchiveFolder } from '../../../ops/backup/archive-files.js';
+import { type Command, Option } from '@commander-js/extra-typings';
+import { ArchiveFolder, onOneDisk } from '../../../ops/backup/archive-files.js';
 import {
   archiveRuns,
   type Batch,
   departedRuns,
   type KeptRun,
   pruneLists,
+  requireReconciled,
 } from '../../../ops/backup/archiver.js';
 import { DAY_MS } from '../../../rules/dates.js';
 import { SEAL_AFTER_MS } from '../../../rules/trains/run-limits.js';
@@ -29,6 +30,15 @@ export function addArchive(parent: Command, cli: Cli) {
     .command('archive')
     .description('Write departed runs and their orders to verified files, then delete them from the store.')
     .argument('<directory>', 'the folder of the archive; it is created if necessary')
+    .option(
+      '--copy <directory>',
+      'a folder on another disk, which gets a copy of each file before its runs are deleted',
+    )
+    .addOption(
+      new Option('--single-copy', 'delete the runs although their file is only in the one folder').conflicts(
+        'copy',
+      ),
+    )
     .option('--keep <duration>', 'keep a run in the store for this long after its arrival', '35d')
     .option('--with-passengers', 'write the passenger ids too, which cannot be erased from the files later')
     .option('--dry-run', 'only count the runs that are old enough');
@@ -37,10 +47,10 @@ export function addArchive(parent: Command, cli: Cli) {
     command,
     [
       'railkv archive /srv/railkv-archive --dry-run',
-      'railkv archive /srv/railkv-archive --keep 35d',
+      'railkv archive /srv/railkv-archive --copy /mnt/offsite/railkv-archive --keep 35d',
       'railkv order jinghu/G1/2026-12-01/4711 --archive /srv/railkv-archive',
     ],
-    'A run stays in the store while it has a pending payment, refund or notification, for 30 days after its last refund, and while it shares a booking with a run that is younger than --keep. The command can be interrupted and repeated at any time. It needs the role operator.',
+    'It needs --copy or --single-copy, and waits for the reconciliation after a restore or a recovery. A run stays in the store while it has a pending payment, refund or notification, for 30 days after its last refund, and while it shares a booking with a run that is younger than --keep. The command can be interrupted and repeated at any time. It needs the role operator.',
   );
   command.action((directory, values) =>
     cli.run(command, values.dryRun ? 'reads' : 'changes', (invocation) =>
@@ -68,7 +78,8 @@ async function archive(
   values: OptionsOf<typeof addArchive>,
 ): Promise<Result> {
   const { call, terminal, colours } = invocation;
-  if (directory === '') throw new UsageError('the name of the folder is empty', 'railkv archive DIR');
+  if (directory === '' || values.copy === '')
+    throw new UsageError('the name of the folder is empty', 'railkv archive DIR');
   const nowMs = terminal.now();
   const beforeMs = nowMs - parseKeep(values.keep);
   const client = await invocation.client();
@@ -76,9 +87,16 @@ async function archive(
   if (values.dryRun) return dryRunResult(directory, batches, values.keep);
 
   const { clusterId } = await client.cluster.describe(call);
+  if (batches.length > 0) {
+    if (values.copy === undefined && !values.singleCopy) throw onOneDisk(`${directory} has no copy`);
+    await requireReconciled(client);
+  }
+  const folder = new ArchiveFolder(directory, clusterId);
+  const writer =
+    values.copy === undefined ? folder : folder.withCopyIn(new ArchiveFolder(values.copy, clusterId));
   const progress = startProgress(terminal, 'archiving runs', countRuns(batches));
   let done = 0;
-  const { kept, ...archived } = await archiveRuns(client, new ArchiveFolder(directory, clusterId), batches, {
+  const { kept, ...archived } = await archiveRuns(client, writer, batches, {
     withPassengers: values.withPassengers === true,
     call,
     onProgress({ runs, line, date }) {

@@ -239,7 +239,7 @@ function failureOf({ faults, newest }: Verified, drilled: Drilled | undefined): 
 export function addPrune(backup: Command, cli: Cli) {
   const own = backup
     .command('prune')
-    .description('Delete the whole backup of a former cluster, to which no retention applies.')
+    .description('Delete the whole backup of a former cluster now.')
     .argument('<cluster>', "the cluster's id, from railkv backup list")
     .option('--yes', 'do not ask');
   const command = outputOption(targetOptions(own));

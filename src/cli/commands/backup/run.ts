@@ -64,7 +64,7 @@ async function freeSpace(
   const { last } = await readContents(store);
   const survey = await watch.check(last);
   if (survey === undefined || survey.usable.size === 0) return false;
-  await watch.applyRetention(survey, 0);
+  await watch.applyRetention(survey, 0, true);
   return true;
 }
 

@@ -59,6 +59,29 @@ describe('railkv deploy', () => {
     expect(site.read('site/machines/m1/etc/certs/withdrawn.txt')).toBe('');
   });
 
+  it('refuses a new deployment without a backup unless it says so, and keeps deploying an existing one', async () => {
+    const site = new TrialSite(FILE.replace('snapshots: { host: b1 }', 'acceptDataLoss: true'));
+    await expect(site.deploy()).rejects.toThrow(/no machine backs the cluster up.*deploy\.noBackup/);
+    expect(existsSync(site.path('site'))).toBe(false);
+    site.edit('acceptDataLoss: true', 'noBackup: true\n  snapshots: { host: b1 }');
+    await expect(site.deploy()).rejects.toThrow('contradicts');
+    site.edit('\n  snapshots: { host: b1 }', '');
+    expect((await site.deploy()).notes.join()).not.toContain('backs the cluster up');
+    site.edit('  noBackup: true\n', '');
+    expect((await site.deploy()).notes.join()).toContain('no machine backs the cluster up');
+  });
+
+  it('lets the archive job keep a single copy only if the file says so', async () => {
+    const site = new TrialSite(`${FILE}  archive: { host: b1 }\n`);
+    const command = (): string | undefined =>
+      /^ExecStart=.*/m.exec(site.read('site/machines/b1/units/railkv-archive.service'))?.[0];
+    expect((await site.deploy()).notes.join()).toContain('another disk is mounted at');
+    expect(command()).toContain(' --copy /var/backups/railkv/archive-copy ');
+    site.edit('archive: { host: b1 }', 'archive: { host: b1, singleCopy: true }');
+    expect((await site.deploy()).notes.join()).not.toContain('another disk');
+    expect(command()).toMatch(/railkv\/archive --single-copy --keep/);
+  });
+
   it('serves clients that reach the cluster through other addresses', async () => {
     const site = new TrialSite(FILE);
     await site.deploy();

@@ -5,7 +5,7 @@ import { join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type Command, Option } from '@commander-js/extra-typings';
 import { RailkvError } from '../../../client/index.js';
-import { type Restored, restoreSnapshot } from '../../../ops/backup/restore.js';
+import type { Restored } from '../../../ops/backup/restore.js';
 import type { Deployment } from '../../../ops/deploy/plan/deployment.js';
 import type { CreateData } from '../../../ops/deploy/plan/first-start.js';
 import type { FolderChanges } from '../../../ops/deploy/plan/output-folder.js';
@@ -28,7 +28,7 @@ import { collect, type OptionsOf, outputOption } from '../../options.js';
 import { renderTable, right } from '../../output/table.js';
 import { validityOf } from '../cert/cert-options.js';
 import { stepsAfterStart } from '../snapshot/restore-steps.js';
-import { jobOf } from '../snapshot/results.js';
+import { restore } from '../snapshot/results.js';
 
 type DeployFlags = OptionsOf<typeof addDeploy>;
 
@@ -86,7 +86,7 @@ export function addDeploy(parent: Command, cli: Cli) {
       const restoreOf =
         (snapshot: string): CreateData =>
         async (config) => {
-          restored = await restoreSnapshot(jobOf(invocation), snapshot, { config });
+          ({ restored } = await restore(invocation, snapshot, { config }));
           return restored.clusterId;
         };
       const report = await writeDeployment({

@@ -21,7 +21,7 @@ async function deployed() {
   const node = (id: string, at: number): string =>
     `  - { id: ${id}, host: m1, peer: '${addresses[at]}', client: '${addresses[at + 1]}', http: '${addresses[at + 2]}' }\n`;
   const site = new TrialSite(
-    `cluster: { name: main, replicas: 2 }\nnodes:\n${node('n1', 0)}${node('n2', 3)}deploy:\n  acceptDataLoss: true\n  archive: { host: m1 }\n`,
+    `cluster: { name: main, replicas: 2 }\nnodes:\n${node('n1', 0)}${node('n2', 3)}deploy:\n  noBackup: true\n  acceptDataLoss: true\n  archive: { host: m1 }\n`,
   );
   writeFileSync(site.path('systemctl'), `#!/bin/sh\n[ "$1" = show ] || echo "$*" >> "$0.log"\n`, {
     mode: 0o755,

@@ -211,7 +211,7 @@ it('railkv deploy issues a wildcard and an absolute name once, and keeps those c
   const site = new TrialSite(
     FILE.replace(/^ *backup:.*\n/gm, '').replace(
       'deploy:\n',
-      "deploy:\n  certificateHosts: ['*.rail.example', nodes.example.]\n",
+      "deploy:\n  noBackup: true\n  certificateHosts: ['*.rail.example', nodes.example.]\n",
     ),
   );
   await site.deploy();

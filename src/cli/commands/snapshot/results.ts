@@ -113,16 +113,14 @@ export async function restore(
   invocation: Invocation,
   directory: string,
   values: RestoreValues,
-): Promise<Result> {
-  return restoreResult(invocation, await restoreSnapshot(jobOf(invocation), directory, values));
-}
-
-function restoreResult(invocation: Invocation, restored: Restored): Result {
+): Promise<Result & { readonly restored: Restored }> {
+  const restored = await restoreSnapshot(jobOf(invocation), directory, values);
   const { config, data, clusterId, manifest, recoveryEpoch, groups, nodes, defaults, weakened } = restored;
   const { stopsSales } = restored;
   const erasures = manifest.pendingErasures?.length ?? 0;
   const steps = remainingSteps(restored);
   return {
+    restored,
     human: [
       `${invocation.colours.green('restored')} ${plural(groups, 'group')} of cluster ${manifest.clusterId}, saved at ${manifest.savedAt}, as cluster ${clusterId}\n`,
       ...nodes.map((node) => `  ${node.id}  ${node.directory}  ${plural(node.groups, 'group')}\n`),

@@ -54,6 +54,11 @@ export class BackupStore {
     return new BackupStore(target, this.keys, this.clusterId, this.packing);
   }
 
+  /** Returns the backup of another cluster at the same target. */
+  of(clusterId: string): BackupStore {
+    return new BackupStore(this.target, this.keys, clusterId, this.packing);
+  }
+
   pathOf(name: string): string {
     return `${this.clusterId}/${name}`;
   }

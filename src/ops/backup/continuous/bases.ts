@@ -191,6 +191,22 @@ export function chunkReader(
     decodeFrames(`group ${group} of ${store.pathOf(baseFolder(number))}`, bytesOf(files.get(group)!));
 }
 
+/** The time of a base's expiry is stored like a piece with the highest number, so that it is deleted with the pieces. */
+const expiryName = (number: number): string => pieceName(number, 999_999_999_999);
+
+/** Deletes the manifest, so that no new restore chooses the base, and keeps the pieces for a restore that is reading them. */
+export async function expireBase(store: BackupStore, number: number, nowMs: number): Promise<void> {
+  await store.target.delete([store.pathOf(expiryName(number))]); // An interrupted attempt may have left it.
+  await store.create(expiryName(number), Buffer.from(String(nowMs)), (attempt) => attempt());
+  await store.target.delete([store.pathOf(manifestName(number))]);
+}
+
+/** Returns when a base without a manifest expired, or undefined if it was never finished. */
+export async function expiryOf(store: BackupStore, number: number): Promise<number | undefined> {
+  const stored = await store.find(expiryName(number)).catch(asFault);
+  return stored instanceof UnreadableObject ? 0 : stored && Number(stored.plain.toString());
+}
+
 /** The manifest is deleted first, so that an interruption leaves no base that seems complete. @returns the number of pieces */
 export async function deleteBase(store: BackupStore, number: number): Promise<number> {
   await store.target.delete([store.pathOf(manifestName(number))]);

@@ -49,7 +49,7 @@ export async function snapshotOfPoint(
     const fault = asFault(error);
     if (!fault.object.startsWith(store.pathOf(baseFolder(chosen.base.number))))
       throw new CommandFailed(fault.reason, `${fault.message}, although it could be read a moment ago`, {
-        next: 'stop railkv backup run, whose retention may have deleted it, and repeat the command',
+        next: 'the retention may have deleted it, because the target was full or the restore took hours: choose a point from railkv backup list',
       });
     const rest = {
       ...contents,

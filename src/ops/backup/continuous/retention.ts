@@ -1,11 +1,39 @@
-/** Deletes the objects that no point within the retention needs. Erased personal data thus leaves the backup too. */
+/**
+ * Deletes the objects that no point within the retention needs. Erased personal data thus leaves the backup too.
+ *
+ * A restore may have only read access, so it cannot announce itself. A base therefore expires in two steps. It first loses its
+ * manifest, so that no new restore chooses it. Its pieces and its log are deleted after a grace period, in which a running restore ends.
+ */
 import type { RailkvClient } from '../../../client/index.js';
 import { retentionLockKey } from '../backup-keys.js';
-import { readContents, type Survey, surveyOf } from './backup-contents.js';
+import { type Contents, readContents, type Survey, surveyOf } from './backup-contents.js';
 import type { BackupStore } from './backup-store.js';
-import { BASE_FOLDER, type Base, deleteBase, hasManifest, withoutBackdated } from './bases.js';
+import {
+  BASE_FOLDER,
+  type Base,
+  deleteBase,
+  expireBase,
+  expiryOf,
+  hasManifest,
+  withoutBackdated,
+} from './bases.js';
 import { ERASURE_FOLDER } from './erasure-index.js';
 import { LOG_FOLDER } from './segments.js';
+import { TargetUnusable } from './target.js';
+
+/** With the day between two bases, it stays within the two days by which erased data may outlast the retention. */
+const GRACE_MS_MAX = 12 * 3_600_000;
+
+export interface Grace {
+  readonly nowMs: number;
+  /** How long the objects of an expired base stay. It is 0 if the target refuses writes, because it may be full. */
+  readonly forMs: number;
+}
+
+export const graceOf = (nowMs: number, keepMs: number, refusesWrites = false): Grace => ({
+  nowMs,
+  forMs: refusesWrites ? 0 : Math.min(keepMs, GRACE_MS_MAX),
+});
 
 export interface RetentionParts {
   readonly store: BackupStore;
@@ -20,7 +48,7 @@ export function firstKept({ contents, usable }: Survey, nowMs: number, keepMs: n
 }
 
 /**
- * Keeps the base `kept`, whose pieces the caller has read, and everything since it began. It writes nothing to the target.
+ * Keeps the base `kept`, whose pieces the caller has read, and everything since it began. It works on a full target too.
  * @param survey Covers the whole backup.
  * @param ownedUpTo Unfinished bases up to this number are deleted. The caller must have written that segment or a later one, which ends
  *   every earlier process.
@@ -31,26 +59,73 @@ export async function applyRetention(
   { store, client }: RetentionParts,
   survey: Survey,
   kept: Base | undefined,
-  ownedUpTo = 0,
+  ownedUpTo: number,
+  grace: Grace,
 ): Promise<number> {
   const { contents } = survey;
-  for (const number of contents.unfinished)
-    if (number <= ownedUpTo && !(await hasManifest(store, number))) await deleteBase(store, number);
+  const lingering = await deleteUnfinished(store, contents.unfinished, ownedUpTo, grace);
   if (kept === undefined) return 0;
   if (kept.number > contents.first) {
     const lock = await client.kv.lock(retentionLockKey(store.clusterId), { waitMs: 0 });
     try {
       await checkWhole(store, kept);
-      for (const number of contents.finished.filter((each) => each < kept.number)) {
-        lock.signal.throwIfAborted();
-        await deleteBase(store, number);
-      }
+      const older = contents.finished.filter((each) => each < kept.number);
+      lingering.push(...(await expireBases(store, older, grace, lock.signal)));
     } finally {
       await lock.release().catch(() => {}); // The lock then expires.
     }
   }
-  if (survey.lowest < kept.number || kept.number > contents.first) await deleteLog(store, kept.number);
+  const needed = Math.min(kept.number, ...lingering);
+  if (survey.lowest < needed || needed > contents.first) await deleteLog(store, needed);
   return kept.number;
+}
+
+/** Lets the whole backup of a former cluster expire. A call after the grace period deletes the rest. */
+export async function expireCluster({ store, finished, unfinished }: Contents, grace: Grace): Promise<void> {
+  const lingering = await deleteUnfinished(store, unfinished, Infinity, grace);
+  lingering.push(...(await expireBases(store, finished, grace)));
+  if (lingering.length === 0) await pruneCluster(store);
+}
+
+/** Deletes the bases without a manifest that are due. @returns the expired ones that are still in their grace period */
+async function deleteUnfinished(
+  store: BackupStore,
+  numbers: readonly number[],
+  ownedUpTo: number,
+  { nowMs, forMs }: Grace,
+): Promise<number[]> {
+  const lingering: number[] = [];
+  for (const number of numbers) {
+    const expiredMs = await expiryOf(store, number);
+    if (expiredMs !== undefined && Math.abs(nowMs - expiredMs) < forMs) lingering.push(number);
+    else if ((expiredMs !== undefined || number <= ownedUpTo) && !(await hasManifest(store, number)))
+      await deleteBase(store, number);
+  }
+  return lingering;
+}
+
+/** A base is deleted immediately if its expiry cannot be written, because only that frees a full target. @returns the other bases */
+async function expireBases(
+  store: BackupStore,
+  numbers: readonly number[],
+  { nowMs, forMs }: Grace,
+  signal?: AbortSignal,
+): Promise<number[]> {
+  const lingering: number[] = [];
+  for (const number of numbers) {
+    signal?.throwIfAborted();
+    try {
+      if (forMs > 0) {
+        await expireBase(store, number, nowMs);
+        lingering.push(number);
+        continue;
+      }
+    } catch (error) {
+      if (!(error instanceof TargetUnusable)) throw error;
+    }
+    await deleteBase(store, number);
+  }
+  return lingering;
 }
 
 /** Checks a base again under the lock, because the survey may have taken minutes. */

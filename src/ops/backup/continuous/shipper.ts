@@ -11,9 +11,11 @@ import { type BackupReport, LogGap, LogTail, type Round } from '../log/log-tail.
 import { readContents } from './backup-contents.js';
 import { asFault, type BackupStore, OBJECT_BYTES, type Retry } from './backup-store.js';
 import { type Base, writeBaseManifest, writePieces } from './bases.js';
+import { expireFormerBackups } from './former-backups.js';
 import { retryingTarget } from './retrying-target.js';
 import { SegmentWriter, type WriterParts } from './segment-writer.js';
 import { IDLE_POINT_MS, type Point } from './segments.js';
+import { TargetUnusable } from './target.js';
 import { CHECK_MS, TargetWatch, type WatchParts } from './target-watch.js';
 
 const ROUND_MS = 1_000;
@@ -44,7 +46,7 @@ export interface ShipperParts extends WatchParts {
 }
 
 /** The work that can fail independently, in the order in which the causes of a lag are reported. */
-const WORKS = ['shipping', 'check', 'base', 'retention'] as const;
+const WORKS = ['shipping', 'check', 'base', 'retention', 'former'] as const;
 type Work = (typeof WORKS)[number];
 
 const withoutRequestId = (why = ''): string => why.replace(/, request id \S+/, '');
@@ -56,6 +58,9 @@ export class Shipper {
   readonly #watch: TargetWatch;
   readonly #stop = new AbortController();
   readonly #failures = new Map<Work, string>();
+  /** The works whose last attempt failed because of the target. */
+  readonly #refused = new Set<Work>();
+  #formerClusters: string[] = [];
   readonly #writing: WriterParts;
   /** Undefined until a series has begun, and after a gap. */
   #writer: SegmentWriter | undefined;
@@ -116,6 +121,7 @@ export class Shipper {
       cause: failure ?? waiting,
       retentionOverdue: isRetentionOverdue,
       ...(damage && { damage }),
+      ...(this.#formerClusters.length > 0 && { formerClusters: this.#formerClusters }),
     };
   }
 
@@ -241,13 +247,26 @@ export class Shipper {
       );
       if (before !== undefined && watch.base === undefined) this.#restorableMs = undefined;
       const survey = checked?.result;
+      const refusesWrites = this.#refused.has('shipping') || this.#refused.has('base');
       const isDone = survey
-        ? await this.#attempt('retention', () => watch.applyRetention(survey, ownedUpTo))
+        ? await this.#attempt('retention', () => watch.applyRetention(survey, ownedUpTo, refusesWrites))
         : checked;
       pauseMs = isDone ? POLL_MS : Math.min(2 * pauseMs, CHECK_MS);
       if (!isDone) watch.checkWithin(checked ? pauseMs : 0);
       if (!checked) await this.#sleep(Math.min(pauseMs, CHECK_RETRY_MS_MAX));
+      else if (this.#base !== undefined) await this.#expireFormer();
     }
+  }
+
+  /** It runs only while this cluster has a base, because a former backup may be the only one until then. */
+  async #expireFormer(): Promise<void> {
+    const parts = { ...this.parts, store: this.#patient };
+    // A fault of another cluster's backup must not end this one, as it would if it were in FATAL.
+    const expire = (): Promise<string[]> =>
+      expireFormerBackups(parts).catch((cause: unknown) => {
+        throw new Error(`the backups of former clusters cannot be expired: ${describe(cause)}`, { cause });
+      });
+    this.#formerClusters = (await this.#attempt('former', expire))?.result ?? this.#formerClusters;
   }
 
   async #saveBases(): Promise<never> {
@@ -362,12 +381,15 @@ export class Shipper {
     try {
       this.#stop.signal.throwIfAborted();
       const result = await attempt();
+      this.#refused.delete(work);
       if (this.#failures.delete(work)) log.info({ work }, 'backup works again');
       return { result };
     } catch (error) {
       const isFatal =
         (error instanceof CommandFailed || error instanceof RailkvError) && FATAL.has(error.reason);
       if (isFatal || this.#stop.signal.aborted) throw error;
+      if (error instanceof TargetUnusable) this.#refused.add(work);
+      else this.#refused.delete(work);
       const why = describe(error);
       if (withoutRequestId(this.#failures.get(work)) !== withoutRequestId(why))
         log.warn({ work, why }, 'backup failed, and is retried');

@@ -7,7 +7,7 @@ import { readContents, type Survey, surveyOf } from './backup-contents.js';
 import { type Base, manifestName, readPieces } from './bases.js';
 import { UnreadableObject } from './encryption.js';
 import type { BlockCache } from './log-spans.js';
-import { applyRetention, firstKept, type RetentionParts } from './retention.js';
+import { applyRetention, firstKept, graceOf, type RetentionParts } from './retention.js';
 import { readSegments } from './segments.js';
 
 export const CHECK_MS = 600_000;
@@ -123,8 +123,11 @@ export class TargetWatch {
     return survey;
   }
 
-  /** A base and the log up to its first point are read before older ones are deleted, because corruption can keep an object's size. */
-  async applyRetention(survey: Survey, ownedUpTo: number): Promise<void> {
+  /**
+   * A base and the log up to its first point are read before older ones are deleted, because corruption can keep an object's size.
+   * @param refusesWrites Whether the target may be full, in which case expired bases are deleted without a grace period.
+   */
+  async applyRetention(survey: Survey, ownedUpTo: number, refusesWrites: boolean): Promise<void> {
     const { store, env, keepMs } = this.parts;
     const kept = firstKept(survey, env.clock.wallMs(), keepMs);
     if (kept !== undefined && kept.number > survey.contents.first && !this.#read.has(kept.number)) {
@@ -135,10 +138,11 @@ export class TargetWatch {
       if (faults.length > 0) {
         this.checkWithin(0);
         const usable = new Map([...survey.usable].filter(([base]) => base !== kept));
-        return await this.applyRetention({ ...survey, usable }, ownedUpTo);
+        return await this.applyRetention({ ...survey, usable }, ownedUpTo, refusesWrites);
       }
     }
-    const first = await applyRetention(this.parts, survey, kept, ownedUpTo);
+    const grace = graceOf(env.clock.wallMs(), keepMs, refusesWrites);
+    const first = await applyRetention(this.parts, survey, kept, ownedUpTo, grace);
     for (const number of this.#read.keys()) if (number < first) this.#read.delete(number);
     this.#known = this.#known.filter(({ number }) => number >= first);
     if (first > survey.contents.first && this.#faults.length > 0) this.checkWithin(0);

@@ -35,6 +35,7 @@ export interface BackupReport {
   readonly cause: string;
   readonly retentionOverdue: boolean;
   readonly damage?: string;
+  readonly formerClusters?: string[];
 }
 
 interface Cut extends Pick<Round, 'beganMs' | 'endedMs'> {

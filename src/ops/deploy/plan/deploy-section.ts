@@ -53,7 +53,8 @@ const deploySection = z.strictObject({
   }).optional(),
   backup: entry({}).optional(),
   snapshots: entry({}).optional(),
-  archive: entry({}).optional(),
+  noBackup: z.boolean('must be true or false').default(false),
+  archive: entry({ singleCopy: z.boolean('must be true or false').default(false) }).optional(),
   certificateHosts: z
     .array(
       z.string(HOST).refine((name) => isHost(withoutWildcard(name)), HOST),

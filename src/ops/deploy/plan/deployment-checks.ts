@@ -54,6 +54,7 @@ export function deploymentChecks(deployment: Deployment, context: CheckContext):
     ...(deployment.processes.acceptDataLoss ? [] : redundancyChecks(deployment, context)),
     ...serviceChecks(deployment),
     ...gatewayChecks(deployment, context),
+    ...missingBackup(deployment, context),
     ...backupChecks(deployment),
     ...fileChecks(deployment, context),
   ];
@@ -214,6 +215,20 @@ function gatewayChecks(
       'must name the public keys with which the staff site verifies barcodes, because railkv deploy does not generate the signing key',
     ),
   ];
+}
+
+/** Only a new deployment is refused, so that an existing cluster can always be upgraded. */
+function missingBackup(
+  { processes: { backup, snapshots, noBackup } }: Deployment,
+  { clusterName, isAdopted }: CheckContext,
+): Finding[] {
+  if ((backup ?? snapshots) !== undefined)
+    return when(noBackup, ['deploy', 'noBackup'], 'contradicts deploy.backup or deploy.snapshots: remove it');
+  return when(
+    clusterName === undefined && !isAdopted && !noBackup,
+    ['deploy'],
+    'no machine backs the cluster up, so a lost site or a wrong deletion would lose all its data: add deploy.backup or deploy.snapshots (docs/backup.md). For a cluster that needs no backup, set deploy.noBackup: true',
+  );
 }
 
 function backupChecks({ config: { backup }, processes }: Deployment): Finding[] {

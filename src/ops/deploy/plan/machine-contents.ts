@@ -8,7 +8,7 @@ import { DEPLOYED_FILE } from '../../../rules/cluster/jobs.js';
 import type { ConfiguredNode } from '../../../server/config/store-config.js';
 import { BARCODE_PUBLIC_FILE } from '../../local-cluster/barcode-key.js';
 import { type FolderFile, filesIn } from '../folder-files.js';
-import { BACKUP_DIRECTORY, PLACES } from '../machine-manifest.js';
+import { ARCHIVE_COPY_DIRECTORY, BACKUP_DIRECTORY, PLACES } from '../machine-manifest.js';
 import type { AuthorityFolder } from './authority-folder.js';
 import type { DeploySection } from './deploy-section.js';
 import { type Deployment, hostOf, machineOf, suffixOf } from './deployment.js';
@@ -75,7 +75,7 @@ export class MachineContents {
     if (timetable?.host === name) this.#addTimetable(timetable);
     if (backup?.host === name) this.#addBackup();
     if (snapshots?.host === name) this.#addJob('snapshot', 'snapshots');
-    if (archive?.host === name) this.#addJob('archive', 'archive');
+    if (archive?.host === name) this.#addArchive(archive);
     // The address of a mail server or a queue may contain a password.
     for (const [suffix, file] of this.#clusterFiles)
       this.#add(`etc/cluster${suffix}.yaml`, file.toString({ lineWidth: 0 }), file.has('services'));
@@ -227,6 +227,17 @@ export class MachineContents {
 
   #addJobOptions(): void {
     this.#addOptions('jobs', ['--config', 'cluster.yaml', '--cert', this.#addCaller('jobs', 'operator')]);
+  }
+
+  #addArchive({ singleCopy }: NonNullable<DeploySection['archive']>): void {
+    this.#addJob('archive', 'archive');
+    this.directories.add(ARCHIVE_COPY_DIRECTORY);
+    if (!singleCopy) return;
+    const unit = readFileSync(join(this.sources.templates, 'railkv-archive.service'), 'utf8');
+    this.#add(
+      'units/railkv-archive.service',
+      unit.replace(`--copy ${ARCHIVE_COPY_DIRECTORY}`, '--single-copy'),
+    );
   }
 
   #addJob(job: 'snapshot' | 'archive', folder: string): void {

@@ -1,6 +1,6 @@
 /** Lists what an operator should know about a valid deployment: weak points, and steps that `railkv deploy` cannot take. */
 import { DAY_MS } from '../../../rules/dates.js';
-import { PLACES } from '../machine-manifest.js';
+import { ARCHIVE_COPY_DIRECTORY, PLACES } from '../machine-manifest.js';
 import { machineOf } from './deployment.js';
 import { type MachineContents, signsOwnHttps } from './machine-contents.js';
 import type { FolderSources } from './machine-folder.js';
@@ -12,7 +12,7 @@ export function notesOf(
   isForeignRestore: boolean,
 ): string[] {
   const { cluster, nodes, services: section } = deployment.config;
-  const { services, gateways, snapshots, archive, backup } = deployment.processes;
+  const { services, gateways, snapshots, archive, backup, noBackup } = deployment.processes;
   const { replicas, ackQuorum, sales } = record.bootstrap;
   const daysLeft = Math.floor((authority.expiresMs() - nowMs) / DAY_MS);
   return [
@@ -33,11 +33,14 @@ export function notesOf(
     signsOwnHttps(deployment) &&
       "browsers do not trust the gateway's certificate, because the cluster's CA signed it: set web.cert and web.key, or web.trustedProxies",
     backup === undefined &&
+      !noBackup &&
       (snapshots === undefined
         ? 'no machine backs the cluster up: add deploy.backup or deploy.snapshots'
         : 'a restore would lose the sales since the last snapshot: add deploy.backup'),
     archive === undefined &&
       'no machine archives departed runs, so the store grows without limit: add deploy.archive',
+    archive?.singleCopy === false &&
+      `the archive job retires no run until another disk is mounted at ${ARCHIVE_COPY_DIRECTORY} on ${archive.host}`,
     !gateways.some(({ console }) => console !== undefined) &&
       "no gateway serves the console, from which the alert rules get the cluster's problems: add console to one of deploy.gateways",
     nodes.some((node) => machineOf(node) === snapshots?.host) &&

@@ -55,9 +55,15 @@ export async function prepareRelease(parts: ReleaseParts): Promise<DeployReport>
       : await planNodes({ api, release, connect, pause: (ms) => parts.launcher.terminal.pause(ms) }, record),
   );
   const file = join(work, 'values.yaml');
+  // The chart cannot schedule a backup.
+  const processes = { ...Object(release.file['deploy']), noBackup: true };
   writeFileSync(
     file,
-    stringify({ ...release.file, nodes: ids.map((id, pod) => nodeEntry(release, id, pod)) }),
+    stringify({
+      ...release.file,
+      deploy: processes,
+      nodes: ids.map((id, pod) => nodeEntry(release, id, pod)),
+    }),
   );
   const report = await writeDeployment({
     ...deploy,

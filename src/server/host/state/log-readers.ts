@@ -20,6 +20,8 @@ interface Reader {
   readonly atMs: number;
 }
 
+const FORMER_CLUSTERS_MAX = 16;
+
 export class LogReaders {
   readonly #readers = new Map<string, Reader>();
   #report: { readonly report: pb.BackupReport.$Properties; readonly atMs: number } | undefined;
@@ -63,7 +65,13 @@ export class LogReaders {
   record(report: pb.BackupReport.$Properties): void {
     const cause = (report.cause ?? '').slice(0, CAUSE_LENGTH_MAX);
     const damage = (report.damage ?? '').slice(0, CAUSE_LENGTH_MAX);
-    this.#report = { report: { ...report, cause, damage }, atMs: this.node.env.clock.monotonicMs() };
+    const formerClusters = (report.formerClusters ?? [])
+      .slice(0, FORMER_CLUSTERS_MAX)
+      .map((id) => id.slice(0, CAUSE_LENGTH_MAX));
+    this.#report = {
+      report: { ...report, cause, damage, formerClusters },
+      atMs: this.node.env.clock.monotonicMs(),
+    };
   }
 
   /** The backup's last report, with the time since then added to its lag. Undefined if no backup is expected. */
