@@ -20,10 +20,12 @@ const NOTHING = new Uint8Array(0);
 /** Whether buyers pay, by any of the signs that a node has. Its own state of group 0 may be missing or days old. */
 function takesPayments({ view, outbox, registry, placement }: LossCore, group: number): boolean {
   const state = registry.tickets(group)?.replica.machine.state;
-  const knowsFares = placement?.machine.bootstrapped === true;
+  const fares = view.revision > 0 ? view.fares : undefined;
+  const knowsFares = fares !== undefined || placement?.machine.bootstrapped === true;
   return (
     view.sales === 'paid' ||
     placement?.machine.takesPayments === true ||
+    (fares !== undefined && (fares.withFares.size > 0 || fares.othersAssumed)) ||
     // A group records its changes in the modes `notify` and `paid` alike, and only group 0 knows whether a line has fares.
     (view.sales === 'open' ? state?.notes === true : !knowsFares) ||
     state?.hasPricesUnasked === true ||
