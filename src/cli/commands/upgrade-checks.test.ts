@@ -1,6 +1,7 @@
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { RailkvError } from '../../client/index.js';
 import { temporaryFolder } from '../../env/testing/temporary-folder.js';
 import { BREAKS } from '../../health/upgrade/breaks.js';
 import { VERSIONS } from '../../proto/versions.js';
@@ -28,6 +29,7 @@ function apisOf({ cluster = {}, node = {}, service = {}, apis = {} } = {}) {
       operators: async () => ({ operators: [], more: false }) as never,
     },
     tickets: sampleTimetable(),
+    orders: { fares: () => Promise.reject(new RailkvError('UNREACHABLE', 'the order service is down')) },
     ...apis,
   };
 }
@@ -55,7 +57,14 @@ describe('railkv doctor before an upgrade', () => {
     tickets: { ...sampleTimetable(), lines: async () => [{ line: 'jinghu', name: '', group: 2, fares }] },
   });
   const unmatched = { faults: [{ kind: 'fares-unmatched', cause: 'fares.csv:2 matches nothing', next: '' }] };
+  const deployed = (name: string) => ({
+    node: { deployed: { changedMs: 0, services: [], jobs: [{ name, machine: 'm1', sinceMs: 0 }] } },
+    apis: { kv: { async *scan() {} } },
+  });
   it.each([
+    ['stop-after-restore', { apis: selling() }, { apis: selling('recorded') }],
+    ['archive-copy', deployed('archive'), deployed('snapshot')],
+    ['former-backups', { node: { backup: { lagMs: 0, reportAgeMs: 0, cause: '' } } }, {}],
     ['lines-with-fares', { apis: selling('recorded') }, { apis: selling() }],
     ['sample-fares', { apis: selling('recorded') }, { apis: selling() }],
     ['trusted-agencies', { cluster: { sales: 'paid' } }, { cluster: { sales: 'paid', trustedAgencies: [] } }],

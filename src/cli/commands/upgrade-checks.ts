@@ -4,7 +4,10 @@ import { existsSync, statSync } from 'node:fs';
 import type { RailkvClient } from '../../client/index.js';
 import { describe } from '../../env/describe.js';
 import { PRIVATE_UMASK } from '../../env/private-files.js';
+import { backupOf } from '../../health/backup.js';
 import type { Examination } from '../../health/doctor/examination.js';
+import { deployedOf } from '../../health/jobs.js';
+import { needsServices } from '../../health/sales.js';
 import { BREAKS, type BreakId } from '../../health/upgrade/breaks.js';
 import { type ClusterFile, readClusterFile } from '../../ops/local-cluster/cluster-file.js';
 import { DEFAULT_CONFIG } from '../../ops/local-cluster/data-directory.js';
@@ -86,6 +89,18 @@ const CHECKS: Record<BreakId, Check> = {
     )
       ? 'a node on this machine serves other machines'
       : undefined,
+  'stop-after-restore': ({ view, lines }) =>
+    lines.length > 0 && !needsServices(view) ? 'it has lines, and takes no payments' : undefined,
+  'archive-copy': ({ view, lines }) => {
+    const jobs = deployedOf(view.nodes)?.jobs;
+    if (jobs === undefined)
+      return lines.length > 0 ? 'it has lines, which a job of your own may archive' : undefined;
+    const job = jobs.find(({ name }) => name === 'archive');
+    return job && `its archive job runs on ${job.machine}`;
+  },
+  'former-backups': ({ view }) => backupOf(view) && 'it has a continuous backup',
+  // A cluster that exists keeps deploying.
+  'deploy-backup': () => undefined,
 };
 
 export interface UpgradeStep {

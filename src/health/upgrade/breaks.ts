@@ -71,6 +71,29 @@ export const BREAKS = {
     gain: 'A power cut can lose acknowledged sales there.',
     step: 'Before the upgrade, move a node that serves other machines to Linux, or give it loopback addresses.',
   },
+  'stop-after-restore': {
+    title:
+      'After a restore, or a recovery that may have lost sales, nothing is sold until an operator resumes the sale.',
+    gain: 'A cluster without payments sold the seats of the lost tickets again.',
+    step: 'Without payments, add `railkv sale enter-lost` for each lost order, and then `railkv payments resume-sales`, to your procedures for a restore and a recovery.',
+  },
+  'archive-copy': {
+    title:
+      '`railkv archive` retires no run while its file is on one disk only, or while a restore or a recovery is not reconciled.',
+    gain: 'One lost disk lost the archived orders, and an archived order hid a lost refund.',
+    step: 'Add `--copy DIR` with a folder on another disk, or `--single-copy`, to the command. In a deployment, mount another disk at `/var/backups/railkv/archive-copy` on the machine of the job, or set `deploy.archive.singleCopy: true` once you will not return to 0.9.',
+  },
+  'former-backups': {
+    title:
+      'After a restore, the continuous backup of the former cluster expires once `backup.keep` has passed since the reconciliation.',
+    gain: 'Erased buyers stayed in it forever. A backup that an earlier restore has left is not deleted, but `status` reports it as `former-backup`.',
+    step: 'Move a former backup out of the target if it must stay. Delete one that `status` reports with `railkv backup prune ID`.',
+  },
+  'deploy-backup': {
+    title: '`railkv deploy` refuses a new deployment without a backup.',
+    gain: 'A cluster could go live with nothing to restore. Existing deployments and the Helm chart are not affected.',
+    step: 'In the file of a new deployment, add `deploy.backup` or `deploy.snapshots`, or set `deploy.noBackup: true`.',
+  },
 } as const satisfies Record<string, Break>;
 
 export type BreakId = keyof typeof BREAKS;
