@@ -1,5 +1,5 @@
 # The cluster file of the trial in compose.yaml. Each container is one machine of `railkv deploy`. trial.sh appends the nodes.
-cluster: { name: trial, sales: paid, trustedAgencies: [] }
+cluster: { name: trial, sales: paid }
 logLevel: warn
 services:
   fares: /opt/railkv/examples/sample-fares

@@ -60,8 +60,6 @@ export const PROBLEM_KINDS = [
   'fares-differ',
   'timetable-ended',
   'nothing-on-sale',
-  'unpriced-sales',
-  'agencies-sell-unpaid',
   'window-short',
   'room-misses-opening',
   'room-misses-runs',

@@ -102,27 +102,23 @@ beforeAll(async () => {
 });
 afterAll(() => Promise.all(clients.map((client) => client.close())));
 
-it('audits direct sales as unpriced without a list, and `status` names the command that confines the agency', async () => {
-  await north.tickets.buy({ ...party(), buyer: '1001' });
-  await (await connectAs('kiosk', 'seller')).tickets.buy(party());
-  earlierHold = await north.tickets.hold({ ...party(), buyer: '1001', holdMs: 3_600_000 });
+it('sells to an agency without a price only while it is listed, and audits those sales', async () => {
+  const direct = () => ({ ...party(), buyer: '1001', noPrice: true });
+  await expect(north.tickets.buy(direct())).rejects.toMatchObject({ reason: 'PAYMENT_REQUIRED' });
+  await cluster.run('sales', '--trusted-agencies', 'north');
+  await expect.poll(() => north.tickets.buy(direct()), PATIENTLY).toMatchObject({ state: 'sold' });
+  await (await connectAs('kiosk', 'seller')).tickets.buy({ ...party(), noPrice: true });
+  earlierHold = await north.tickets.hold({ ...direct(), holdMs: 3_600_000 });
   await expect
     .poll(
       () =>
         auditOf(/audit\/audit\.log$/)
-          .filter(({ noPrice }) => noPrice)
+          .filter(({ noPrice, result }) => noPrice && result === 'DONE')
           .map(({ soldBy }) => soldBy),
       PATIENTLY,
     )
     .toEqual(['agency:north', 'seller:kiosk', 'agency:north']);
-
-  const note = async (): Promise<{ next: string } | undefined> =>
-    JSON.parse((await cluster.run('status', '-o', 'json')).out).notes.find(
-      ({ kind }: { kind: string }) => kind === 'agencies-sell-unpaid',
-    );
-  const [, advice = ''] = /railkv ([^;]*)/.exec((await note())?.next ?? '') ?? [];
-  expect((await cluster.run(...advice.split(' '))).out).toContain('without a payment: none');
-  expect(await note()).toBeUndefined();
+  expect((await cluster.run('sales', '--no-trusted-agencies')).out).toContain('without a payment: none');
 });
 
 const NODE_METHODS = new Set(

@@ -126,7 +126,6 @@ export class NodeAdminService implements AdminService {
       loweredConnections: processStats.loweredConnections ?? null,
       withdrawn: processStats.withdrawn ?? null,
       gateways: this.#gateways.list(core.env.clock.monotonicMs()),
-      unpaidAgencies: [...core.checks.payments.unpaidAgencies],
       memoryWarning: processStats.memoryWarning ?? '',
       owed: owedStatus(core),
       disconnectedServices: core.outbox.consumers.disconnected(core.env.clock.wallMs()),

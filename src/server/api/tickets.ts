@@ -130,7 +130,7 @@ export class NodeTicketsService implements TicketsService {
     deadlineMs: number,
   ): Promise<void> {
     const { core } = this.node;
-    const { requestId, purchase, confirm } = pb.Command.decode(item.command ?? NOTHING);
+    const { requestId, notAfterMs, purchase, confirm } = pb.Command.decode(item.command ?? NOTHING);
     const request = {
       routed: item.routed ?? null,
       read: { level: pb.ReadLevel.READ_LEVEL_LINEARIZABLE },
@@ -139,7 +139,8 @@ export class NodeTicketsService implements TicketsService {
     try {
       const { order } = await readResponse(core, request, deadlineMs, ({ machine }) => ({
         missing: () => missingOrder(machine, request),
-        read: () => getOrder(machine, unchecked.caller, request),
+        // A purchase that found its order deleted would run as a new one, without any check.
+        read: () => getOrder(machine, unchecked.caller, request, notAfterMs),
       }));
       if (confirm && order?.state === 'held') throw refusal;
       this.#submitAgain(unchecked, item);

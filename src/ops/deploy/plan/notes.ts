@@ -27,9 +27,6 @@ export function notesOf(
       'the sandbox bank takes no real money: docs/payment-providers.md',
     services.length === 1 &&
       'orders stop while the only service process is down: list a second one in deploy.services',
-    services.length > 0 &&
-      cluster.sales !== 'paid' &&
-      'buyers can buy at the nodes without paying until you run railkv sales paid',
     signsOwnHttps(deployment) &&
       "browsers do not trust the gateway's certificate, because the cluster's CA signed it: set web.cert and web.key, or web.trustedProxies",
     backup === undefined &&

@@ -24,14 +24,14 @@ import type { HostedReplica } from '../replica/hosted-replica.js';
 import { respondingVoters } from '../replica/responding-voters.js';
 import { siblingRoutes } from '../replica/siblings.js';
 import { checkLostTicket } from './lost-ticket.js';
-import { PaymentChecks } from './payment-checks.js';
+import { PaymentChecks, type PaymentNode } from './payment-checks.js';
 import { appendRefusal, newDataRefusal, type SpaceView } from './space-check.js';
 
 export class CommandChecks {
   readonly payments: PaymentChecks;
 
   constructor(
-    private readonly node: NodeView & SpaceView,
+    private readonly node: NodeView & SpaceView & PaymentNode,
     private readonly ownCondition: { readonly can: Capabilities },
     private readonly installs: { isInstalling(group: GroupId): boolean },
     /** The services that subscribe to the outbox. Errors use their addresses to redirect buyers. */
@@ -185,7 +185,7 @@ export class CommandChecks {
   /**
    * Returns the reason why a purchase may not create a new order, or a confirmation may not sell a hold, if any. It does not apply to
    * the retry of a command that has run.
-   * @param notes as in `PaymentChecks.check`. Only a group whose orders record their changes can have a waiting room.
+   * @param notes whether all orders of the group record their changes. Only such a group can have a waiting room.
    * @throws RailkvError NO_LEADER if the node does not know the waiting rooms or the stop of sales yet, or as `checkLostTicket`
    */
   purchaseBlocker(

@@ -1,67 +1,119 @@
 import { describe, expect, it } from 'vitest';
 import { RailkvError } from '../../../proto/errors.js';
 import type { CallerRole } from '../../../proto/principal.js';
-import type { PlacementView } from '../../../shard/placement-view.js';
-import { PaymentChecks } from './payment-checks.js';
+import { NO_FARES } from '../../../shard/fare-record.js';
+import { PlacementView } from '../../../shard/placement-view.js';
+import { PaymentChecks, VIEW_AGE_MS_MAX } from './payment-checks.js';
 
-const checksOf = (view: Partial<PlacementView>): PaymentChecks =>
-  new PaymentChecks(
-    {
-      view: { revision: 7, sales: 'paid', ...view } as PlacementView,
-      host: { get: () => undefined, replicas: () => [] },
-    },
+type World = Partial<PlacementView> & { readonly viewAgeMs?: number };
+
+function checksOf({ revision = 7, viewAgeMs = 0, ...fields }: World): PaymentChecks {
+  const fares = { ...NO_FARES, withFares: new Set(['priced']) };
+  const view = Object.assign(new PlacementView(), { fares }, fields);
+  view.setRevision(revision);
+  return new PaymentChecks(
+    { view, agent: { viewAgeMs } },
     { consumers: { addresses: ['a:1', 'b:1'] } },
     () => new RailkvError('NO_LEADER', 'not yet'),
   );
+}
 
-const asker = (role: CallerRole, soldBy = '', caller = 'c') => ({ role, caller, seller: 'north', soldBy });
-const BUYER = { role: 'buyer', caller: 'alice', seller: '' } as const;
-const NORTH = asker('agency', 'agency:north');
-const BUY = { purchase: {} };
+/** Every role but the buyer acts for a customer. */
+const asker = (role: CallerRole, soldBy = '', caller = 'c') => ({
+  role,
+  caller,
+  seller: role === 'buyer' ? '' : 'north',
+  soldBy,
+});
 
-function verdict(
-  view: Partial<PlacementView>,
-  ...[notes, by, noPrice, command]: Parameters<PaymentChecks['check']>
-) {
+function verdictOf(world: World, ...asked: Parameters<PaymentChecks['refusal']>): string {
   try {
-    checksOf(view).check(notes, by, noPrice, command);
-    return 'allowed';
+    return checksOf(world).refusal(...asked)?.reason ?? 'allowed';
   } catch (error) {
     return (error as RailkvError).reason;
   }
 }
 
-describe('a leader', () => {
-  it('sells to buyers only if no payment is required, and waits until it knows that', () => {
-    expect(verdict({ sales: 'told' }, true, BUYER, false, BUY)).toBe('allowed');
-    expect(() => checksOf({}).check(true, BUYER, false, { confirm: {} })).toThrow(
-      expect.objectContaining({ reason: 'PAYMENT_REQUIRED', metadata: { services: 'a:1,b:1' } }),
-    );
-    expect(verdict({}, true, BUYER, false, { cancel: {} })).toBe('allowed');
-    expect(verdict({}, true, asker('seller'), false, BUY)).toBe('allowed');
-    expect(verdict({ revision: 0, sales: 'open' }, true, BUYER, false, BUY)).toBe('NO_LEADER');
-    expect(verdict({ revision: 0, sales: 'open' }, false, BUYER, false, BUY)).toBe('allowed');
+/** Returns the verdict on a sale without a price, which must be the same for a purchase and a confirmation. */
+function verdict(world: World, role: CallerRole, line: string, noPrice = false): string {
+  const run = { line };
+  const bought = verdictOf(world, asker(role), noPrice, { purchase: { run } });
+  expect(verdictOf(world, asker(role), noPrice, { confirm: { order: { run } } })).toBe(bought);
+  return bought;
+}
+
+describe.each(['open', 'told', 'paid'] as const)('on a line with fares in the mode %s', (sales) => {
+  it.each(['buyer', 'seller', 'agency', 'operator', 'service'] as const)('a %s pays', (role) => {
+    expect(verdict({ sales, trustedAgencies: ['north'] }, role, 'priced')).toBe('PAYMENT_REQUIRED');
   });
 
   it.each([
-    [{}, 'allowed'],
-    [{ trustedAgencies: ['north'] }, 'allowed'],
-    [{ trustedAgencies: [], sales: 'told' }, 'allowed'],
-    [{ trustedAgencies: [] }, 'PAYMENT_REQUIRED'],
-    [{ trustedAgencies: ['south'] }, 'PAYMENT_REQUIRED'],
-    [{ revision: 0 }, 'NO_LEADER'],
-  ] as const)("with %j answers an agency's purchase and confirmation with %s", (view, expected) => {
-    for (const command of [BUY, { confirm: {} }])
-      for (const noPrice of [false, true])
-        expect(verdict(view, true, NORTH, noPrice, command)).toBe(expected);
+    ['buyer', undefined, 'PERMISSION_DENIED'],
+    ['seller', undefined, 'allowed'],
+    ['operator', undefined, 'allowed'],
+    ['service', undefined, 'allowed'],
+    ['agency', undefined, 'PAYMENT_REQUIRED'],
+    ['agency', ['south'], 'PAYMENT_REQUIRED'],
+    ['agency', ['north'], 'allowed'],
+  ] as const)('noPrice of a %s with the list %j gives %s', (role, trustedAgencies, expected) => {
+    expect(verdict({ sales, trustedAgencies }, role, 'priced', true)).toBe(expected);
   });
 
-  it('confines the commands that a service sends for an agency, even if an older service names no seller', () => {
-    const checks = checksOf({ trustedAgencies: ['south'] });
-    expect(checks.confines(asker('service', 'agency:north'))).toBe(true);
-    expect(checks.confines(asker('service', '', 'railkv:north:1001'))).toBe(true);
-    expect(checks.confines(asker('service', 'agency:south'))).toBe(false);
-    expect(checks.confines(asker('service', 'clerk:desk', 'railkv:north:1001'))).toBe(false);
-    expect(checks.confines(asker('operator', '', 'railkv:north:1001'))).toBe(false);
+  it('a purchase with a price needs no knowledge of group 0', () => {
+    const purchase = { run: { line: 'priced' }, currency: 'EUR', fares: [5] };
+    const world = { sales, revision: 0, viewAgeMs: Infinity };
+    expect(verdictOf(world, asker('service'), false, { purchase })).toBe('allowed');
   });
+});
+
+it('a line whose fares are assumed sells nothing for free', () => {
+  const fares = { ...NO_FARES, withoutFares: new Set(['free']), othersAssumed: true };
+  expect(verdict({ fares }, 'seller', 'new')).toBe('PAYMENT_REQUIRED');
+  expect(verdict({ fares }, 'seller', 'free')).toBe('allowed');
+});
+
+it('the refusal names the order services, and noPrice only to a role that may use it', () => {
+  const refusal = (role: CallerRole) =>
+    checksOf({}).refusal(asker(role), false, { purchase: { run: { line: 'priced' } } });
+  expect(refusal('buyer')?.metadata).toEqual({ services: 'a:1,b:1' });
+  expect(refusal('buyer')?.message).not.toContain('noPrice');
+  expect(refusal('seller')?.message).toContain('noPrice');
+});
+
+describe('a line without fares', () => {
+  it.each(['buyer', 'seller', 'agency'] as const)(
+    'sells to a %s, even without contact with group 0',
+    (role) => {
+      expect(verdict({ sales: 'told', viewAgeMs: Infinity }, role, 'free')).toBe('allowed');
+    },
+  );
+
+  it('sells only to staff and listed agencies in the mode paid', () => {
+    const sales = 'paid';
+    expect(verdict({ sales }, 'buyer', 'free')).toBe('PAYMENT_REQUIRED');
+    expect(verdict({ sales }, 'agency', 'free')).toBe('PAYMENT_REQUIRED');
+    expect(verdict({ sales, trustedAgencies: ['north'] }, 'agency', 'free')).toBe('allowed');
+    expect(verdict({ sales }, 'seller', 'free')).toBe('allowed');
+  });
+});
+
+it('a node sells nothing without a price before it knows the lines with fares', () => {
+  expect(verdict({ revision: 0 }, 'buyer', 'free')).toBe('NO_LEADER');
+});
+
+it('an old view stops the sales that depend on the agencies or the waiting rooms', () => {
+  const old = { viewAgeMs: VIEW_AGE_MS_MAX + 1, trustedAgencies: ['north'] };
+  expect(verdict({ ...old, sales: 'paid' }, 'seller', 'free', true)).toBe('NO_LEADER');
+  expect(verdict({ ...old, sales: 'open' }, 'agency', 'priced', true)).toBe('NO_LEADER');
+  expect(verdict({ ...old, sales: 'open' }, 'seller', 'priced', true)).toBe('allowed');
+});
+
+it('confines the commands that a service sends for an agency, even if an older service names no seller', () => {
+  const checks = checksOf({ sales: 'paid', trustedAgencies: ['south'] });
+  expect(checks.confines(asker('service', 'agency:north'))).toBe(true);
+  expect(checks.confines(asker('service', '', 'railkv:north:1001'))).toBe(true);
+  expect(checks.confines(asker('service', 'agency:south'))).toBe(false);
+  expect(checks.confines(asker('service', 'clerk:desk', 'railkv:north:1001'))).toBe(false);
+  expect(checks.confines(asker('operator', '', 'railkv:north:1001'))).toBe(false);
+  expect(checksOf({ sales: 'paid' }).confines(asker('service', 'agency:south'))).toBe(true);
 });

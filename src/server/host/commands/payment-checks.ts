@@ -1,14 +1,19 @@
-/** Decides who may get a ticket from a node without paying for it, in a cluster whose sales mode is `paid`. */
+/**
+ * Decides who may get a ticket from a node without paying for it.
+ *
+ * A ticket needs a price if its line has fares. A buyer's ticket also needs one on every other line in the sales mode `paid`.
+ */
 import { authoriseNoPrice } from '../../../edge/identity/permissions.js';
 import { RailkvError } from '../../../proto/errors.js';
-import type { pb } from '../../../proto/index.js';
-import { PLACEMENT_GROUP } from '../../../proto/keys.js';
+import { pb } from '../../../proto/index.js';
 import type { CallerRole } from '../../../proto/principal.js';
-import { agencyOf, isConfined, sellerOf } from '../../../rules/orders/sellers.js';
+import { agencyOf, isConfined, isTrusted, sellerOf } from '../../../rules/orders/sellers.js';
+import { faresOfLine, NO_FARES } from '../../../shard/fare-record.js';
 import type { Sender } from '../../../store/tickets/commands/command-entry.js';
 import type { NodeView } from '../node-view.js';
 
-const UNPAID_AGENCIES_MAX = 16;
+/** A node with an older view of group 0 may trust an agency that was removed since, or may not know a new waiting room. */
+export const VIEW_AGE_MS_MAX = 10_000;
 
 type Asker = Sender & { readonly role: CallerRole };
 
@@ -16,12 +21,13 @@ type Asker = Sender & { readonly role: CallerRole };
 const agencyBehind = ({ role, caller, soldBy }: Asker): string | undefined =>
   role === 'agency' || role === 'service' ? agencyOf(sellerOf(caller, soldBy)) : undefined;
 
-export class PaymentChecks {
-  /** The agencies whose purchases without a payment this node has accepted. `railkv status` names them if the cluster has no list. */
-  readonly unpaidAgencies = new Set<string>();
+export interface PaymentNode extends Pick<NodeView, 'view'> {
+  readonly agent: { readonly viewAgeMs: number };
+}
 
+export class PaymentChecks {
   constructor(
-    private readonly node: Pick<NodeView, 'view' | 'host'>,
+    private readonly node: PaymentNode,
     /** The services that subscribe to the outbox. Errors use their addresses to redirect buyers. */
     private readonly outbox: { readonly consumers: { readonly addresses: readonly string[] } },
     private readonly placementUnknown: (action: string) => RailkvError,
@@ -29,57 +35,49 @@ export class PaymentChecks {
 
   /** Whether the commands come from an agency that has only a buyer's rights, directly or through a service. */
   confines(asker: Asker): boolean {
-    const { view } = this.node;
-    const agency = view.trustedAgencies && agencyBehind(asker);
-    return agency !== undefined && isConfined(view, agency);
+    const agency = agencyBehind(asker);
+    return agency !== undefined && isConfined(this.node.view, agency);
   }
 
   /**
-   * Rejects the direct purchase or confirmation of a buyer or a confined agency, because they must use the order service.
-   *
-   * Without TLS every caller has the role `operator`. A caller with that role therefore also counts as a buyer if it gives no fares and
-   * acts for no other user. It can avoid this by setting `noPrice`, which declares that the sale deliberately has no price.
-   * @param notes whether the group's orders record their changes for notifications, as they do in every sales mode except `open`.
-   *   After a restart, this is the only hint of the sales mode until the node has received the state of group 0.
-   * @throws RailkvError PAYMENT_REQUIRED, PERMISSION_DENIED, or NO_LEADER if the node cannot decide yet
+   * Returns the reason why a purchase or a confirmation needs a payment, or undefined if it needs none.
+   * @param noPrice whether the caller has declared that the sale deliberately has no price
+   * @throws RailkvError PERMISSION_DENIED, or NO_LEADER if the node cannot decide now
    */
-  check(notes: boolean, asker: Asker, noPrice: boolean, command: pb.Command.$Properties): void {
+  refusal(asker: Asker, noPrice: boolean, command: pb.Command.$Properties): RailkvError | undefined {
     const { role, seller } = asker;
     const { purchase, confirm, refund } = command;
+    const { view, agent } = this.node;
     if (noPrice) authoriseNoPrice(role);
-    const { revision, sales } = this.node.view;
-    if (revision > 0 ? sales !== 'paid' : !notes) return;
-    const isSale = Boolean(purchase ?? confirm);
-    const dependsOnList = isSale ? role === 'agency' : Boolean(refund) && agencyBehind(asker) !== undefined;
-    const isBuyer =
-      role === 'buyer' ||
-      (role === 'operator' && seller === '' && !noPrice && (purchase?.fares ?? []).length === 0);
-    if (dependsOnList ? revision === 0 || this.#awaitsReplay() : revision === 0 && isSale && isBuyer)
-      throw this.placementUnknown('determine whether tickets require payment');
-    if (!isSale) return;
-    if (isBuyer) throw this.#paymentRequired('');
-    if (role !== 'agency') return;
-    if (this.confines(asker))
-      throw this.#paymentRequired(
-        `the railway has not allowed agency ${seller} to sell without a payment, so `,
-      );
-    if (this.unpaidAgencies.size < UNPAID_AGENCIES_MAX) this.unpaidAgencies.add(seller);
-  }
+    // After a start, the view may trust an agency that the operator has confined since.
+    const mayBeConfined = refund && view.mayBePaid && agencyBehind(asker) !== undefined;
+    if (mayBeConfined && agent.viewAgeMs === Number.POSITIVE_INFINITY)
+      throw this.placementUnknown('determine whether the agency is trusted');
+    if (purchase ? purchase.currency : !confirm) return undefined;
 
-  /**
-   * Whether the local replica of group 0 has yet to replay its log after a start. The view then comes from its last checkpoint, and
-   * may trust an agency that the operator has confined since.
-   */
-  #awaitsReplay(): boolean {
-    const replica = this.node.host.get(PLACEMENT_GROUP);
-    return (
-      replica !== undefined &&
-      !Number.isFinite(replica.freshMs) &&
-      replica.applied.index < replica.raft.lastIndex
+    if (view.revision === 0) throw this.placementUnknown('determine whether tickets require payment');
+    const line = (purchase?.run ?? confirm?.order?.run)?.line ?? '';
+    const hasFares = faresOfLine(view.fares ?? NO_FARES, line) !== pb.LineFares.LINE_FARES_NONE;
+    if (!hasFares && view.sales !== 'paid') return undefined;
+    const rule = hasFares ? `line ${line} has fares` : 'the sales mode is paid';
+    // Without TLS every caller has the role `operator`, so one that acts for no other user counts as a buyer.
+    if (role === 'buyer') return this.#paymentRequired(rule, '');
+    if (!noPrice && (hasFares || (role === 'operator' && seller === '')))
+      return this.#paymentRequired(rule, '; staff can sell without a price by passing noPrice (--no-price)');
+    if ((view.sales === 'paid' || role === 'agency') && agent.viewAgeMs > VIEW_AGE_MS_MAX)
+      throw new RailkvError(
+        'NO_LEADER',
+        `this node has had no contact with the leader of group 0 for more than ${VIEW_AGE_MS_MAX / 1_000} s or since its start, so it sells nothing without a price: try again`,
+        { retryAfterMs: 200 },
+      );
+    if (role !== 'agency' || isTrusted(view, seller)) return undefined;
+    return this.#paymentRequired(
+      `the railway has not allowed agency ${seller} to sell without a payment`,
+      '',
     );
   }
 
-  #paymentRequired(why: string): RailkvError {
+  #paymentRequired(why: string, wayOut: string): RailkvError {
     const { addresses } = this.outbox.consumers;
     const where =
       addresses.length === 0
@@ -87,7 +85,7 @@ export class PaymentChecks {
         : `it is at ${addresses.join(', ')}`;
     return new RailkvError(
       'PAYMENT_REQUIRED',
-      `${why}tickets of this cluster are sold by its order service, which sets their price; ${where}`,
+      `${why}, so the ticket is sold by the order service (orders.place), which sets its price; ${where}${wayOut}`,
       { metadata: { services: addresses.join(',') } },
     );
   }

@@ -146,11 +146,13 @@ export function getOrder(
   { state }: TicketMachine,
   caller: string,
   request: pb.GetOrderRequest.$Properties,
+  /** An order that may be deleted before this time counts as deleted already. */
+  keptUntilMs = 0,
 ): pb.GetOrderResponse.$Properties {
   const key = request.order?.run ?? {};
   const run = state.runs.get(bucketOf(state.line(key.line ?? ''), key));
   const record = run.requests.get(requestRow(caller, request.order?.orderId ?? ''));
-  if (!isOrder(record))
+  if (!isOrder(record) || (record.untilMs > 0 && record.untilMs < keptUntilMs))
     throw new RailkvError('ORDER_NOT_FOUND', 'you have no such order: check the reference');
   const soldBy = sellerOf(caller, record.outcome.order.soldBy);
   return { order: { ...run.describe(record), ...(soldBy && { soldBy }) } };
