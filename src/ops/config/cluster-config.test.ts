@@ -45,7 +45,6 @@ describe('cluster.yaml', () => {
       replicas: 3,
       ackQuorum: 2,
       sales: 'open',
-      trustedAgencies: [],
     });
     expect(config.nodes.map((node) => node.labels)).toEqual([{ zone: 'a' }, { zone: 'b' }, { zone: 'c' }]);
     expect(config.limits).toEqual(DEFAULT_LIMITS);

@@ -12,7 +12,7 @@ const ALICE: Caller = { id: 'alice', role: 'buyer' };
 const OPERATOR: Caller = { id: 'root', role: 'operator' };
 const REFERENCE = 'jinghu/G105/2026-12-22/o1';
 
-function service(order: Order, pauseMsMax?: number) {
+function service(order: Order, pauseMsMax?: number, others: Channel[] = []) {
   const clock = new VirtualClock();
   const ledger = new FakeLedger(clock);
   ledger.sell('alice', order);
@@ -27,7 +27,7 @@ function service(order: Order, pauseMsMax?: number) {
     },
     close: () => sent.push('closed'),
   };
-  const channels = [way];
+  const channels = [way, ...others];
   const kept = (reference: string) => ledger.orders.get(reference);
   const railkv = {
     tickets: {
@@ -56,7 +56,6 @@ function service(order: Order, pauseMsMax?: number) {
     ledger,
     sent,
     way,
-    channels,
     world,
     deadlineMs,
   };
@@ -179,11 +178,15 @@ describe('a manually resent message', () => {
 
   it('records only the channels that still fail', async () => {
     const untold = [{ revision: 3, failure: 'webhook: it answered 500; e-mail: the mailbox is full' }];
-    const { notifications, ledger, sent, channels, way, deadlineMs } = service({ ...HALF_TOLD, untold });
-    channels.push({ ...way, name: 'e-mail', send: async () => ({ why: 'the mailbox is still full' }) });
+    const mail: Channel = {
+      name: 'e-mail',
+      receiver: () => 'mail.example',
+      send: async () => ({ why: 'the mailbox is still full' }),
+    };
+    const { notifications, ledger, sent, deadlineMs } = service({ ...HALF_TOLD, untold }, undefined, [mail]);
     await notifications.resend(OPERATOR, { id: `${REFERENCE}#3/alice/1`, onlyFailed: true }, deadlineMs);
     expect(sent).toHaveLength(1);
-    expect(ledger.said).toMatchObject([{ revision: 3, failure: 'e-mail: the mailbox is still full' }]);
+    expect(ledger.said).toEqual([[REFERENCE, { revision: 3, failure: 'e-mail: the mailbox is still full' }]]);
   });
 
   it('does not mark earlier pending messages as delivered', async () => {

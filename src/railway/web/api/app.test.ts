@@ -243,6 +243,7 @@ describe('an order', () => {
   });
 
   it('is listed in pages', async () => {
+    sim.services.rules = { ...sim.services.rules, freeNeedsPaying: false };
     const ids: string[] = [];
     for (const id of ['a', 'b', 'c'])
       ids.unshift((await place({ passengers: [{ id, kind: 'infant' }], price: 0 })).body.id);

@@ -165,6 +165,7 @@ describe('an order', () => {
   });
 
   it('that was free is returned to a retry, although the ticket has a price by then', async () => {
+    sim.services.rules = { ...sim.services.rules, freeNeedsPaying: false };
     const request = { key: 'free-key', price: 0, passengers: [{ id: 'baby', kind: 'infant' }] };
     const { id } = await place(request);
     const { rules } = sim.services;
@@ -189,6 +190,7 @@ describe('an order', () => {
   });
 
   it('is accepted at the price 0 only if it is free', async () => {
+    sim.services.rules = { ...sim.services.rules, freeNeedsPaying: false };
     await expect(place({ price: 0 })).rejects.toMatchObject({ reason: 'PRICE_CHANGED' });
     const { order } = await place({ price: 0, passengers: [{ id: 'baby', kind: 'infant' }] });
     expect(order.state).toBe('sold');

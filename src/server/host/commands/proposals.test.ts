@@ -21,7 +21,7 @@ const NO_BLOCKERS = {
   spaceBlocker: () => undefined,
   outcomeBlocker: () => undefined,
   levelBlocker: () => undefined,
-  payments: { confines: () => false, check() {} },
+  payments: { confines: () => false, refusal() {} },
 };
 
 const buy = (sequence: number, maybeDone = false, notAfterMs = 1_000): pb.SequencedCommand.$Properties => ({
