@@ -82,12 +82,19 @@ it('continues, restores and expires the backup of commit 610e2289', async () => 
     laterPurchases: 0,
   });
 
+  // The old bases expire first, and their objects are deleted after the grace period.
+  const oldManifests = oldObjects.filter((path) => path.endsWith('manifest'));
   await backUp(
     old,
     2 * HOUR_MS,
-    async () => !oldObjects.some(existsSync) && (await hasPointAfter(2 * HOUR_MS)),
+    async () => !oldManifests.some(existsSync) && (await hasPointAfter(2 * HOUR_MS)),
   );
-  await expectRestored(old, 2 * HOUR_MS);
+  await backUp(
+    old,
+    4 * HOUR_MS,
+    async () => !oldObjects.some(existsSync) && (await hasPointAfter(4 * HOUR_MS)),
+  );
+  await expectRestored(old, 4 * HOUR_MS);
 });
 
 it('prunes the backup of commit 610e2289', async () => {
