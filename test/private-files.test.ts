@@ -14,7 +14,7 @@ import { makePrivate, PRIVATE_UMASK, writePrivate } from '../src/env/private-fil
 import { temporaryFolder } from '../src/env/testing/temporary-folder.js';
 import { ArchiveFolder } from '../src/ops/backup/archive-files.js';
 import { writeNewFiles } from '../src/ops/deploy/pki/secret-files.js';
-import { withdraw } from '../src/ops/deploy/pki/withdraw.js';
+import { recordWithdrawal } from '../src/ops/deploy/pki/withdraw.js';
 import { ensurePassengerSecret } from '../src/ops/local-cluster/passenger-secret.js';
 import { saveLostOrders } from '../src/ops/recovery/lost-orders.js';
 import { writePlan } from '../src/ops/recovery/plan-file.js';
@@ -66,7 +66,7 @@ it.each<[string, () => unknown]>([
 it('a second user can read a certificate and the withdrawals under the umask of the command', () => {
   useUmask(PRIVATE_UMASK);
   writeNewFiles([{ path: at('client-ca.crt'), text: '', secret: false }], false);
-  withdraw(folder, 'ann', Date.now());
+  recordWithdrawal(folder, 'ann', Date.now(), false);
   expect([modeOf('client-ca.crt'), modeOf('withdrawn.txt')]).toEqual([0o644, 0o644]);
 });
 

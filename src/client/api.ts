@@ -480,6 +480,16 @@ export interface ClusterApi {
   reportGateway(report: GatewayReport, options?: CallOptions): Promise<number>;
 
   /**
+   * Returns the list of withdrawn holders of each node that responds, in the format of withdrawn.txt. It needs no quorum, and is not
+   * retried. The text is empty if `knownDigests` has the list's digest, or if the node runs a release before 0.10.
+   * @throws RailkvError if no node responds.
+   */
+  withdrawals(
+    knownDigests?: readonly string[],
+    options?: CallOptions,
+  ): Promise<readonly { readonly digest: string; readonly text: string }[]>;
+
+  /**
    * Ends the stop of sales that a recovery has set in one group. `payments.reconcile` and `payments.resumeSales` do this for all groups.
    * The call is idempotent, and is not retried.
    * @param node The group's leader.

@@ -29,9 +29,11 @@ export function deployedOf(nodes: readonly NodeView[]): NodeStatus['deployed'] {
 /** Returns the advice for starting a node. On a deployed machine, `railkv serve` would run it as the wrong user. */
 export function startNode(nodeId: string, nodes: readonly NodeView[]): string {
   if (deployedOf(nodes) !== undefined) return `run systemctl start railkv@${nodeId} on its machine`;
-  return nodes.some(({ node }) => node.nodeId === nodeId && node.joined)
-    ? `repeat the command with which ${nodeId} joined, or run railkv serve --data DIR`
-    : `railkv serve --node ${shellWord(nodeId)}`;
+  if (nodes.some(({ node }) => node.nodeId === nodeId && node.joined))
+    return `repeat the command with which ${nodeId} joined, or run railkv serve --data DIR`;
+  // A stopped node cannot name its cluster file, but the nodes that were created together have the same one.
+  const file = nodes.find(({ node, status }) => !node.joined && status)?.status?.clusterFile;
+  return `railkv serve ${file === undefined ? '' : `--config ${shellWord(file)} `}--node ${shellWord(nodeId)}`;
 }
 
 /** Returns the periodic jobs. Returns none if their records cannot be read, because that fault is reported elsewhere. */

@@ -33,6 +33,7 @@ export const PROBLEM_KINDS = [
   'writes-refused',
   'cache-too-small',
   'open-files-limit',
+  'audit-log-short',
   'backup-behind',
   'backup-damaged',
   'backup-overdue',

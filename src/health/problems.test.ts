@@ -72,6 +72,15 @@ describe('the status of a cluster', () => {
     expect(stdout).toMatch(/next: raise limits.cache/);
   });
 
+  it('reports an audit log whose size limit has cut its days short', async () => {
+    const auditCut = { untilMs: Date.UTC(2027, 0, 2), limitBytes: 2 ** 30 };
+    const nodes = { ...all, n2: { ...all.n2!, auditCut } };
+    expect(await kindsOf(nodes)).toEqual(['audit-log-short n2']);
+    const { stdout, code } = await runWith(['status'], apisOf(nodes));
+    expect(code).toBe(EXIT.attention);
+    expect(stdout).toMatch(/n2 has deleted audit records up to 2027-01-02/);
+  });
+
   it('notes a limit of open files that lowers the client connections', async () => {
     const loweredConnections = { configured: 1_024, allowed: 457, openFilesLimit: 1_024 };
     const nodes = { ...all, n2: { ...all.n2!, loweredConnections } };

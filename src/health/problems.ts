@@ -2,6 +2,7 @@
 
 import { hasExpiredCertificate, hasWrongCertificate } from '../proto/connection-faults.js';
 import { formatBytes } from '../text/format.js';
+import { auditLogProblems } from './audit-log.js';
 import { backupProblems } from './backup.js';
 import { isCallerRefused } from './caller-refused.js';
 import { type ClusterView, clusterLevel, type NodeView } from './cluster-view.js';
@@ -74,6 +75,7 @@ export const problemsOf = (view: SalesView, placement?: PlacementStatus): Proble
   ...salesProblems(view),
   ...gatewayCredentialProblems(view),
   ...withdrawalProblems(view),
+  ...auditLogProblems(view),
   ...outboxProblems(view),
   ...backupProblems(view),
   ...overloadNotes(view),

@@ -8,7 +8,7 @@ const two = { holders: 2, latestMs: 2_000, checksum: 12 };
 const withoutAna = { holders: 1, latestMs: 2_000, checksum: 13 };
 const OLD = undefined;
 
-type List = (typeof none & { modifiedMs?: number }) | undefined;
+type List = typeof none | undefined;
 
 const found = (nodes: List[], service: List, callerWithdrawals?: List): string[] =>
   withdrawalProblems({
@@ -40,16 +40,8 @@ it('notices a list that has reached no process, and ignores an outdated list of 
   expect(found([two, two], two, one)).toEqual([]);
 });
 
-const written = (list: typeof none, modifiedMs: number): List => ({ ...list, modifiedMs });
-
-it('names the process that has missed the lifting of the latest withdrawal', () => {
-  const [lifted, old] = [written(one, 5_000), written(two, 3_000)];
-  expect(found([lifted, lifted, old], lifted, old)).toEqual(['n3']);
-  expect(found([lifted, lifted, lifted], lifted, old)).toEqual([]);
-});
-
-it('does not take an old list that was installed again for a lifting', () => {
-  const [again, newest] = [written(one, 5_000), written(two, 3_000)];
-  expect(found([again, newest, newest], newest)).toEqual(['n1']);
-  expect(found([again, again], written(one, 1_500), newest)).toEqual(['n1', 'n2', 's:1']);
+it('names the process that has missed a lift, also of the last withdrawal', () => {
+  const lifted = { holders: 0, latestMs: 3_000, checksum: 14 };
+  expect(found([lifted, one, one], lifted, one)).toEqual(['n2', 'n3']);
+  expect(found([lifted, lifted], lifted, one)).toEqual([]);
 });

@@ -17,20 +17,15 @@ const describeList = ({ holders, latestMs }: WithdrawalSummary): string =>
     : `${plural(holders, 'withdrawn holder')} up to ${new Date(latestMs).toISOString()}`;
 
 /**
- * Returns the list with the latest withdrawal, unless that was lifted. A list counts as lifted if more processes have another one, and
- * all their files are younger. The times alone do not prove it, because installing an old list also makes a young file.
+ * Returns the list with the latest record. Among equally new ones, that of the most processes wins.
  * @param caller It does not count as a process, because a person's copy of the CA folder is often out of date.
  */
 function newestOf(processes: readonly Holder[], caller: Holder) {
-  const known = [...processes, caller].flatMap(({ name, list }) => {
-    if (list === undefined) return [];
-    const same = processes.flatMap((each) => (each.list?.checksum === list.checksum ? each.list : []));
-    const times = [list, ...same].map(({ modifiedMs = 0, latestMs }) => Math.max(modifiedMs, latestMs));
-    return { name, list, sharing: same.length, firstMs: Math.min(...times), lastMs: Math.max(...times) };
-  });
-  return known
-    .filter(
-      ({ sharing, lastMs }) => !known.some((other) => other.sharing > sharing && other.firstMs > lastMs),
+  return [...processes, caller]
+    .flatMap(({ name, list }) =>
+      list
+        ? { name, list, sharing: processes.filter((each) => each.list?.checksum === list.checksum).length }
+        : [],
     )
     .sort((a, b) => b.list.latestMs - a.list.latestMs || b.sharing - a.sharing)[0];
 }
@@ -46,7 +41,7 @@ export function withdrawalProblems({ nodes, services, callerWithdrawals }: Sales
     ),
   ];
   const newest = newestOf(processes, { name: 'this machine', list: callerWithdrawals });
-  if (newest === undefined || newest.list.holders === 0) return [];
+  if (newest === undefined || newest.list.latestMs === 0) return [];
   const expected = `${newest.name} has ${describeList(newest.list)}`;
   return processes
     .filter(({ list }) => list?.checksum !== newest.list.checksum)
@@ -59,8 +54,8 @@ export function withdrawalProblems({ nodes, services, callerWithdrawals }: Sales
             next: 'upgrade it to 0.8 or later; until then, only a new CA and token key end their access there: docs/security.md#withdrawing-access',
           }
         : {
-            message: `the withdrawn.txt of ${name} differs, so a withdrawn holder may keep access there, or a lifted withdrawal still apply: it has ${describeList(list)}, and ${expected}`,
-            next: 'run railkv deploy and install the folder of its machine, or copy withdrawn.txt beside its client-ca.crt',
+            message: `the list of withdrawn holders of ${name} differs, so a withdrawn holder may keep access there, or a lifted withdrawal still apply: it has ${describeList(list)}, and ${expected}`,
+            next: 'run railkv deploy and install the folder of its machine, or copy the newest withdrawn.txt beside its client-ca.crt; a list that has just changed takes some seconds to spread',
           }),
     }));
 }

@@ -302,6 +302,10 @@ export const ADMIN = {
     audited: 'never',
     work: 'settle',
   }),
+  getWithdrawals: unary('Admin/GetWithdrawals', pb.GetWithdrawalsRequest, pb.GetWithdrawalsResponse, {
+    ...INSPECTS,
+    roles: ['shop', 'service', 'reader', 'operator'],
+  }),
 } as const;
 
 /** The outbox API, through which the payment and notification services get pending payments, refunds and notifications from nodes. */

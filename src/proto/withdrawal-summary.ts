@@ -3,9 +3,9 @@ import type { pb } from './index.js';
 
 /** The list of withdrawn holders that a process uses. */
 export interface WithdrawalSummary {
-  /** The number of names in the list. */
+  /** The number of names whose withdrawal is in force. */
   readonly holders: number;
-  /** The time of the latest withdrawal in milliseconds since the epoch, or 0 if there is none. */
+  /** The time of the latest withdrawal or lift in milliseconds since the epoch, or 0 if there is none. */
   readonly latestMs: number;
   /** Equal for processes that have the same list. */
   readonly checksum: number;

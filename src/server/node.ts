@@ -34,7 +34,7 @@ import type { ClusterMemory } from './host/cluster-memory.js';
 import { firstMeta } from './host/new-group.js';
 import { NodeCore, type NodeRef } from './host/node/node-core.js';
 import { type Forwarding, peerHandlers } from './host/node/peer-events.js';
-import type { NodeConfig, ProcessStats } from './host/node-config.js';
+import type { NodeConfig, ProcessStats, WithdrawalText } from './host/node-config.js';
 import { reportRefusal } from './host/peers/report-refusal.js';
 import type { UpkeepProgress } from './host/state/upkeep.js';
 import { type Services, THIS_NODE } from './node-api.js';
@@ -55,6 +55,8 @@ export interface RailNodeOptions {
   readonly storeLimits?: Partial<StoreLimits>;
   readonly processStats?: () => ProcessStats;
   readonly memory?: ClusterMemory;
+  /** Absent without TLS. */
+  readonly withdrawals?: WithdrawalText | undefined;
   /** Receives the audit records and the outcomes of the calls that peers forward, which do not pass the client listener. */
   readonly forwarded?: { readonly audit: Audit; readonly answered: Answered };
   /** Queues the calls that peers forward, together with those of the client listener. */
@@ -98,6 +100,7 @@ export class RailNode implements NodeRef<keyof NodeCore> {
         this,
         options.processStats ?? (() => ({ rssBytes: 0, cpuSeconds: 0 })),
         traffic,
+        options.withdrawals,
       ),
       operations: new NodeOperationsService(this),
       owed: new NodeOutboxService(this),

@@ -1,10 +1,12 @@
 /**
  * Tests `railkv start --secure` as a new user runs it: certificate creation, the ready line, authentication and order ownership.
  */
-import { existsSync, mkdtempSync, statSync, writeFileSync } from 'node:fs';
+import { execSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { until } from '../until.js';
 import { railkv, type Said, type Watched } from './faults/command-line.js';
 import { railkvInProcess } from './faults/in-process.js';
 import { freePorts } from './node-processes.js';
@@ -44,6 +46,42 @@ const as = (role: string): string[] => ['--config', 'secure.yaml', '--cert', `ce
 const TRIP = ['--from', '北京南', '--to', '上海虹桥', '--date', '+2d'];
 
 describe('railkv start --secure', () => {
+  it('advises a command that starts a stopped node, and gives up TLS only by the step of the manual', async () => {
+    const inFolder = (...args: string[]): Watched => railkv(args, { cwd: directory });
+    started = inFolder('start', '--secure', '--no-sample');
+    await started.printed(/^ready: /m);
+    const status = async () => JSON.parse((await run('status', ...as('operator'), '-o', 'json')).out);
+    process.kill(
+      Number(/"pid":(\d+)/.exec(readFileSync(join(directory, 'logs/n3.log'), 'utf8'))?.[1]),
+      'SIGKILL',
+    );
+    let advice: string | undefined;
+    await until(async () => {
+      advice = /railkv (serve [^;,"]+)/.exec(JSON.stringify((await status()).problems))?.[1];
+      return advice !== undefined;
+    });
+
+    const plain = await inFolder('serve', '--node', 'n3').ended;
+    expect(plain.code).not.toBe(0);
+    expect(plain.err.replaceAll(/\s+/g, ' ')).toContain(`railkv ${advice}`);
+    const n3 = inFolder(...(advice ?? '').split(' '));
+    try {
+      await until(async () => !JSON.stringify((await status()).problems).includes('railkv serve'));
+    } finally {
+      n3.child.kill('SIGINT');
+      await n3.ended;
+    }
+    started.child.kill('SIGINT');
+    await started.ended;
+
+    expect((await inFolder('start').ended).err).toMatch(/belongs to a cluster that uses TLS/);
+    const manual = readFileSync(new URL('../../docs/security.md', import.meta.url), 'utf8');
+    execSync(/^ {4}(rm .*uses-tls)$/m.exec(manual)![1]!.replace('.railkv/', ''), { cwd: directory });
+    started = inFolder('start', '--no-sample');
+    await started.printed(/^ready: /m);
+    expect(await run('kv', 'put', 'probe', 'x')).toMatchObject({ code: 0 });
+  });
+
   it('creates certificates, admits clients that present one of them, and sells on behalf of a buyer', async () => {
     started = railkv(['start', '--secure'], { cwd: directory });
     await started.printed(/^ready: 3 nodes, \d+ groups with leaders in .+; Ctrl-C stops all\n$/m);

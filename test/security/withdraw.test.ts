@@ -1,12 +1,13 @@
 import { X509Certificate } from 'node:crypto';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { FakeTerminal, runWith } from '../../src/cli/testing/fakes.js';
 import { SecureIdentity, tokenKeysOf } from '../../src/edge/grpc/secure-identity.js';
-import { isWithdrawn } from '../../src/edge/identity/withdrawals.js';
+import { inForce, isWithdrawn } from '../../src/edge/identity/withdrawals.js';
 import { type Env, silentLogger } from '../../src/env/env.js';
+import { findAuthority } from '../../src/ops/deploy/pki/find-authority.js';
 import { EXIT } from '../../src/proto/exit-codes.js';
 import { CredentialFiles } from '../../src/server/main/credential-files.js';
 import { readWithdrawals } from '../../src/server/main/withdrawal-file.js';
@@ -14,7 +15,7 @@ import { readWithdrawals } from '../../src/server/main/withdrawal-file.js';
 let dir = '';
 let nowMs = 0;
 const at = (name: string): string => join(dir, name);
-const list = () => readWithdrawals(at('withdrawn.txt'));
+const list = () => inForce(readWithdrawals(at('withdrawn.txt')));
 
 async function cert(...args: string[]) {
   const terminal = new FakeTerminal();
@@ -92,44 +93,70 @@ it('keeps a list that an editor on Windows has saved, and does not overwrite an 
   expect(ran.stderr).toContain('line 1 is not a name and a time');
 });
 
-it('keeps the list in use if its file vanishes or is empty', async () => {
-  await cert('withdraw', 'ana');
-  const current = list();
-  rmSync(at('withdrawn.txt'));
-  expect(() => readWithdrawals(at('withdrawn.txt'), current)).toThrow(/withdrawn\.txt/);
-  for (const text of ['', '\ufeff\r\n']) {
-    writeFileSync(at('withdrawn.txt'), text);
-    expect(() => readWithdrawals(at('withdrawn.txt'), current)).toThrow(/is empty.*1970/);
-  }
-  expect((await cert('withdraw', 'bo')).stderr).toMatch(/warning: .*withdrawn.txt was empty/);
-});
-
-it('lifts the last withdrawal as the manual says, and logs an empty list and each lifted name', async () => {
+async function runningProcess() {
   await cert('client', 'gateway', '--role', 'shop');
-  const token = (await cert('token', 'admin-2', '--role', 'clerk')).stdout.trim();
   const warn = vi.fn();
   const env = { clock: { wallMs: () => nowMs }, log: { ...silentLogger, warn } } as unknown as Env;
   const client = { ca: at('client-ca.crt'), cert: at('gateway.crt'), key: at('gateway.key') };
-  writeFileSync(at('withdrawn.txt'), '');
-  const files = new CredentialFiles(env, { client, tokens: at('token.pub'), namedIn: '', renewal: '' });
-  expect(warn).toHaveBeenCalledWith(expect.anything(), 'the list of withdrawn holders is empty');
-  const identity = new SecureIdentity({
-    cluster: 'main',
-    tokenKeys: () => files.tokenKeys(),
-    withdrawals: () => files.withdrawals(),
-    nowMs: () => nowMs,
-  });
-  await cert('withdraw', 'admin-2');
-  files.reload();
-  writeFileSync(at('withdrawn.txt'), '');
-  files.reload();
-  expect(() => identity.claimsOf(token)).toThrow(/was withdrawn/);
-  expect(files.report().findings).toContainEqual(
-    expect.objectContaining({ use: 'withdrawn', state: 'refused' }),
-  );
-  const manual = readFileSync(new URL('../../docs/security.md', import.meta.url), 'utf8');
-  writeFileSync(at('withdrawn.txt'), /To lift the last one.*?`(admin-2 .*?)`/.exec(manual)![1]!);
-  files.reload();
-  expect(identity.claimsOf(token).caller).toBe('admin-2');
-  expect(warn).toHaveBeenLastCalledWith({ holders: ['admin-2'] }, 'withdrawals were lifted');
+  const files = new CredentialFiles(env, { client, usages: ['client'], namedIn: '', renewal: '' });
+  const refused = (): string[] => {
+    files.reload();
+    return [...files.withdrawals().keys()].sort();
+  };
+  return { files, warn, refused };
+}
+
+it('lifts nothing for a file that is missing, empty, old or edited', async () => {
+  const { files, refused } = await runningProcess();
+  await cert('withdraw', 'ana');
+  const old = readFileSync(at('withdrawn.txt'), 'utf8');
+  await cert('withdraw', 'bo');
+  expect(refused()).toEqual(['ana', 'bo']);
+  rmSync(at('withdrawn.txt'));
+  expect(refused()).toEqual(['ana', 'bo']);
+  for (const text of ['', '\ufeff\r\n', old, 'bo 1970-01-01T00:00:00Z\n', 'bo 2020-01-01T00:00:00Z\n']) {
+    writeFileSync(at('withdrawn.txt'), text);
+    expect(refused()).toEqual(['ana', 'bo']);
+  }
+  expect(files.report()).toMatchObject({ findings: [], withdrawn: { holders: 2 } });
+});
+
+it('lifts a withdrawal by command, which an older file does not undo and a later withdrawal does', async () => {
+  const { warn, refused } = await runningProcess();
+  await cert('withdraw', 'ana');
+  const withdrawn = readFileSync(at('withdrawn.txt'), 'utf8');
+  expect(refused()).toEqual(['ana']);
+  expect((await cert('withdraw', 'ana', '--lift')).stdout).not.toContain('spelling');
+  const lifted = readFileSync(at('withdrawn.txt'), 'utf8');
+  expect(refused()).toEqual([]);
+  expect(warn).toHaveBeenLastCalledWith({ holders: ['ana'] }, 'withdrawals were lifted');
+  writeFileSync(at('withdrawn.txt'), withdrawn);
+  expect(refused()).toEqual([]);
+  await cert('withdraw', 'ana');
+  expect(refused()).toEqual(['ana']);
+  writeFileSync(at('withdrawn.txt'), lifted);
+  expect(refused()).toEqual(['ana']);
+  rmSync(at('withdrawn.txt'));
+  expect((await cert('withdraw', 'ana', '--lift')).stdout).toContain('did not list ana');
+  expect(refused()).toEqual([]);
+});
+
+it('writes a lift as a line that release 0.9 reads as refusing nothing', async () => {
+  await cert('withdraw', 'ana');
+  await cert('withdraw', 'ana', '--lift');
+  const [name, time = '', ...more] = readFileSync(at('withdrawn.txt'), 'utf8').trim().split(/\s+/);
+  expect(time).toMatch(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/);
+  expect([name, Date.parse(time) < 0, more]).toEqual(['ana', true, []]);
+});
+
+it('takes the only folder with CAs, and refuses to choose between two', () => {
+  const add = (folder: string): void => {
+    mkdirSync(at(folder), { recursive: true });
+    writeFileSync(at(`${folder}/client-ca.crt`), '');
+  };
+  expect(() => findAuthority(dir)).toThrow(/there is no folder with a client-ca.crt/);
+  add('live/authority');
+  expect(findAuthority(dir)).toBe(at('live/authority'));
+  add('.railkv/certs');
+  expect(() => findAuthority(dir)).toThrow(/certs and .*live\/authority each have the CAs of a cluster/);
 });

@@ -58,7 +58,7 @@ function shown(contact: OrderContact, { colours, terminal, timezone }: Invocatio
   const gone =
     goneMs === undefined
       ? ''
-      : `  disabled: it returned HTTP 410 at ${dateIn(timezone, goneMs)} ${timeIn(timezone, goneMs)}; set it again to enable it`;
+      : `  disabled: it returned HTTP 410, or the caller that set it was withdrawn, at ${dateIn(timezone, goneMs)} ${timeIn(timezone, goneMs)}; set it again to enable it`;
   const facts: [string, string | undefined][] = [
     ['e-mail', email && `${email}${mailWaits ? '  waiting: the railway has no mail server yet' : ''}`],
     ['webhook', webhook && `${webhook}${gone}`],

@@ -84,6 +84,20 @@ describe('railkv doctor before an upgrade', () => {
     expect(await named()).not.toContain('free-passengers');
   });
 
+  it('names the breaks of access only for a cluster with TLS, and those of withdrawals only if it has some', async () => {
+    const ofAccess = async (node: object): Promise<string[]> =>
+      (await named({ node })).filter((id) => /^(token|tls|withdrawals|withdrawn)-/.test(id));
+    const credentials = { certificates: [], findings: [] };
+    const withdrawn = { holders: 1, latestMs: 1, checksum: 1 };
+    expect(await ofAccess({})).toEqual([]);
+    // The cluster file in the working directory is the project's own, which has no security section.
+    expect(await ofAccess({ credentials })).toEqual(['token-milliseconds', 'tls-record']);
+    expect((await ofAccess({ credentials, withdrawn })).slice(2)).toEqual([
+      'withdrawals-stay',
+      'withdrawn-webhooks',
+    ]);
+  });
+
   it('names nothing once the cluster has the level of this release', async () => {
     expect(await named({ service, node: { clusterLevel: VERSIONS.level } })).toEqual([]);
   });

@@ -9,6 +9,7 @@ import type { Examination } from '../../health/doctor/examination.js';
 import { deployedOf } from '../../health/jobs.js';
 import { needsServices } from '../../health/sales.js';
 import { BREAKS, type BreakId } from '../../health/upgrade/breaks.js';
+import { authoritiesIn } from '../../ops/deploy/pki/find-authority.js';
 import { type ClusterFile, readClusterFile } from '../../ops/local-cluster/cluster-file.js';
 import { DEFAULT_CONFIG } from '../../ops/local-cluster/data-directory.js';
 import { reachableHostOf } from '../../ops/local-cluster/platform.js';
@@ -28,6 +29,12 @@ type Check = (facts: UpgradeFacts) => string | undefined | Promise<string | unde
 
 const linesWithFares = ({ view }: UpgradeFacts): string[] =>
   view.lines?.flatMap(({ line, fares }) => (fares === undefined ? [] : line)) ?? [];
+const usesTls = ({ view }: UpgradeFacts): boolean => view.nodes.some(({ status }) => status?.credentials);
+
+const withdrawnIn = ({ view }: UpgradeFacts): string | undefined =>
+  [...view.nodes, ...view.services].some(({ status }) => status?.withdrawn?.holders)
+    ? 'it has withdrawn holders'
+    : undefined;
 
 const CHECKS: Record<BreakId, Check> = {
   'lines-with-fares': (facts) => {
@@ -101,6 +108,25 @@ const CHECKS: Record<BreakId, Check> = {
   'former-backups': ({ view }) => backupOf(view) && 'it has a continuous backup',
   // A cluster that exists keeps deploying.
   'deploy-backup': () => undefined,
+  'token-milliseconds': (facts) => {
+    if (!usesTls(facts)) return undefined;
+    const security = facts.file()?.config.security;
+    return security && security.tokens === undefined
+      ? undefined
+      : 'it may accept tokens that your own system issues';
+  },
+  'tls-record': (facts) => {
+    const config = usesTls(facts) ? facts.file()?.config : undefined;
+    return config && !config.security ? `it uses TLS, but ${config.file} has no security section` : undefined;
+  },
+  // Only programs are concerned, and a cluster does not see the names that the SDK has dropped.
+  'unknown-settings': () => undefined,
+  'withdrawals-stay': withdrawnIn,
+  'withdraw-directory': (facts) => {
+    const folders = usesTls(facts) ? authoritiesIn() : [];
+    return folders.length > 1 ? `${folders.join(' and ')} each have CAs` : undefined;
+  },
+  'withdrawn-webhooks': (facts) => (facts.view.services.length > 0 ? withdrawnIn(facts) : undefined),
 };
 
 export interface UpgradeStep {

@@ -228,6 +228,35 @@ export class ClusterCalls implements ClusterApi {
     return results.filter(({ status }) => status === 'fulfilled').length;
   }
 
+  async withdrawals(
+    knownDigests: readonly string[] = [],
+    options: CallOptions = {},
+  ): ReturnType<ClusterApi['withdrawals']> {
+    const { directory, transport, metadata } = this.context;
+    const request = { knownDigests: [...knownDigests] };
+    const deadline = this.context.readDeadline(options);
+    const lists: { digest: string; text: string }[] = [];
+    let failure: unknown = new RailkvError('UNREACHABLE', 'no node of the cluster is known yet');
+    const ask = async (address: string): Promise<void> => {
+      try {
+        const { digest, text } = await transport.unary(
+          address,
+          ADMIN.getWithdrawals,
+          request,
+          deadline.attempt(metadata),
+        );
+        lists.push({ digest, text });
+      } catch (error) {
+        if (error instanceof RailkvError && error.reason === 'NOT_IMPLEMENTED')
+          lists.push({ digest: '', text: '' });
+        else failure = error;
+      }
+    };
+    await Promise.all([...directory.nodes.values()].map(ask));
+    if (lists.length === 0) throw failure;
+    return lists;
+  }
+
   async endLoss(
     node: string,
     loss: Parameters<ClusterApi['endLoss']>[1],

@@ -163,8 +163,8 @@ export interface OperationsApi {
   settings(options?: CallOptions): Promise<pb.PlacementSettings.$Properties>;
 
   /**
-   * Changes the placement settings. Omitted fields keep their values. An unknown name beside known ones causes a process warning.
-   * @throws RailkvError INVALID_REQUEST, also if the change names only unknown settings.
+   * Changes the placement settings. Omitted fields keep their values.
+   * @throws RailkvError INVALID_REQUEST, also if a name at any depth is unknown.
    */
   setSettings(
     settings: pb.PlacementSettings.$Properties,

@@ -2,14 +2,26 @@ import { expect, test } from 'vitest';
 import { PLACEMENT } from '../../proto/services.js';
 import { testClient } from '../testing/test-client.js';
 
-test('a change of only unknown settings is refused, and an unknown name beside known ones gets a warning', async () => {
-  const warnings: string[] = [];
-  const { cluster, railkv, run } = await testClient({ warn: (message) => warnings.push(message) });
-  cluster.answer(PLACEMENT.setSettings, ({ settings }) => ({ settings: settings ?? {} }));
+test('a change with an unknown name at any depth is refused before it is sent', async () => {
+  const { cluster, railkv, run } = await testClient();
+  let sent = 0;
+  cluster.answer(PLACEMENT.setSettings, ({ settings }) => {
+    sent += 1;
+    return { settings: settings ?? {} };
+  });
   const change = (settings: object) => run(railkv.operations.setSettings(settings));
-  for (const settings of [{ downAfter: 60_000 }, { downAfter: 60_000, arrivingMax: undefined }])
-    await expect(change(settings)).rejects.toThrow(/names no known setting.*downAfterMs/);
+  for (const [settings, message] of [
+    [{ downAfter: 60_000 }, /settings\.downAfter is not a setting.*downAfterMs/],
+    [{ downAfter: 60_000, arrivingMax: 2 }, /settings\.downAfter is not a setting/],
+    [{ trustedAgencies: { name: ['north'] } }, /settings\.trustedAgencies\.name is not a setting.*names/],
+    [{ maintenance: { on: true, repair: true } }, /settings\.maintenance\.repair is not a setting/],
+    [{ toString: 1 }, /settings\.toString is not a setting/],
+    [{ trustedAgencies: ['north'] }, /settings\.trustedAgencies/],
+    [{ backup: true }, /settings\.backup/],
+  ] as const)
+    await expect(change(settings)).rejects.toThrow(message);
+  expect(sent).toBe(0);
   await expect(change({})).resolves.toBeDefined();
-  expect((await change({ downAfter: 60_000, arrivingMax: 2 })).arrivingMax).toBe(2);
-  expect(warnings).toEqual([expect.stringContaining('ignores the unknown setting downAfter')]);
+  const returned = await change({ arrivingMax: 2, maintenance: { on: true }, backup: { expected: true } });
+  expect((await change(returned)).arrivingMax).toBe(2);
 });

@@ -119,7 +119,7 @@ export class Operations implements OperationsApi {
     settings: pb.PlacementSettings.$Properties,
     options: CallOptions = {},
   ): Promise<pb.PlacementSettings.$Properties> {
-    checkSettingNames(settings, this.context.env);
+    checkSettingNames(settings);
     return requireSettings((await this.#call(PLACEMENT.setSettings, { settings }, options)).settings);
   }
 

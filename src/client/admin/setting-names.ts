@@ -1,10 +1,24 @@
 /** Checks the names in a change of the placement settings, because the encoder silently drops a name that it does not know. */
 import type { pb } from '../../proto/index.js';
 import { checkObject, invalidArgument } from '../arguments.js';
-import type { ClientEnv } from '../options.js';
 
-const NAMES = Object.keys({
-  maintenance: true,
+/** Has every field of a message, so that the compiler reports a missing one. A nested message has the names of its own fields. */
+type NamesOf<Message> = {
+  readonly [Name in Exclude<keyof Message, `$${string}`>]: NonNullable<Message[Name]> extends
+    | string
+    | number
+    | boolean
+    | unknown[]
+    ? true
+    : NamesOf<NonNullable<Message[Name]>>;
+};
+
+interface Names {
+  readonly [name: string]: true | Names;
+}
+
+const NAMES: NamesOf<pb.PlacementSettings.$Properties> = {
+  maintenance: { on: true, repairs: true, reason: true, sinceMs: true, caller: true },
   disconnectedAfterMs: true,
   downAfterMs: true,
   operatorsMax: true,
@@ -16,24 +30,21 @@ const NAMES = Object.keys({
   splitAfterMs: true,
   balancePercent: true,
   sales: true,
-  backup: true,
-  trustedAgencies: true,
-} satisfies Record<Exclude<keyof pb.PlacementSettings.$Properties, `$${string}`>, true>);
+  backup: { expected: true },
+  trustedAgencies: { names: true },
+};
 
-/**
- * Warns about each unknown name beside known ones.
- * @throws RailkvError INVALID_REQUEST if there are only unknown names
- */
-export function checkSettingNames(settings: object, env: Pick<ClientEnv, 'warn'>): void {
-  checkObject(settings, 'settings');
-  const given = Object.entries(settings).flatMap(([name, value]) => (value == null ? [] : name));
-  const unknown = given.filter((name) => !NAMES.includes(name));
-  const known = `the settings are ${NAMES.join(', ')}`;
-  if (unknown.length > 0 && unknown.length === given.length)
-    throw invalidArgument(
-      'settings',
-      `the change names no known setting, only ${given.join(', ')}: ${known}`,
-    );
-  for (const name of unknown)
-    env.warn?.(`operations.setSettings ignores the unknown setting ${name}: ${known}`);
+/** @throws RailkvError INVALID_REQUEST if a name at any depth is unknown */
+export function checkSettingNames(settings: object, known: Names = NAMES, path = 'settings'): void {
+  checkObject(settings, path);
+  for (const [name, value] of Object.entries(settings)) {
+    if (value == null || name.startsWith('$')) continue; // The decoder keeps the fields of a newer node under such a name.
+    const nested = Object.hasOwn(known, name) ? known[name] : undefined;
+    if (nested === undefined)
+      throw invalidArgument(
+        `${path}.${name}`,
+        `${path}.${name} is not a setting, so nothing was changed: use one of ${Object.keys(known).join(', ')}`,
+      );
+    if (nested !== true) checkSettingNames(value, nested, `${path}.${name}`);
+  }
 }

@@ -393,7 +393,7 @@ export interface OrderContact {
   readonly secret?: string;
   /** The language of e-mails, such as `zh` or `en`. */
   readonly language?: string;
-  /** When the webhook responded with 410 Gone, in milliseconds since the epoch. It receives nothing until it is set again. */
+  /** When the webhook responded with 410 Gone or the caller that set it was withdrawn, in milliseconds since the epoch. It receives nothing until it is set again. */
   readonly webhookGoneMs?: number;
   /** True if no mail server is configured for the services. E-mails are queued until one is. */
   readonly mailWaits?: true;

@@ -188,6 +188,10 @@ export function nodeStatusFrom(status: pb.NodeStatusResponse): NodeStatus {
     ...(status.gateways.length > 0 && { gateways: status.gateways.map(gatewayFrom) }),
     ...(status.unpaidAgencies.length > 0 && { unpaidAgencies: [...status.unpaidAgencies] }),
     ...(status.memoryWarning ? { memoryWarning: status.memoryWarning } : {}),
+    ...(status.auditCut && {
+      auditCut: { untilMs: status.auditCut.untilMs, limitBytes: status.auditCut.limitBytes },
+    }),
+    ...(status.clusterFile ? { clusterFile: status.clusterFile } : {}),
     ...(status.overload && {
       overload: { refused: [...status.overload.refused], busiestCaller: status.overload.busiestCaller },
     }),

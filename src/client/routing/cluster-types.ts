@@ -375,6 +375,10 @@ export interface NodeStatus {
   };
   /** Absent unless the memory is too small for the node or its cache. It includes the remedy. */
   readonly memoryWarning?: string;
+  /** Present if the size limit `limitBytes` has deleted the audit records up to `untilMs`, although they were not old enough. */
+  readonly auditCut?: { readonly untilMs: number; readonly limitBytes: number };
+  /** The absolute path of the node's cluster file. Absent if that is cluster.yaml in its working directory, or if it has none. */
+  readonly clusterFile?: string;
   /** The agencies that have bought without a payment at this node. Only a node of release 0.9 reports them. */
   readonly unpaidAgencies?: readonly string[];
   /** The gateways that have reported to the node within the last 10 seconds. Absent if there is none. */

@@ -22,26 +22,21 @@ it.each(['Bearer', 'bearer', 'BEARER'])('a token is taken as %s, as HTTP has it'
   expect(caller).toEqual({ id: 'kiosk-7', role: 'seller' });
 });
 
-it('accepts a token whose exp is in milliseconds, and warns of such tokens once a minute', () => {
-  let nowMs = 1_800_000_000_000;
-  const warned: unknown[] = [];
+it('refuses a token whose exp is in milliseconds', () => {
+  const nowMs = 1_800_000_000_000;
   const identity = new SecureIdentity({
     cluster: 'main',
     tokenKeys: () => [publicKey],
     withdrawals: () => new Map(),
     nowMs: () => nowMs,
-    log: { warn: ({ caller }) => void warned.push(caller) },
   });
-  const present = (sub: string, exp: number): void => {
-    const text = `${part({ alg: 'EdDSA' })}.${part({ sub, role: 'seller', aud: 'main', exp })}`;
-    identity.claimsOf(`${text}.${sign(null, Buffer.from(text), privateKey).toString('base64url')}`);
+  const present = (exp: number) => {
+    const text = `${part({ alg: 'EdDSA' })}.${part({ sub: 'kiosk', role: 'seller', aud: 'main', exp })}`;
+    return identity.claimsOf(`${text}.${sign(null, Buffer.from(text), privateKey).toString('base64url')}`);
   };
-  present('right', nowMs / 1_000 + 60);
-  present('first', nowMs);
-  present('second', nowMs);
-  nowMs += 60_000;
-  present('third', nowMs);
-  expect(warned).toEqual(['first', 'third']);
+  expect(present(nowMs / 1_000 + 100 * 365 * 86_400).caller).toBe('kiosk');
+  for (const exp of [nowMs + 2_000, nowMs - 2_000, nowMs * 1_000])
+    expect(() => present(exp)).toThrow(/would never expire.*not milliseconds/);
 });
 
 it('logs the use of a withdrawn certificate or token, once a minute for each holder', () => {

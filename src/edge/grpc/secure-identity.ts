@@ -9,7 +9,7 @@ import { type Caller, describePrincipal } from '../../proto/principal.js';
 import { TOKEN_METADATA } from '../../proto/services.js';
 import { timeInDoubt } from '../identity/peer-time.js';
 import type { TlsSource } from '../identity/tls-source.js';
-import { expired, expiresInMilliseconds, readToken, type TokenClaims } from '../identity/token.js';
+import { expired, readToken, type TokenClaims } from '../identity/token.js';
 import { isWithdrawn, refuseWithdrawn, type Withdrawals } from '../identity/withdrawals.js';
 import type { CallerIdentity, IncomingCall } from './call-context.js';
 import { isDateFault, type PresentedCertificate, type TlsPolicy } from './tls-terminator.js';
@@ -65,7 +65,6 @@ const WARNING_INTERVAL_MS = 60_000;
 export class SecureIdentity {
   readonly #verified = new Map<string, VerifiedToken>();
   #verifiedBy: readonly KeyObject[] = [];
-  #warnedMs = Number.NEGATIVE_INFINITY;
   /** When each withdrawn holder was last logged. Only listed names enter it. */
   readonly #refusedMs = new Map<string, number>();
 
@@ -149,19 +148,9 @@ export class SecureIdentity {
       throw expired(known);
     }
     const claims = readAt(nowMs);
-    if (expiresInMilliseconds(claims)) this.#warnOfExpiry(claims, nowMs);
     if (this.#verified.size >= REMEMBERED_MAX) this.#verified.clear();
     this.#verified.set(token, claims);
     return claims;
-  }
-
-  #warnOfExpiry({ caller, role }: TokenClaims, nowMs: number): void {
-    if (Math.abs(nowMs - this.#warnedMs) < WARNING_INTERVAL_MS) return;
-    this.#warnedMs = nowMs;
-    this.parts.log?.warn(
-      { caller, role },
-      'accepted a token that never expires, because its exp seems to be in milliseconds: make its issuer use seconds',
-    );
   }
 
   #fromCertificate(shown: PresentedCertificate | undefined): Caller {

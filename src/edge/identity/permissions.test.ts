@@ -4,9 +4,10 @@ import { COMMAND_KINDS, COMMANDS } from '../../proto/commands.js';
 import type { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { lineKey, plainKey } from '../../proto/keys.js';
-import { type CallerRole, ROLES } from '../../proto/principal.js';
+import { type CallerRole, prefixesProblem, ROLES } from '../../proto/principal.js';
 import { ADMIN, CLIENT_SERVICES, KV, ORDER_SERVICES, PEER, RPCS, TICKETS } from '../../proto/services.js';
 import { plainKeyRange, plainPrefixRange } from '../../rules/cluster/changes.js';
+import { WITHDRAWAL_KEYS, WITHDRAWAL_WRITER } from '../../rules/cluster/withdrawal-keys.js';
 import { fieldOf } from '../admission/command-kind.js';
 import { authoriseCall, authoriseCommand, authoriseKey, authoriseRange } from './permissions.js';
 
@@ -81,6 +82,7 @@ describe('the permission tables', () => {
       'getRoutes',
       'getRun',
       'getTimetable',
+      'getWithdrawals',
       'listLines',
       'listRuns',
       'queryLine',
@@ -105,6 +107,23 @@ describe('a refusal', () => {
       'a buyer may not publish trains, only railway, operator may',
     );
     expect(() => authoriseCommand({ role: 'agency' }, { publish: {} })).toThrow('an agency may not');
+  });
+
+  it('lets only the nodes change the replicated list of withdrawn holders', () => {
+    const key = `${WITHDRAWAL_KEYS}ana 1969-12-31T00:00:00.29990101000000Z`;
+    for (const command of [
+      { kvPut: { key } },
+      { kvDelete: { key } },
+      { kvTxn: { success: [{ key, put: {} }] } },
+    ]) {
+      for (const role of ROLES)
+        expect(
+          allowed(() => authoriseCommand({ role }, command)),
+          role,
+        ).toBe(false);
+      expect(allowed(() => authoriseCommand(WITHDRAWAL_WRITER, command))).toBe(true);
+    }
+    for (const role of ROLES) expect(prefixesProblem(role, WITHDRAWAL_WRITER.prefixes), role).toBeDefined();
   });
 
   it('keeps the names and addresses of buyers from all but the services and operators', () => {

@@ -18,6 +18,7 @@ import { COUNTER_SELLERS, SENDERS, SERVICES } from '../../proto/roles.js';
 import { RPCS } from '../../proto/services.js';
 import { plainPrefixRange } from '../../rules/cluster/changes.js';
 import type { KeyRange } from '../../rules/cluster/range-map.js';
+import { WITHDRAWAL_KEYS } from '../../rules/cluster/withdrawal-keys.js';
 import { bodyField, KIND_OF_FIELD } from '../admission/command-kind.js';
 
 /** The part of a caller's identity that decides what it may do. */
@@ -60,6 +61,16 @@ export function authoriseKey({ role, prefixes }: Rights, key: string): void {
     throw denied(role, SERVICES, `use keys that begin with ${SERVICE_KEYS.from}`);
   if (prefixes !== undefined && !prefixes.some((prefix) => key.startsWith(prefix)))
     throw outside(prefixes, `the key ${JSON.stringify(key.slice(0, 256))} does not`, 'use such a key');
+}
+
+function authoriseWrite(rights: Rights, key: string): void {
+  authoriseKey(rights, key);
+  if (key.startsWith(WITHDRAWAL_KEYS) && rights.prefixes?.includes(WITHDRAWAL_KEYS) !== true)
+    throw new RailkvError(
+      'PERMISSION_DENIED',
+      `only the nodes write the keys that begin with ${WITHDRAWAL_KEYS}: change the list with railkv cert withdraw`,
+      { metadata: { role: rights.role, roles: '' } },
+    );
 }
 
 /**
@@ -111,7 +122,8 @@ export function authoriseCommand(rights: Rights, command: pb.Command.$Properties
   }
   // Every key is checked, also of a conditional write, because even a rejected one returns the key's current value.
   if (commandRun(command) === undefined)
-    for (const key of commandKeyList(command) ?? [commandPlainKey(command) ?? '']) authoriseKey(rights, key);
+    for (const key of commandKeyList(command) ?? [commandPlainKey(command) ?? ''])
+      authoriseWrite(rights, key);
   else if (role === 'keys')
     throw denied(
       role,

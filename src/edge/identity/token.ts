@@ -30,6 +30,9 @@ export type CheckSignature = (signed: string, signature: Uint8Array) => boolean;
 /** The tolerance for clock skew in `nbf`, so that a new token from a machine with a fast clock is accepted. */
 const EARLY_MS_MAX = 60_000;
 
+/** A later time in seconds lies after the year 5000, so its issuer has counted milliseconds. */
+const SECONDS_MAX = 1e11;
+
 const NEXT_STEP = 'make a new one with railkv cert token';
 
 /**
@@ -59,6 +62,10 @@ export function readToken(token: string, cluster: string, nowMs: number, check: 
   if (!audience.includes(cluster))
     throw bad(`is for cluster ${audience.map(shown).join(', ')}, and this is ${cluster}`);
   if (typeof exp !== 'number' || !Number.isFinite(exp)) throw bad('never expires: give it an `exp`');
+  if (exp > SECONDS_MAX)
+    throw bad(
+      `would never expire: its \`exp\` is ${exp}, but must count seconds since 1970, not milliseconds`,
+    );
   if (typeof (nbf ?? 0) !== 'number') throw bad('has an `nbf` that is not a number of seconds');
   if (typeof nbf === 'number' && nbf * 1_000 > nowMs + EARLY_MS_MAX)
     throw bad('is not valid yet: check the clocks');
@@ -76,13 +83,9 @@ export function readToken(token: string, cluster: string, nowMs: number, check: 
   return claims;
 }
 
-/** An `iat` in milliseconds would lie after every withdrawal, so one that is not a plausible number of seconds counts as missing. */
+/** An `iat` in milliseconds would lie after every withdrawal, so one that is later than `exp` counts as missing. */
 const issuedMsOf = (iat: unknown, exp: number): number =>
-  typeof iat === 'number' && iat <= exp && iat < 1e11 ? iat * 1_000 : 0;
-
-/** Whether `exp` is after the year 5000, which means that its issuer has probably counted milliseconds. */
-export const expiresInMilliseconds = ({ expiresMs }: Pick<TokenClaims, 'expiresMs'>): boolean =>
-  expiresMs > 1e14;
+  typeof iat === 'number' && iat <= exp ? iat * 1_000 : 0;
 
 /** The error for an expired token. It is used for new calls, and for streams that outlive their token. */
 export function expired({ caller, expiresMs }: Pick<TokenClaims, 'caller' | 'expiresMs'>): RailkvError {

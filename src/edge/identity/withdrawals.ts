@@ -1,8 +1,13 @@
 /**
  * The list of holders whose access was withdrawn. It refuses every certificate and token of a name that was issued before the listed
- * time, so a later credential of that name works. It is a file and not replicated state, because it must work without a quorum.
+ * time, so a later credential of that name works. Lists are only ever merged: the latest record of each name wins, so that no old or
+ * incomplete list gives access back.
  *
  *     admin-2 2027-01-02T09:00:01Z
+ *     kiosk-7 1969-12-31T00:00:00.20270103120000Z
+ *
+ * The second line lifts a withdrawal. Its fraction of a second is the time of the lift (2027-01-03 12:00:00 UTC), because release 0.9
+ * accepts no third word, and reads this line as a withdrawal that refuses nothing.
  */
 import { compareText } from '../../env/sorted.js';
 import { RailkvError } from '../../proto/errors.js';
@@ -18,33 +23,84 @@ export type Withdrawals = ReadonlyMap<string, number>;
 
 export const NO_WITHDRAWALS: Withdrawals = new Map();
 
+/** The latest withdrawal of a name, or the lifting of its earlier ones. */
+export interface WithdrawalRecord {
+  readonly atMs: number;
+  readonly isLifted: boolean;
+}
+
+export type WithdrawalRecords = ReadonlyMap<string, WithdrawalRecord>;
+
 const TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/;
+const LIFT_PREFIX = '1969-12-31T00:00:00.';
+const LIFT = /^1969-12-31T00:00:00\.(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)Z$/;
+
+/** Returns undefined if the line is invalid. */
+export function parseRecord(line: string): [name: string, record: WithdrawalRecord] | undefined {
+  const [name = '', time = '', ...more] = line.trim().split(/\s+/);
+  const atMs = TIME.test(time) ? Date.parse(time.replace(LIFT, '$1-$2-$3T$4:$5:$6Z')) : Number.NaN;
+  if (!CALLER_SHAPE.test(name) || Number.isNaN(atMs) || more.length > 0) return undefined;
+  return [name, { atMs, isLifted: LIFT.test(time) }];
+}
+
+function formatTime({ atMs, isLifted }: WithdrawalRecord): string {
+  const time = new Date(atMs).toISOString();
+  return isLifted ? `${LIFT_PREFIX}${time.slice(0, 19).replaceAll(/\D/g, '')}Z` : time.replace('.000', '');
+}
+
+export const formatRecord = (name: string, record: WithdrawalRecord): string =>
+  `${name} ${formatTime(record)}`;
+
+/** Returns the records as release 0.9 reads their lines. */
+export const withoutLifts = (records: WithdrawalRecords): WithdrawalRecords =>
+  new Map(
+    [...records].map(([name, record]) => [name, { atMs: Date.parse(formatTime(record)), isLifted: false }]),
+  );
+
+/** Whether a record replaces the known one. At equal times the withdrawal wins. */
+export const supersedes = (record: WithdrawalRecord, known: WithdrawalRecord | undefined): boolean =>
+  known === undefined ||
+  record.atMs > known.atMs ||
+  (record.atMs === known.atMs && known.isLifted && !record.isLifted);
+
+/** Returns the latest record of each name. */
+export function mergeRecords(...lists: Iterable<readonly [string, WithdrawalRecord]>[]): WithdrawalRecords {
+  const merged = new Map<string, WithdrawalRecord>();
+  for (const list of lists)
+    for (const [name, record] of list) if (supersedes(record, merged.get(name))) merged.set(name, record);
+  return merged;
+}
+
+/** Returns the records that would change `known`. */
+export const newsIn = (records: WithdrawalRecords, known: WithdrawalRecords): WithdrawalRecords =>
+  new Map([...records].filter(([name, record]) => supersedes(record, known.get(name))));
+
+export const inForce = (records: WithdrawalRecords): Withdrawals =>
+  new Map(
+    [...records].flatMap(([name, { atMs, isLifted }]) =>
+      isLifted || atMs <= 0 ? [] : [[name, atMs] as const],
+    ),
+  );
 
 /**
  * The format has no comments, because a name may begin with any character.
- * @throws Error if a line is invalid, because skipping it would give its holder access again
+ * @throws Error if a line is invalid, because skipping it would leave its holder with access
  */
-export function parseWithdrawals(text: string): Withdrawals {
-  const list = new Map<string, number>();
-  for (const [at, line] of text.split(/\r\n|\r|\n/).entries()) {
-    const [name = '', time = '', ...more] = line.trim().split(/\s+/);
-    if (name === '') continue;
-    const fromMs = TIME.test(time) ? Date.parse(time) : Number.NaN;
-    if (!CALLER_SHAPE.test(name) || Number.isNaN(fromMs) || more.length > 0)
-      throw new Error(`line ${at + 1} is not a name and a time, such as "admin-2 2027-01-02T09:00:01Z"`);
-    list.set(name, Math.max(fromMs, list.get(name) ?? fromMs));
-  }
-  if (list.size > WITHDRAWALS_MAX)
-    throw new Error(
-      `lists more than ${WITHDRAWALS_MAX} names: remove those whose old credentials have expired`,
-    );
-  return list;
-}
+export const parseWithdrawals = (text: string): WithdrawalRecords =>
+  mergeRecords(
+    text.split(/\r\n|\r|\n/).flatMap((line, at) => {
+      if (line.trim() === '') return [];
+      const parsed = parseRecord(line);
+      if (parsed === undefined)
+        throw new Error(`line ${at + 1} is not a name and a time, such as "admin-2 2027-01-02T09:00:01Z"`);
+      return [parsed];
+    }),
+  );
 
-export const formatWithdrawals = (list: Withdrawals): string =>
-  [...list]
+export const formatWithdrawals = (records: WithdrawalRecords): string =>
+  [...records]
     .sort(([a], [b]) => compareText(a, b))
-    .map(([name, fromMs]) => `${name} ${new Date(fromMs).toISOString().replace('.000', '')}\n`)
+    .map(([name, record]) => `${formatRecord(name, record)}\n`)
     .join('');
 
 /** @param issuedMs a certificate's start of validity, or a token's time of issue */
@@ -67,11 +123,3 @@ export function refuseWithdrawn(
     { metadata: { withdrawn: at } },
   );
 }
-
-/** Returns the names whose withdrawn credentials work again if one list replaces another. */
-export const liftedNames = (before: Withdrawals, after: Withdrawals): string[] =>
-  [...before].filter(([name, fromMs]) => (after.get(name) ?? 0) < fromMs).map(([name]) => name);
-
-/** A line with this time refuses nothing. Unlike an empty file, it cannot result from an interrupted copy. */
-export const HOW_TO_LIFT =
-  'to lift the last withdrawal, keep its line and set its time to 1970-01-01T00:00:00Z';

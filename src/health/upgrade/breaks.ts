@@ -94,6 +94,36 @@ export const BREAKS = {
     gain: 'A cluster could go live with nothing to restore. Existing deployments and the Helm chart are not affected.',
     step: 'In the file of a new deployment, add `deploy.backup` or `deploy.snapshots`, or set `deploy.noBackup: true`.',
   },
+  'token-milliseconds': {
+    title: 'A token whose `exp` is in milliseconds is refused.',
+    gain: 'Such a token never expired.',
+    step: 'Before the upgrade, search the logs of nodes, services and gateways for `accepted a token that never expires`, and make the issuer of those tokens count seconds.',
+  },
+  'tls-record': {
+    title: 'A node refuses to start without TLS on a data directory that was used with TLS.',
+    gain: 'A start with the wrong cluster file made every caller an operator.',
+    step: 'Start such a cluster with its secure cluster file, or with `railkv start --secure`. To give up TLS, stop all nodes and delete the file `uses-tls` in the directory of each.',
+  },
+  'unknown-settings': {
+    title: '`operations.setSettings` refuses an unknown name at any depth.',
+    gain: 'A misspelt setting was ignored, and a misspelt `names` emptied the list of trusted agencies.',
+    step: 'Before you upgrade the SDK, correct each name that causes the warning `ignores the unknown setting`, and check the nested names.',
+  },
+  'withdrawals-stay': {
+    title: 'Only `railkv cert withdraw NAME --lift` lifts a withdrawal.',
+    gain: 'A restart with an old, empty or missing withdrawn.txt gave withdrawn holders their access back.',
+    step: 'Lift with that command, and not by deleting or changing a line. Before the upgrade, give every node the current file, because the cluster keeps each withdrawal that any node has.',
+  },
+  'withdraw-directory': {
+    title: '`railkv cert withdraw` without `--dir` refuses a folder that has the CAs of several clusters.',
+    gain: 'It withdrew the holder from the local trial cluster, and the deployment kept it.',
+    step: 'Pass `--dir` in such a folder, and check that the withdrawn.txt of your deployment lists every holder that you have withdrawn.',
+  },
+  'withdrawn-webhooks': {
+    title: 'A withdrawal disables the webhooks that its holder has set.',
+    gain: 'A withdrawn seller went on receiving the orders of its customers.',
+    step: 'If a withdrawn holder has got new credentials, let it set its webhooks again after the upgrade. Release 0.9 has not recorded which seller set a webhook, so replace the older webhooks of a withdrawn `seller` yourself.',
+  },
 } as const satisfies Record<string, Break>;
 
 export type BreakId = keyof typeof BREAKS;

@@ -9,8 +9,10 @@ import { join, resolve } from 'node:path';
 import { silentLogger } from '../../env/env.js';
 import { inParallel } from '../../env/in-parallel.js';
 import { EXIT } from '../../proto/exit-codes.js';
+import { seedWithdrawals } from '../../server/main/node-withdrawals.js';
 import { realEnv } from '../../server/main/real-env.js';
 import { nodeConfig } from '../../server/main/run-node.js';
+import { recordTls } from '../../server/main/tls-record.js';
 import { groupsOn, planRestore, type RestorePlan, restoreReplica } from '../../server/recovery/restore.js';
 import { audit } from '../../store/audit.js';
 import { LevelDisk } from '../../store/level/level-disk.js';
@@ -115,6 +117,8 @@ export async function restoreSnapshot(
         progress.update(++done, `group ${meta.group} on ${id}`);
       });
       await store.close();
+      seedWithdrawals(directoryOf(id), snapshot.withdrawalKeys);
+      if (config.security !== undefined) recordTls(directoryOf(id));
     }
   } finally {
     progress.stop();

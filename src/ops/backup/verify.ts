@@ -2,6 +2,7 @@
 
 import { isPlainSpace } from '../../proto/keys.js';
 import { ALL_PAGES } from '../../railway/services/orders/list-page.js';
+import { WITHDRAWAL_KEYS } from '../../rules/cluster/withdrawal-keys.js';
 import { groupsOfRows, type RestoredPoint, takePlacementRows } from '../../server/recovery/restore.js';
 import type { PlacedGroup } from '../../shard/descriptor.js';
 import type { GroupMeta } from '../../store/state/group-meta.js';
@@ -21,6 +22,8 @@ export interface VerifiedSnapshot {
   readonly placementRows: ReadonlyMap<string, Uint8Array>;
   /** Whether a buyer has an order list, which every order enters before its payment begins. */
   readonly hasOrderLists: boolean;
+  /** The plain keys that replicate the list of withdrawn holders. */
+  readonly withdrawalKeys: readonly string[];
 }
 
 export const chunksOf = (directory: string, { savedGroups }: VerifiedSnapshot, group: number) => {
@@ -35,13 +38,18 @@ export async function verifyDirectory(job: BackupJob, directory: string): Promis
   const placementRows = new Map<string, Uint8Array>();
   const metas: GroupMeta[] = [];
   let hasOrderLists = false;
+  const withdrawalKeys: string[] = [];
   const progress = job.progress('verifying groups', manifest.groups.length);
   try {
     for (const [done, saved] of manifest.groups.entries()) {
       progress.update(done, saved.file);
       const seen = (chunk: Chunk): void => {
         if (saved.group === 0) takePlacementRows(placementRows, chunk);
-        else if (isPlainSpace(Buffer.from(saved.rangeStart, 'hex'))) hasOrderLists ||= hasOrderList(chunk);
+        else if (isPlainSpace(Buffer.from(saved.rangeStart, 'hex')))
+          for (const key of plainKeysIn(chunk)) {
+            hasOrderLists ||= key.startsWith(ALL_PAGES.from);
+            if (key.startsWith(WITHDRAWAL_KEYS)) withdrawalKeys.push(key.replace(/\0\0$/, ''));
+          }
       };
       metas.push(await verifyGroup(directory, saved, seen));
       if (saved.group === 0) checkLevel(placementRows);
@@ -52,16 +60,22 @@ export async function verifyDirectory(job: BackupJob, directory: string): Promis
   }
   const savedGroups = new Map(manifest.groups.map((saved) => [saved.group, saved]));
   checkRanges(savedGroups, groupsOfRows(placementRows));
-  return { manifest, savedGroups, metas, placementRows, hasOrderLists };
+  return {
+    manifest,
+    savedGroups,
+    metas,
+    placementRows,
+    hasOrderLists,
+    withdrawalKeys,
+  };
 }
 
-const hasOrderList = ({ rows }: Chunk): boolean =>
-  (rows ?? []).some(
-    ({ key, value }) =>
-      key?.[0] === TABLE_ROWS &&
-      value &&
-      decodeRowKey(key)?.bucket === KEY_TREE_BUCKET &&
-      KeyNode.decode('', value).keys.some((each) => each.startsWith(ALL_PAGES.from)),
+/** Returns the keys of the key tree's nodes, each with its two terminating zeros. They include request records and the bounds of branches. */
+const plainKeysIn = ({ rows }: Chunk): string[] =>
+  (rows ?? []).flatMap(({ key, value }) =>
+    key?.[0] === TABLE_ROWS && value && decodeRowKey(key)?.bucket === KEY_TREE_BUCKET
+      ? KeyNode.decode('', value).keys
+      : [],
   );
 
 export const restoredPoint = (

@@ -11,6 +11,7 @@ import { silentLogger } from '../../env/env.js';
 import { PRIVATE_FOLDER } from '../../env/private-files.js';
 import { realEnv } from '../../server/main/real-env.js';
 import { nodeConfig } from '../../server/main/run-node.js';
+import { recordTls } from '../../server/main/tls-record.js';
 import { RailNode } from '../../server/node.js';
 import { LevelDisk } from '../../store/level/level-disk.js';
 import { CommandFailed } from '../../text/command-failed.js';
@@ -44,6 +45,7 @@ export async function createNodes(
       env: { ...realEnv(config.logLevel, id), log: silentLogger },
       disk: new LevelDisk(directory),
     });
+    if (config.security !== undefined) recordTls(directory);
   }
   beforeLast();
   await unmarkInitialising(places.data, nodes);

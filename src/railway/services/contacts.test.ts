@@ -35,14 +35,55 @@ function keys() {
     },
   };
   const clock = new VirtualClock();
+  const withdrawn = new Map<string, number>();
   return {
+    withdrawn,
     values,
     clock,
-    contacts: new Contacts(kv, { clock, random: seededRandom(1) }, new WebhookAddresses(), async () => 'zh'),
+    contacts: new Contacts(
+      kv,
+      { clock, random: seededRandom(1), withdrawals: () => withdrawn },
+      new WebhookAddresses(),
+      async () => 'zh',
+    ),
   };
 }
 
 const HOOK = 'https://agency.example/tickets';
+
+describe('a webhook', () => {
+  it('is disabled while its setter is withdrawn, until it is set again', async () => {
+    const { contacts, withdrawn } = keys();
+    await contacts.set('1001', { webhook: HOOK }, 'south');
+    await contacts.set('1002', { webhook: HOOK }, 'north');
+    await contacts.set('1001', { language: 'en' }, 'north');
+    // The withdrawal is older than the call, because it has taken time to arrive.
+    withdrawn.set('south', 1);
+    expect(await contacts.get('1001')).toMatchObject({ goneMs: 1 });
+    expect([await contacts.isReachable('1001'), await contacts.isReachable('1002')]).toEqual([false, true]);
+    expect(await contacts.set('1001', { language: 'zh' }, 'north')).toMatchObject({ goneMs: 1 });
+    withdrawn.clear();
+    expect(await contacts.isReachable('1001')).toBe(true);
+    withdrawn.set('south', 2);
+    await contacts.set('1001', { webhook: HOOK }, 'south');
+    expect(await contacts.isReachable('1001')).toBe(true);
+    withdrawn.set('south', 3);
+    expect(await contacts.isReachable('1001')).toBe(false);
+  });
+
+  it('of release 0.9 is disabled by the withdrawal of its buyer or of its agency', async () => {
+    const { contacts, withdrawn, values } = keys();
+    const buyers = ['railkv:south:1001', 'alice', 'railkv:north:1001'];
+    const stored = { webhook: HOOK, secret: `whsec_${Buffer.alloc(32).toString('base64')}` };
+    for (const buyer of buyers) values.set(`railkv/contact/${buyer}`, JSON.stringify(stored));
+    withdrawn.set('south', 1).set('alice', 1);
+    expect(await Promise.all(buyers.map((buyer) => contacts.isReachable(buyer)))).toEqual([
+      false,
+      false,
+      true,
+    ]);
+  });
+});
 
 describe('contacts', () => {
   it('have a new secret shown once, and keep it while the webhook stays', async () => {
@@ -53,7 +94,7 @@ describe('contacts', () => {
       webhook: HOOK,
       language: 'zh',
     });
-    expect(await contacts.get('alice')).toEqual({ webhook: HOOK, language: 'zh', secret: made.secret });
+    expect(await contacts.get('alice')).toMatchObject({ webhook: HOOK, language: 'zh', secret: made.secret });
     const moved = await contacts.set('alice', { webhook: `${HOOK}/2` });
     expect(moved.secret).not.toBe(made.secret);
   });
@@ -88,7 +129,7 @@ describe('contacts', () => {
     const { contacts } = keys();
     const updates = [{ email: 'alice@a.example' }, { webhook: HOOK }, { language: 'en' }];
     const [, made] = await Promise.all(updates.map((update) => contacts.set('alice', update)));
-    expect(await contacts.get('alice')).toEqual(Object.assign({ secret: made?.secret }, ...updates));
+    expect(await contacts.get('alice')).toMatchObject(Object.assign({ secret: made?.secret }, ...updates));
     await Promise.all([contacts.set('alice', { language: 'zh' }), contacts.webhookGone('alice', HOOK, 5)]);
     expect(await contacts.get('alice')).toMatchObject({ language: 'zh', goneMs: 5 });
   });

@@ -7,11 +7,13 @@
 import { z } from 'zod';
 import type { KvApi } from '../../client/api.js';
 import { updateJson } from '../../client/kv/stored-records.js';
+import { NO_WITHDRAWALS, type Withdrawals } from '../../edge/identity/withdrawals.js';
 import type { Clock, Random } from '../../env/env.js';
 import { parseJson } from '../../env/json.js';
 import { RailkvError } from '../../proto/errors.js';
 import { serviceKey } from '../../rules/cluster/service-records.js';
 import { DAY_MS } from '../../rules/dates.js';
+import { agencyOfBuyer } from '../../rules/orders/agency-buyers.js';
 import type { WebhookAddresses } from './webhook-addresses.js';
 
 export const LANGUAGES = ['zh', 'en'] as const;
@@ -62,8 +64,13 @@ const contactSchema = z.object({
   /** The secret that `secret` replaced, and the time until which requests are signed with it too. */
   oldSecret: z.object({ secret, untilMs: z.number() }).optional(),
   language: language.default(DEFAULT_LANGUAGE),
-  /** The time at which the webhook responded with 410 Gone. It stays disabled until the buyer sets it again. */
+  /** The time at which the webhook responded with 410 Gone, or its setter was withdrawn. It stays disabled until it is set again. */
   goneMs: z.number().optional(),
+  /**
+   * The caller that set the webhook, and the time of its withdrawal that was in force then, or 0. Any later withdrawal disables the
+   * webhook. The time of the call would not do, because a leaked credential works until its withdrawal has been distributed.
+   */
+  setBy: z.object({ caller: z.string(), withdrawnMs: z.number() }).optional(),
 });
 
 export type Contact = Readonly<z.output<typeof contactSchema>>;
@@ -91,13 +98,18 @@ export interface ContactUpdate {
   readonly language?: string;
 }
 
-type WebhookSettings = Pick<Contact, 'webhook' | 'secret' | 'oldSecret' | 'goneMs'>;
+type WebhookSettings = Pick<Contact, 'webhook' | 'secret' | 'oldSecret' | 'goneMs' | 'setBy'>;
 
 export class Contacts {
   /** @param railwayLanguage Returns the language of a new contact that names none. */
   constructor(
     private readonly kv: Pick<KvApi, 'get' | 'delete' | 'compareAndSet'>,
-    private readonly env: { readonly clock: Pick<Clock, 'wallMs'>; readonly random: Random },
+    private readonly env: {
+      readonly clock: Pick<Clock, 'wallMs'>;
+      readonly random: Random;
+      /** Absent without TLS. */
+      readonly withdrawals?: (() => Withdrawals) | undefined;
+    },
     private readonly webhooks: WebhookAddresses,
     private readonly railwayLanguage: () => Promise<Language> = async () => DEFAULT_LANGUAGE,
   ) {}
@@ -109,7 +121,7 @@ export class Contacts {
    */
   async get(buyer: string): Promise<Contact | undefined> {
     const kept = await this.kv.get(contactKey(buyer), { read: 'linearizable' });
-    const contact = kept && read(kept.value);
+    const contact = kept && this.#current(buyer, read(kept.value));
     if (kept === undefined || contact !== undefined) return contact;
     throw new UnreadableContact(buyer);
   }
@@ -117,17 +129,38 @@ export class Contacts {
   /** Whether the buyer has an e-mail address or a webhook that is not disabled. */
   async isReachable(buyer: string): Promise<boolean> {
     const kept = await this.kv.get(contactKey(buyer), { read: 'linearizable' });
-    const { email, webhook, goneMs } = (kept && read(kept.value)) ?? {};
+    const { email, webhook, goneMs } = (kept && this.#current(buyer, read(kept.value))) ?? {};
     return email !== undefined || (webhook !== undefined && goneMs === undefined);
+  }
+
+  /** Disables the webhook if its setter has been withdrawn. That is not stored, so lifting the withdrawal enables it again. */
+  #current(buyer: string, contact: Contact | undefined): Contact | undefined {
+    if (contact?.webhook === undefined || contact.goneMs !== undefined) return contact;
+    // Release 0.9 records no setter, but the id of an agency's customer names the agency.
+    const { caller, withdrawnMs } = contact.setBy ?? {
+      caller: agencyOfBuyer(buyer) ?? buyer,
+      withdrawnMs: 0,
+    };
+    const goneMs = this.#withdrawnMs(caller);
+    return goneMs > withdrawnMs ? { ...contact, goneMs } : contact;
+  }
+
+  #withdrawnMs(caller: string): number {
+    return (this.env.withdrawals?.() ?? NO_WITHDRAWALS).get(caller) ?? 0;
   }
 
   /**
    * Changes the buyer's contact atomically. An update that removes both addresses and names no language deletes the contact.
+   * @param caller The holder of the credential that asks for the change.
    * @returns The new contact. It includes the secret only if this call created or changed it, because a secret is shown only
    *   once.
    * @throws RailkvError INVALID_REQUEST or SERVER_BUSY
    */
-  async set(buyer: string, update: ContactUpdate): Promise<Omit<Contact, 'oldSecret'>> {
+  async set(
+    buyer: string,
+    update: ContactUpdate,
+    caller = buyer,
+  ): Promise<Omit<Contact, 'oldSecret' | 'setBy'>> {
     const parsed = updateSchema.safeParse(
       Object.fromEntries(Object.entries(update).filter(([, value]) => value !== undefined && value !== '')),
     );
@@ -143,15 +176,15 @@ export class Contacts {
       const address = update.email ?? known?.email;
       return {
         ...(address && { email: address }),
-        ...this.#webhookAfter(known, update),
+        ...this.#webhookAfter(known, update, caller),
         language: named.language ?? known?.language ?? fallback,
       };
     });
-    const { secret: signing, oldSecret: _, ...shown } = after;
+    const { secret: signing, oldSecret: _, setBy: __, ...shown } = this.#current(buyer, after) ?? after;
     return signing === undefined || signing === before?.secret ? shown : { ...shown, secret: signing };
   }
 
-  #webhookAfter(known: Contact | undefined, update: ContactUpdate): WebhookSettings {
+  #webhookAfter(known: Contact | undefined, update: ContactUpdate, caller: string): WebhookSettings {
     const webhook = update.webhook ?? known?.webhook;
     if (!webhook) return {};
     const nowMs = this.env.clock.wallMs();
@@ -161,8 +194,11 @@ export class Contacts {
       known?.secret === undefined || known.secret === signing
         ? known?.oldSecret
         : { secret: known.secret, untilMs: nowMs + OLD_SECRET_MS };
+    const setBy =
+      update.webhook === undefined ? known?.setBy : { caller, withdrawnMs: this.#withdrawnMs(caller) };
     return {
       webhook,
+      ...(setBy && { setBy }),
       secret: signing,
       ...(oldSecret !== undefined && oldSecret.untilMs > nowMs && { oldSecret }),
       ...(update.webhook === undefined && known?.goneMs !== undefined && { goneMs: known.goneMs }),

@@ -22,6 +22,7 @@ export const SERVICE_RECORDS = {
   'differences/': 'kept',
   'pending-erasures/': 'kept',
   'rooms/': 'kept',
+  'withdrawals/': 'kept',
   'passenger-key': 'none',
   'payment-errors/': 'none',
   'reconciliation/': 'none',

@@ -13,7 +13,7 @@ import { encodeConfiguration, encodeMembers } from '../../store/state/group-meta
 import { laggingVoters } from '../host/membership/leader-view.js';
 import type { NodeCore, NodeRef } from '../host/node/node-core.js';
 import { outboxStats } from '../host/node/node-stats.js';
-import type { ProcessStats } from '../host/node-config.js';
+import type { ProcessStats, WithdrawalText } from '../host/node-config.js';
 import { lostNodesOf, recoveriesOf, recoveryEpochOf } from '../host/peers/lost-nodes.js';
 import { listensAt } from '../host/peers/peer-addresses.js';
 import { waitForApplied } from '../host/peers/wait-for-applied.js';
@@ -65,6 +65,7 @@ export class NodeAdminService implements AdminService {
     private readonly node: NodeRef<keyof AdminCore>,
     private readonly processStats: () => ProcessStats,
     private readonly traffic: Traffic,
+    private readonly withdrawals?: WithdrawalText,
   ) {}
 
   async nodeStatus(
@@ -127,6 +128,8 @@ export class NodeAdminService implements AdminService {
       withdrawn: processStats.withdrawn ?? null,
       gateways: this.#gateways.list(core.env.clock.monotonicMs()),
       memoryWarning: processStats.memoryWarning ?? '',
+      auditCut: processStats.auditCut ?? null,
+      clusterFile: processStats.clusterFile ?? '',
       owed: owedStatus(core),
       disconnectedServices: core.outbox.consumers.disconnected(core.env.clock.wallMs()),
       backup: core.logReaders.status() ?? null,
@@ -222,6 +225,14 @@ export class NodeAdminService implements AdminService {
   ): Promise<pb.ReportGatewayResponse.$Properties> {
     this.#gateways.add(caller.id, report, this.node.core.env.clock.monotonicMs());
     return {};
+  }
+
+  async getWithdrawals(
+    _: Caller,
+    request: pb.GetWithdrawalsRequest.$Properties,
+  ): Promise<pb.GetWithdrawalsResponse.$Properties> {
+    const { digest = '', text = '' } = this.withdrawals ?? {};
+    return { digest, text: request.knownDigests?.includes(digest) ? '' : text };
   }
 
   compact(): AsyncIterable<pb.CompactProgress.$Properties> {

@@ -1,4 +1,5 @@
 import {
+  chmodSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -7,6 +8,7 @@ import {
   renameSync,
   rmSync,
   statSync,
+  utimesSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,11 +18,19 @@ import { until } from '../../../test/until.js';
 import { testEnv } from '../../edge/grpc/testing.js';
 import type { AuditLine } from '../../edge/identity/audit.js';
 import { rateLimitRefusals } from '../../edge/identity/audit-rate-limit.js';
-import { AuditLog } from './audit-log.js';
+import { DAY_MS } from '../../rules/dates.js';
+import { DEFAULT_LIMITS } from '../config/limits.js';
+import { type AuditLimits, AuditLog } from './audit-log.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'railkv-audit-'));
 beforeEach(() => mkdirSync(directory, { recursive: true }));
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
+
+const rotatingAt = (fileBytes: number, more: Partial<AuditLimits> = {}): AuditLimits => ({
+  ...DEFAULT_LIMITS,
+  fileBytes,
+  ...more,
+});
 
 const LINE: AuditLine = {
   caller: 'olga',
@@ -59,20 +69,80 @@ describe('the audit log', () => {
     expect(statSync(path).mode & 0o777).toBe(0o600);
   });
 
-  it('rotates full files and deletes the oldest', async () => {
-    const log = new AuditLog(testEnv, directory, 'n1', 100);
-    for (let i = 0; i < 20; i += 1) {
-      log.record({ ...LINE, on: String(i) });
+  /** Writes one file for each record. */
+  async function fill(log: AuditLog, from: number, to: number): Promise<void> {
+    for (let i = from; i < to; i += 1) {
+      log.record({ ...LINE, on: String(i).padStart(2, '0') });
       await log.close();
     }
-    const names = readdirSync(join(directory, 'audit'));
-    expect(names).toHaveLength(16);
-    expect(readFileSync(join(directory, 'audit', 'audit.log.1'), 'utf8')).toContain('"on":"19"');
-    expect(readFileSync(join(directory, 'audit', 'audit.log.16'), 'utf8')).toContain('"on":"4"');
+  }
+  const files = (): string[] =>
+    readdirSync(join(directory, 'audit')).map((name) => join(directory, 'audit', name));
+  const kept = (): number[] =>
+    files()
+      .flatMap((path) => readFileSync(path, 'utf8').match(/(?<="on":")\d+/g) ?? [])
+      .map(Number)
+      .sort((a, b) => a - b);
+  const range = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, i) => from + i);
+  async function restarted(limits: AuditLimits, afterMs = 0): Promise<AuditLog> {
+    const clock = { ...testEnv.clock, wallMs: () => Date.now() + afterMs };
+    const log = new AuditLog({ ...testEnv, clock }, directory, 'n1', limits);
+    log.startExpiry();
+    await log.close();
+    return log;
+  }
+
+  it('keeps every record for 90 days, and the newest 16 rotated files at any age', async () => {
+    await fill(await restarted(rotatingAt(100)), 0, 25);
+    expect(readFileSync(join(directory, 'audit', 'audit.log.1'), 'utf8')).toContain('"on":"24"');
+    await restarted(rotatingAt(100), 89 * DAY_MS);
+    expect(kept()).toEqual(range(0, 25));
+    const log = await restarted(rotatingAt(100), 91 * DAY_MS);
+    expect([kept(), log.cut()]).toEqual([range(9, 25), undefined]);
+  });
+
+  it('deletes none of the files of release 0.9 at a start, however old and large they are', async () => {
+    mkdirSync(join(directory, 'audit'));
+    for (const number of range(1, 17)) {
+      const path = join(directory, 'audit', `orders.log.${number}`);
+      writeFileSync(path, `{"on":"${number}"}\n`);
+      utimesSync(path, 1, 1);
+    }
+    await restarted(rotatingAt(100, { auditSize: 1 }));
+    expect(kept()).toEqual(range(1, 17));
+  });
+
+  it('stays within its size, and reports the lost days until it has room again', async () => {
+    const limits = rotatingAt(140, { auditSize: 3_500 });
+    const log = await restarted(limits);
+    await fill(log, 0, 18);
+    expect(log.cut()).toBeUndefined();
+    await fill(log, 18, 40);
+    expect(files().reduce((sum, path) => sum + statSync(path).size, 0)).toBeLessThanOrEqual(3_500);
+    expect(kept()).toEqual(range(40 - kept().length, 40));
+    expect(kept().length).toBeGreaterThan(18);
+    expect(log.cut()).toEqual({ untilMs: expect.closeTo(Date.now(), -6), limitBytes: 3_500 });
+    expect((await restarted(limits)).cut()).toEqual(log.cut());
+    expect((await restarted({ ...limits, auditSize: 7_000 })).cut()).toBeUndefined();
+    for (const path of files()
+      .filter((each) => each.endsWith('Z'))
+      .slice(1, 4))
+      rmSync(path);
+    expect((await restarted(limits)).cut()).toBeUndefined();
+  });
+
+  it('is readable only by its owner, whichever program has created its folder and its file', async () => {
+    const [folder, path] = [join(directory, 'audit'), join(directory, 'audit', 'audit.log')];
+    mkdirSync(folder);
+    writeFileSync(path, '');
+    for (const each of [folder, path]) chmodSync(each, 0o777);
+    await fill(await restarted(rotatingAt(100)), 0, 18);
+    expect(statSync(folder).mode & 0o777).toBe(0o700);
+    expect(new Set(files().map((each) => statSync(each).mode & 0o777))).toEqual(new Set([0o600]));
   });
 
   it('keeps administrative records however many orders follow', async () => {
-    const log = new AuditLog(testEnv, directory, 'n1', 400);
+    const log = new AuditLog(testEnv, directory, 'n1', rotatingAt(400));
     log.record(LINE);
     log.record({ ...LINE, act: 'publish', buyer: 'alice', result: 'INVALID_REQUEST' });
     for (let i = 0; i < 20; i += 1) {
@@ -86,7 +156,6 @@ describe('the audit log', () => {
       '"act":"publish"',
     ]);
     expect(read('orders.log.1')).toContain('"on":"order 19"');
-    expect(readdirSync(join(directory, 'audit'))).toHaveLength(17);
   });
 
   it('writes the records of orders without being closed', async () => {

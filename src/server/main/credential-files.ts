@@ -6,7 +6,7 @@ import { isWildcardHost, parseAddress } from '../../edge/address.js';
 import { tokenKeysOf } from '../../edge/grpc/secure-identity.js';
 import { CredentialWatch, type ProcessCredentials } from '../../edge/identity/credential-watch.js';
 import type { TlsSource } from '../../edge/identity/tls-source.js';
-import { liftedNames, type Withdrawals } from '../../edge/identity/withdrawals.js';
+import type { Withdrawals } from '../../edge/identity/withdrawals.js';
 import type { CertificateNeeds } from '../../env/certificate-faults.js';
 import { describe } from '../../env/describe.js';
 import type { Env } from '../../env/env.js';
@@ -24,7 +24,8 @@ import { readKeyFile } from '../../text/text-file.js';
 import type { ConfiguredTls, StoreConfig } from '../config/store-config.js';
 import { warnOfReadableSecrets } from './readable-secrets.js';
 import { NodeStartError } from './start-error.js';
-import { isEmptied, readWithdrawals, summarise, withdrawalsBeside } from './withdrawal-file.js';
+import { readWithdrawals, summarise, withdrawalsBeside } from './withdrawal-file.js';
+import { WithdrawalList } from './withdrawal-list.js';
 
 /** The paths of a server's credential files. */
 export interface CredentialPaths {
@@ -76,7 +77,10 @@ export class CredentialFiles extends CredentialWatch {
   readonly #peerFiles: TlsFiles | undefined;
   readonly #clientFiles: TlsFiles;
   readonly #tokenFile: FileSet<readonly KeyObject[]> | undefined;
-  readonly #withdrawalFile: FileSet<{ readonly list: Withdrawals; readonly summary: WithdrawalSummary }>;
+  readonly #withdrawalFile: string;
+  #summary: WithdrawalSummary | undefined;
+  /** It has every record that the file has had, and those that the process has learnt from the cluster. */
+  readonly withdrawn: WithdrawalList;
 
   /** @throws NodeStartError CREDENTIALS if a file is missing or invalid. */
   constructor(env: Env, paths: CredentialPaths) {
@@ -96,6 +100,13 @@ export class CredentialFiles extends CredentialWatch {
       return files;
     };
     const host = address === undefined ? undefined : parseAddress(address)?.host;
+    const withdrawalFile = withdrawalsBeside(client.ca);
+    this.#withdrawalFile = withdrawalFile;
+    this.withdrawn = new WithdrawalList(env.log);
+    const forgetSummary = (): void => {
+      this.#summary = undefined;
+    };
+    this.withdrawn.listeners.push(forgetSummary);
     try {
       this.#peerFiles =
         peer &&
@@ -121,17 +132,8 @@ export class CredentialFiles extends CredentialWatch {
         tokens === undefined
           ? undefined
           : this.watch('tokens', new FileSet([tokens], () => readTokenKeys(tokens)));
-      const withdrawn = withdrawalsBeside(client.ca);
-      this.#withdrawalFile = new FileSet([withdrawn], (current) => {
-        const list = readWithdrawals(withdrawn, current?.list);
-        // A process starts with an empty file, because up to 0.8 that was the way to lift the last withdrawal.
-        if (isEmptied(withdrawn, list))
-          env.log.warn({ file: withdrawn }, 'the list of withdrawn holders is empty');
-        const holders = liftedNames(current?.list ?? list, list);
-        if (holders.length > 0) env.log.warn({ holders }, 'withdrawals were lifted');
-        return { list, summary: summarise(list, withdrawn) };
-      });
-      this.watch('withdrawn', this.#withdrawalFile);
+      const readFile = (): void => this.withdrawn.add(readWithdrawals(withdrawalFile));
+      this.watch('withdrawn', new FileSet([withdrawalFile], readFile)).listeners.push(forgetSummary);
     } catch (error) {
       throw new NodeStartError(
         'CREDENTIALS',
@@ -160,15 +162,16 @@ export class CredentialFiles extends CredentialWatch {
   }
 
   withdrawals(): Withdrawals {
-    return this.#withdrawalFile.value.list;
+    return this.withdrawn.inForce;
   }
 
   withdrawalSummary(): WithdrawalSummary {
-    return this.#withdrawalFile.value.summary;
+    this.#summary ??= summarise(this.withdrawn.records, this.#withdrawalFile);
+    return this.#summary;
   }
 
   onWithdrawals(listener: () => void): void {
-    this.#withdrawalFile.listeners.push(listener);
+    this.withdrawn.listeners.push(listener);
   }
 
   override report(): ProcessCredentials {

@@ -2,16 +2,34 @@
  * One file of the audit log: an append-only file of lines that is synced after each batch and rotated by size. A failed write
  * ends the process, like any failed write of a node. pino's destination is not used, because it would sync on the event loop, one
  * line at a time.
+ *
+ * The newest rotated files are `NAME.1` to `NAME.16`, and are always kept. An older one is named after the time of its last line,
+ * and is kept within the limits of age and size. If the size limit deletes it early, an empty file of its name records that.
  */
-import { type FileHandle, mkdir, open, rename, stat } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { chmod, type FileHandle, mkdir, open, readdir, rename, rm, stat, truncate } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
 import type { Env, Timer } from '../../env/env.js';
 import { syncDirectory } from '../../store/level/level-disk.js';
 import { lostFrom } from '../../store/level/opened-path.js';
 import { unusable } from '../../store/level/unusable.js';
 
-/** The number of rotated files. `NAME.1` is the newest. */
-const KEPT = 16;
+/** The number of numbered files. `NAME.1` is the newest. */
+const NUMBERED = 16;
+/** The suffix of an older file: a time without colons, which some file systems and copying tools refuse. */
+const DATED = /^(\d{4}-\d\d-\d\dT\d\d)(\d\d)(\d\d\.\d{3}Z)$/;
+
+export interface Retention {
+  readonly ageMs: number;
+  /** The most bytes of the file and its rotated files together. */
+  readonly bytes: number;
+}
+
+interface RotatedFile {
+  readonly path: string;
+  readonly bytes: number;
+  /** The time of its last line. Undefined for a numbered file. */
+  readonly untilMs: number | undefined;
+}
 
 export interface RotatingFileOptions {
   /** The file's directory is created if it is missing, but not the directories above that. */
@@ -20,6 +38,7 @@ export interface RotatingFileOptions {
   readonly bytesMax: number;
   /** How long a line waits for more lines to share its write and sync. */
   readonly gatherMs: number;
+  readonly retention: Retention;
 }
 
 export class RotatingFile {
@@ -30,6 +49,7 @@ export class RotatingFile {
   #written: Promise<void> = Promise.resolve();
   #file: FileHandle | undefined;
   #bytes = 0;
+  #cutUntilMs: number | undefined;
 
   constructor(
     private readonly env: Pick<Env, 'clock' | 'fatal'>,
@@ -46,9 +66,18 @@ export class RotatingFile {
     try {
       await (await open(this.#path, 'r+')).close();
     } catch (error) {
-      if (!(error instanceof Error && 'code' in error && error.code === 'ENOENT'))
-        throw unusable(this.#path, error);
+      if (!hasCode(error, 'ENOENT')) throw unusable(this.#path, error);
     }
+  }
+
+  /** Applies the retention now, and not only at the next rotation. */
+  expire(): Promise<void> {
+    return this.#enqueue(() => this.#expire());
+  }
+
+  /** The time up to which the size limit has deleted lines that are not old enough. Undefined if it has not, or has room again. */
+  get cutUntilMs(): number | undefined {
+    return this.#cutUntilMs;
   }
 
   /** @param line The text without a line break. */
@@ -67,11 +96,16 @@ export class RotatingFile {
   }
 
   #flush(): void {
+    void this.#enqueue(() => this.#write());
+  }
+
+  #enqueue(work: () => Promise<void>): Promise<void> {
     this.#written = this.#written.then(() =>
-      this.#write().catch((error: unknown) =>
+      work().catch((error: unknown) =>
         this.env.fatal(`the audit log ${this.#path} cannot be written`, error),
       ),
     );
+    return this.#written;
   }
 
   async #close(): Promise<void> {
@@ -95,8 +129,10 @@ export class RotatingFile {
     if (this.#file !== undefined && (await lostFrom(this.#path, this.#file)) !== undefined)
       await this.#close();
     if (this.#file === undefined) {
-      await mkdir(dirname(this.#path)).catch(unlessThere); // not recursive, so that a deleted data directory is not recreated
+      // The call is not recursive, so that a deleted data directory is not recreated.
+      await mkdir(dirname(this.#path), 0o700).catch(unless('EEXIST'));
       this.#file = await open(this.#path, 'a+', 0o600);
+      await this.#file.chmod(0o600).catch(unless('EPERM')); // Another program may have created the file.
       this.#bytes = (await this.#file.stat()).size;
       if (await this.#isCut(this.#file)) await this.#file.appendFile('\n');
       // Sync the directories too, because a power failure loses a synced file whose directory entry is not durable.
@@ -114,14 +150,72 @@ export class RotatingFile {
 
   async #rotate(): Promise<void> {
     await this.#close();
-    for (let number = KEPT - 1; number >= 0; number -= 1) {
+    for (let number = NUMBERED; number >= 0; number -= 1) {
       const from = number === 0 ? this.#path : `${this.#path}.${number}`;
-      if ((await stat(from).catch(() => undefined)) !== undefined)
-        await rename(from, `${this.#path}.${number + 1}`);
+      const found = await stat(from).catch(unless('ENOENT'));
+      if (found !== undefined)
+        await rename(
+          from,
+          number === NUMBERED ? await this.#datedPath(found.mtimeMs) : `${this.#path}.${number + 1}`,
+        );
     }
+    await this.#expire();
+  }
+
+  /** Returns an unused name, because the times of files can be equal. */
+  async #datedPath(untilMs: number): Promise<string> {
+    const path = `${this.#path}.${new Date(untilMs).toISOString().replaceAll(':', '')}`;
+    return (await stat(path).catch(unless('ENOENT'))) === undefined
+      ? path
+      : await this.#datedPath(untilMs + 1);
+  }
+
+  async #expire(): Promise<void> {
+    const { retention, bytesMax } = this.options;
+    const oldestMs = this.env.clock.wallMs() - retention.ageMs;
+    const files = await this.#rotatedFiles();
+    // The current file counts as full, because nothing is deleted while it grows.
+    let total = files.reduce((sum, { bytes }) => sum + bytes, bytesMax);
+    let cut: RotatedFile | undefined;
+    for (const file of files) {
+      const { path, bytes, untilMs } = file;
+      if (untilMs !== undefined && untilMs < oldestMs) {
+        await rm(path, { force: true });
+        total -= bytes;
+      } else if (untilMs !== undefined && (bytes === 0 || total > retention.bytes)) {
+        if (bytes > 0) await truncate(path).catch(unless('ENOENT'));
+        if (cut !== undefined) await rm(cut.path, { force: true });
+        cut = file;
+        total -= bytes;
+      }
+    }
+    // A rotated file is slightly larger than `bytesMax`, so the room for one more is less than twice that.
+    this.#cutUntilMs = total + 2 * bytesMax > retention.bytes ? cut?.untilMs : undefined;
+  }
+
+  /** Lists the rotated files, the dated ones oldest first. It also restricts the folder, which another program may have created. */
+  async #rotatedFiles(): Promise<RotatedFile[]> {
+    const [folder, prefix] = [dirname(this.#path), `${basename(this.#path)}.`];
+    await chmod(folder, 0o700).catch(unless('ENOENT', 'EPERM'));
+    const files: RotatedFile[] = [];
+    for (const name of ((await readdir(folder).catch(unless('ENOENT'))) ?? []).sort()) {
+      const suffix = name.startsWith(prefix) ? name.slice(prefix.length) : '';
+      const untilMs = DATED.test(suffix) ? Date.parse(suffix.replace(DATED, '$1:$2:$3')) : undefined;
+      if (untilMs === undefined && !/^\d+$/.test(suffix)) continue;
+      const path = join(folder, name);
+      const found = await stat(path).catch(unless('ENOENT'));
+      if (found !== undefined) files.push({ path, bytes: found.size, untilMs });
+    }
+    return files;
   }
 }
 
-function unlessThere(error: unknown): void {
-  if (!(error instanceof Error && 'code' in error && error.code === 'EEXIST')) throw error;
-}
+const hasCode = (error: unknown, code: string): boolean =>
+  error instanceof Error && 'code' in error && error.code === code;
+
+/** Returns a handler that ignores the errors with these codes. */
+const unless =
+  (...codes: string[]) =>
+  (error: unknown): undefined => {
+    if (!codes.some((code) => hasCode(error, code))) throw error;
+  };

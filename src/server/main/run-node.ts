@@ -3,7 +3,7 @@
  * checks and metrics. `railkv serve` runs this. The simulator builds the same RailNode from simulated parts.
  */
 
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { WorkScheduler } from '../../edge/admission/work-scheduler.js';
 import { descriptorLimit, loweredWarning } from '../../edge/grpc/descriptors.js';
 import { HttpServer } from '../../edge/http/http-server.js';
@@ -18,7 +18,7 @@ import { type CacheSize, cacheSizeOf, memoryShareOf } from '../config/cache-size
 import { listenAddress } from '../config/listen-address.js';
 import { type ConfiguredNode, findNode, type StoreConfig } from '../config/store-config.js';
 import type { ClusterMemory } from '../host/cluster-memory.js';
-import type { NodeConfig, ProcessStats } from '../host/node-config.js';
+import type { NodeConfig, ProcessStats, WithdrawalText } from '../host/node-config.js';
 import { NodeMetrics, type ScrapedStats } from '../http/metrics.js';
 import { type Services, THIS_NODE } from '../node-api.js';
 import type { PeerTransport } from '../peer-transport.js';
@@ -35,6 +35,7 @@ import { hostLimits } from './host-limits.js';
 import { type KnownCluster, readKnownCluster, writeKnownCluster } from './known-cluster.js';
 import { LISTENER_PROGRAM, ListenerThread } from './listener-thread.js';
 import { measuredDisk } from './measured-disk.js';
+import { NodeWithdrawals } from './node-withdrawals.js';
 import { OverloadRecord } from './overload.js';
 import { certificateProblem, labelProblem } from './own-entry.js';
 import { processMemory } from './process-memory.js';
@@ -43,6 +44,7 @@ import type { ListenerHost } from './scratch-listener.js';
 import { ScrubNote } from './scrub-note.js';
 import { NodeStartError } from './start-error.js';
 import { threadPoolProblem } from './thread-pool.js';
+import { recordTls, refuseIfTls } from './tls-record.js';
 import { UpkeepFile } from './upkeep-file.js';
 
 export interface RunOptions {
@@ -95,6 +97,7 @@ export type NodeFactory = (parts: {
   readonly transport: PeerTransport;
   readonly processStats: () => ProcessStats;
   readonly memory: ClusterMemory;
+  readonly withdrawals: WithdrawalText | undefined;
   readonly forwarded: { readonly audit: Audit; readonly answered: Answered };
 }) => ServedNode;
 
@@ -117,6 +120,7 @@ const READINESS_MS = 200;
  */
 export async function runNode(options: RunOptions, createNode: NodeFactory): Promise<RunningNode> {
   const own = ownNode(options);
+  if (options.config.security === undefined) refuseIfTls(options.directory, options.config.file, own.id);
   const env = realEnv(options.config.logLevel, own.id);
   const run = new NodeRun(options, own, env, createNode);
   try {
@@ -150,6 +154,7 @@ class NodeRun {
   readonly #clients: ListenerThread;
   readonly #http: HttpServer;
   readonly #cache: CacheSize;
+  readonly #withdrawals: NodeWithdrawals | undefined;
   #readinessTimer: Timer | undefined;
   #phase: 'starting' | 'running' | 'stopping' = 'starting';
   #stopped: Promise<void> | undefined;
@@ -170,7 +175,7 @@ class NodeRun {
     const { limits, security, cluster } = options.config;
     this.#credentials =
       security && new CredentialFiles(env, credentialsOfNode(options.config, security, own.id));
-    this.#auditLog = new AuditLog(env, options.directory, own.id);
+    this.#auditLog = new AuditLog(env, options.directory, own.id, limits);
     const nowMs = env.clock.monotonicMs;
     this.#metrics = new NodeMetrics(
       () => this.#node.orderCounts,
@@ -205,6 +210,7 @@ class NodeRun {
       ),
       transport: this.#transport,
       upkeep: this.#upkeep,
+      withdrawals: credentials?.withdrawn,
       processStats: () => ({
         ...readProcessStats(),
         credentials: credentials?.report(),
@@ -213,6 +219,8 @@ class NodeRun {
         ...(lowered && { loweredConnections: lowered }),
         withdrawn: credentials?.withdrawalSummary(),
         memoryWarning: this.#cache.warning,
+        auditCut: this.#auditLog.cut(),
+        clusterFile: clusterFileOf(options.config),
       }),
       memory: {
         known: (nodes, revision) => {
@@ -225,6 +233,9 @@ class NodeRun {
         },
       },
     });
+    this.#withdrawals =
+      credentials &&
+      new NodeWithdrawals(env, credentials.withdrawn, options.directory, this.#node.services.typed);
     this.#clients = new ListenerThread({
       env,
       program: options.listenerProgram ?? LISTENER_PROGRAM,
@@ -255,7 +266,10 @@ class NodeRun {
     this.#warn(warning);
     this.#nodeStarted = true;
     await this.#node.start();
+    if (this.#credentials) recordTls(this.options.directory, this.options.config.file);
+    this.#auditLog.startExpiry();
     await this.#scrubNote.open(this.env.log);
+    await this.#withdrawals?.start();
     const client = await this.#clients.listen(listenAddress(this.own, 'client'));
     const peer = this.#transport.address ?? this.own.peer;
     this.#credentials?.start();
@@ -329,6 +343,7 @@ class NodeRun {
     this.#phase = 'stopping';
     this.#readinessTimer?.cancel();
     this.#credentials?.stop();
+    this.#withdrawals?.stop();
     await Promise.all([this.#nodeStarted && this.#node.handOver(), this.#clients.drain()]);
     if (this.#nodeStarted) await this.#upkeep.save();
     if (this.#nodeStarted) await this.#node.stop();
@@ -387,6 +402,12 @@ function certificateDays(credentials: CredentialFiles | undefined, nowMs: number
   return Object.fromEntries(
     ends.map(({ use, notAfterMs }) => [`${use}CertificateDays`, Math.floor((notAfterMs - nowMs) / DAY_MS)]),
   );
+}
+
+/** Returns the path that `railkv serve` needs in `--config`, if it needs one. The settings of a joined node are no cluster file. */
+function clusterFileOf({ file }: StoreConfig): string | undefined {
+  const path = resolve(file);
+  return path === resolve('cluster.yaml') || path.endsWith('/node.json') ? undefined : path;
 }
 
 function readProcessStats(): ProcessStats {

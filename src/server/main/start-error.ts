@@ -7,7 +7,7 @@ export class NodeStartError extends Error {
   override readonly name = 'NodeStartError';
 
   constructor(
-    readonly code: 'UNKNOWN_NODE' | 'THREAD_POOL' | 'CREDENTIALS' | 'KNOWN_CLUSTER',
+    readonly code: 'UNKNOWN_NODE' | 'THREAD_POOL' | 'CREDENTIALS' | 'KNOWN_CLUSTER' | 'TLS_REQUIRED',
     message: string,
   ) {
     super(message);

@@ -4,7 +4,7 @@ import { cpSync, existsSync, mkdirSync, rmSync, statSync, writeFileSync } from '
 import { describe, expect, it } from 'vitest';
 import { newBackupKey } from '../../../ops/backup/continuous/encryption.js';
 import { filesIn } from '../../../ops/deploy/folder-files.js';
-import { withdraw, withdrawalsIn } from '../../../ops/deploy/pki/withdraw.js';
+import { recordWithdrawal, withdrawalsIn } from '../../../ops/deploy/pki/withdraw.js';
 import { brandOf, shopUrlOf } from '../../../ops/launch/brand.js';
 import { readClusterFile } from '../../../ops/local-cluster/cluster-file.js';
 import { EXIT } from '../../../proto/exit-codes.js';
@@ -41,22 +41,25 @@ describe('railkv deploy', () => {
     const site = new TrialSite(FILE);
     await site.deploy();
     const before = site.read('site/operator/certs/operator.crt');
-    withdraw(site.path('site/authority'), 'operator', site.nowMs);
+    recordWithdrawal(site.path('site/authority'), 'operator', site.nowMs, false);
     await site.deploy();
     for (const folder of [
       'operator',
       ...['m1', 's2', 'w1', 'w2'].map((machine) => `machines/${machine}/etc`),
     ])
       expect(site.read(`site/${folder}/certs/withdrawn.txt`)).toMatch(/^operator \S+\n$/);
-    const fromMs = withdrawalsIn(site.path('site/authority')).get('operator') ?? 0;
+    const fromMs = withdrawalsIn(site.path('site/authority')).get('operator')?.atMs ?? 0;
     const isRefused = (text: string): boolean => Date.parse(new X509Certificate(text).validFrom) < fromMs;
     expect([before, site.read('site/operator/certs/operator.crt')].map(isRefused)).toEqual([true, false]);
-    rmSync(site.path('site/authority/withdrawn.txt'));
-    await expect(site.deploy()).rejects.toThrow(/lacks withdrawn\.txt/);
-    writeFileSync(site.path('site/authority/withdrawn.txt'), '');
-    expect((await site.deploy()).notes.join()).toContain('the withdrawn credentials of operator work again');
-    expect((await site.deploy()).notes.join()).not.toContain('work again');
-    expect(site.read('site/machines/m1/etc/certs/withdrawn.txt')).toBe('');
+    const path = site.path('site/authority/withdrawn.txt');
+    for (const lose of [() => rmSync(path), () => writeFileSync(path, '')]) {
+      lose();
+      await site.deploy();
+      expect(site.read('site/machines/m1/etc/certs/withdrawn.txt')).toMatch(/^operator 20\S+\n$/);
+    }
+    recordWithdrawal(site.path('site/authority'), 'operator', site.nowMs, true);
+    await site.deploy();
+    expect(site.read('site/machines/m1/etc/certs/withdrawn.txt')).toMatch(/^operator 1969\S+\n$/);
   });
 
   it('refuses a new deployment without a backup unless it says so, and keeps deploying an existing one', async () => {

@@ -8,6 +8,7 @@ import { listenForStop } from '../../../env/stop-signals.js';
 import {
   operatorCertificate,
   operatorSecurity,
+  requireSameSecurity,
   secureCluster,
 } from '../../../ops/launch/node/secure-cluster.js';
 import { packageRoot } from '../../../ops/launch/package-root.js';
@@ -84,6 +85,7 @@ export function addStart(parent: Command, cli: Cli): void {
       const given = clusterFileToStart(values, template, (text) => terminal.out(text));
       const file = values.secure === true ? secureCluster(given, terminal.now(), values.host) : given;
       for (const node of file.config.nodes) requireLocalOnMacos(node);
+      requireSameSecurity(file);
       const security = operatorSecurity(file, values, terminal.env);
       const samples = join(packageRoot(host.main), 'examples');
       if (values.feed !== undefined) terminal.out(`reading ${values.feed}\n`);

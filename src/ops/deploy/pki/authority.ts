@@ -101,7 +101,7 @@ export function makeCaller(
   return issueSigned(authority, join(directory, encodeURIComponent(caller)), validity, {
     commonName: caller,
     unit: role,
-    earliestMs: withdrawalsIn(directory).get(caller),
+    earliestMs: withdrawalsIn(directory).get(caller)?.atMs,
     uri: formatPrincipal({ kind: 'caller', cluster: authority.cluster, role, caller }),
     ...(hosts.length === 0 ? { usages: ['client'] } : { usages: ['client', 'server'], hosts }),
   });
@@ -135,7 +135,7 @@ export function makeToken(
     role,
     prefixes,
     aud: cluster,
-    iat: Math.max(seconds(nowMs), Math.ceil((withdrawalsIn(directory).get(caller) ?? 0) / 1_000)),
+    iat: Math.max(seconds(nowMs), Math.ceil((withdrawalsIn(directory).get(caller)?.atMs ?? 0) / 1_000)),
     exp: seconds(nowMs + lengthMs),
   };
   const part = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url');

@@ -5,7 +5,7 @@
 import { X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isWithdrawn, WITHDRAWALS_FILE } from '../../../edge/identity/withdrawals.js';
+import { inForce, isWithdrawn, WITHDRAWALS_FILE } from '../../../edge/identity/withdrawals.js';
 import { type CallerRole, principalOfNames } from '../../../proto/principal.js';
 import { DAY_MS } from '../../../rules/dates.js';
 import { coversHost, hostsOf } from '../../../server/main/certificate-hosts.js';
@@ -133,7 +133,11 @@ export class AuthorityFolder {
 
   #isWithdrawn(name: string): boolean {
     const { directory } = this.options;
-    return isWithdrawn(withdrawalsIn(directory), name, certificateOf(directory, name)?.startsMs ?? 0);
+    return isWithdrawn(
+      inForce(withdrawalsIn(directory)),
+      name,
+      certificateOf(directory, name)?.startsMs ?? 0,
+    );
   }
 
   /** Signs a token. Ed25519 is deterministic, so the same arguments give the same token. */

@@ -17,7 +17,7 @@ import { holdsAnything } from '../../local-cluster/node-directories.js';
 import type { FolderFile } from '../folder-files.js';
 import { initialDataOf, MANIFEST_FILE } from '../machine-manifest.js';
 import type { Validity } from '../pki/authority.js';
-import { checkWithdrawals } from '../pki/withdraw.js';
+import { keepWithdrawals } from '../pki/withdraw.js';
 import { AuthorityFolder, type CredentialChange } from './authority-folder.js';
 import { deployedProcesses } from './deployed-processes.js';
 import { type Deployment, type Listener, listenersOf, machineOf, machinesOf } from './deployment.js';
@@ -98,7 +98,6 @@ export async function writeDeployment(options: DeployOptions): Promise<DeployRep
   checkRestoredKeys(deployment, options, earlier, authorityPath);
   const ownSecrets = checkOwnSecrets(deployment, earlier, authorityPath);
   checkSecrets(deployment, authorityPath, earlier?.fingerprints, options.acceptedSecrets);
-  const lifted = checkWithdrawals(authorityPath, join(output, 'operator/certs'));
   checkProviders(deployment, options);
   await options.checkContents(deployment);
   if (options.restore !== undefined && earlier !== undefined && !isDryRun)
@@ -106,6 +105,7 @@ export async function writeDeployment(options: DeployOptions): Promise<DeployRep
 
   const authority = new AuthorityFolder({ ...options, directory: authorityPath });
   authority.open(deployment.config.cluster.name, earlier?.secrets ?? (isAdopted ? [] : undefined));
+  keepWithdrawals(authorityPath, join(output, 'operator/certs'), isDryRun);
   const program = options.withProgram ? provideProgram(output, options) : undefined;
   const secrets = sourceFilesOf(deployment)
     .filter((file) => isGenerated(file, authorityPath))
@@ -143,7 +143,7 @@ export async function writeDeployment(options: DeployOptions): Promise<DeployRep
     removedMachines: removeOtherMachines(sources),
     operator,
     listeners: listenersOf(deployment),
-    notes: [...lifted, ...notesOf(contents, sources, options.restore !== undefined && earlier === undefined)],
+    notes: notesOf(contents, sources, options.restore !== undefined && earlier === undefined),
   };
 }
 

@@ -10,6 +10,7 @@ import { isWildcardHost, parseAddress } from '../../../edge/address.js';
 import { ROLES } from '../../../proto/principal.js';
 import { DAY_MS } from '../../../rules/dates.js';
 import { coversHost } from '../../../server/main/certificate-hosts.js';
+import { refuseIfTls } from '../../../server/main/tls-record.js';
 import { readTextFile } from '../../../text/text-file.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { makeCaller, makeNode, type Validity } from '../../deploy/pki/authority.js';
@@ -73,6 +74,12 @@ export function secureCluster(file: ClusterFile, nowMs: number, host?: string): 
   const secure = join(base, 'secure.yaml');
   writeFileSync(secure, String(document));
   return readClusterFile(secure);
+}
+
+/** Checks before any process starts that no node would refuse this file. @throws NodeStartError TLS_REQUIRED */
+export function requireSameSecurity({ config, places }: ClusterFile): void {
+  if (config.security === undefined)
+    for (const { id } of config.nodes) refuseIfTls(places.directoryOf(id), config.file, id);
 }
 
 function announce(document: Document, nodes: ClusterFile['config']['nodes'], host: string): void {

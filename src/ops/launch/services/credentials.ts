@@ -6,9 +6,10 @@ import { X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { followToken } from '../../../client/grpc/file-credentials.js';
-import type { SecurityOptions, TlsOptions } from '../../../client/index.js';
+import type { RailkvClient, SecurityOptions, TlsOptions } from '../../../client/index.js';
 import type { ClientSecurity } from '../../../edge/grpc/call-listener.js';
 import type { ProcessCredentials } from '../../../edge/identity/credential-watch.js';
+import type { Withdrawals } from '../../../edge/identity/withdrawals.js';
 import type { Env } from '../../../env/env.js';
 import { describePrincipal, principalOfNames } from '../../../proto/principal.js';
 import type { WithdrawalSummary } from '../../../proto/withdrawal-summary.js';
@@ -18,6 +19,7 @@ import { CredentialFiles } from '../../../server/main/credential-files.js';
 import { UsageError } from '../../../text/usage-error.js';
 import type { ClusterFile } from '../../local-cluster/cluster-file.js';
 import { readablePath, type SecuritySource } from '../security.js';
+import { WithdrawalLearner } from '../withdrawal-learner.js';
 
 export interface ServicesCredentials {
   /** The credentials for connections to nodes. */
@@ -28,6 +30,10 @@ export interface ServicesCredentials {
   readonly report?: () => ProcessCredentials;
   /** Describes the list of withdrawn holders. Absent if the cluster does not use TLS. */
   readonly withdrawn?: () => WithdrawalSummary;
+  /** Returns the withdrawals in force. Absent if the cluster does not use TLS. */
+  readonly withdrawals?: () => Withdrawals;
+  /** Learns the nodes' withdrawals through a new client, and returns that client. Absent if the cluster does not use TLS. */
+  readonly learnThrough?: (client: RailkvClient) => Promise<RailkvClient>;
   /** Starts watching the credential files for changes. */
   start(): void;
   stop(): void;
@@ -80,6 +86,7 @@ export function credentialsOfServices(
       `give this process a certificate of its own: railkv cert client NAME --role service --host ${host}`,
     );
   const token = hasToken ? files.watch('token', followToken(readablePath(tokenFile, '--token'))) : undefined;
+  const learner = new WithdrawalLearner(files.withdrawn, env.clock);
   return {
     connect: {
       tls: presentTls(files, !hasToken),
@@ -88,8 +95,16 @@ export function credentialsOfServices(
     listen: clientSecurity(files, cluster, env),
     report: () => files.report(),
     withdrawn: () => files.withdrawalSummary(),
-    start: () => files.start(),
-    stop: () => files.stop(),
+    withdrawals: () => files.withdrawals(),
+    learnThrough: (client) => learner.through(client),
+    start() {
+      files.start();
+      learner.start();
+    },
+    stop() {
+      files.stop();
+      learner.stop();
+    },
   };
 }
 

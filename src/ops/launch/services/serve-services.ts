@@ -116,10 +116,12 @@ async function serveWith(
   const started = runServices(
     {
       ...set,
-      connect: () => connect({ seeds, caller: 'services', ...credentials.connect }),
+      connect: () =>
+        connect({ seeds, caller: 'services', ...credentials.connect }).then(credentials.learnThrough),
       limits: file?.config.limits ?? DEFAULT_LIMITS,
       security: credentials.listen,
       withdrawn: credentials.withdrawn,
+      withdrawals: credentials.withdrawals,
       credentials: credentials.report,
       version: host.version,
     },

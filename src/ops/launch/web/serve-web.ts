@@ -24,6 +24,7 @@ import type { Launcher } from '../launcher.js';
 import { findSeeds } from '../seeds.js';
 import { presentTls } from '../services/credentials.js';
 import { shutdownDelayMs } from '../shutdown-delay.js';
+import { WithdrawalLearner } from '../withdrawal-learner.js';
 import { credentialsOfSite } from './credentials.js';
 import { type Site, type WebSettings, type WebValues, webSettingsOf } from './settings.js';
 
@@ -41,11 +42,16 @@ export async function serveWeb(values: WebValues, { terminal }: Launcher, caller
   const env = realEnv(file.config.logLevel, 'web');
   warnOfReadableSecrets(env.log, secretFilesOf(file.config, 'web'));
   const credentials: CredentialFiles[] = [];
+  let learner: WithdrawalLearner | undefined;
   const siteOf = (site: Site): SiteOptions | undefined => {
     const set = settings[site];
     if (set === undefined) return undefined;
     const files = credentialsOfSite(site, set.cert, file, env);
     if (files !== undefined) credentials.push(files);
+    // The files of the first site verify the tokens of all sites, and no site serves before the first has connected.
+    const own =
+      files && learner === undefined ? new WithdrawalLearner(files.withdrawn, env.clock) : undefined;
+    learner ??= own;
     // Nodes apply their limits per caller name. On a cluster without TLS, each gateway therefore uses a caller name of its own.
     const options = {
       seeds,
@@ -53,7 +59,8 @@ export async function serveWeb(values: WebValues, { terminal }: Launcher, caller
       ...(files && { tls: presentTls(files, true) }),
     };
     const waiting = (why: string): void => env.log.warn({ why }, 'waiting for the nodes of the cluster');
-    const connected = () => waitForCluster({ connect: () => connect(options), waiting }, env);
+    const open = () => connect(options).then((client) => own?.through(client) ?? client);
+    const connected = () => waitForCluster({ connect: open, waiting }, env);
     return {
       ...set,
       connect: async () => (await connected()).railkv,
@@ -96,7 +103,7 @@ export async function serveWeb(values: WebValues, { terminal }: Launcher, caller
   onParentGone(() =>
     serving ? serving.stop('the process that started this gateway is gone') : process.exit(),
   );
-  for (const each of watched) each.start();
+  for (const each of [...watched, learner]) each?.start();
   try {
     const verifyToken = tokens && ((token: string) => tokens.claimsOf(token));
     const isRevoked = (trace: TokenTrace): boolean => tokens?.isRevoked(trace) === true;
@@ -122,7 +129,7 @@ export async function serveWeb(values: WebValues, { terminal }: Launcher, caller
     void gateway.ready.then(() => terminal.err(`ready: ${Object.entries(gateway.urls).flat().join(' ')}\n`));
     await serving.stopped;
   } finally {
-    for (const each of watched) each.stop();
+    for (const each of [...watched, learner]) each?.stop();
   }
 }
 

@@ -1,6 +1,7 @@
 /** Builds the notification service with the configured delivery channels and the optional event queue. */
 
 import type { RailkvClient } from '../../../client/index.js';
+import type { Withdrawals } from '../../../edge/identity/withdrawals.js';
 import type { Env } from '../../../env/env.js';
 import { Contacts } from '../contacts.js';
 import { webhookSend } from '../http/webhook-client.js';
@@ -38,6 +39,7 @@ interface NotificationsDependencies {
   readonly railkv: RailkvClient;
   readonly clusterId: string;
   readonly env: Env;
+  readonly withdrawals?: (() => Withdrawals) | undefined;
 }
 
 /** @throws ServicesStartError if the NATS server rejects the connection, or its permissions or limits do not allow the stream. */
@@ -46,9 +48,9 @@ export async function makeNotifications(
   { mail, webhookNetworks, pauseMsMax, templates, sender, show, queue, queuePassword }: NotificationsOptions,
   rules?: NotificationsParts['rules'],
 ): Promise<Notifications> {
-  const { railkv, clusterId, env } = dependencies;
+  const { railkv, clusterId, env, withdrawals } = dependencies;
   const addresses = new WebhookAddresses(webhookNetworks);
-  const contacts = new Contacts(railkv.kv, env, addresses);
+  const contacts = new Contacts(railkv.kv, { ...env, withdrawals }, addresses);
   const channels = [
     new WebhookChannel(webhookSend(addresses), contacts, env.clock, clusterId),
     new MailChannel(

@@ -64,12 +64,16 @@ export function factoriesOf({
   passengerSecret,
 }: ServicesSettings): ServiceFactories {
   return {
-    payments: ({ railkv, clusterId, env, http }) => {
+    payments: ({ railkv, clusterId, env, http, withdrawals }) => {
       const notify = bank?.webhooks ?? [`http://${http}/webhooks/sandbox`];
       const all = bank
         ? [...providers, new SandboxProvider({ ...bank, notify }, httpSend, env.clock)]
         : providers;
-      const contacts = new Contacts(railkv.kv, env, new WebhookAddresses(notifications.webhookNetworks));
+      const contacts = new Contacts(
+        railkv.kv,
+        { ...env, withdrawals },
+        new WebhookAddresses(notifications.webhookNetworks),
+      );
       const clusters = { own: clusterId, formerly };
       return new ProviderPayments({
         store: railkv,
@@ -90,14 +94,14 @@ export function factoriesOf({
         env,
       });
     },
-    orders: ({ railkv, env }, payments, rooms) =>
+    orders: ({ railkv, env, withdrawals }, payments, rooms) =>
       new Orders({
         railkv,
         payments,
         rooms,
         contacts: new Contacts(
           railkv.kv,
-          env,
+          { ...env, withdrawals },
           new WebhookAddresses(notifications.webhookNetworks),
           railwayLanguage(railkv.tickets),
         ),

@@ -12,6 +12,7 @@ import { descriptorLimit, fitConnections, loweredWarning } from '../../../edge/g
 import { CONNECTIONS_WITH_POSTS_MAX, HttpServer, type Post } from '../../../edge/http/http-server.js';
 import { rateLimitRefusals } from '../../../edge/identity/audit-rate-limit.js';
 import type { ProcessCredentials } from '../../../edge/identity/credential-watch.js';
+import type { Withdrawals } from '../../../edge/identity/withdrawals.js';
 import { mergeReports } from '../../../env/credential-report.js';
 import type { Env, Timer } from '../../../env/env.js';
 import { fail } from '../../../env/invariant.js';
@@ -49,6 +50,8 @@ export interface ServiceDependencies {
   readonly railkv: RailkvClient;
   readonly clusterId: string;
   readonly env: Env;
+  /** Returns the withdrawals in force. Absent without TLS. */
+  readonly withdrawals?: (() => Withdrawals) | undefined;
   /** The HTTP address to which payment providers post webhooks. */
   readonly http: string;
 }
@@ -74,7 +77,9 @@ export interface ServiceFactories {
   notifications(dependencies: ServiceDependencies): Notifications | Promise<Notifications>;
 }
 
-export interface ServicesOptions extends Pick<ConnectClusterOptions, 'connect' | 'clusterId'> {
+export interface ServicesOptions
+  extends Pick<ConnectClusterOptions, 'connect' | 'clusterId'>,
+    Pick<ServiceDependencies, 'withdrawals'> {
   readonly only: ReadonlySet<ServiceName>;
   /** The address at which buyers reach this process. It defaults to the listen address. */
   readonly advertise?: string | undefined;
@@ -229,7 +234,13 @@ class ServicesRun {
     );
     this.#railkv = railkv;
     const { advertise = options.client } = options;
-    const dependencies = { railkv, clusterId, env, http: reachable(http, advertise) };
+    const dependencies = {
+      railkv,
+      clusterId,
+      env,
+      withdrawals: options.withdrawals,
+      http: reachable(http, advertise),
+    };
     this.#made = await this.#make(dependencies);
     const { orders, payments, notifications, rooms } = this.#made;
     // Record in the cluster which lines have fares before serving the first order. Clients need that record when this process is

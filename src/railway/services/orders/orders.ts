@@ -349,7 +349,9 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
       secret: secret ?? '',
       language: language ?? '',
     };
-    return this.#shown(buyer, await this.options.contacts.set(buyer, update));
+    // A gateway only passes the call on, so its own withdrawal must not disable the webhooks of all its visitors.
+    const setter = caller.role === 'shop' ? request.auditSeller || buyer : caller.id;
+    return this.#shown(buyer, await this.options.contacts.set(buyer, update, setter));
   }
 
   async getContact(

@@ -30,7 +30,9 @@ export const contact = named(
       'The secret that signs webhooks. It is returned only once, when it is made.',
       'whsec_MfKQ',
     ).optional(),
-    webhookDisabledAt: time('When the webhook responded with 410. Set it again to enable it.').optional(),
+    webhookDisabledAt: time(
+      'When the webhook responded with 410, or the caller that set it was withdrawn. Set it again to enable it.',
+    ).optional(),
     language: text('The language of e-mails.', 'en').optional(),
   }),
 );
