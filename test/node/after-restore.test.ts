@@ -72,6 +72,17 @@ it.each(['an order', 'the mode paid', 'no payments'] as const)(
   },
 );
 
+it('a hold that has survived begins no payment until the sale is resumed', async () => {
+  const { cluster, railkv } = await restored('an order');
+  const open = () =>
+    cluster.finish(
+      railkv.ledger.openPayment(`${RUN.line}/${RUN.train}/${RUN.date}/first`, 'p1', { buyer: ALICE.id }),
+    );
+  await expect(open()).rejects.toMatchObject(STOPPED);
+  await runOn(cluster, 'payments resume-sales --reason outage');
+  expect((await open()).money?.payment).toBe('p1');
+});
+
 it('a node without a replica of group 0 describes the cluster as the other nodes do', async () => {
   const { cluster } = await restored('the mode paid', {}, 2);
   expect((await runOn(cluster, 'replication set 5 --ack-quorum 3 --yes --no-wait')).code).toBe(0);

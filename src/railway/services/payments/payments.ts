@@ -83,7 +83,7 @@ export class Payments implements PaymentSteps {
    * so nobody can pay a payment that the store does not know. The order is listed before that, so a paid order is always listed.
    * An itinerary or a waitlist request has one payment, which belongs to its primary, whichever of its orders is named.
    * @param page The choices never cause a second payment, so an existing payment may keep its page.
-   * @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED, ALREADY_CANCELLED, ALREADY_REFUNDED, NOT_A_HOLD, NO_PRICE, NO_FARE, DEPARTED,
+   * @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED, ALREADY_CANCELLED, ALREADY_REFUNDED, NOT_A_HOLD, NO_PRICE, NO_FARE, DEPARTED, SALE_CLOSED,
    *   LINKED_ORDER, ALREADY_CHECKED, TRANSFER_REFUSED or WRONG_CLUSTER
    */
   async begin(named: string, buyer: string, nowMs: number, page: PageChoices = {}): Promise<ProviderPayment> {

@@ -200,11 +200,11 @@ export class CommandChecks {
       checkLostTicket(role, routed, command);
       return passengerIdRefusal(purchase?.passengers);
     }
-    if (confirm) return this.#salesStop(meta);
+    if (confirm) return this.salesStop(meta);
     if (!purchase) return undefined;
     if (notes && this.node.view.revision === 0)
       throw this.#placementUnknown('determine whether the run has a waiting room');
-    const stop = this.#salesStop(meta);
+    const stop = this.salesStop(meta);
     if (stop) return stop;
     // An old service could receive the payment's webhook or the buyer's next request, and could complete neither.
     const tooOld =
@@ -213,8 +213,8 @@ export class CommandChecks {
     return passengerIdRefusal(purchase.passengers) ?? this.#roomBlocker(role, routed?.room ?? 0, purchase);
   }
 
-  /** Returns the refusal of a sale after a restore or a recovery, whose lost sales may have the same seats. */
-  #salesStop(meta: HostedReplica['meta']): RailkvError | undefined {
+  /** Returns the refusal of a sale or a new payment after a restore or a recovery, whose lost sales may have the same seats. */
+  salesStop(meta: HostedReplica['meta']): RailkvError | undefined {
     const { view } = this.node;
     if (view.salesStopped) return salesStopped();
     if (lossOf(meta)?.resumed === false)
