@@ -1,5 +1,5 @@
 /** Watches and the commands that use them, with the real SDK on a simulated cluster. */
-import { appendFileSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -105,6 +105,10 @@ it('railkv export orders continues from its cursor, repairs a torn line and mask
   const first = await railkv.tickets.buy({ offer, class: 'second', passengers: ['passport-1'] });
   await railkv.tickets.buy({ offer, class: 'second', passengers: ['passport-2'] });
   expect(await run()).toMatchObject({ code: 0, stderr: 'exported 2 orders\n' });
+  // An intact file is not truncated, because another export may have appended to it.
+  utimesSync(out, 1, 1);
+  await run();
+  expect(statSync(out).mtimeMs).toBe(1000);
   appendFileSync(out, '{"revision":17');
   await railkv.tickets.refund(first.reference);
   expect(await run()).toMatchObject({ code: 0, stderr: 'exported 1 order\n' });

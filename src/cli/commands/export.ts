@@ -32,7 +32,6 @@ import type { Terminal } from '../terminal.js';
 
 type ExportFlags = OptionsOf<typeof addExport>;
 
-/** Only their owner may read the files, because orders name their buyers. */
 /** The interval at which progress is reported, and at which a cursor is saved that has advanced without any order. */
 const REPORT_MS = 2_000;
 /** How every exported line begins. */
@@ -143,7 +142,8 @@ function removeTornLine(path: string): void {
         `${path} does not end with an exported order`,
         'give --out a new file, or one from an earlier export',
       );
-    ftruncateSync(file, size - torn.length);
+    // Truncating an intact file would delete the lines that another export has appended meanwhile.
+    if (torn.length > 0) ftruncateSync(file, size - torn.length);
   });
 }
 
