@@ -58,7 +58,9 @@ describe('run cancel', () => {
     await paidOrder('a');
     const dry = await railkv(`${CANCEL} --dry-run`);
     expect(dry.out).toContain('1 passenger in 1 order will be withdrawn\n  CNY 553.00 will be refunded');
-    expect(dry.err).toContain('no passenger is notified, because the sales mode is open');
+    expect(dry.err).toContain(
+      'buyers of tickets without a price are not notified, because the sales mode is open',
+    );
     expect((await railkv(`${CANCEL} -o json`)).out).toContain('CONFIRMATION_NEEDED');
     const declined = await railkv(CANCEL, { answer: 'n' });
     expect(declined.err).toMatch(/CNY 553.00 will be refunded.*Go on\?.*nothing was changed/s);

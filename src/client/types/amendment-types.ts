@@ -74,7 +74,7 @@ export interface AmendmentPreview extends AmendmentEffects {
   readonly waiting?: AmendmentEffects;
   /** False if the run already has the amended plan, so that the amendment would do nothing. */
   readonly changesPlan: boolean;
-  /** False if the cluster's sales mode is `open`, in which buyers are not notified. */
+  /** False if the cluster's sales mode is `open`, in which the buyers of tickets without a price are not notified. */
   readonly notifies: boolean;
   /** How fresh this data is. */
   readonly asOf: AsOf;

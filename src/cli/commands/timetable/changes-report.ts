@@ -37,7 +37,9 @@ export function renderChanges(changes: readonly RunChange[], state: 'to change' 
   return [
     renderRuns(state, lines),
     `in all: ${changes.length - cancelled} amended, ${cancelled} cancelled; ${describeEffects(changes.map(({ effects }) => effects))}\n`,
-    isSilent ? 'warning: buyers are not notified, because the sales mode is open\n' : '',
+    isSilent
+      ? 'warning: buyers of tickets without a price are not notified, because the sales mode is open\n'
+      : '',
   ].join('');
 }
 

@@ -156,8 +156,8 @@ export const TEXTS_IN = byLanguage({
     '以上订单将被取消。购票人将收到含停运原因的通知，并获全额退款。',
   ),
   buyersNotNotified: both(
-    'These orders end. Their buyers are not notified, because notifications are turned off.',
-    '以上订单将被取消。因通知功能未开启，购票人不会收到通知。',
+    'These orders end. The buyers of tickets without a price are not notified.',
+    '以上订单将被取消。无票价车票的购票人不会收到通知。',
   ),
   arrivedKeepTickets: both(
     (count: number) => `Passengers who have already arrived get no refund: ${count}.`,
