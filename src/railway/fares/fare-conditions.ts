@@ -5,7 +5,16 @@
 import { columnName } from '../../text/table-form.js';
 import { type Heading, isRemarks } from './fare-columns.js';
 
-/** The patterns match headings and cells in the form that `columnName` gives them: lower case, with only letters and digits. */
+/**
+ * Headings of columns that only number a row or describe its journey. Any other heading may name a condition, because no list of
+ * words covers every language.
+ *
+ * The patterns match headings and cells in the form that `columnName` gives them: lower case, with only letters and digits.
+ */
+const DESCRIPTIVE_HEADING =
+  /^(|no|nr|id|index|row|unnamed0|distance|miles|duration|minutes|updated|序号|编号|历时)$/;
+
+/** Headings that name a condition even above numbers, which would otherwise be the fares of a class. */
 const CONDITION_HEADINGS: readonly RegExp[] = [
   /^(valid|effective|expir|gültig)|^(start|end|from|to|travel|departure)?dates?(from|to)?$|^(since|until)$/,
   /^(season|period|year|(week)?days?(ofweek)?|daytype|(off)?peak|timeofday|departuretime)$/,
@@ -23,11 +32,14 @@ const CONDITION_CELL =
 const UNRESTRICTED_CELL =
   /^(|0+|all|any|always|daily|none|na|adults?|full|single|oneway|both|全部|不限|无|成人票?|全价票?|单程)$/;
 
-/** Returns a function that reports whether a cell of this column is a condition. Remarks are not interpreted. */
-export function conditionTest(heading: Heading): (cell: string) => boolean {
+/**
+ * Returns a function that reports whether a cell of this column may be a condition. Remarks are not interpreted.
+ * @param isRead True for a column that has the fares of a class.
+ */
+export function conditionTest(heading: Heading, isRead: boolean): (cell: string) => boolean {
   if (heading.column !== undefined || isRemarks(heading)) return () => false;
   const name = columnName(heading.label);
-  if (CONDITION_HEADINGS.some((pattern) => pattern.test(name)))
+  if (isRead ? CONDITION_HEADINGS.some((pattern) => pattern.test(name)) : !DESCRIPTIVE_HEADING.test(name))
     return (cell) => !UNRESTRICTED_CELL.test(columnName(cell));
   return (cell) => CONDITION_CELL.test(columnName(cell));
 }

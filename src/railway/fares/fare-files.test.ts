@@ -112,7 +112,7 @@ describe('a table is read', () => {
     ],
     [
       'with a partly filled column of numbers',
-      'from,to,class,fare (€),child\nA,B,second,5,3\nA,B,first,9,\n',
+      'from,to,class,fare (€),miles\nA,B,second,5,3\nA,B,first,9,\n',
     ],
     [
       'with conditions that every ticket meets',
@@ -146,11 +146,11 @@ describe('a table is read', () => {
 
   it('with a note for each column that is ignored and for an inferred currency', async () => {
     const { notes } = await loadFares(
-      folderWith({ 'f.csv': 'from,to,class,fare,child\n济南,泰安,second,24.00,12\n' }),
+      folderWith({ 'f.csv': 'from,to,class,fare,miles\n济南,泰安,second,24.00,12\n' }),
     );
     expect(notes).toEqual([
       expect.stringContaining('taken to be CNY'),
-      expect.stringContaining("f.csv:1: column 'child' is ignored"),
+      expect.stringContaining("f.csv:1: column 'miles' is ignored"),
     ]);
   });
 });
@@ -229,6 +229,12 @@ describe('a table is rejected with its line and cause', () => {
     expect(await read(content)).toContain(message);
   });
 
+  it('a second column of fares, until it is renamed to note', async () => {
+    const withColumn = (name: string) => read(`from,to,class,fare (€),${name}\nA,B,second,5.00,3\n`);
+    expect(await withColumn('child')).toContain('rename it to note');
+    expect(await withColumn('note')).toBe('A-B second EUR 5.00');
+  });
+
   it.each([
     ['valid_from', '2027-01-01'],
     ['Valid until', '31.12.2025'],
@@ -243,6 +249,8 @@ describe('a table is rejected with its line and cause', () => {
     ['Discount', '50%'],
     ['Kind', 'Child'],
     ['Product', 'off-peak return'],
+    ['Zuggattung', 'ICE'],
+    ['Jours', 'samedi'],
   ])('a fare that depends on the column %s', async (heading, value) => {
     const cause = `f.csv:3: column '${heading}' has '${value}'`;
     expect(

@@ -97,7 +97,7 @@ export class FareSheet {
     );
     for (const { text } of ignored) this.notes.push(`${this.at(header)}: column '${text}' is ignored`);
     this.#checkRows(used);
-    if (this.kind !== 'positions') this.#checkConditions();
+    if (this.kind !== 'positions') this.#checkConditions(used);
     // The workbook reader returns a formula that has failed as an empty cell.
     const gap = this.separator === '' && this.rows.find(({ cells }) => fares.some((index) => !cells[index]));
     if (gap)
@@ -164,9 +164,9 @@ export class FareSheet {
     }
   }
 
-  #checkConditions(): void {
+  #checkConditions(used: ReadonlySet<number>): void {
     for (const [at, heading] of this.headings.entries()) {
-      const isCondition = conditionTest(heading);
+      const isCondition = conditionTest(heading, used.has(at));
       const row = this.rows.find(({ cells }) => isCondition(cells[at] ?? ''));
       if (row !== undefined)
         throw this.error(

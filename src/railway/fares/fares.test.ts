@@ -152,6 +152,29 @@ describe('while a fixed fare matches nothing', () => {
   });
 });
 
+describe('a fixed fare in a class that the train lacks', () => {
+  const priced = async (rows: string[], classes?: string[]) => {
+    const fares = await faresOf({ ...distances(',ASH,0', ',MUE,100', ',MUN,200'), ...pairs(...rows) });
+    return [price(fares, 'MUE', 'ASH', { ...(classes && { classes }) }), price(fares, 'ASH', 'MUN')];
+  };
+
+  it.each(['secnod', 'secon', 'Seccond class'])(
+    'withholds the fare by distance if it is spelt %s',
+    async (name) => {
+      expect(await priced([`,ASH,MUE,${name},5`])).toEqual(['conflict', 9_200]);
+    },
+  );
+
+  it('does not withhold a fixed fare in the right class', async () => {
+    expect(await priced([',ASH,MUE,second2,9', ',ASH,MUE,second,5'])).toEqual([500, 9_200]);
+  });
+
+  it('changes nothing if its name is unlike the wanted one, or once the train has that class', async () => {
+    expect(await priced([',ASH,MUE,sleeper,90'])).toEqual([4_600, 9_200]);
+    expect(await priced([',ASH,MUE,second2,9'], ['second', 'second2'])).toEqual([4_600, 9_200]);
+  });
+});
+
 it('a table that lists its trains prices no other train', async () => {
   const { table, names } = await faresOf(pairs('hill,ASH,MUE,second,5'));
   const priceWith = (train: string) =>

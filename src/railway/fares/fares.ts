@@ -2,7 +2,7 @@
 import { LRUCache } from 'lru-cache';
 import { append } from '../../env/lists.js';
 import { contentHash } from '../../rules/trains/plan-hash.js';
-import { classKey } from './class-names.js';
+import { areSpeltAlike, classKey } from './class-names.js';
 import {
   type FareStop,
   type FareTable,
@@ -44,6 +44,8 @@ export class Fares {
   readonly #pairs = new Map<string, PairFare[]>();
   readonly #positions = new Map<string, Position[]>();
   readonly #rates: ReadonlyMap<string, Rate>;
+  /** The classes of the fixed fares that no rate names too. Only these can be misspelt. */
+  readonly #fixedClasses: readonly string[];
   readonly #stray: ReadonlyMap<string, PairFare>;
   readonly #lineNames: ReadonlyMap<string, string>;
   readonly #dayKinds = new LRUCache<number, string>({ max: DAY_KINDS_MAX });
@@ -70,6 +72,9 @@ export class Fares {
     this.#stray = strayFares(table, names);
     this.#lineNames = new Map(names.lines.map(({ line, name }) => [line, name]));
     this.#rates = new Map(table.rates.map((rate) => [classKey(rate.class), rate]));
+    this.#fixedClasses = [...new Set(table.pairs.map((pair) => classKey(pair.class)))].filter(
+      (name) => name !== '' && !this.#rates.has(name),
+    );
   }
 
   /** Fares with the same hash give the same prices. */
@@ -134,22 +139,40 @@ export class Fares {
     );
   }
 
-  /** A fare for this line takes precedence over one for any line, and a fare for this direction over one for the reverse. */
-  #byPair({ line, from, to, classes }: Journey, wanted: string): Quote | undefined {
-    const between = (id: string, a: FareStop, b: FareStop, className: string): readonly PairFare[] =>
-      this.#names(a).flatMap((x) =>
-        this.#names(b).flatMap((y) => this.#pairs.get(key(id, x, y, className)) ?? []),
-      );
-    for (const className of [wanted, ''])
-      for (const id of [line, ''])
-        for (const [a, b] of [
-          [from, to],
-          [to, from],
-        ] as const) {
-          const rows = between(id, a, b, className);
-          if (rows[0] !== undefined) return this.#quoteOf(rows[0], rows, classes);
-        }
+  #byPair(journey: Journey, wanted: string): Quote | undefined {
+    for (const className of [wanted, '']) {
+      const rows = this.#rowsOf(journey, className);
+      if (rows[0] !== undefined) return this.#quoteOf(rows[0], rows, journey.classes);
+    }
+    return this.#byMisspeltClass(journey, wanted);
+  }
+
+  /** A class that this train lacks may be that of another train, so it counts as misspelt only if it resembles the wanted one. */
+  #byMisspeltClass(journey: Journey, wanted: string): Quote | undefined {
+    for (const name of this.#fixedClasses) {
+      const [row] = this.#rowsOf(journey, name);
+      if (row === undefined || !areSpeltAlike(name, wanted)) continue;
+      if (!journey.classes.some((each) => classKey(each) === name))
+        return conflict(
+          `${row.at} has the class '${row.class}', which may mean '${wanted}': correct it, or give this journey a fixed fare in '${wanted}'`,
+        );
+    }
     return undefined;
+  }
+
+  /** A fare for this line takes precedence over one for any line, and a fare for this direction over one for the reverse. */
+  #rowsOf({ line, from, to }: Journey, className: string): readonly PairFare[] {
+    for (const id of [line, ''])
+      for (const [a, b] of [
+        [from, to],
+        [to, from],
+      ] as const) {
+        const rows = this.#names(a).flatMap((x) =>
+          this.#names(b).flatMap((y) => this.#pairs.get(key(id, x, y, className)) ?? []),
+        );
+        if (rows.length > 0) return rows;
+      }
+    return [];
   }
 
   #quoteOf(first: PairFare, rows: readonly PairFare[], classes: readonly string[]): Quote {

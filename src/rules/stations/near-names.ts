@@ -90,7 +90,7 @@ function misspelling(wanted: string, name: string): number {
 }
 
 /** Computes the Levenshtein distance, keeping one row of the matrix at a time. */
-function editDistance(a: string, b: string): number {
+export function editDistance(a: string, b: string): number {
   let row = Array.from({ length: b.length + 1 }, (_, at) => at);
   for (let i = 1; i <= a.length; i += 1) {
     const next = [i];
