@@ -92,7 +92,7 @@ it('sells a chosen seat, follows a delay, and finds the order in the archive', a
   expect(await run('archive archive --single-copy')).toMatch(/archived \d+ runs with 1 order/);
   expect(await run(`order ${ORDER} --archive archive`)).toMatch(/#2 \(child\) +1 +2B +sold/);
   expect(await run(`run cancel ${G1} --reason late --yes`, 1)).toContain('RUN_RETIRED');
-  expect(await run(`report --date ${DATE}`)).toContain('leaves out the archived runs of huning, jinghu');
+  expect(await run(`report --date ${DATE}`, 1)).toContain('leave out the archived runs of huning, jinghu');
 });
 
 async function stop(process: Watched): Promise<number | null> {

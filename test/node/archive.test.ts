@@ -16,11 +16,12 @@ import '../../src/cli/commands/staff/report.js';
 import { followOptions } from '../../src/cli/commands/timetable/follow.js';
 import { each, FakeTerminal, runWith } from '../../src/cli/testing/fakes.js';
 import { connectOver } from '../../src/client/connect.js';
-import type { RailkvClient, RunKey } from '../../src/client/index.js';
+import { type RailkvClient, RailkvError, type RunKey } from '../../src/client/index.js';
 import { restoreRecords } from '../../src/client/kv/restore-records.js';
 import { ManyRuns } from '../../src/client/staff/many-runs.js';
 import { silentLogger } from '../../src/env/env.js';
 import { ArchiveFolder, type ArchiveWriter } from '../../src/ops/backup/archive-files.js';
+import { reportsWithArchive } from '../../src/ops/backup/archived-runs.js';
 import { type ArchiveClient, archiveRuns, departedRuns } from '../../src/ops/backup/archiver.js';
 import { runKey, trainKey } from '../../src/proto/keys.js';
 import { bookingCode } from '../../src/railway/sales/booking-code.js';
@@ -93,6 +94,10 @@ function publish(day: number, train = 'G1'): Promise<void> {
 async function sell(key: string, run: RunKey): Promise<string> {
   const reference = (await shop.place(key, { run })).order?.reference ?? '';
   await shop.pay(reference);
+  // A run stays in the store until its buyers are notified.
+  const buyer = { buyer: ALICE.id };
+  const { changes = [] } = await railkv.tickets.order(reference, buyer);
+  await railkv.ledger.recordNotification(reference, { revision: changes.length }, buyer);
   return reference;
 }
 
@@ -178,8 +183,48 @@ describe('railkv archive', () => {
       (await command('report', '--date', dateOf(1), '--per-seller', '-o', 'csv', ...more)).stdout;
     const before = await report();
     await command('archive', folder, '--single-copy');
-    expect(await report()).not.toBe(before);
     expect(await report('--archive', folder)).toBe(before);
+  });
+
+  it.each([
+    ['travel', 1],
+    ['sale', 0],
+    ['cash', 0],
+  ])('makes a report by %s refuse incomplete totals, unless they are accepted', async (by, day) => {
+    await twoDeparted();
+    await command('archive', folder, '--single-copy');
+    const report = ['report', '--by', by, '--date', dateOf(day), '-o', 'csv'];
+    expect(await command(...report)).toMatchObject({
+      code: 1,
+      stdout: '',
+      stderr: expect.stringContaining('--no-archive'),
+    });
+    expect((await command(...report, '--no-archive')).code).toBe(0);
+  });
+
+  it('makes a report fail if it writes a file after the report has read the archive', async () => {
+    await twoDeparted();
+    const { reports } = await reportsWithArchive(railkv, folder, 'any', {
+      line: undefined,
+      hasDate: () => true,
+    });
+    await command('archive', folder, '--single-copy');
+    await expect(finish(reports.report({ date: dateOf(1) }))).rejects.toThrow('archived while');
+  });
+
+  it('makes a report fail if it retires a run that the report has listed', async () => {
+    await twoDeparted();
+    const orders = async function* (run: RunKey) {
+      yield* railkv.staff.orders(run);
+      throw new RailkvError('RUN_RETIRED', 'the run is archived');
+    };
+    const { tickets, cluster } = railkv;
+    const client = { tickets, cluster, staff: { orders } } as unknown as RailkvClient;
+    const { reports } = await reportsWithArchive(client, folder, 'any', {
+      line: undefined,
+      hasDate: () => true,
+    });
+    await expect(finish(reports.report({ date: dateOf(1) }))).rejects.toThrow('archived while');
   });
 
   it('says that the date of a booking code is archived, and finds the code in the archive', async () => {

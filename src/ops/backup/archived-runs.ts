@@ -2,6 +2,8 @@
 import { LRUCache } from 'lru-cache';
 import type { ListedOrder, Order, RailkvClient, RunDetail, RunKey, RunSummary } from '../../client/index.js';
 import { ManyRuns } from '../../client/staff/many-runs.js';
+import { RailkvError } from '../../proto/errors.js';
+import { CommandFailed } from '../../text/command-failed.js';
 import { type ArchiveFile, filesIn, readRecords, slugOf } from './archive-files.js';
 import { nameOfRun } from './linked-runs.js';
 
@@ -28,6 +30,7 @@ export interface ArchiveReports {
 
 /**
  * Each run counts once. The store's version is preferred, and then the one that this cluster has archived.
+ * A report fails with CommandFailed RUN_RETIRED if a run is archived meanwhile, because it could miss that run.
  * @throws the errors of `findArchived`
  */
 export async function reportsWithArchive(
@@ -37,8 +40,14 @@ export async function reportsWithArchive(
   { line: onlyLine, hasDate, hasOrder }: ArchiveSelection,
 ): Promise<ArchiveReports> {
   const byLine = new Map<string, Map<string, ArchivedRun>>();
-  for await (const file of filesIn(directory, hasDate)) {
-    if (onlyLine !== undefined && file.slug !== slugOf(onlyLine)) continue;
+  const selectedFiles = async (): Promise<ArchiveFile[]> => {
+    const found: ArchiveFile[] = [];
+    for await (const file of filesIn(directory, hasDate))
+      if (onlyLine === undefined || file.slug === slugOf(onlyLine)) found.push(file);
+    return found;
+  };
+  const files = await selectedFiles();
+  for (const file of files) {
     let select: (() => void) | undefined;
     await readRecords(file, (record) => {
       if ('run' in record) {
@@ -54,24 +63,38 @@ export async function reportsWithArchive(
 
   const archived = (run: RunKey): ArchivedRun | undefined => byLine.get(run.line)?.get(nameOfRun(run));
   const cache = new LRUCache<string, Promise<ListedOrder[]>>({ max: CACHED_FILES });
-  const reports = new ManyRuns(
+  const stored = new Set<string>();
+  /** `ManyRuns` would skip a listed run that is retired before it is read. */
+  const failure = (run: RunKey, error: unknown): unknown =>
+    stored.has(nameOfRun(run)) && error instanceof RailkvError && error.reason === 'RUN_RETIRED'
+      ? archivedMeanwhile()
+      : error;
+  const both = new ManyRuns(
     {
       lines: (options) => tickets.lines(options),
       async *runs(line, options) {
         const runs = byLine.get(line);
         for await (const summary of tickets.runs(line, options)) {
           runs?.delete(nameOfRun(summary.run));
+          stored.add(nameOfRun(summary.run));
           yield summary;
         }
         for (const { detail } of runs?.values() ?? []) yield summaryOf(detail);
       },
       // A report does not read `asOf`.
-      run: async (run, options) => (archived(run)?.detail as RunDetail) ?? (await tickets.run(run, options)),
+      run: async (run, options) =>
+        (archived(run)?.detail as RunDetail) ??
+        (await tickets.run(run, options).catch((error: unknown) => Promise.reject(failure(run, error)))),
     },
     {
       async *orders(run, options) {
         const file = archived(run)?.file;
-        if (file === undefined) return yield* staff.orders(run, options);
+        if (file === undefined)
+          try {
+            return yield* staff.orders(run, options);
+          } catch (error) {
+            throw failure(run, error);
+          }
         const orders = cache.get(file.file) ?? ordersIn(file);
         cache.set(file.file, orders);
         yield* (await orders).filter((order) => nameOfRun(order.run) === nameOfRun(run));
@@ -79,8 +102,23 @@ export async function reportsWithArchive(
     },
     cluster,
   );
-  return { reports, lines: new Set(byLine.keys()) };
+  const unlessArchived = async <Report>(report: Report): Promise<Report> => {
+    if ((await selectedFiles()).length !== files.length) throw archivedMeanwhile();
+    return report;
+  };
+  return {
+    reports: {
+      report: (request) => both.report(request).then(unlessArchived),
+      cashReport: (request) => both.cashReport(request).then(unlessArchived),
+    },
+    lines: new Set(byLine.keys()),
+  };
 }
+
+const archivedMeanwhile = (): CommandFailed =>
+  new CommandFailed('RUN_RETIRED', 'runs were archived while the report was read, so it could miss some', {
+    next: 'repeat the command when railkv archive has finished',
+  });
 
 async function ordersIn(file: ArchiveFile): Promise<ListedOrder[]> {
   const orders: ListedOrder[] = [];

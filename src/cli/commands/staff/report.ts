@@ -9,6 +9,7 @@ import {
   type SalesTotals,
 } from '../../../client/index.js';
 import { DAY_MS } from '../../../rules/dates.js';
+import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { addExamples, type Cli } from '../../cli.js';
@@ -23,7 +24,7 @@ import { dayOf, readRuns } from './reading-runs.js';
 
 const LINES_NAMED_MAX = 5;
 
-const NOTES = `A report by travel or sale shows the orders as they are now, so a later refund changes it. A report by cash shows the money that was received and refunded on the day. Revenue is the fares of the sold tickets plus the fees that were kept from refunded ones. LOAD is the share of seats sold, weighted by running time, and PEAK is that share on the fullest segment. The table leaves out runs without tickets or money; JSON and CSV have them. Archived runs are included only with --archive, and a warning says if some are missing. The command needs the role staff, operator or service. An agency may run it too, and gets only its own sales.`;
+const NOTES = `A report by travel or sale shows the orders as they are now, so a later refund changes it. A report by cash shows the money that was received and refunded on the day. Revenue is the fares of the sold tickets plus the fees that were kept from refunded ones. LOAD is the share of seats sold, weighted by running time, and PEAK is that share on the fullest segment. The table leaves out runs without tickets or money; JSON and CSV have them. A day with archived runs needs --archive or --no-archive. The command needs the role staff, operator or service. An agency may run it too, and gets only its own sales.`;
 
 export function addReport(parent: Command, cli: Cli) {
   const own = parent
@@ -40,7 +41,8 @@ export function addReport(parent: Command, cli: Cli) {
     )
     .option('--line <line>', 'only this line')
     .option('--per-seller', 'give the table or the CSV a row for each seller, instead of each run')
-    .option('--archive <directory>', 'also count the retired runs in the files of railkv archive');
+    .option('--archive <directory>', 'also count the retired runs in the files of railkv archive')
+    .option('--no-archive', 'leave out the archived runs, even if the totals are then too low');
   const lines = [
     'railkv report --date tomorrow',
     'railkv report --by sale --line jinghu',
@@ -62,7 +64,7 @@ async function report(values: OptionsOf<typeof addReport>, invocation: Invocatio
   const { date, timezone } = await dayOf(client, values.date, line, invocation);
   const day = localDay(date, timezone);
   const { reports, lines: archived } =
-    values.archive === undefined
+    typeof values.archive !== 'string'
       ? { reports: client.staff, lines: new Set<string>() }
       : await (await import('../archive/archived-report.js')).openReports(invocation, values.archive, {
           by,
@@ -70,7 +72,17 @@ async function report(values: OptionsOf<typeof addReport>, invocation: Invocatio
           date,
           day,
         });
-  const missing = (lines: readonly string[]): string[] => lines.filter((each) => !archived.has(each));
+  const missing = (lines: readonly string[]): string[] => {
+    if (values.archive === undefined && lines.length > 0)
+      throw new CommandFailed(
+        'RUN_RETIRED',
+        `the report would leave out the archived runs of ${linesText(lines)}`,
+        {
+          next: 'pass their folder with --archive DIR, or accept incomplete totals with --no-archive',
+        },
+      );
+    return lines.filter((each) => !archived.has(each));
+  };
   if (by === 'cash') {
     const cash = await readRuns(line, invocation, (options) => reports.cashReport({ ...options, ...day }));
     const heading = `money moved on ${date} (${timezone})`;
@@ -94,10 +106,12 @@ async function report(values: OptionsOf<typeof addReport>, invocation: Invocatio
   };
 }
 
+const linesText = (lines: readonly string[]): string =>
+  lines.length > LINES_NAMED_MAX ? plural(lines.length, 'line') : lines.join(', ');
+
 function archivedWarning(lines: readonly string[]): string {
   if (lines.length === 0) return '';
-  const which = lines.length > LINES_NAMED_MAX ? plural(lines.length, 'line') : lines.join(', ');
-  return `warning: the report may be incomplete, because it leaves out the archived runs of ${which}: pass their folder with --archive DIR\n`;
+  return `warning: the report may be incomplete, because it leaves out the archived runs of ${linesText(lines)}: pass their folder with --archive DIR\n`;
 }
 
 const QUARTER_HOUR_MS = 15 * 60_000;
