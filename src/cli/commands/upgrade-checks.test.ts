@@ -74,6 +74,8 @@ describe('railkv doctor before an upgrade', () => {
       { apis: selling('recorded') },
       { apis: selling('recorded'), cluster: { sales: 'told' } },
     ],
+    ['doubtful-fares', { apis: selling('recorded') }, { apis: selling() }],
+    ['report-archive', deployed('archive'), deployed('snapshot')],
     ['stray-fares', { service: unmatched }, {}],
   ])('names %s only for a cluster that it concerns', async (id, concerned, other) => {
     expect(await named(concerned)).toContain(id);

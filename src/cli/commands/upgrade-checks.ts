@@ -56,6 +56,15 @@ const CHECKS: Record<BreakId, Check> = {
   'stray-fares': ({ view }) =>
     view.services.flatMap(({ status }) => status?.faults ?? []).find(({ kind }) => kind === 'fares-unmatched')
       ?.cause,
+  'doubtful-fares': (facts) =>
+    linesWithFares(facts).length > 0
+      ? 'it has fares, whose files release 0.9 checks less strictly'
+      : undefined,
+  'report-archive': ({ view, lines }) => {
+    const jobs = deployedOf(view.nodes)?.jobs;
+    if (jobs === undefined) return lines.length > 0 ? 'it has lines, whose runs you may archive' : undefined;
+    return jobs.some(({ name }) => name === 'archive') ? 'it archives its runs' : undefined;
+  },
   'sample-fares': (facts) => {
     const lines = linesWithFares(facts).filter((line) => line === 'jinghu' || line === 'huning');
     const fares = facts.file()?.config.services?.fares;

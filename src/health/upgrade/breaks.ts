@@ -39,6 +39,17 @@ export const BREAKS = {
     gain: 'The journey of a misspelt row was charged by distance.',
     step: 'Before the upgrade, correct or remove the rows that `railkv fares check` lists.',
   },
+  'doubtful-fares': {
+    title:
+      'A fare table with an unknown column is refused, and a fixed fare with a misspelt class stops the sale of its journey.',
+    gain: 'A fare that such a column limits to some trains, dates or passengers was charged to all, and a misspelt class was charged by distance.',
+    step: 'Before the upgrade, run `railkv fares check` of 0.10, because the order service does not start with a refused table. Rename each harmless column to `note`, and correct each class that it lists.',
+  },
+  'report-archive': {
+    title: '`railkv report` refuses a day with archived runs, unless it has `--archive` or `--no-archive`.',
+    gain: 'It printed totals that were too low, and exited with 0.',
+    step: 'Add `--archive DIR` to a script that reports on such days, or `--no-archive` to accept incomplete totals.',
+  },
   'sample-fares': {
     title: "The package's sample fares price only the trains of the sample timetable.",
     gain: "A railway's own trains on a line named `jinghu` or `huning` were sold at invented prices.",
