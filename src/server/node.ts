@@ -155,7 +155,7 @@ export class RailNode implements NodeRef<keyof NodeCore> {
       transport,
       upkeep,
       readHold: (deadlineMs) => this.#isLevelHeld(deadlineMs),
-      memory: memory ?? { known() {}, removed: (why) => endProcess(env, why) },
+      memory: memory ?? { tookPayments: false, known() {}, removed: (why) => endProcess(env, why) },
     });
     this.#core = core;
     const handlers = peerHandlers(core, this.#forwarding);

@@ -90,7 +90,7 @@ export class PlacementState {
 
   /** Whether buyers pay for some tickets, because the sales mode is `paid` or a line has fares. */
   get takesPayments(): boolean {
-    return this.#settings.sales === 'paid' || this.#fares.withFares.size > 0 || this.#fares.othersAssumed;
+    return this.view.takesPayments;
   }
 
   /** False until the bootstrap command is applied. The state is empty before that. */

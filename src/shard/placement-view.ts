@@ -187,6 +187,12 @@ export class PlacementView {
     };
   }
 
+  /** Whether buyers pay for some tickets, because the sales mode is `paid` or a line has fares. */
+  get takesPayments(): boolean {
+    const { withFares, othersAssumed } = this.fares ?? NO_FARES;
+    return this.sales === 'paid' || withFares.size > 0 || othersAssumed;
+  }
+
   /** Whether the sales mode is `paid`, or is not known yet. */
   get mayBePaid(): boolean {
     return this.#revision === 0 || this.sales === 'paid';

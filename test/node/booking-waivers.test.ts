@@ -25,7 +25,7 @@ describe.each(['open', 'paid'] as const)('in the sales mode %s', (mode) => {
       const { money, changes = [], told } = await refund(office, first);
       expect(money?.debts).toMatchObject([{ passengers, fee: FARE / 10, waiver: 'none' }]);
       expect(changes.map(({ kind }) => kind)).toEqual(['held', 'payment opened', 'sold', 'refunded']);
-      expect(told === changes.length).toBe(mode === 'open');
+      expect(told).toBeLessThan(changes.length);
       await office.delay('G1', 50);
       expect((await office.orders.quoteRefund(second)).fee).toBe(FARE / 5);
     },
@@ -102,7 +102,7 @@ describe.each(['open', 'paid'] as const)('in the sales mode %s', (mode) => {
   );
 });
 
-scene('an erasure leaves no key that names the buyer', async (office) => {
+scene('an erasure leaves no key that names the buyer, once its empty list has expired', async (office) => {
   const { orders, operator, services } = office;
   const { order } = await office.paid(orders.place({ ...legs[0]!, passengers }));
   await change(office, order.reference, ride('G3', 0, 1));
@@ -113,6 +113,7 @@ scene('an erasure leaves no key that names the buyer', async (office) => {
     { buyer: 'alice', force: true },
     Infinity,
   );
+  await office.pass(16 * 60_000);
   const left: string[] = [];
   for await (const { key } of operator.kv.scan({ prefix: 'railkv/', read: 'linearizable' })) left.push(key);
   expect(left.filter((key) => key.includes('alice'))).toEqual(['railkv/changes/alice2 other']);

@@ -68,6 +68,15 @@ describe('erasing a buyer', () => {
     const reference = await place('k1');
     expect(await causes()).toEqual(['payment']);
     await shop.finish(shop.pay(reference));
+    const notify = async (): Promise<void> => {
+      const { tickets, ledger } = shop.railkv;
+      const { changes = [] } = await shop.finish(tickets.order(reference, { buyer: 'alice' }));
+      await shop.finish(
+        ledger.recordNotification(reference, { revision: changes.length }, { buyer: 'alice' }),
+      );
+    };
+    expect(await causes()).toEqual(['notification']);
+    await notify();
     expect(await causes()).toEqual(['journey']);
     await shop.finish(shop.refund(reference, (await shop.finish(shop.quote(reference))).back ?? 0));
     await expect(erase()).rejects.toMatchObject({
@@ -79,6 +88,7 @@ describe('erasing a buyer', () => {
     await shop.finish(
       shop.railkv.ledger.recordRefund(reference, { debt: 1, refund: 'r1' }, { buyer: 'alice' }),
     );
+    await notify();
     expect(await erase()).toMatchObject({
       hadContact: true,
       listedOrders: 1,

@@ -82,6 +82,14 @@ it('a view that came without the fares gets them from the leader of group 0', as
   expect(await sell(ticket('a'), 'buyer')).toBe('PAYMENT_REQUIRED');
 });
 
+it('nodes that restart while group 0 is down remember that the cluster has fares', async () => {
+  await leadWithoutPlacement();
+  await recordFares(WITH_FARES);
+  for (const node of cluster.nodes) node.kill();
+  await cluster.finish(Promise.all(['n2', 'n3'].map((id) => cluster.node(id).start())));
+  expect(await sell(ticket('a'), 'buyer')).toBe('NO_LEADER');
+});
+
 it('a crash right after the fares were recorded gives no ticket away', async () => {
   await onSale();
   await cluster.run(120_000); // the checkpoint of group 0 has no fares

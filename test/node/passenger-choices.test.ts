@@ -80,6 +80,7 @@ describe('an order with choices', () => {
 
   it('is sold immediately if it is free, and never reaches the provider', async () => {
     await start();
+    shop.rules = { ...shop.rules, freeNeedsPaying: false };
     const checked = vi.spyOn(shop.payments, 'priceProblem');
     const infant = [{ passengerId: 'infant', kind: 'infant' }];
     const placed = await place('k1', infant);

@@ -53,6 +53,7 @@ export class SimNode implements NodeView {
   onBoundary: ((where: string) => void) | undefined;
   /** Receives the audit records of forwarded calls. */
   audit: Audit = () => {};
+  #tookPayments = false;
   readonly #random: SeededRandom;
   #armed: { readonly at: CodeBoundary; countdown: number } | undefined;
 
@@ -176,7 +177,11 @@ export class SimNode implements NodeView {
       ...(this.cluster.queuesCalls && { scheduler: new WorkScheduler(clock, DEFAULT_LIMITS) }),
       forwarded: { audit: (line) => this.audit(line), answered: () => {} },
       memory: {
-        known: (nodes) => this.#remember(nodes),
+        tookPayments: this.#tookPayments,
+        known: (nodes, _revision, takesPayments) => {
+          this.#tookPayments = takesPayments;
+          this.#remember(nodes);
+        },
         removed: (why) => endProcess(env, why),
       },
     });

@@ -16,6 +16,8 @@ export interface KnownCluster {
   /** The reason why this node must not start again. It is empty unless the node was removed. */
   readonly removed: string;
   readonly nodes: readonly NodeAddress[];
+  /** Whether some tickets have a price. Release 0.9 ignores it. */
+  readonly takesPayments?: boolean;
 }
 
 /** @param directory The node's data directory. */
@@ -75,10 +77,12 @@ const isNode = ({ nodeId, peerAddress, clientAddress, labels, placement }: NodeA
 /** Returns undefined if the text is malformed. It uses no zod, because every command reads this file and zod is slow to load. */
 function parse(text: string): KnownCluster | undefined {
   try {
-    const { clusterId, revision, removed, nodes } = JSON.parse(text) as KnownCluster;
+    const { clusterId, revision, removed, nodes, takesPayments } = JSON.parse(text) as KnownCluster;
     const isValid =
       isText(clusterId) && Number.isSafeInteger(revision) && isText(removed) && nodes.every(isNode);
-    return isValid ? { clusterId, revision, removed, nodes } : undefined;
+    return isValid
+      ? { clusterId, revision, removed, nodes, ...(takesPayments === true && { takesPayments }) }
+      : undefined;
   } catch {
     return undefined; // The text is not JSON, or an object or list is missing.
   }

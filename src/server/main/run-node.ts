@@ -223,8 +223,9 @@ class NodeRun {
         clusterFile: clusterFileOf(options.config),
       }),
       memory: {
-        known: (nodes, revision) => {
-          this.#remember({ nodes, revision });
+        tookPayments: this.#remembered?.takesPayments === true,
+        known: (nodes, revision, takesPayments) => {
+          this.#remember({ nodes, revision, takesPayments });
           this.#warn(labelProblem(own, options.config.file, nodes));
         },
         removed: (why) => {

@@ -1,18 +1,23 @@
 import { describe, expect, it } from 'vitest';
 import { RailkvError } from '../../../proto/errors.js';
+import type { pb } from '../../../proto/index.js';
 import type { CallerRole } from '../../../proto/principal.js';
 import { NO_FARES } from '../../../shard/fare-record.js';
 import { PlacementView } from '../../../shard/placement-view.js';
 import { PaymentChecks, VIEW_AGE_MS_MAX } from './payment-checks.js';
 
-type World = Partial<PlacementView> & { readonly viewAgeMs?: number };
+type World = Partial<PlacementView> & {
+  readonly viewAgeMs?: number;
+  readonly tookPayments?: boolean;
+  readonly hasLedger?: boolean;
+};
 
-function checksOf({ revision = 7, viewAgeMs = 0, ...fields }: World): PaymentChecks {
+function checksOf({ revision = 7, viewAgeMs = 0, tookPayments = false, ...fields }: World): PaymentChecks {
   const fares = { ...NO_FARES, withFares: new Set(['priced']) };
   const view = Object.assign(new PlacementView(), { fares }, fields);
   view.setRevision(revision);
   return new PaymentChecks(
-    { view, agent: { viewAgeMs } },
+    { view, agent: { viewAgeMs }, tookPayments },
     { consumers: { addresses: ['a:1', 'b:1'] } },
     () => new RailkvError('NO_LEADER', 'not yet'),
   );
@@ -26,9 +31,12 @@ const asker = (role: CallerRole, soldBy = '', caller = 'c') => ({
   soldBy,
 });
 
-function verdictOf(world: World, ...asked: Parameters<PaymentChecks['refusal']>): string {
+function verdictOf(
+  world: World,
+  ...asked: [ReturnType<typeof asker>, boolean, pb.Command.$Properties]
+): string {
   try {
-    return checksOf(world).refusal(...asked)?.reason ?? 'allowed';
+    return checksOf(world).refusal(world.hasLedger ?? false, ...asked)?.reason ?? 'allowed';
   } catch (error) {
     return (error as RailkvError).reason;
   }
@@ -74,7 +82,7 @@ it('a line whose fares are assumed sells nothing for free', () => {
 
 it('the refusal names the order services, and noPrice only to a role that may use it', () => {
   const refusal = (role: CallerRole) =>
-    checksOf({}).refusal(asker(role), false, { purchase: { run: { line: 'priced' } } });
+    checksOf({}).refusal(true, asker(role), false, { purchase: { run: { line: 'priced' } } });
   expect(refusal('buyer')?.metadata).toEqual({ services: 'a:1,b:1' });
   expect(refusal('buyer')?.message).not.toContain('noPrice');
   expect(refusal('seller')?.message).toContain('noPrice');
@@ -97,8 +105,10 @@ describe('a line without fares', () => {
   });
 });
 
-it('a node sells nothing without a price before it knows the lines with fares', () => {
-  expect(verdict({ revision: 0 }, 'buyer', 'free')).toBe('NO_LEADER');
+it('a node without the state of group 0 sells for free only if nothing shows that the cluster charges', () => {
+  expect(verdict({ revision: 0 }, 'buyer', 'free')).toBe('allowed');
+  expect(verdict({ revision: 0, tookPayments: true }, 'buyer', 'free')).toBe('NO_LEADER');
+  expect(verdict({ revision: 0, hasLedger: true }, 'buyer', 'free')).toBe('NO_LEADER');
 });
 
 it('an old view stops the sales that depend on the agencies or the waiting rooms', () => {

@@ -23,6 +23,7 @@ const agencyBehind = ({ role, caller, soldBy }: Asker): string | undefined =>
 
 export interface PaymentNode extends Pick<NodeView, 'view'> {
   readonly agent: { readonly viewAgeMs: number };
+  readonly tookPayments: boolean;
 }
 
 export class PaymentChecks {
@@ -41,14 +42,22 @@ export class PaymentChecks {
 
   /**
    * Returns the reason why a purchase or a confirmation needs a payment, or undefined if it needs none.
+   * @param hasLedger whether the group has had an order with a price, or a sales mode other than `open`
    * @param noPrice whether the caller has declared that the sale deliberately has no price
    * @throws RailkvError PERMISSION_DENIED, or NO_LEADER if the node cannot decide now
    */
-  refusal(asker: Asker, noPrice: boolean, command: pb.Command.$Properties): RailkvError | undefined {
+  refusal(
+    hasLedger: boolean,
+    asker: Asker,
+    noPrice: boolean,
+    command: pb.Command.$Properties,
+  ): RailkvError | undefined {
     const { role, seller } = asker;
     const { purchase, confirm, refund } = command;
-    const { view, agent } = this.node;
+    const { view, agent, tookPayments } = this.node;
     if (noPrice) authoriseNoPrice(role);
+    // A cluster that has never charged anything sells even if this node cannot get the state of group 0 after a start.
+    if (view.revision === 0 && !hasLedger && !tookPayments) return undefined;
     // After a start, the view may trust an agency that the operator has confined since.
     const mayBeConfined = refund && view.mayBePaid && agencyBehind(asker) !== undefined;
     if (mayBeConfined && agent.viewAgeMs === Number.POSITIVE_INFINITY)

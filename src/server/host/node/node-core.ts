@@ -95,6 +95,8 @@ export class NodeCore implements NodeComponents {
   readonly liveness: PeerLiveness;
   readonly oldCopies: OldCopies;
   readonly neighbours: Neighbours;
+  /** Whether the cluster took payments when this node last ran. */
+  readonly tookPayments: boolean;
   readonly isolation: Isolation;
   readonly rollout = new RolloutCheck(this);
 
@@ -148,6 +150,7 @@ export class NodeCore implements NodeComponents {
     this.liveness = new PeerLiveness(config, env.clock, votingNodes(this));
     const { registry, versions, liveness } = this;
     this.oldCopies = new OldCopies(this, transport);
+    this.tookPayments = memory.tookPayments;
     this.neighbours = new Neighbours(this, transport, memory, store, versions, this.oldCopies);
     this.host = new GroupHost(this, store.log, versions);
     this.disk = new DiskSpace({ config, env, host: this.host }, store);

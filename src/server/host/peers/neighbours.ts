@@ -109,7 +109,7 @@ export class Neighbours {
       return;
     }
     const members = nodes.filter(({ state }) => state !== 'removed');
-    this.#remember(members, view.revision);
+    this.#remember(members, view);
     this.#set(members.map(({ node, peerAddress }) => ({ nodeId: node, address: peerAddress })));
     for (const node of nodes) if (node.state === 'removed') transport.refuse(node.node, refusalOf(node));
     for (const { lostNodes } of view.recoveries)
@@ -136,7 +136,7 @@ export class Neighbours {
     this.transport.setPeers(this.#peers);
   }
 
-  #remember(members: readonly PlacedNode[], revision: number): void {
+  #remember(members: readonly PlacedNode[], { revision, takesPayments }: PlacementView): void {
     const addresses = members.map(
       ({ node, peerAddress, clientAddress, labels, placement }): NodeAddress => ({
         nodeId: node,
@@ -146,10 +146,10 @@ export class Neighbours {
         placement,
       }),
     );
-    const text = JSON.stringify(addresses);
+    const text = JSON.stringify([addresses, takesPayments]);
     if (text === this.#remembered) return;
     this.#remembered = text;
-    this.memory.known(addresses, revision);
+    this.memory.known(addresses, revision, takesPayments);
   }
 
   /** Called when a peer or the state of group 0 reports that this node was removed from the cluster. */
