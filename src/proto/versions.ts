@@ -320,6 +320,7 @@ export const LEVEL_OF = {
   keySweeps: 31,
   servedUntil: 31,
   safeDefaults: 32,
+  waitlistPause: 32,
   passengerSecret: 32,
 } as const;
 

@@ -6,10 +6,12 @@ import { requireReconciled } from '../../src/ops/backup/archiver.js';
 import { pb } from '../../src/proto/index.js';
 import { VERSIONS } from '../../src/proto/versions.js';
 import { Cluster, type ClusterOptions } from '../sim/cluster.js';
+import { OrderServices } from '../sim/order-services.js';
 import { apply, planned } from '../sim/recover.js';
 import { lineEntry, purchase } from '../sim/sample-commands.js';
 import { connect, runOf } from '../sim/split-world.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
+import { EPOCH_MS } from '../sim/virtual-clock.js';
 import { lose } from './answered-sales.js';
 import { runOn } from './simulated-cli.js';
 import { restoreFiles, saveFiles } from './snapshot-files.js';
@@ -60,6 +62,37 @@ async function afterLoss(event: 'restore' | 'recovery', options: Partial<Cluster
     );
   return { cluster, group, railkv, tickets: railkv.tickets, problems };
 }
+
+it('a waitlist gets no seat during the stop, whether a hold expires or is cancelled', async () => {
+  const { cluster: former } = await trainOnSale({}, 1);
+  onTestFinished(() => former.shutDown());
+  const shop = await OrderServices.start(former);
+  const hold = (requestId: string, passengers: string[], holdMs: number) =>
+    former.finish(shop.railkv.tickets.hold({ offer, class: 'second', requestId, passengers, holdMs }));
+  await hold('expires', ['a', 'b'], 30_000);
+  await hold('cancelled', ['c', 'd', 'e'], 600_000);
+  const waiter = { holdMs: 600_000, currency: 'CNY', fares: [100], waitUntilMs: EPOCH_MS + 3_600_000 };
+  const { group } = former.node('n1').running.core.view.groupForLine('jinghu')!;
+  const command = purchase(former.time.nowMs, 'waits');
+  await former.execute(
+    group,
+    { ...command, purchase: { ...command.purchase, ...waiter } },
+    { caller: 'orders' },
+  );
+  const cluster = await restoreFiles(former, (await saveFiles(former, shop.railkv)).directory, 3);
+  const { tickets } = await connect(cluster, 'orders');
+  const order = (id: string) => cluster.finish(tickets.order(referenceOf(id), { read: 'linearizable' }));
+  await cluster.run(60_000);
+  await cluster.finish(tickets.cancel(referenceOf('cancelled')));
+  expect((await order('expires')).state).toBe('expired');
+  expect((await order('waits')).waiting).toBeDefined();
+  await cluster.finish(tickets.enterLost(lostOrder('lost', '1-1A')));
+  await runOn(cluster, 'payments resume-sales --reason entered');
+  await cluster.run(2_000);
+  await cluster.finish(tickets.buy({ ...trip('next'), noPrice: true }));
+  expect((await order('waits')).tickets).toMatchObject([{ seat: expect.not.stringMatching(/^1A$|^$/) }]);
+  expect((await order('waits')).waiting).toBeUndefined();
+});
 
 describe.each(['restore', 'recovery'] as const)('after a %s without payments', (event) => {
   it('no role gets a seat, and a confirmation that has run still gets its result', async () => {

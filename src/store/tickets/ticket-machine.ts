@@ -123,6 +123,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
       index: context.index,
       events,
       rules,
+      pausesWaitlists: entry.pausesWaitlists,
       needsAnswers: context.needsAnswers ?? true,
       countOrder: context.countOrder,
     };

@@ -26,6 +26,7 @@ import { siblingRoutes } from '../replica/siblings.js';
 import { checkLostTicket } from './lost-ticket.js';
 import { PaymentChecks, type PaymentNode } from './payment-checks.js';
 import { appendRefusal, newDataRefusal, type SpaceView } from './space-check.js';
+import { pausing } from './waitlist-pause.js';
 
 export class CommandChecks {
   readonly payments: PaymentChecks;
@@ -175,6 +176,11 @@ export class CommandChecks {
       'VERSION_TOO_OLD',
       `the service process ${old.address || old.name} is too old to handle ${feature}: upgrade or stop it, and try again`,
     );
+  }
+
+  /** Returns the entry, marked if it must give no seat to a waiter. */
+  pausing(replica: HostedReplica, entry: Uint8Array): Uint8Array {
+    return pausing(this.node.view, replica, entry);
   }
 
   /** True if orders record their changes until the buyer has been notified of them. */

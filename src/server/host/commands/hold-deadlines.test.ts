@@ -13,6 +13,7 @@ function group() {
     raft: { configuration: { voters: [1], votersOutgoing: [], ackQuorum: 1 } },
     members: new Map([[1, { node: 'n1' }]]),
     inFlight: { unapplied: 0 },
+    meta: { recoveryEpoch: 0 },
     machine: { nextDeadlineMs: () => 10_000, expireEntry: (wallMs: number) => wallMs },
     propose: (wallMs: number) => {
       expired.push(wallMs);
@@ -22,6 +23,7 @@ function group() {
   const node = {
     env: { clock: { monotonicMs: () => clock.nowMs, wallMs: () => clock.nowMs + clock.aheadMs } },
     config: { nodeId: 'n1' },
+    view: {},
     disk: { exhausted: false },
     host: { get: () => replica },
     liveness: { responds: () => true, conditionOf: () => FIT, clockSuspect: () => clock.aheadMs > 0 },

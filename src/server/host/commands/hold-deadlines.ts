@@ -10,6 +10,7 @@ import { canCommit } from '../replica/responding-voters.js';
 import { DeadlineHeap } from './deadline-heap.js';
 import { NO_WAITER } from './entry-waiter.js';
 import { appendRefusal, type SpaceView } from './space-check.js';
+import { cannotPause, pausing } from './waitlist-pause.js';
 
 /**
  * The delay before another attempt to propose an expiry entry. An attempt fails if the group cannot accept or store an entry, or if this
@@ -18,7 +19,7 @@ import { appendRefusal, type SpaceView } from './space-check.js';
  */
 const RETRY_MS = 1_000;
 
-export type ExpiringNode = Pick<NodeView, 'env' | 'host'> & SpaceView;
+export type ExpiringNode = Pick<NodeView, 'env' | 'host' | 'view'> & SpaceView;
 
 export class HoldDeadlines {
   readonly #due = new DeadlineHeap();
@@ -60,12 +61,16 @@ export class HoldDeadlines {
   #expire(group: GroupId, wallMs: number, nowMs: number): void {
     const replica = this.node.host.get(group);
     if (replica === undefined || !replica.isLeader) return;
+    const { view } = this.node;
     const wait =
       this.node.liveness.clockSuspect() ||
       replica.inFlight.unapplied > 0 ||
+      cannotPause(view, replica) ||
       !canCommit(this.node.liveness, replica) ||
       appendRefusal(this.node, replica) !== undefined;
-    const proposed = !wait && replica.propose(replica.machine.expireEntry(wallMs), NO_WAITER) === 'ok';
+    const proposed =
+      !wait &&
+      replica.propose(pausing(view, replica, replica.machine.expireEntry(wallMs)), NO_WAITER) === 'ok';
     if (!proposed) this.#ordered.set(group, nowMs + RETRY_MS);
   }
 }

@@ -21,6 +21,7 @@ const NO_BLOCKERS = {
   spaceBlocker: () => undefined,
   outcomeBlocker: () => undefined,
   levelBlocker: () => undefined,
+  pausing: (_: unknown, entry: Uint8Array) => entry,
   payments: { confines: () => false, refusal() {} },
 };
 

@@ -165,12 +165,12 @@ export class NodeCore implements NodeComponents {
     this.compactions = new Compactions({ env, host, store, disk, checkpoints: this.checkpoints }, upkeep);
     this.exports = new SnapshotExports({ env, host }, this.checkpoints, this.background);
     this.installs = new SnapshotInstalls(this, store, transport);
-    this.digests = new Digests({ env, host, liveness }, versions);
+    this.digests = new Digests(this, versions);
     this.preloader = new Preloader(this, registry, this.cache, this.background);
 
     this.outbox = new OutboxDispatcher({ env, host, registry });
     this.checks = new CommandChecks(this, ownCondition, this.installs, this.outbox);
-    this.deadlines = new HoldDeadlines({ config, env, host, liveness, disk });
+    this.deadlines = new HoldDeadlines(this);
     this.keyMigration = new KeyMigration(this, registry, this.checks);
     this.keySweeps = new KeySweeps(this, registry, this.checks);
     this.isolation = new Isolation(this, this.checks);

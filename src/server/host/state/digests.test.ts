@@ -29,6 +29,7 @@ function quiet() {
   } as unknown as HostedReplica;
   const node = {
     env: { ...testEnv(), clock: { monotonicMs: () => nowMs, wallMs: () => nowMs } },
+    view: { level: 1 },
     host: { get: () => replica, replicas: () => [replica] },
     liveness: { responds: () => true, conditionOf: () => FIT, clockSuspect: () => world.clockSuspect },
   };

@@ -16,6 +16,7 @@ import type { LogIndex, ReplicaId } from '../../../raft/ids.js';
 import { type Digest, formatDigest } from '../../../store/state/digest.js';
 import type { PeerTransport } from '../../peer-transport.js';
 import { NO_WAITER } from '../commands/entry-waiter.js';
+import { pausing } from '../commands/waitlist-pause.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { canCommit } from '../replica/responding-voters.js';
@@ -47,7 +48,7 @@ export class Digests {
   differences = 0;
 
   constructor(
-    private readonly node: Pick<NodeView, 'env' | 'host' | 'liveness'>,
+    private readonly node: Pick<NodeView, 'env' | 'host' | 'liveness' | 'view'>,
     private readonly peers: Pick<PeerTransport, 'send'>,
   ) {}
 
@@ -127,7 +128,8 @@ export class Digests {
   #proposeDigestPoint(replica: HostedReplica): boolean {
     const wallMs = Math.floor(this.node.env.clock.wallMs());
     if (this.node.liveness.clockSuspect() || !canCommit(this.node.liveness, replica)) return false;
-    return replica.propose(replica.machine.expireEntry(wallMs, true), NO_WAITER) === 'ok';
+    const entry = replica.machine.expireEntry(wallMs, true);
+    return replica.propose(pausing(this.node.view, replica, entry), NO_WAITER) === 'ok';
   }
 
   #comparisonOf(replica: HostedReplica): Compared {

@@ -67,7 +67,7 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
     return { requestId, position, ...refuseForgotten(at.state.forgottenMs) };
 
   const { caller, soldBy, isConfined } = decoded;
-  const { state, nowMs, group, index, events, rules, needsAnswers, countOrder } = at;
+  const { state, nowMs, group, index, events, rules, pausesWaitlists, needsAnswers, countOrder } = at;
   // Copied field by field, because an object spread here took a quarter of the time of applying a purchase.
   const applying: ApplyingCommand = {
     state,
@@ -76,6 +76,7 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
     index,
     events,
     rules,
+    pausesWaitlists,
     needsAnswers,
     countOrder,
     caller,

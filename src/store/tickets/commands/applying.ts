@@ -17,6 +17,8 @@ export interface Applying {
   /** Collects the entry's changes for its event row. Undefined from entry format 10 on, which writes no event rows. */
   readonly events: EntryEvents | undefined;
   readonly rules: EntryRules;
+  /** Whether a restore or a recovery has stopped the sale, so that no waiter may get seats. */
+  readonly pausesWaitlists: boolean;
   /** Whether a caller on this node waits for the answers. */
   readonly needsAnswers: boolean;
   readonly countOrder: ApplyContext['countOrder'];

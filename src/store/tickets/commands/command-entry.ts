@@ -107,6 +107,7 @@ export interface DecodedEntry {
   readonly commands: readonly DecodedCommand[];
   readonly nameDigest: boolean;
   readonly notes: boolean;
+  readonly pausesWaitlists: boolean;
   readonly migrateKeys: boolean;
   /** Present if the entry sweeps the key tree. `dropFrom` is empty, or the tree key from which it drops tombstones early. */
   readonly sweep: { readonly dropFrom: string } | undefined;
@@ -127,6 +128,7 @@ export function decodeCommandEntry(data: Uint8Array): DecodedEntry | undefined {
       commands: purchases ? inOrder(readPurchases(purchases, format), others, commands) : others,
       nameDigest,
       notes,
+      pausesWaitlists: entry.pausesWaitlists,
       migrateKeys,
       sweep:
         entry.sweepKeys && rulesOf(format).sweepsKeys

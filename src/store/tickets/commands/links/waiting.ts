@@ -43,7 +43,7 @@ export function refuseWaiter(nowMs: number, run: Run, wanted: pb.Purchase.$Prope
  * amendment has displaced go first. It ignores the sale's opening time, because no log entry marks that moment.
  */
 export function serveWaitlist(at: Applying, run: Run): void {
-  if (run.waitlist.size > 0) serveFitting(at, run);
+  if (run.waitlist.size > 0 && !at.pausesWaitlists) serveFitting(at, run);
 }
 
 function serveFitting(at: Applying, run: Run): void {
