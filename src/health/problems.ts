@@ -55,6 +55,7 @@ const NOTES: readonly string[] = [
   'run-suspended',
   'fares-missing',
   'fares-differ',
+  'passenger-secret-pending',
   'credential-note',
 ];
 

@@ -88,6 +88,7 @@ export const FAULT_KINDS = [
   'transfers-unmatched',
   'passenger-key-differs',
   'passenger-secret-missing',
+  'passenger-secret-pending',
   'node-unreachable',
   'provider-unreachable',
   'provider-refuses',

@@ -57,10 +57,11 @@ const FAULTS = {
     next: ADD_SECRET,
   },
   exposed: { kind: 'passenger-secret-missing', cause: EXPOSED, next: ADD_SECRET },
+  // This is a note, because an upgrade waits for a clean status, and the key cannot get a secret before it has ended.
   awaitsLevel: {
-    kind: 'passenger-secret-missing',
+    kind: 'passenger-secret-pending',
     cause: EXPOSED,
-    next: `finish the upgrade, and run railkv level release if the level is held: the services apply their secret at cluster level ${LEVEL_OF.passengerSecret}`,
+    next: `finish the upgrade, and run railkv level release if the level is held: the key can get a secret from cluster level ${LEVEL_OF.passengerSecret}`,
   },
 } as const satisfies Record<string, Fault>;
 
@@ -143,8 +144,8 @@ export class PassengerIds implements HasFaults, Worker {
     this.#key = key ?? this.#key;
     if (key === undefined) this.#fault = FAULTS.differs;
     else if (!lacksSecret(record)) this.#fault = undefined;
-    else if (secret === undefined || secret.origin === 'sandbox') this.#fault = FAULTS.exposed;
     else if (await this.#isBelowLevel()) this.#fault = FAULTS.awaitsLevel;
+    else if (secret === undefined || secret.origin === 'sandbox') this.#fault = FAULTS.exposed;
     else {
       const value = wrapKeyRecord(record, secret.text);
       const result = await this.railkv.kv.compareAndSet(PASSENGER_KEY, { expected: record, value }, call);
