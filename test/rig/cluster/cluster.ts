@@ -194,9 +194,13 @@ export class Cluster {
 
     const queue = options.queue ? await QueueServer.make(directory, log('queue')) : undefined;
     const { clusterId } = await railkv.cluster.describe();
+    // A scene that imports the sample may add trains to it, which only a copy of the sample fares prices.
+    const packaged = join(projectRoot, 'examples/sample-fares');
+    const sampleFares = options.days === undefined ? packaged : join(directory, 'sample-fares');
+    if (sampleFares !== packaged) cpSync(packaged, sampleFares, { recursive: true });
     const config = processes.configWith('services', {
       clusterId,
-      fares: file('fares.csv', options.fares) ?? join(projectRoot, 'examples/sample-fares'),
+      fares: file('fares.csv', options.fares) ?? sampleFares,
       rules: file('rules.yaml', options.rules),
       ...(fake
         ? { payments: preparePayments(fake) }
