@@ -76,7 +76,7 @@ export function addDoctor(parent: Command, cli: Cli): void {
       const upgrade = await findUpgradeSteps(examination, client, invocation.call, values.config);
       notes.push(...upgrade.map((each) => renderStep(each, invocation)));
       return {
-        human: `${diagnoses.map((each) => render(each, invocation)).join('')}${notes.join('')}${plural(nodes.length, 'node')}, ${plural(groups.length, 'group')}: ${findings.length === 0 ? 'nothing found' : plural(findings.length, 'finding')}\n`,
+        human: `${diagnoses.map((each) => render(each, invocation)).join('')}${notes.join('')}${plural(nodes.length, 'node')}, ${plural(groups.length, 'group')}: ${findings.length === 0 ? (upgrade.length === 0 ? 'nothing found' : 'no problem') : plural(findings.length, 'finding')}${upgrade.length === 0 ? '' : `, but ${plural(upgrade.length, 'step')} for the upgrade`}\n`,
         json: {
           clusterId: examination.view.cluster.clusterId,
           findings: findings.map((finding) => ({ ...finding })),

@@ -44,6 +44,7 @@ const CHECKS: Record<BreakId, Check> = {
   'trusted-agencies': (facts) => {
     const { cluster, nodes } = facts.view;
     const isPaid = cluster.sales === 'paid';
+    if (nodes.every(({ status }) => status?.level === VERSIONS.level)) return undefined;
     if (isPaid ? cluster.trustedAgencies !== undefined : linesWithFares(facts).length === 0) return undefined;
     const seen = new Set(nodes.flatMap(({ status }) => status?.unpaidAgencies ?? []));
     const bought = seen.size > 0 ? `, and these have done so: ${[...seen].sort().join(', ')}` : '';

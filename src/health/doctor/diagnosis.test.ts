@@ -198,7 +198,7 @@ describe('railkv doctor', () => {
     const ran = await runWith(['doctor'], apisOf({}));
     expect(ran.code).toBe(EXIT.ok);
     expect(ran.stdout).toContain('ok  holds expired at their deadlines');
-    expect(ran.stdout).toContain('3 nodes, 3 groups: nothing found');
+    expect(ran.stdout).toContain('3 nodes, 3 groups: no problem, but ');
   });
 
   it('exits 5 with each finding and its next step', async () => {
