@@ -89,6 +89,15 @@ describe('the passenger ids of order services', () => {
   });
 });
 
+it.each([undefined, OLD_RECORD])(
+  'a missing secret is only a note while the level is held: %s',
+  async (record) => {
+    const ids = clusterAt(HELD, record).service();
+    ids.start();
+    await vi.waitFor(() => expect(ids.faults()).toMatchObject([{ kind: 'passenger-secret-pending' }]));
+  },
+);
+
 describe('a cluster without a passenger key', () => {
   it('gets none from a service without a secret', async () => {
     const { kv, service } = clusterAt(PRESENT);

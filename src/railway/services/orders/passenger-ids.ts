@@ -71,6 +71,8 @@ export interface PassengerKeyStore {
 }
 
 export class PassengerIds implements HasFaults, Worker {
+  /** The cluster level never falls, so it is read only until it allows the secret. */
+  #hasLevel = false;
   /** The key never changes, so a process keeps it, even if another process wraps the record with a secret that this one lacks. */
   #key: PassengerKey | undefined;
   #fault: Fault | undefined;
@@ -137,7 +139,8 @@ export class PassengerIds implements HasFaults, Worker {
   async #load(record: Uint8Array | undefined, call: CallOptions): Promise<void> {
     const { secret } = this;
     if (record === undefined) {
-      this.#fault = secret === undefined ? FAULTS.notBegun : undefined;
+      if (secret !== undefined) this.#fault = undefined;
+      else this.#fault = (await this.#isBelowLevel()) ? FAULTS.awaitsLevel : FAULTS.notBegun;
       return;
     }
     const key = openKeyRecord(record, secret?.text ?? '');
@@ -170,6 +173,7 @@ export class PassengerIds implements HasFaults, Worker {
 
   /** Asks every node, because one that lags behind group 0 reports an older level. @throws RailkvError if no node responds */
   async #isBelowLevel(): Promise<boolean> {
+    if (this.#hasLevel) return false;
     const { cluster } = this.railkv;
     const call = { timeoutMs: LEVEL_TIMEOUT_MS };
     const { nodes } = await cluster.describe(call);
@@ -177,7 +181,8 @@ export class PassengerIds implements HasFaults, Worker {
     const levels = asked.flatMap((each) => (each.status === 'fulfilled' ? each.value.clusterLevel : []));
     if (levels.length === 0)
       throw new RailkvError('SERVER_BUSY', 'no node has reported the cluster level: try again');
-    return Math.max(...levels) < LEVEL_OF.passengerSecret;
+    this.#hasLevel = Math.max(...levels) >= LEVEL_OF.passengerSecret;
+    return !this.#hasLevel;
   }
 }
 
