@@ -95,11 +95,7 @@ export async function audit(
     if (riders > 0) purchase.soldMs ??= site.nowMs;
     const isEnded = purchase.soldMs !== undefined && riders < keptTickets(purchase).length;
     const isNotified = site.messages.some((line) => line.includes(`${reference}#${order.changes?.length}`));
-    ensure(
-      !isEnded || isNotified || site.sales === 'open',
-      'StrandedAreRefunded',
-      `the buyer was not notified of ${state}`,
-    );
+    ensure(!isEnded || isNotified, 'StrandedAreRefunded', `the buyer was not notified of ${state}`);
     if (journey.arrivalMs(LAST_STOP) > site.nowMs) continue;
     purchase.isOver = true;
     if (riders > 0) diary.count('passenger carried', reference);

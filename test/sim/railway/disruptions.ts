@@ -188,7 +188,7 @@ export class Disruptions {
       await site.driver.sleep(1_000);
     });
     await site.settle();
-    for (const { reference } of site.sales === 'open' ? [] : this.#validOn(journey))
+    for (const { reference } of this.#validOn(journey))
       ensure(
         site.messages.slice(sent).some((line) => line.includes(`${reference}#`)),
         'MessagesAreSent',

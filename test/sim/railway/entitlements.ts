@@ -60,11 +60,6 @@ export function whyFree(site: Installation, purchase: Purchase, passenger: strin
 /** Call it when no task is pending. @returns the number of messages that were due */
 export function checkMessages(site: Installation, purchase: Purchase): number {
   const { journey, passengers, returned, booking } = purchase;
-  if (site.sales === 'open') {
-    const sent = site.messages.find((line) => line.includes(`${purchase.reference}#`));
-    ensure(sent === undefined, 'MessagesAreSent', `notifications are off, but there was a ${sent}`);
-    return 0;
-  }
   const kept = passengers.filter((passenger) => !returned.has(passenger));
   if (
     !isCertain(site, purchase) ||

@@ -122,6 +122,7 @@ export class Operator {
     const { json } = await this.site.cli([
       'archive',
       this.paths.archive,
+      '--single-copy',
       '--keep',
       '2d',
       '--with-passengers',
