@@ -14,14 +14,12 @@ import { HOLD_MS_MAX } from '../../rules/trains/run-limits.js';
 import { UsageError } from '../../text/usage-error.js';
 import { addExamples, type Cli } from '../cli.js';
 import { parseDurationFlag } from '../dates.js';
-import { documentOption, identified } from '../documents.js';
 import type { Invocation } from '../invocation.js';
 import {
   buyerOf,
   buyerOption,
   type CliCommand,
   clusterOptions,
-  collect,
   type OptionsOf,
   optionGroup,
   requestIdOf,
@@ -32,7 +30,7 @@ import { bookingOptions, findBooking } from '../orders/booking.js';
 import { adviseOnPrice, noPriceOf, noPriceOption } from '../orders/no-price.js';
 import { passOption, throughRooms } from '../orders/waiting-room.js';
 import { NEXT_STEPS } from '../output/next-steps.js';
-import { parsePassengers, withChoices } from '../passengers.js';
+import { identifiedPassengers, namedPassengers, passengerOptions } from '../passenger-options.js';
 import { findOffer, journeyOptions, orderResult, trainChoiceOf } from '../purchase.js';
 import { settled } from '../settled.js';
 import { cardOption, checkCard, payNewOrder } from './payments/pay.js';
@@ -96,26 +94,11 @@ export function addHold(parent: Command, cli: Cli): void {
 }
 
 const purchaseOptions = optionGroup((command: Command) => {
-  const chosen = journeyOptions(command)
-    .requiredOption('--class <class>', 'seat class, such as second, first or business')
-    .option(
-      '--passenger <id[:window|aisle]>',
-      'passenger id and seat preference; repeat for each passenger',
-      collect,
-    )
-    .addOption(
-      documentOption(
-        '<number[:window|aisle]>',
-        "the number of a passenger's identity document; repeat for each",
-      ).argParser(collect),
-    )
-    .option(
-      '--seat <seat>',
-      'a particular seat, such as 3-12A (see railkv seats); one for each passenger',
-      collect,
-    )
-    .option('--kind <[id=]kind>', "a passenger's reduced fare, such as B=child; repeat for each", collect)
-    .addOption(passOption());
+  const journey = journeyOptions(command).requiredOption(
+    '--class <class>',
+    'seat class, such as second, first or business',
+  );
+  const chosen = passengerOptions(journey).addOption(passOption());
   return clusterOptions(timezoneOption(requestIdOption(buyerOption(noPriceOption(bookingOptions(chosen))))));
 });
 
@@ -127,7 +110,7 @@ function purchase(
   isSpanGiven: boolean,
 ): Promise<void> {
   return cli.run(command, 'changes', async (invocation) => {
-    const named = withChoices(parsePassengers(values.document ?? values.passenger ?? []), values);
+    const named = namedPassengers(values);
     checkCard(values.card);
     const { noPrice = false } = noPriceOf(values);
     if (noPrice && values.card !== undefined)
@@ -142,7 +125,7 @@ function purchase(
     // The server checks this limit too, but its error cannot quote the duration as it was typed.
     if (holdMs !== undefined && holdMs > HOLD_MS_MAX)
       throw new UsageError(`${hold} is longer than a hold may last`, 'hold for 24h at most');
-    const passengers = values.document === undefined ? named : await identified(named, invocation);
+    const passengers = await identifiedPassengers(named, values, invocation);
     const client = await invocation.client();
     const offer = await findOffer(client, choice, invocation);
     const request = {

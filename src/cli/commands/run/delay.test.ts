@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { DelayReport, RunDetail } from '../../../client/index.js';
+import { RailkvError } from '../../../proto/errors.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { each, FakeTerminal, runWith } from '../../testing/fakes.js';
 
@@ -14,7 +15,7 @@ const stops = ['Köln', 'Essen', 'Berlin'].map((name, at) => ({
 /** Runs the command on a train that is 5 minutes late because of snow. */
 const delay = (...flags: string[]) => delayOf(Date.parse(RUN.date), flags);
 
-async function delayOf(dayStartMs: number, flags: readonly string[]) {
+async function delayOf(dayStartMs: number, flags: readonly string[], failure?: RailkvError) {
   const reports: DelayReport[] = [];
   const delays = { stops: stops.map(() => ({ arrivalS: 300, departureS: 300 })), reason: 'snow', asOfMs: 1 };
   const tickets = {
@@ -27,7 +28,8 @@ async function delayOf(dayStartMs: number, flags: readonly string[]) {
         timezone: 'UTC',
         delays,
       } as unknown as RunDetail),
-    setDelays: (_: unknown, report: DelayReport) => Promise.resolve(void reports.push(report)),
+    setDelays: (_: unknown, report: DelayReport) =>
+      failure ? Promise.reject(failure) : Promise.resolve(void reports.push(report)),
   };
   const named = ['--train', RUN.train, '--date', RUN.date, '--line', RUN.line];
   const ran = await runWith(['run', 'delay', ...named, ...flags], { tickets });
@@ -35,6 +37,12 @@ async function delayOf(dayStartMs: number, flags: readonly string[]) {
 }
 
 describe('run delay', () => {
+  it('advises no --request-id after an unknown outcome, because it has no such option', async () => {
+    const unknown = new RailkvError('UNKNOWN', 'no response', { metadata: { requestId: 'r1' } });
+    const { code, stderr } = await delayOf(Date.parse(RUN.date), ['--by', '25m'], unknown);
+    expect([code, stderr]).toEqual([EXIT.unknown, expect.not.stringContaining('--request-id')]);
+  });
+
   it('delays the whole train, and prints the expected times', async () => {
     const { minutes, reports, stdout } = await delay('--by', '25m', '--reason', 'ice');
     expect([minutes, reports[0]?.reason]).toEqual([[25, 25, 25], 'ice']);

@@ -13,7 +13,6 @@ import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, collect, type OptionsOf, timezoneOption } from '../../options.js';
 import { minutesLate } from '../../output/delay.js';
 import { renderTable, right } from '../../output/table.js';
-import { settled } from '../../settled.js';
 import { clockAt, type NamedPlan, splitStop, withStationNames } from './named-stops.js';
 import { runOptions } from './run-options.js';
 
@@ -51,7 +50,7 @@ async function delay(values: OptionsOf<typeof addDelay>, invocation: Invocation)
   const run = await withStationNames(client, detail, invocation.call);
   const { stops, warnings } = delaysAfter(run, values.by, invocation.terminal.now());
   const reason = values.reason ?? run.delays?.reason ?? '';
-  await settled(client.tickets.setDelays(key, { stops, reason }, invocation.call));
+  await client.tickets.setDelays(key, { stops, reason }, invocation.call);
   const rows = run.stops.map(({ station, name, arrivalS, departureS }, at) => {
     const late = stops[at] ?? ON_TIME;
     const isLast = at === stops.length - 1;

@@ -5,7 +5,6 @@ import { checkDate } from '../../dates.js';
 import { findRun } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, timezoneOption } from '../../options.js';
-import { settled } from '../../settled.js';
 import { alreadyCancelled } from './change-run.js';
 import { type RunFlags, runOptions } from './run-options.js';
 
@@ -33,6 +32,6 @@ async function resume(values: RunFlags, invocation: Invocation): Promise<Result>
   if (detail.cancelled) throw alreadyCancelled(detail);
   if (detail.suspension === undefined)
     return { human: `${name} is not suspended: nothing was changed\n`, json: { ...json, resumed: false } };
-  await settled(client.tickets.resumeRun(run, { ...invocation.call, lift: true }));
+  await client.tickets.resumeRun(run, { ...invocation.call, lift: true });
   return { human: `resumed ${name}\n`, json: { ...json, resumed: true } };
 }
