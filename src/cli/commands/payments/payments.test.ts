@@ -142,6 +142,18 @@ describe('railkv payments reconcile', () => {
       expect(await run('y', flag)).toMatchObject({ code: EXIT.attention, looks: [true] });
   });
 
+  it('names an unreconciled restore as the cause of exit code 5, although all payments match', async () => {
+    const payments: Partial<PaymentsApi> = {
+      async *reconcile() {
+        yield { compared: 3, differences: [], restore: { from: 'main-1', reconciled: false } };
+      },
+    };
+    const { code, stderr } = await runWith(['payments', 'reconcile', '--dry-run'], { cluster, payments });
+    expect(code).toBe(EXIT.attention);
+    expect(stderr).toContain('all match their orders\nthe restore from main-1 is not reconciled\n');
+    expect(stderr).toContain('complete the reconciliation: railkv payments reconcile');
+  });
+
   it('repairs nothing if the folder that is named as the archive has no archive file', async () => {
     const asked: unknown[] = [];
     const ran = await runWith(

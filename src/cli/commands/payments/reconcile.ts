@@ -39,7 +39,7 @@ export function addReconcile(parent: Command, cli: Cli) {
   const own = parent
     .command('reconcile')
     .description(
-      "Compare the provider's payments with the orders, and repair the differences. Exit code 5 if any remain.",
+      "Compare the provider's payments with the orders, and repair the differences. Exit code 5 if any remain, or if a restore or a recovery is not reconciled.",
     )
     .option('--last <duration>', 'only payments created or changed within this period, such as 48h')
     .option('--dry-run', 'report the differences and change nothing')
@@ -196,6 +196,7 @@ async function shown(found: Found, onlyLook: boolean, invocation: Invocation): P
       restore?.reconciled
         ? `the restore from ${restore.from} is reconciled${stoppedGroups.length === 0 ? ', and orders are taken' : ''}\n`
         : '',
+      restore?.reconciled === false ? `the restore from ${restore.from} is not reconciled\n` : '',
       recovery?.reconciled ? `the recovery of ${namedGroups(recovery.groups)} is reconciled\n` : '',
       unreconciledGroups.length > 0
         ? `the recovery of ${namedGroups(unreconciledGroups)} is not reconciled\n`
@@ -217,10 +218,10 @@ async function shown(found: Found, onlyLook: boolean, invocation: Invocation): P
 function nextOf({ differences, restore, recovery }: Found, onlyLook: boolean): string | undefined {
   if (differences.some(({ mayBeArchived }) => mayBeArchived))
     return `railkv payments reconcile --archive DIR with the ${restore || !recovery ? 'former ' : ''}cluster's archive, or --no-archive if it has none`;
+  if (onlyLook && differences.some(({ remedy }) => remedy !== undefined))
+    return 'apply the repairs: railkv payments reconcile';
   if (onlyLook)
-    return restore || recovery || differences.some(({ remedy }) => remedy !== undefined)
-      ? 'apply the repairs: railkv payments reconcile'
-      : undefined;
+    return restore || recovery ? 'complete the reconciliation: railkv payments reconcile' : undefined;
   if (restore?.reconciled === false)
     return 'some payments could not be compared, so the restore is not reconciled: remove the cause, and repeat the command';
   if (recovery?.reconciled === false)
