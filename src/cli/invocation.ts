@@ -4,7 +4,7 @@
  */
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import type { RailkvClient } from '../client/index.js';
-import { findSecurity } from '../ops/launch/security.js';
+import { findCa, findSecurity } from '../ops/launch/security.js';
 import { findSeeds } from '../ops/launch/seeds.js';
 import { EXIT, type ExitCode } from '../proto/exit-codes.js';
 import { checkTimezone } from '../text/dates.js';
@@ -54,6 +54,8 @@ export interface Invocation {
   /** The value of --timeout as SDK call options. Commands spread this object into the options of their SDK calls. */
   readonly call: { readonly timeoutMs?: number };
   client(): Promise<RailkvClient>;
+  /** Whether `client` connects with TLS. */
+  usesTls(): boolean;
   /** Prints a remark to standard error, unless the output format is JSON. */
   note(text: string): void;
   /** Adds this command's cluster, caller and buyer options to every railkv command that `text` suggests. */
@@ -131,6 +133,10 @@ export async function invoke(
         if (warnsOfZone) warned ??= warnOfZone(client);
         await warned;
         return client;
+      },
+      usesTls() {
+        const { ca, cert, key, token, cluster, config } = options;
+        return findCa({ ca, cert, key, token, cluster, config, env: terminal.env }) !== undefined;
       },
       note,
       pasteable: suggested,

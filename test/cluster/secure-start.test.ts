@@ -2,7 +2,16 @@
  * Tests `railkv start --secure` as a new user runs it: certificate creation, the ready line, authentication and order ownership.
  */
 import { execSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -81,6 +90,50 @@ describe('railkv start --secure', () => {
     await started.printed(/^ready: /m);
     expect(await run('kv', 'put', 'probe', 'x')).toMatchObject({ code: 0 });
   });
+
+  it('is required after a restore from a snapshot, a continuous backup or directories', async () => {
+    const inFolder = (...args: string[]): Watched => railkv(args, { cwd: directory });
+    const done = async (...args: string[]): Promise<void> =>
+      expect(await run(...args)).toMatchObject({ code: 0 });
+    const [target, keyFrom] = [join(directory, 'backups'), join(directory, 'keys/backup.key')];
+    mkdirSync(target);
+    await done('cert', 'backup', '--dir', 'keys');
+    appendFileSync(join(directory, 'cluster.yaml'), `backup: ${JSON.stringify({ to: target, keyFrom })}\n`);
+    started = inFolder('start', '--secure', '--no-sample');
+    await started.printed(/^ready: /m);
+    await done('kv', 'put', 'probe', 'x', ...as('operator'));
+    await done('snapshot', 'save', 'saved', ...as('operator'));
+    const backup = inFolder('backup', 'run', ...as('operator'));
+    try {
+      await until(async () => backup.isOver || (await run('backup', 'verify', '--drill')).code === 0);
+      if (backup.isOver) throw new Error((await backup.ended).err);
+    } finally {
+      backup.child.kill('SIGTERM');
+      await backup.ended;
+    }
+    started.child.kill('SIGINT');
+    await started.ended;
+    renameSync(join(directory, 'data'), join(directory, 'former'));
+    const images = ['--data', 'former/n1', 'former/n2', 'former/n3', '--taken', new Date().toISOString()];
+    await done('recover', 'directories', ...images, '--out', 'rebuilt');
+
+    const fromBackup = ['backup', 'restore'];
+    for (const restore of [
+      ['snapshot', 'restore', 'saved'],
+      ['snapshot', 'restore', 'rebuilt'],
+      fromBackup,
+    ]) {
+      const { code, err } = await run(...restore);
+      expect([code, err]).toEqual([1, expect.stringMatching(/used TLS[\s\S]*--secure/)]);
+      expect(existsSync(join(directory, 'data'))).toBe(false);
+    }
+    await done('snapshot', 'restore', 'saved', '--config', 'secure.yaml', '--data', 'other');
+    await done(...fromBackup, '--secure');
+    expect((await inFolder('start').ended).err).toMatch(/belongs to a cluster that uses TLS/);
+    started = inFolder('start', '--secure', '--no-sample');
+    await started.printed(/^ready: /m);
+    expect((await run('kv', 'get', 'probe', ...as('operator'))).out).toContain('x');
+  }, 180_000);
 
   it('creates certificates, admits clients that present one of them, and sells on behalf of a buyer', async () => {
     started = railkv(['start', '--secure'], { cwd: directory });

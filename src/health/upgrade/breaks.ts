@@ -86,7 +86,7 @@ export const BREAKS = {
     title:
       'After a restore, or a recovery that may have lost sales, nothing is sold until an operator resumes the sale.',
     gain: 'A cluster without payments sold the seats of the lost tickets again.',
-    step: 'Without payments, add `railkv sale enter-lost` for each lost order, and then `railkv payments resume-sales`, to your procedures for a restore and a recovery.',
+    step: 'Without payments, add `railkv sale enter-lost` for each lost order, and then `railkv payments resume-sales`, to your procedures for a restore and a recovery. Restore only with the `railkv` command of 0.10, also while the level is held, because a restore by 0.9 does not stop that sale.',
   },
   'archive-copy': {
     title:
@@ -111,9 +111,10 @@ export const BREAKS = {
     step: 'Before the upgrade, search the logs of nodes, services and gateways for `accepted a token that never expires`, and make the issuer of those tokens count seconds.',
   },
   'tls-record': {
-    title: 'A node refuses to start without TLS on a data directory that was used with TLS.',
-    gain: 'A start with the wrong cluster file made every caller an operator.',
-    step: 'Start such a cluster with its secure cluster file, or with `railkv start --secure`. To give up TLS, stop all nodes and delete the file `uses-tls` in the directory of each.',
+    title:
+      'A node refuses to start without TLS on a data directory that was used with TLS, and a restore refuses to drop TLS.',
+    gain: 'A start or a restore with the wrong cluster file made every caller an operator.',
+    step: 'Start such a cluster with its secure cluster file, or with `railkv start --secure`. Restore it with that file, or with `--secure`. Save a new snapshot after the upgrade, because those of 0.9 do not record TLS. To give up TLS, stop all nodes and delete the file `uses-tls` in the directory of each.',
   },
   'unknown-settings': {
     title: '`operations.setSettings` refuses an unknown name at any depth.',

@@ -15,6 +15,8 @@ export interface BackupJob {
 
 export interface SaveJob extends BackupJob {
   client(): Promise<RailkvClient>;
+  /** Whether the client connects with TLS, which a manifest records. */
+  usesTls?(): boolean;
   readonly call: CallOptions;
   readonly clock: Clock;
 }

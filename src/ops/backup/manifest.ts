@@ -43,6 +43,8 @@ export interface Manifest {
   readonly groups: readonly SavedGroup[];
   /** True if the groups' indexes are a consistent cut: the snapshot contains the cause of everything that it contains. */
   readonly exact?: boolean;
+  /** Present if the saved cluster used TLS. Release 0.9 neither writes nor reads it. */
+  readonly usesTls?: true;
   /** The buyers who were erased after this point, and whom a restored cluster must erase again. */
   readonly pendingErasures?: readonly string[];
 }

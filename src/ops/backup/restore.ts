@@ -24,7 +24,7 @@ import { markRestored, unmarkSamplePending } from '../local-cluster/data-directo
 import { markInitialising, unfinishedIn, unmarkInitialising } from '../local-cluster/init-marker.js';
 import { holdsAnything } from '../local-cluster/node-directories.js';
 import type { BackupJob } from './backup-job.js';
-import type { Manifest } from './manifest.js';
+import { type Manifest, readManifest } from './manifest.js';
 import { chunksOf, restoredPoint, type VerifiedSnapshot, verifyDirectory } from './verify.js';
 
 /**
@@ -36,6 +36,8 @@ const RESTORE_CONCURRENCY = 8;
 export interface RestoreValues {
   readonly config?: string;
   readonly data?: string;
+  /** Whether the nodes must use TLS although the cluster file has no security section. */
+  readonly secure?: boolean;
 }
 
 export interface Restored extends Pick<RestorePlan, 'defaults' | 'weakened' | 'stopsSales' | 'hadPayments'> {
@@ -71,6 +73,27 @@ export async function restorePlace(
   return { config, data, nodes, halfMade };
 }
 
+/**
+ * Returns whether the restored nodes must use TLS.
+ * @throws CommandFailed TLS_REQUIRED if the saved cluster used TLS and the new one would not
+ */
+export function restoresWithTls(
+  { clusterId, usesTls }: Pick<Manifest, 'clusterId' | 'usesTls'>,
+  config: Restored['config'],
+  { secure = false }: RestoreValues,
+): boolean {
+  if (secure || config.security !== undefined) return true;
+  if (!usesTls) return false;
+  throw new CommandFailed(
+    'TLS_REQUIRED',
+    `cluster ${clusterId} used TLS, but ${config.file} has no security section, so every caller would be an operator`,
+    {
+      exitCode: EXIT.refused,
+      next: 'pass a cluster file with a security section as --config, or add --secure if railkv start --secure starts the cluster; to run without TLS, add --secure and then follow docs/security.md#giving-up-tls',
+    },
+  );
+}
+
 export async function restoreSnapshot(
   job: BackupJob,
   directory: string,
@@ -78,6 +101,7 @@ export async function restoreSnapshot(
 ): Promise<Restored> {
   const { config, data, nodes, halfMade } = await restorePlace(values);
   const directoryOf = (node: string): string => join(data, node);
+  const usesTls = restoresWithTls(readManifest(directory), config, values);
   const snapshot = await verifyDirectory(job, directory);
   const clusterId = `${config.cluster.name}-${randomBytes(4).toString('hex')}`;
   const ofNode = (nodeId: string) =>
@@ -118,7 +142,7 @@ export async function restoreSnapshot(
       });
       await store.close();
       seedWithdrawals(directoryOf(id), snapshot.withdrawalKeys);
-      if (config.security !== undefined) recordTls(directoryOf(id));
+      if (usesTls) recordTls(directoryOf(id));
     }
   } finally {
     progress.stop();

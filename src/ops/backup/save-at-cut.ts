@@ -40,6 +40,7 @@ export async function saveAtCut(job: SaveJob, cluster: Cluster, directory: strin
     ackQuorum: cluster.defaultAckQuorum,
     groups,
     exact: false,
+    ...(job.usesTls?.() && { usesTls: true }),
   });
   const tail = new LogTail(client, { clock: job.clock, log: silentLogger }, { snapshot: randomUUID() });
   const pins = await tail.begin().catch((error: unknown) => {

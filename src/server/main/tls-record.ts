@@ -2,6 +2,7 @@
  * Records in a node's data directory that its cluster uses TLS. Without TLS every caller is an operator, so a start with the wrong
  * cluster file would give all data to any caller. The record is a file of its own, which release 0.9 ignores.
  */
+import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { unusable } from '../../store/level/unusable.js';
 import { shellWord } from '../../text/shell-word.js';
@@ -9,6 +10,8 @@ import { readIfThere, writeDurably } from './durable-file.js';
 import { NodeStartError } from './start-error.js';
 
 const recordIn = (directory: string): string => join(directory, 'uses-tls');
+
+export const hasTlsRecord = (directory: string): boolean => existsSync(recordIn(directory));
 
 /**
  * @param clusterFile The file with which the node has started, if it has. A refusal names it.

@@ -8,7 +8,7 @@ import { snapshotOfPoint } from '../../../ops/backup/continuous/point-snapshot.j
 import { choosePoint } from '../../../ops/backup/continuous/restore-point.js';
 import { inWorkFolder, moveSnapshot } from '../../../ops/backup/continuous/work-folder.js';
 import { FOLDER_MODE } from '../../../ops/backup/manifest.js';
-import { restorePlace } from '../../../ops/backup/restore.js';
+import { restorePlace, restoresWithTls } from '../../../ops/backup/restore.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
@@ -17,7 +17,7 @@ import { confirm } from '../../confirm.js';
 import { parseExactTime } from '../../dates.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { type OptionsOf, outputOption, parseCount } from '../../options.js';
-import { jobOf, restore as restoreSnapshot } from '../snapshot/results.js';
+import { jobOf, restore as restoreSnapshot, secureOption } from '../snapshot/results.js';
 import { backupOptions, pointJson, withContents } from './opened-backup.js';
 
 const RESTORE_NOTES = `It needs only the target and the key. The new cluster gets its own id. Going back in time discards all later sales and recalls no refund, so the command counts the later writes and asks first.
@@ -46,6 +46,7 @@ export function addRestore(backup: Command, cli: Cli) {
         'only write the point as a snapshot, for railkv deploy --restore',
       ).conflicts('data'),
     )
+    .addOption(secureOption().conflicts('snapshot'))
     .option('--skip-erasures', 'do not repeat the erasures that follow the point')
     .option('--yes', 'do not ask before discarding later writes');
   const command = outputOption(backupOptions(own));
@@ -72,10 +73,12 @@ async function restore(invocation: Invocation, values: OptionsOf<typeof addResto
     throw new CommandFailed('ALREADY_EXISTS', `${snapshot} is not empty`, {
       next: 'pass a new or empty folder',
     });
-  const parent = snapshot ?? (await restorePlace(values)).data;
+  const { data: parent, config } =
+    snapshot === undefined ? await restorePlace(values) : { data: snapshot, config: undefined };
   return await withContents(invocation, values, async (contents) => {
     const job = jobOf(invocation);
     const chosen = await choosePoint(job, contents, wanted);
+    if (config !== undefined) restoresWithTls(chosen.base.manifest, config, values); // refuses before the long replay
     const { writes, purchases, erased, isWhole } = await changesAfter(job, contents, chosen);
     const point = describePoint(chosen.point);
     const loss = `${point} is followed by ${plural(writes, 'write')}, including ${plural(purchases, 'purchase')}${isWhole ? '' : ', and by changes that the backup lacks'}`;

@@ -45,6 +45,7 @@ export const run = (invocation: Invocation, values: BackupValues): Promise<Resul
       store,
       keepMs,
       version: invocation.host.version,
+      usesTls: invocation.usesTls(),
       onReady,
     });
     await shipper.run(stop.signal).finally(signals.release);

@@ -1,5 +1,6 @@
 /** Runs the work of the `railkv snapshot` commands with progress bars, and presents its results. */
 
+import { Option } from '@commander-js/extra-typings';
 import type { Clock } from '../../../env/env.js';
 import { append } from '../../../env/lists.js';
 import type { SaveJob } from '../../../ops/backup/backup-job.js';
@@ -22,6 +23,7 @@ export const jobOf = (invocation: Invocation): SaveJob => ({
   call: invocation.call,
   clock: clockOf(invocation.terminal),
   client: () => invocation.client(),
+  usesTls: () => invocation.usesTls(),
   nowMs: () => invocation.terminal.now(),
   progress: (label, total) => startProgress(invocation.terminal, label, total),
 });
@@ -109,6 +111,12 @@ export async function verify(invocation: Invocation, directory: string): Promise
   };
 }
 
+export const secureOption = () =>
+  new Option(
+    '--secure',
+    'for railkv start --secure: the nodes need TLS although the cluster file has no security section',
+  );
+
 export async function restore(
   invocation: Invocation,
   directory: string,
@@ -134,7 +142,10 @@ export async function restore(
       'the remaining steps (docs/backup.md#restoring):\n',
       ...steps.map(([number, step]) => `  ${number}. ${step}\n`),
     ].join(''),
-    next: `railkv serve --node ${shellWord(config.nodes[0]?.id ?? 'ID')} on each machine, or railkv start with the same options as before`,
+    next:
+      values.secure && config.security === undefined
+        ? 'railkv start --secure, with the same options as before'
+        : `railkv serve --node ${shellWord(config.nodes[0]?.id ?? 'ID')} on each machine, or railkv start with the same options as before`,
     json: {
       clusterId,
       from: manifest.clusterId,

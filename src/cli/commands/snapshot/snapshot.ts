@@ -53,7 +53,8 @@ export function addSnapshot(parent: Command, cli: Cli): void {
     .option(
       '--data <directory>',
       "where to create the nodes' directories (default: dataDirectory in the cluster file)",
-    );
+    )
+    .addOption(results.secureOption());
   addExamples(
     restore,
     ['railkv snapshot restore backup-2026-12-01 --config new.yaml'],

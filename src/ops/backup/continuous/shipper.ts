@@ -41,6 +41,8 @@ export interface ShipperParts extends WatchParts {
   readonly client: RailkvClient;
   /** The version of this program. */
   readonly version: string;
+  /** Whether the client connects with TLS, which each base records. */
+  readonly usesTls?: boolean;
   /** Called once the process has written its first segment. */
   readonly onReady?: () => void;
 }
@@ -129,6 +131,11 @@ export class Shipper {
   get #base(): Base | undefined {
     const { base } = this.#watch;
     return base?.series === this.#writer?.last.series ? base : undefined;
+  }
+
+  /** A base is also due when its record of TLS is out of date, because every later point inherits that record. */
+  get #isBaseDue(): boolean {
+    return this.#watch.isBaseDue || (this.#base?.manifest.usesTls ?? false) !== (this.parts.usesTls ?? false);
   }
 
   /** True if no new point can be restored without a new base, or an operator waits for one. */
@@ -275,7 +282,7 @@ export class Shipper {
     for (let pauseMs = ROUND_MS, failedMs = -Infinity; ; await this.#sleep(POLL_MS)) {
       const isUrgent = this.#isBaseUrgent;
       const waitMs = Math.min(pauseMs, isUrgent ? RETRY_MS_MAX : BASE_RETRY_MS_MAX);
-      if (!(isUrgent || this.#watch.isBaseDue) || clock.monotonicMs() < failedMs + waitMs) continue;
+      if (!(isUrgent || this.#isBaseDue) || clock.monotonicMs() < failedMs + waitMs) continue;
       this.#savingAfter = this.#ownNumber;
       const isDone = await this.#attempt('base', () => this.#saveIfWanted());
       this.#savingAfter = Infinity;
@@ -330,6 +337,7 @@ export class Shipper {
       replicas,
       ackQuorum,
       groups,
+      ...(this.parts.usesTls && { usesTls: true as const }),
     };
     const base = {
       number,

@@ -59,6 +59,9 @@ export function drill(job: BackupJob, contents: Contents, chosen: Usable, parent
         nodes,
       }),
     );
-    return await restoreSnapshot(job, await snapshotOfPoint(job, contents, chosen, [], folder), { config });
+    return await restoreSnapshot(job, await snapshotOfPoint(job, contents, chosen, [], folder), {
+      config,
+      secure: true,
+    });
   });
 }

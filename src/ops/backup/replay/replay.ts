@@ -174,6 +174,7 @@ class Replay implements ReplayHost {
       ackQuorum: head.defaultAckQuorum,
       groups: [...this.#written.values()].sort((a, b) => a.group - b.group),
       exact,
+      ...(base.manifest.usesTls && { usesTls: true }),
       ...(pendingErasures.length > 0 && { pendingErasures }),
     };
   }

@@ -4,11 +4,12 @@ import { join } from 'node:path';
 import { silentLogger } from '../../../env/env.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { realEnv } from '../../../server/main/real-env.js';
+import { hasTlsRecord } from '../../../server/main/tls-record.js';
 import { LevelDisk, syncDirectory } from '../../../store/level/level-disk.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import type { BackupJob } from '../../backup/backup-job.js';
 import { groupFilesIn } from '../../backup/group-file.js';
-import { FOLDER_MODE, isSnapshotFile, SCRATCH_FOLDER } from '../../backup/manifest.js';
+import { FOLDER_MODE, isSnapshotFile, type Manifest, SCRATCH_FOLDER } from '../../backup/manifest.js';
 import { finishSnapshot } from '../../backup/snapshot-level.js';
 import { withStores } from '../stopped-node.js';
 import { type RebuildInput, type Rebuilt, rebuild } from './rebuild.js';
@@ -41,11 +42,15 @@ export async function directoriesToSnapshot(
       const env = { ...realEnv('error', 'recover'), log: silentLogger };
       const parts = { job, env, scratch: new LevelDisk(scratch), write: groupFilesIn(out) };
       const rebuilt = await rebuild(parts, { ...input, stores });
-      await finishSnapshot(out, rebuilt.manifest);
+      const manifest: Manifest = {
+        ...rebuilt.manifest,
+        ...(directories.some(hasTlsRecord) && { usesTls: true }),
+      };
+      await finishSnapshot(out, manifest);
       await syncDirectory(out);
       const nodes = stores.map(({ identity }) => identity.node);
       const refused = nodes.filter((node, at) => stores[at]?.peerBootIds.of(node)?.refusal !== undefined);
-      return { ...rebuilt, nodes: nodes.sort(), refused: refused.sort() };
+      return { ...rebuilt, manifest, nodes: nodes.sort(), refused: refused.sort() };
     } catch (error) {
       for (const name of readdirSync(out).filter(isSnapshotFile)) rmSync(join(out, name));
       throw error;
