@@ -44,7 +44,7 @@ let store: BackupStore;
 let running: ReturnType<typeof start>;
 let work: string;
 
-function start(to = store, log = silentLogger, usesTls = false) {
+function start(to = store, log = silentLogger) {
   const stop = new AbortController();
   const shipper = new Shipper({
     client,
@@ -52,7 +52,6 @@ function start(to = store, log = silentLogger, usesTls = false) {
     store: to,
     keepMs: 2 * DAY_MS,
     version: 'test',
-    usesTls,
   });
   return {
     shipper,
@@ -106,17 +105,6 @@ async function nextDay(): Promise<void> {
   clock.offsetMs += DAY_MS;
   await sim.sleep(5_000);
 }
-
-it('saves a base when the cluster begins or ceases to use TLS, so that new points record that', async () => {
-  for (const usesTls of [true, false]) {
-    running.stop();
-    await sim.sleep(2_000);
-    running = start(store, silentLogger, usesTls);
-    await sim.sleep(30_000);
-    const folder = await snapshotOfPoint(job, await readContents(store), await choose(), [], work);
-    expect((await verifyDirectory(job, folder)).manifest.usesTls ?? false).toBe(usesTls);
-  }
-});
 
 it('restores the newest point, a time, and the point before a cancellation', async () => {
   await buy('one');

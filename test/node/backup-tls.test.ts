@@ -1,0 +1,45 @@
+/** Tests that the points of a continuous backup record whether their cluster uses TLS. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { connectOver } from '../../src/client/connect.js';
+import { silentLogger } from '../../src/env/env.js';
+import { readContents } from '../../src/ops/backup/continuous/backup-contents.js';
+import { snapshotOfPoint } from '../../src/ops/backup/continuous/point-snapshot.js';
+import { choosePoint } from '../../src/ops/backup/continuous/restore-point.js';
+import { Shipper } from '../../src/ops/backup/continuous/shipper.js';
+import { MemoryTarget, seededStore } from '../../src/ops/backup/continuous/testing/memory-target.js';
+import { readManifest } from '../../src/ops/backup/manifest.js';
+import { DAY_MS } from '../../src/rules/dates.js';
+import { ServicesTransport } from '../sim/services-transport.js';
+import { NodeClock } from '../sim/virtual-clock.js';
+import { simGateway } from '../web/sim-gateway.js';
+import { JOB } from './snapshot-files.js';
+
+it('saves a base when the cluster begins or ceases to use TLS, so that new points record that', async () => {
+  const work = mkdtempSync(join(tmpdir(), 'railkv-backup-'));
+  const sim = await simGateway();
+  const { cluster, services } = sim;
+  onTestFinished(() => {
+    cluster.shutDown();
+    rmSync(work, { recursive: true });
+  });
+  const transport = new ServicesTransport(cluster, { id: 'backup', role: 'operator' }, () => services);
+  const env = { clock: new NodeClock(cluster.time), random: cluster.random.fork(), log: silentLogger };
+  const client = await cluster.finish(
+    connectOver(transport, env, { seeds: [cluster.nodes[0]!.address], caller: 'backup' }),
+  );
+  const store = seededStore(new MemoryTarget(), 'tickets', cluster.random.fork());
+  for (const usesTls of [false, true, false]) {
+    const stop = new AbortController();
+    const shipper = new Shipper({ client, env, store, keepMs: DAY_MS, version: 'test', usesTls });
+    const ended = shipper.run(stop.signal);
+    await sim.sleep(30_000);
+    stop.abort();
+    await cluster.finish(ended);
+    const contents = await readContents(store);
+    const folder = await snapshotOfPoint(JOB, contents, await choosePoint(JOB, contents, {}), [], work);
+    expect(readManifest(folder).usesTls ?? false).toBe(usesTls);
+  }
+});
