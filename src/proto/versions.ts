@@ -56,7 +56,7 @@ export const CANCELLATION_PROTOCOL = 5;
  *   compare-and-set of a buyer's list leaves no request record.
  *   An entry can sweep the key tree, whose leaves are divided by the shortest separators.
  * - 23: the buyer of an order with a price is notified in every sales mode, an order that was paid stays until it is archived,
- *   and a resend records the channels that still fail.
+ *   a resend records the channels that still fail, and an offline check from before an undone check is not recorded.
  */
 export const ENTRY_FORMAT = 1;
 export const SPLIT_ENTRY_FORMAT = 2;

@@ -321,6 +321,9 @@ describe('railkv check', () => {
       expect([code, JSON.parse(stdout)]).toMatchObject([5, { checks: 4, problems }]);
     }
     expect(await verdict(late, ...G1)).toBe('already-checked 1');
+    await railkv('check', '--undo', reference, '--passenger', 'ann', '--reason', 'a mistake');
+    expect((await railkv('check', '--upload', list)).stdout).toContain('not recorded, because staff have');
+    expect(await verdict(ann, ...G1)).toBe('valid 0');
   });
 
   it('refuses files that are not a list or keys, and overwrites none', async () => {

@@ -95,7 +95,8 @@ export interface StaffApi {
    * Records that a ticket was shown, and returns whether it is valid. Of several concurrent checks of a ticket, exactly one is `valid`.
    * The caller must first verify the barcode with `BarcodeVerifier`, and compare its run with the train.
    * @param options.atMs When the ticket was shown, for a check that was made offline. Defaults to the cluster's time. A time
-   *   more than a day in the future is rejected with INVALID_REQUEST.
+   *   more than a day in the future is rejected with INVALID_REQUEST. If staff have undone a check since that time, nothing is
+   *   recorded, and the verdict is `already-checked`.
    * @throws RailkvError RUN_NOT_FOUND, RUN_RETIRED or VERSION_TOO_OLD. After UNKNOWN, repeat the call with the same request id.
    */
   check(ticket: SignedTicket, options?: CommandOptions & { readonly atMs?: number }): Promise<CheckResult>;

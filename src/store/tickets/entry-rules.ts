@@ -39,6 +39,8 @@ const FIRST_FORMAT_OF = {
   sweepsKeys: versions.SWEEPS_ENTRY_FORMAT,
   /** A compare-and-set that writes a buyer's list leaves no request record. */
   omitsListRecords: versions.LIST_SWAPS_ENTRY_FORMAT,
+  /** An offline check is not recorded if staff have undone a check of its ticket since it was made. */
+  keepsChecksUndone: versions.BOOKS_ENTRY_FORMAT,
 };
 
 /** The first format that writes each marker row. A marker's rules also hold for all later entries (see `format-markers.ts`). */

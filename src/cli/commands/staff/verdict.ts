@@ -60,7 +60,9 @@ export function factsOf(order: ListedOrder, position: number): TicketFacts | und
 }
 
 function whyOf({ verdict, why, facts, timezone }: Verdict, standard: string): string | undefined {
-  if (verdict !== 'already-checked' || facts?.checked === undefined) return why;
+  if (verdict !== 'already-checked' || facts === undefined) return why;
+  if (facts.checked === undefined)
+    return why ?? 'not recorded, because staff have since undone a check of this ticket';
   const { atMs, by } = facts.checked;
   const zone = timezone ?? standard;
   return `first shown on ${dateIn(zone, atMs)} at ${timeIn(zone, atMs)} ${by === undefined ? 'on this device' : `to ${by}`}`;

@@ -61,6 +61,18 @@ describe('undoing a check', () => {
     expect(train.order('o').tickets?.[1]?.checked).toBeDefined();
   });
 
+  it('is not reversed by another upload of the offline check, but by a later offline check', () => {
+    const train = sold();
+    const offline = (requestId: string, atMs: number) => ({
+      ...check({ buyer: 'ann', orderId: 'o', createdMs: T0, ticket: 1, atMs }),
+      requestId,
+    });
+    expect(train.send(offline('first', T0), undo('u'), offline('again', T0))).toBe('done');
+    expect(train.order('o').tickets?.[1]?.checked).toBeUndefined();
+    train.send(offline('later', T0 + 3_600_000));
+    expect(train.order('o').tickets?.[1]?.checked).toMatchObject({ atMs: T0 + 3_600_000 });
+  });
+
   it('needs a checked ticket and a reason', () => {
     const train = sold();
     train.send(checking);

@@ -6,7 +6,7 @@
 
 import type { pb } from '../../../proto/index.js';
 import { SOLD } from '../orders/order.js';
-import { recordUndoneCheck } from '../orders/order-history.js';
+import { CHANGES, recordUndoneCheck } from '../orders/order-history.js';
 import { type Result, refuse, refuseWith } from '../refusals.js';
 import type { Run } from '../runs/run.js';
 import type { ApplyingCommand } from './applying.js';
@@ -23,6 +23,12 @@ export function checked(at: ApplyingCommand, run: Run, command: pb.Checked.$Prop
   const checks = order.checks ?? [];
   if (order.states[ticket] !== SOLD || checks.some((check) => check.ticket === ticket))
     return show(run, record);
+  const { atMs: shownMs } = command;
+  const isUndone = order.history?.changes.some(
+    ({ kind, tickets, atMs }) =>
+      kind === CHANGES.checkUndone && tickets.includes(ticket) && shownMs && shownMs <= atMs,
+  );
+  if (isUndone && at.rules.keepsChecksUndone) return show(run, record);
   order.checks = [...checks, { ticket, atMs: command.atMs || at.nowMs, by: at.caller }];
   changed(at, run, record);
   return { ...show(run, record), isFirstCheck: true };
