@@ -24,10 +24,13 @@ export interface PlacementRefusal {
   readonly message: string;
 }
 
-export { GROUPS_MAX, STATIONS_PER_LINE_MAX } from '../rules/cluster/placement-limits.js';
+export {
+  GROUPS_MAX,
+  STATIONS_PER_LINE_MAX,
+  STATIONS_PER_QUERY_MAX,
+} from '../rules/cluster/placement-limits.js';
 
 const LINES_PER_REQUEST_MAX = 256;
-export const STATIONS_PER_QUERY_MAX = 64;
 export const NODES_MAX = 256;
 export const REPLICAS_MAX = 7;
 

@@ -141,7 +141,7 @@ export function rowsOf({ transfers }: TransferRules): TransferRules['transfers']
 const BAND_DEGREES = 0.004;
 
 /** Stops within a short walk count as one station for a change, whatever their names. */
-const isWithinStation = (from: TransferStation, to: TransferStation): boolean =>
+export const isWithinStation = (from: TransferStation, to: TransferStation): boolean =>
   from.code === to.code || distanceKm(from, to) <= ONE_STATION_KM;
 
 /** Returns for each station the indexes of the stations within a short walk. */
@@ -160,7 +160,11 @@ export function withinWalk(stations: readonly TransferStation[]): number[][] {
 }
 
 /** Finds the row of the rules file. A row also applies to the opposite direction, unless that has its own row. */
-function ruleMs(rules: TransferRules, from: TransferStation, to: TransferStation): number | null | undefined {
+export function ruleMs(
+  rules: TransferRules,
+  from: TransferStation,
+  to: TransferStation,
+): number | null | undefined {
   if (rules.transfers.size === 0) return undefined;
   const [rows, arrival, departure] = [rowsOf(rules), namesOf(from), namesOf(to)];
   for (const [one, other] of [

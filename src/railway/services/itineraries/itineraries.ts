@@ -36,7 +36,7 @@ export class Itineraries implements ItinerariesService, HasFaults {
     return [
       {
         kind: 'transfers-unmatched',
-        cause: `the rule transfers names stations that no train serves, so their rows have no effect: ${names}`,
+        cause: `the rule transfers names stations that no train serves, so a change that their rows may forbid can be refused: ${names}`,
         next: 'write the code or the exact name of each station in the rules file',
       },
     ];

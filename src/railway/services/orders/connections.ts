@@ -18,6 +18,7 @@ import {
   transferMs,
 } from '../../sales/rules/transfer-rules.js';
 import type { OrderIntent } from './order-intent.js';
+import { strayTransfer } from './stray-transfers.js';
 
 /** An order has this shape. */
 export interface Ride extends TimedJourney {
@@ -149,10 +150,21 @@ export class Connections {
 
   async #fault(rides: readonly Ride[]): Promise<ConnectionFault | undefined> {
     const stationOf = await this.#stations(rides);
-    return connectionFault(
-      this.rules,
-      rides.map((ride) => ({ ...ride, from: stationOf(ride.from), to: stationOf(ride.to) })),
-    );
+    const legs = rides.map((ride) => ({ ...ride, from: stationOf(ride.from), to: stationOf(ride.to) }));
+    for (const [leg, next] of legs.entries()) {
+      const previous = legs[leg - 1];
+      if (previous === undefined || overlaps(rides[leg - 1]!, rides[leg]!)) continue;
+      const waitMs = expectedDepartureMs(next) - expectedArrivalMs(previous);
+      const change = { from: previous.to, to: next.from, waitMs };
+      const stray = await strayTransfer(this.tickets, this.rules, change, this.call);
+      if (stray !== undefined)
+        return {
+          kind: 'no-transfer',
+          leg,
+          message: `the rule transfers may forbid the change at ${next.from.name}, because it names the unknown station ${stray}: the railway must correct or remove that row of its rules file`,
+        };
+    }
+    return connectionFault(this.rules, legs);
   }
 
   async #stations(rides: readonly Ride[]): Promise<(stop: Ride['from']) => TransferStation> {
