@@ -1,6 +1,5 @@
 /** `railkv sales`: shows or sets the sales mode, which decides whether orders need payment and whether buyers are notified. */
 import { Argument, type Command } from '@commander-js/extra-typings';
-import { trustOption } from '../../health/agencies.js';
 import { tryServices } from '../../health/outbox.js';
 import {
   SALES_MODE_INPUTS,
@@ -12,6 +11,7 @@ import {
 } from '../../proto/placement-names.js';
 import { agencyOf } from '../../rules/orders/sellers.js';
 import { CommandFailed } from '../../text/command-failed.js';
+import { trustOption } from '../../text/trust-command.js';
 import { UsageError } from '../../text/usage-error.js';
 import { addExamples, type Cli } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';

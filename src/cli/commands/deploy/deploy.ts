@@ -54,6 +54,10 @@ export function addDeploy(parent: Command, cli: Cli) {
       `distribute this secret although it has changed: ${LASTING_SECRETS.join(', ')} (repeatable)`,
       collect,
     )
+    .option(
+      '--sales-changed',
+      "state that railkv sales has made the file's change of the sales mode or the trusted agencies",
+    )
     .option('--restore <snapshot>', 'replace the cluster with a new one that has the data of this snapshot')
     .option('--yes', 'with --restore: replace the cluster without asking, even if it is running')
     .addOption(
@@ -97,6 +101,7 @@ export function addDeploy(parent: Command, cli: Cli) {
         validity: validityOf(values, terminal.now()),
         renewsAll: values.renew === true,
         acceptedSecrets: values.acceptSecret ?? [],
+        isSalesChanged: values.salesChanged === true,
         withProgram: values.program,
         isDryRun: values.dryRun === true,
         restore: values.restore === undefined ? undefined : restoreOf(values.restore),

@@ -143,6 +143,33 @@ describe('railkv deploy', () => {
     expect(JSON.parse(site.read(`${A}/deployment.json`))).toEqual(record);
   });
 
+  it.each([
+    ['web.oidc.issuer', 'https://id.example', 'https://other.example'],
+    ['web.oidc.subjectClaim', 'clientId:', 'subjectClaim: email, clientId:'],
+    ['web.oidc.clientId', 'clientId: tickets', 'clientId: other'],
+    ['web.nameKey', 'web:\n', "web:\n  nameKey: 'env:NAME_KEY'\n"],
+  ])('refuses a change of %s, from which the names of buyers are derived', async (setting, from, to) => {
+    const { site, refusal, accept } = await deployed();
+    site.edit(from, to);
+    expect(await refusal()).toContain(`${setting} has changed`);
+    expect(await accept()).toEqual(['name']);
+  });
+
+  it.each([
+    ['[north, south]', '[north]', '--trusted-agencies north'],
+    [', trustedAgencies: [north, south]', '', '--no-trusted-agencies'],
+    ['sales: paid', 'sales: notify', 'notify'],
+  ])('refuses to replace "%s" with "%s" until the cluster has that change', async (from, to, command) => {
+    const { site, refusal } = await deployed();
+    site.edit('sales: paid', 'sales: paid, trustedAgencies: [north, south]');
+    await site.deploy();
+    site.edit(from, to);
+    expect(await refusal()).toMatch(new RegExp(`railkv sales .*${command}.*--sales-changed`));
+    await site.deploy('--sales-changed');
+    await site.deploy();
+    expect((await site.run('--sales-changed')).code).toBe(EXIT.usage);
+  });
+
   it('needs no option for the rotation of the CAs, the token key and the session key', async () => {
     const { site, cert, write, copy } = await deployed();
     await cert('new', 'ca', '--cluster-name', 'main');

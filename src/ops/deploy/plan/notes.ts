@@ -13,7 +13,7 @@ export function notesOf(
 ): string[] {
   const { cluster, nodes, services: section } = deployment.config;
   const { services, gateways, snapshots, archive, backup, noBackup } = deployment.processes;
-  const { replicas, ackQuorum, sales } = record.bootstrap;
+  const { replicas, ackQuorum } = record.bootstrap;
   const daysLeft = Math.floor((authority.expiresMs() - nowMs) / DAY_MS);
   return [
     ...machines
@@ -42,8 +42,8 @@ export function notesOf(
       "no gateway serves the console, from which the alert rules get the cluster's problems: add console to one of deploy.gateways",
     nodes.some((node) => machineOf(node) === snapshots?.host) &&
       `the snapshots would be lost with the node on ${snapshots?.host}: copy them to another machine`,
-    (cluster.replicas !== replicas || cluster.ackQuorum !== ackQuorum || cluster.sales !== sales) &&
-      'cluster.replicas, ackQuorum and sales apply only when a cluster is created: railkv config diff shows how to change them',
+    (cluster.replicas !== replicas || cluster.ackQuorum !== ackQuorum) &&
+      'cluster.replicas and ackQuorum apply only when a cluster is created: railkv config diff shows how to change them',
     isForeignRestore &&
       'if this cluster replaces the saved one, list that id in services.formerly, so that its payments can be refunded',
     daysLeft < 365 &&

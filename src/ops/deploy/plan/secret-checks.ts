@@ -18,6 +18,7 @@ import { sha256Of } from '../folder-files.js';
 import { fingerprint, isOwnAuthority } from '../pki/authority.js';
 import { certificateIn } from '../pki/replacing.js';
 import type { Deployment } from './deployment.js';
+import { changedNaming } from './setting-checks.js';
 import { isGenerated, sourceFilesOf } from './source-files.js';
 
 /** The fingerprints of each secret's keys, by the name that `--accept-secret` takes. */
@@ -163,14 +164,20 @@ export function checkSecrets(
       isChanged: loss !== undefined && lost > 0 && (keepsAll || lost === before.length),
     };
   });
-  const changed = secrets.filter(({ isChanged }) => isChanged);
+  const naming = changedNaming(deployment, dirname(authority)).map(([setting, before]) => ({
+    name: 'name',
+    path: setting,
+    loss: "buyers may lose access to their orders, or get another buyer's",
+    restore: `set ${setting} to ${before} again`,
+  }));
+  const changed = [...secrets.filter(({ isChanged }) => isChanged), ...naming];
   const refused = changed.filter(({ name }) => !accepted.includes(name));
   if (refused.length > 0)
     throw new CommandFailed(
       'SECRET_CHANGED',
       `${refused.map(({ path, loss }) => `${path} has changed since the last deployment, so ${loss}`).join('; ')}; nothing was written`,
       {
-        next: `${refused.map(({ restore }) => restore).join('; ')}; if the change is intended, run the command with ${changed.map(({ name }) => `--accept-secret ${name}`).join(' ')}`,
+        next: `${refused.map(({ restore }) => restore).join('; ')}; if the change is intended, run the command with ${[...new Set(changed.map(({ name }) => `--accept-secret ${name}`))].join(' ')}`,
       },
     );
   const needless = accepted.find((name) => !changed.some((secret) => secret.name === name));

@@ -38,6 +38,7 @@ import { type FolderChanges, updateFolder } from './output-folder.js';
 import { describeProgram, findPackage, packProgram } from './program.js';
 import { type DeploymentRecord, readRecord, writeRecord } from './record.js';
 import { checkSecrets, fingerprintsOf } from './secret-checks.js';
+import { checkSales } from './setting-checks.js';
 import { isGenerated, sourceFilesOf } from './source-files.js';
 
 /** The settings of the keys that must stay the same after the first sale. */
@@ -54,6 +55,8 @@ export interface DeployOptions {
   readonly renewsAll: boolean;
   /** The names of the secrets whose change is intended. */
   readonly acceptedSecrets: readonly string[];
+  /** Whether `railkv sales` has made the file's change of the sales mode or the trusted agencies. */
+  readonly isSalesChanged?: boolean;
   readonly withProgram: boolean;
   readonly isDryRun: boolean;
   /** See `MachineSources`. */
@@ -98,6 +101,7 @@ export async function writeDeployment(options: DeployOptions): Promise<DeployRep
   checkRestoredKeys(deployment, options, earlier, authorityPath);
   const ownSecrets = checkOwnSecrets(deployment, earlier, authorityPath);
   checkSecrets(deployment, authorityPath, earlier?.fingerprints, options.acceptedSecrets);
+  if (!createsData) checkSales(deployment, output, options.isSalesChanged === true);
   checkProviders(deployment, options);
   await options.checkContents(deployment);
   if (options.restore !== undefined && earlier !== undefined && !isDryRun)

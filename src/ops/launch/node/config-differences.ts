@@ -2,10 +2,10 @@
 
 import type { Cluster, NodePicture } from '../../../client/index.js';
 import { compareText } from '../../../env/sorted.js';
-import { trustCommand } from '../../../health/agencies.js';
 import { type Descriptor, formatLabels, labelsOf, stateOf } from '../../../health/node-state.js';
 import { salesModeName } from '../../../proto/placement-names.js';
 import { shellWord } from '../../../text/shell-word.js';
+import { trustCommand } from '../../../text/trust-command.js';
 import type { ClusterConfig } from '../../config/cluster-config.js';
 
 export interface Difference {

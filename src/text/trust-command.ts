@@ -1,5 +1,5 @@
 /** Builds the command that sets the list of trusted agencies. */
-import { shellWord } from '../text/shell-word.js';
+import { shellWord } from './shell-word.js';
 
 /** Returns the option of `railkv sales` that makes these agencies the trusted ones. */
 export const trustOption = (agencies: readonly string[]): string =>
