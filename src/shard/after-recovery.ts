@@ -200,6 +200,12 @@ export function reconcile(
   const updated = recoveries === view.recoveries ? undefined : recoveriesToWire(recoveries);
   const command = updated && { noteRecoveries: { recoveries: updated } };
   if (epoch <= reconciledEpoch) return { command, waitsFor: '' };
+  // The survivor may have missed the removal of an agency. The list is emptied only until the recovery is noted, so a new one stays.
+  if (view.trustedAgencies?.length && !view.recoveries.some((each) => each.epoch >= epoch))
+    return {
+      command: { setSettings: { settings: { trustedAgencies: { names: [] } } } },
+      waitsFor: 'waiting for the list of trusted agencies to be emptied',
+    };
   const missing: string[] = [];
   for (const { node } of members) {
     if (lostIn(recoveries, node) !== undefined) continue;

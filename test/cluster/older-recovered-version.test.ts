@@ -58,7 +58,7 @@ it('saves and refunds the paid order of the group that gives way, and leaves eac
   renameSync(join(directory, 'ledger'), join(directory, 'bank', 'ledger'));
   await start(railway.bank, ...railway.services);
   await expect.poll(() => railway.railkv.orders.available(), POLL).toBe(true);
-  await old.done('payments reconcile');
+  await old.done('payments reconcile --single-copy');
   const paidFor = async (): Promise<string[]> =>
     [...(await readLedgerFile(join(directory, 'bank'))).accounts.values()]
       .filter((account) => balanceOf(account) > 0)

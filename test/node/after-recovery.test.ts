@@ -26,7 +26,9 @@ async function recovered() {
   const { cluster, group } = await trainOnSale({}, 5, [runOf('G1'), runOf('G5')]);
   onTestFinished(() => cluster.shutDown());
   const operator = await connect(cluster, 'operator');
-  await cluster.finish(operator.operations.setSettings({ sales: salesToWire('paid') }));
+  await cluster.finish(
+    operator.operations.setSettings({ sales: salesToWire('paid'), trustedAgencies: { names: ['north'] } }),
+  );
   const shop = await OrderServices.start(cluster);
   const begin = async (key: string) => {
     const reference = `jinghu/G1/2026-12-02/${key}`;
@@ -168,9 +170,54 @@ it('an old lost order waits for the archive, and no other old payment is refunde
   expect(await losses()).toEqual([]);
 });
 
+it('a recovered group 0 trusts no agency until an operator lists it again', async () => {
+  const { cluster, shop } = await recovered();
+  const trusted = async () => (await shop.finish(shop.railkv.cluster.describe())).trustedAgencies;
+  expect(await trusted()).toEqual([]);
+  await runOn(cluster, 'sales --trusted-agencies north');
+  await cluster.run(10_000);
+  expect(await trusted()).toEqual(['north']);
+});
+
+it('the sale does not resume on one disk, but does once the group has its ack quorum again', async () => {
+  const { cluster, group, order } = await recovered();
+  for (const command of ['resume-sales --reason outage', 'reconcile']) {
+    const { code, err } = await runOn(cluster, `payments ${command}`);
+    expect([code, err]).toEqual([
+      1,
+      expect.stringMatching(new RegExp(`group ${group} .*--single-copy`, 's')),
+    ]);
+  }
+  await expect(order('early')).rejects.toMatchObject(STOPPED);
+  await cluster.run(20_000);
+  for (const { id } of cluster.nodes.slice(1))
+    await runOn(cluster, `node decommission ${id} --lost --yes --no-wait`);
+  for (const id of ['n4', 'n5']) await cluster.join(id);
+  await cluster.run(60_000);
+  expect(await runOn(cluster, 'payments resume-sales --reason outage')).toMatchObject({ code: 0 });
+  await order('later');
+});
+
+it('a reconciled recovery may still have lost the closing note of a refund', async () => {
+  const { shop, kept, reconcile } = await recovered();
+  await shop.finish(shop.bank.pay(kept.payment));
+  await reconcile();
+  const { ledger } = shop.railkv;
+  const asked = { reference: kept.reference, buyer: 'kept' };
+  vi.spyOn(shop.bank.provider, 'refund').mockResolvedValue({
+    ...{ id: 'r1', key: 'k', amount: FARE },
+    ...{ state: 'failed', failure: 'the account is closed' },
+  });
+  await shop.finish(ledger.refund(kept.reference, { owed: FARE }, asked));
+  await shop.finish(
+    ledger.recordRefund(kept.reference, { debt: 1, failure: 'the account is closed' }, asked),
+  );
+  await expect(shop.finish(shop.payments.payBackAgain(OPERATOR, asked))).rejects.toThrow('--not-paid');
+});
+
 it('resume-sales needs no service, and status then asks only for the reconciliation', async () => {
   const { cluster, order, status } = await recovered();
-  expect((await runOn(cluster, 'payments resume-sales --reason outage')).out).toBe(
+  expect((await runOn(cluster, 'payments resume-sales --reason outage --single-copy')).out).toBe(
     'orders are taken again\n',
   );
   await order('early');
@@ -219,7 +266,7 @@ it('the CLI reports a recovery or a restore that the payment service has not rec
   const dry = await runOn(cluster, 'payments reconcile --dry-run', { alter });
   expect(dry.err).toContain('next: apply the repairs');
 
-  await runOn(cluster, 'payments reconcile', { alter });
+  await runOn(cluster, 'payments reconcile --single-copy', { alter });
   vi.spyOn(shop.payments, 'reconcile').mockImplementation(async function* () {
     yield { done: true, restoredFrom: 'former', restoreReconciled: false };
   });
@@ -234,7 +281,7 @@ it('the CLI says that the stop remains if the payment service is too old to end 
       yield { compared: 3, differences: [] };
     };
   };
-  const { code, err } = await runOn(cluster, 'payments reconcile', { alter: oldService });
+  const { code, err } = await runOn(cluster, 'payments reconcile --single-copy', { alter: oldService });
   expect(code).toBe(5);
   expect(err).toContain(`the sale stays stopped in group ${group}`);
   expect(err).toContain('upgrade the services');

@@ -24,7 +24,7 @@ const STOPPED = { reason: 'SALE_CLOSED', metadata: { cause: 'restore' } };
 
 /** Restores a cluster in which bob and carol have contact details. */
 async function restored(
-  history: 'an order' | 'the mode paid' | 'no payments',
+  history: 'an order' | 'the mode paid' | 'no payments' | 'a trusted agency',
   change: Partial<Manifest> = {},
   withoutPlacement = 0,
 ) {
@@ -37,6 +37,8 @@ async function restored(
   if (history === 'an order') await shop.finish(shop.place('first'));
   if (history === 'the mode paid')
     await former.finish(operator.operations.setSettings({ sales: salesToWire('paid') }));
+  if (history === 'a trusted agency')
+    await former.finish(operator.operations.setSettings({ trustedAgencies: { names: ['north'] } }));
   const { directory, manifest } = await saveFiles(former, operator);
   writeManifest(directory, { ...manifest, ...change });
   const cluster = await restoreFiles(former, directory, 5, withoutPlacement);
@@ -47,6 +49,15 @@ async function restored(
     cluster.finish(railkv.tickets.buy({ offer, class: 'second', passengers: ['p'], noPrice: true }));
   return { cluster, railkv, buy, clusterId: manifest.clusterId };
 }
+
+it('trusts no agency until an operator lists it again, because it may have been removed since the snapshot', async () => {
+  const { cluster, railkv } = await restored('a trusted agency');
+  const trusted = async () => (await cluster.finish(railkv.cluster.describe())).trustedAgencies;
+  expect(await trusted()).toEqual([]);
+  await runOn(cluster, 'sales --trusted-agencies north');
+  await cluster.run(2_000);
+  expect(await trusted()).toEqual(['north']);
+});
 
 it('the followers stay held after the sale is resumed, until they are released', async () => {
   const { cluster, railkv, buy } = await restored('no payments');

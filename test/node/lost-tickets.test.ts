@@ -126,7 +126,7 @@ describe.each(['restore', 'recovery'] as const)('after a %s without payments', (
 
     await expect(cluster.finish(requireReconciled(railkv))).rejects.toMatchObject({ reason: 'UNRECONCILED' });
 
-    const resumed = await runOn(cluster, 'payments resume-sales --reason entered');
+    const resumed = await runOn(cluster, 'payments resume-sales --single-copy --reason entered');
     expect([resumed.out, resumed.err]).toEqual([
       'orders are taken again\n',
       expect.not.stringContaining('reconcile'),

@@ -87,7 +87,7 @@ export class SplitDisaster {
 
   /** Plans and applies. @returns the text of the plan, and all that the second command printed */
   async resumeSales(): Promise<void> {
-    const { code, err } = await this.cli('payments resume-sales --reason recovered');
+    const { code, err } = await this.cli('payments resume-sales --reason recovered --single-copy');
     expect(code, err).toBe(0);
   }
 

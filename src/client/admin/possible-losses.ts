@@ -18,7 +18,7 @@ const ROUND_PAUSE_MS = 500;
 
 const PREFIX = serviceKey('recoveries/');
 
-/** Has the last epoch that was searched for orphans under a cluster's id, and a time under each `resumedName`. */
+/** Has the last epoch that was searched for orphans under a cluster's id, and times under longer names such as `resumedName`. */
 export const recoveryRecords = (kv: RecordStore): StoredRecords<number> =>
   new StoredRecords(kv, PREFIX, z.number());
 

@@ -6,9 +6,14 @@ import type { Order } from '../types/ticket-types.js';
 export interface PaymentsApi {
   /**
    * Retries the failed refunds of an order. The `money.debts` of the returned order show whether they succeeded.
-   * @throws RailkvError ORDER_NOT_FOUND, or INVALID_REQUEST if the order has no failed refund.
+   * @param options.notPaid States that the buyer was not paid another way. An order from before a restore or a recovery needs it,
+   *   because the note that closed its refund may be lost.
+   * @throws RailkvError ORDER_NOT_FOUND, or INVALID_REQUEST if the order has no failed refund or needs `notPaid`.
    */
-  retryRefunds(reference: string, options?: CallOptions & BuyerOption): Promise<Order>;
+  retryRefunds(
+    reference: string,
+    options?: CallOptions & BuyerOption & { readonly notPaid?: boolean },
+  ): Promise<Order>;
 
   /**
    * Compares the provider's payments with the orders and fixes the differences. It is safe to stop and restart at any time. The

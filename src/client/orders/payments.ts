@@ -19,9 +19,13 @@ const RECONCILE_TIMEOUT_MS = 3_600_000;
 export class Payments implements PaymentsApi {
   constructor(private readonly services: ServiceCalls) {}
 
-  async retryRefunds(reference: string, options: CallOptions & BuyerOption = {}): Promise<Order> {
-    const { buyer = '' } = options;
-    const { order } = await this.services.ask(PAYMENTS.payBackAgain, { reference, buyer }, options);
+  async retryRefunds(
+    reference: string,
+    options: CallOptions & BuyerOption & { readonly notPaid?: boolean } = {},
+  ): Promise<Order> {
+    const { buyer = '', notPaid } = options;
+    const request = { reference, buyer, ...(notPaid && { notPaid }) };
+    const { order } = await this.services.ask(PAYMENTS.payBackAgain, request, options);
     return orderFrom(order);
   }
 

@@ -40,7 +40,8 @@ export interface RestoreValues {
   readonly secure?: boolean;
 }
 
-export interface Restored extends Pick<RestorePlan, 'defaults' | 'weakened' | 'stopsSales' | 'hadPayments'> {
+export interface Restored
+  extends Pick<RestorePlan, 'defaults' | 'weakened' | 'stopsSales' | 'hadPayments' | 'formerAgencies'> {
   readonly config: ClusterFile['config'];
   /** The folder that contains the nodes' directories. */
   readonly data: string;
@@ -176,6 +177,7 @@ export async function restoreSnapshot(
     groups: plan.groups.length,
     stopsSales: plan.stopsSales,
     hadPayments: plan.hadPayments,
+    formerAgencies: plan.formerAgencies,
     defaults: plan.defaults,
     weakened: plan.weakened,
     nodes: nodesRestored,

@@ -32,7 +32,9 @@ import {
   nodeRow,
   type PlacementRow,
   parseRow,
+  SETTINGS_ROW,
 } from '../../shard/placement-rows.js';
+import { settingsToRow } from '../../shard/placement-settings.js';
 import { PlacementState } from '../../shard/placement-state.js';
 import type { NodeStore } from '../../store/node-store.js';
 import type { Rows } from '../../store/state/bucket.js';
@@ -64,6 +66,8 @@ export interface RestorePlan {
   readonly stopsSales: boolean;
   /** Whether the saved cluster took payments, which must be reconciled. */
   readonly hadPayments: boolean;
+  /** The agencies that the saved cluster trusted. The new one trusts none, because any of them may have been removed since. */
+  readonly formerAgencies: readonly string[];
   /** The log entries that write the restore record and the pending erasures, by the group that owns their keys. */
   readonly entries: ReadonlyMap<number, readonly Uint8Array[]>;
 }
@@ -166,11 +170,18 @@ export function planRestore(
     return withIntent(group, { ...intent, adoptedConfVersion: confVersion });
   });
   const { clusterId } = config;
-  const hadPayments = hasOrderLists || PlacementState.fromRows(rows).takesPayments;
+  const { takesPayments, settings } = PlacementState.fromRows(rows);
+  const hadPayments = hasOrderLists || takesPayments;
   // A line without runs counts too, because the lost period may have published and sold some.
   const stopsSales = hadPayments || groups.some(({ group, range }) => sellsTickets(group, range));
   const placementRows = new Map<string, Uint8Array>();
   for (const [key, value] of rows) if (IS_COPIED[parseRow(key).kind]) placementRows.set(key, value);
+  const formerAgencies = settings.trustedAgencies ?? [];
+  if (formerAgencies.length > 0)
+    placementRows.set(
+      SETTINGS_ROW,
+      pb.PlacementSettings.encode(settingsToRow({ ...settings, trustedAgencies: [] })).finish(),
+    );
   placementRows.set(
     HEAD_ROW,
     encodeHead({
@@ -207,6 +218,7 @@ export function planRestore(
     placementRows,
     stopsSales,
     hadPayments,
+    formerAgencies,
     entries: firstEntries(clusterId, record, pendingErasures, groups, head.level),
   };
 }

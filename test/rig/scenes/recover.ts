@@ -43,7 +43,13 @@ const recoverBy =
     await stage.done('recover', 'apply', plan, '--yes');
     await eventually('the recovery to end', () => cluster.cli.done('recover', 'verify', plan));
     await stage.done('recover', 'verify', plan);
-    await stage.done('payments', 'resume-sales', '--reason', 'the ack quorum was not lowered');
+    await stage.done(
+      'payments',
+      'resume-sales',
+      '--single-copy',
+      '--reason',
+      'the ack quorum was not lowered',
+    );
   };
 
 /** A recovered group starts with one voter and an ack quorum of 1. Both must be restored without a command. */

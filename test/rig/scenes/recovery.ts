@@ -36,7 +36,7 @@ export const RECOVERY: Scene = {
     railkv('recover apply recovery-plan-1.json --yes'),
     railkv('recover verify recovery-plan-1.json'),
     (stage) => expectOrders(stage, BUYERS_A_ROUND, 'SALE_CLOSED'),
-    railkv('payments reconcile'),
+    railkv('payments reconcile --single-copy'),
     sell,
     (stage) => stage.cluster.cli.replace(lostOf(stage), ['n6', 'n7']),
     sell,

@@ -57,7 +57,7 @@ async function retryRefunds(stage: Stage): Promise<number> {
   const { ledger, payments } = stage.cluster.railkv;
   const { orders } = await ledger.owed({ kinds: ['money'], givenUp: true, limit: 1_000 });
   for (const { order, buyer } of orders)
-    await payments.payBackAgain(order.reference, { buyer }).catch((error: unknown) => {
+    await payments.retryRefunds(order.reference, { buyer, notPaid: true }).catch((error: unknown) => {
       if (!(error instanceof RailkvError)) throw error; // The bank injects faults, and the next round retries this refund.
     });
   if (orders.length > 0)

@@ -145,7 +145,7 @@ export class Operator {
     const { site, newCluster, random } = this.parts;
     const former = newCluster.formerly.at(-1);
     const args = [
-      ...['payments', 'reconcile', '--yes'],
+      ...['payments', 'reconcile', '--yes', '--single-copy'],
       ...(former === undefined ? [] : ['--former-gone', former]),
       ...(random.chance(0.5) ? ['--last', '1h'] : []),
     ];
@@ -161,7 +161,13 @@ export class Operator {
     const { site, salesStop, story } = this.parts;
     story.count('the sale is resumed without payments');
     salesStop.end();
-    const { code, text } = await site.cli('payments', 'resume-sales', '--reason', 'no records');
+    const { code, text } = await site.cli(
+      'payments',
+      'resume-sales',
+      '--single-copy',
+      '--reason',
+      'no records',
+    );
     if (code !== 0) this.#complaint = text;
   }
 

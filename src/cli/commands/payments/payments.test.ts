@@ -171,7 +171,7 @@ describe('railkv payments reconcile', () => {
     const reconcile = (): never => {
       throw new RailkvError('INVALID_REQUEST', 'it may be running', { metadata: { cause: 'restore' } });
     };
-    const { stderr } = await runWith(['payments', 'reconcile'], { payments: { reconcile } });
+    const { stderr } = await runWith(['payments', 'reconcile'], { cluster, payments: { reconcile } });
     expect(stderr).toContain('docs/backup.md#restoring');
   });
 

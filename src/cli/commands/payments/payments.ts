@@ -68,7 +68,8 @@ function addRetry(parent: Command, cli: Cli): void {
   const command = parent
     .command('retry')
     .description('Retry the failed refunds of an order, after you have fixed the cause.')
-    .argument('<reference>', 'the order reference: LINE/TRAIN/DATE/ID', canonicalReference);
+    .argument('<reference>', 'the order reference: LINE/TRAIN/DATE/ID', canonicalReference)
+    .option('--not-paid', 'after a restore or a recovery: state that the buyer was not paid another way');
   addExamples(command, ['railkv payments retry jinghu/G1/2026-12-01/4711 --buyer alice']);
   clusterOptions(buyerOption(command)).action((reference, values) =>
     cli.run(command, 'changes', async (invocation) => {
@@ -77,6 +78,7 @@ function addRetry(parent: Command, cli: Cli): void {
       const order = await client.payments.retryRefunds(reference, {
         ...invocation.call,
         ...buyerOf(values),
+        ...(values.notPaid && { notPaid: true }),
       });
       const debts = order.money?.debts ?? [];
       const failed = debts.find(({ state, note }) => state === 'failed' && note === undefined);

@@ -20,6 +20,7 @@ import { parseDurationFlag } from '../../dates.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { aliasOption, clusterOptions, type OptionsOf } from '../../options.js';
 import { renderTable } from '../../output/table.js';
+import { checkRedundancy, SINGLE_COPY_HELP } from './single-copy.js';
 
 const NOTES = `The payment service reconciles automatically every ten minutes. Only this command refunds a payment that has no order, and
 ends tickets whose refund the store has lost. Both remain after a restore, or after a recovery that lost sales. On a terminal, the
@@ -55,7 +56,8 @@ export function addReconcile(parent: Command, cli: Cli) {
     .option(
       '--no-archive',
       'after a restore or a recovery: declare that nothing was archived in the lost period',
-    );
+    )
+    .option('--single-copy', SINGLE_COPY_HELP);
   const command = clusterOptions(aliasOption(own, '--only-look', '--dry-run'));
   addExamples(
     command,
@@ -71,10 +73,11 @@ export function addReconcile(parent: Command, cli: Cli) {
 }
 
 async function reconcile(
-  { last, dryRun, yes, formerGone, archive }: OptionsOf<typeof addReconcile>,
+  { last, dryRun, yes, formerGone, archive, singleCopy }: OptionsOf<typeof addReconcile>,
   invocation: Invocation,
 ): Promise<Result> {
   const onlyLook = dryRun === true;
+  if (!onlyLook && singleCopy !== true) await checkRedundancy(invocation);
   const sinceMs = last === undefined ? 0 : invocation.terminal.now() - parseDurationFlag(last);
   const archived =
     archive === false ? { archivedRuns: [] } : archive && (await searchArchive(archive, sinceMs, invocation));

@@ -9,6 +9,7 @@ import { NOTE_LENGTH_MAX } from '../../../proto/order-reports.js';
 import { addExamples, type Cli } from '../../cli.js';
 import type { Invocation } from '../../invocation.js';
 import { clusterOptions } from '../../options.js';
+import { checkRedundancy, SINGLE_COPY_HELP } from './single-copy.js';
 
 const RESUME_NOTES = `The buyers of lost orders still hold genuine tickets, and their seats may be sold again, so first enter those orders with railkv sale enter-lost.
 In a cluster without payments, this command completes the restore or the recovery. In a cluster with payments, railkv payments reconcile does that, so use
@@ -24,13 +25,15 @@ interface Resumed {
 /**
  * Ends the stops at the nodes whatever a payment service has done, because an older one does not know those of recoveries.
  */
-async function resumeSales(reason: string, { client, call, terminal }: Invocation): Promise<Resumed> {
+async function resumeSales(reason: string, singleCopy: boolean, invocation: Invocation): Promise<Resumed> {
+  const { client, call, terminal } = invocation;
   if (reason.trim() === '' || reason.length > NOTE_LENGTH_MAX)
     throw new RailkvError(
       'INVALID_REQUEST',
       `nothing was changed: give a reason of 1 to ${NOTE_LENGTH_MAX} characters for the audit record`,
       { metadata: { field: 'reason' } },
     );
+  if (!singleCopy) await checkRedundancy(invocation);
   const railkv = await client();
   // The recovered groups come first, because they need neither a service nor a leader of group 0.
   const isRecovered = await resumeRecovered(railkv, terminal);
@@ -75,7 +78,8 @@ export function addResumeSales(parent: Command, cli: Cli): void {
   const command = parent
     .command('resume-sales')
     .description('After a restore or a recovery, take orders again. It refunds no lost order.')
-    .requiredOption('--reason <text>', 'why the sale may resume, for the audit log');
+    .requiredOption('--reason <text>', 'why the sale may resume, for the audit log')
+    .option('--single-copy', SINGLE_COPY_HELP);
   addExamples(
     command,
     [
@@ -84,9 +88,9 @@ export function addResumeSales(parent: Command, cli: Cli): void {
     ],
     RESUME_NOTES,
   );
-  clusterOptions(command).action(({ reason }) =>
+  clusterOptions(command).action(({ reason, singleCopy }) =>
     cli.run(command, 'changes', async (invocation) => {
-      const { wasWaiting, unreconciled } = await resumeSales(reason, invocation);
+      const { wasWaiting, unreconciled } = await resumeSales(reason, singleCopy === true, invocation);
       return {
         human: wasWaiting
           ? 'orders are taken again\n'

@@ -11,6 +11,7 @@ import type { RecoveryPlan, RepairedGroup } from '../../../ops/recovery/plan-typ
 import { leaderAmong, type Surveyed, survivorsOf } from '../../../ops/recovery/survey.js';
 import { ERRORS } from '../../../proto/errors.js';
 import { EXIT } from '../../../proto/exit-codes.js';
+import { PLACEMENT_GROUP } from '../../../proto/keys.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
@@ -87,6 +88,11 @@ async function applyPlan(
         ? []
         : [`contact the buyers in ${lostOrders}, because their tickets are not valid any more`]),
       ...ackQuorumAdvice(plan, verified),
+      ...(plan.groups.some(({ group }) => group === PLACEMENT_GROUP)
+        ? [
+            'a recovered group 0 trusts no agency: if you have trusted agencies, list them again with railkv sales',
+          ]
+        : []),
       ...(plan.lostNodes.length === 0
         ? []
         : [

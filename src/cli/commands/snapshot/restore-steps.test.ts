@@ -1,13 +1,14 @@
 import { expect, it } from 'vitest';
 import { remainingSteps } from './restore-steps.js';
 
-const stepsOf = (stopsSales: boolean, hadPayments: boolean) =>
+const stepsOf = (stopsSales: boolean, hadPayments: boolean, formerAgencies: string[] = []) =>
   remainingSteps({
     clusterId: 'new',
     manifest: { clusterId: 'old' },
     config: { file: 'cluster.yaml', services: undefined },
     stopsSales,
     hadPayments,
+    formerAgencies,
   });
 
 it('a cluster with only plain keys gets no step about sales', () => {
@@ -22,4 +23,8 @@ it('a cluster without payments enters its lost tickets and resumes the sale, wit
 
 it('a cluster with payments names the former cluster for its services, and reconciles', () => {
   expect(stepsOf(true, true).join('\n')).toMatch(/4,.*formerly: \[old\].*7,.*payments reconcile\n/s);
+});
+
+it('a cluster that trusted agencies gets the command that lists them again', () => {
+  expect(stepsOf(true, true, ['north']).join('\n')).toMatch(/5,.*railkv sales --trusted-agencies north\n/);
 });

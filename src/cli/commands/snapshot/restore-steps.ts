@@ -1,7 +1,9 @@
 /** The steps that follow the restore of the data, with the numbers that they have in docs/backup.md. */
-import type { Restored } from '../../../ops/backup/restore.js';
 
-type Facts = Pick<Restored, 'clusterId' | 'stopsSales' | 'hadPayments'> & {
+import type { Restored } from '../../../ops/backup/restore.js';
+import { trustCommand } from '../../../text/trust-command.js';
+
+type Facts = Pick<Restored, 'clusterId' | 'stopsSales' | 'hadPayments' | 'formerAgencies'> & {
   readonly config: Pick<Restored['config'], 'file' | 'services'>;
   readonly manifest: Pick<Restored['manifest'], 'clusterId'>;
 };
@@ -35,13 +37,18 @@ export function remainingSteps(restored: Facts): Step[] {
 
 /** Returns the steps that are left once all processes run, as they do after an installation. */
 export function stepsAfterStart(restored: Facts): Step[] {
-  const { stopsSales, manifest } = restored;
+  const { stopsSales, manifest, formerAgencies } = restored;
   const hasPayments = takesPayments(restored);
   return [
     ...step(
       5,
       (stopsSales || hasPayments) &&
         `repeat the cancellations of trains since the snapshot, and ${hasPayments ? 'create the waiting rooms' : 'import the runs'} that it lacks`,
+    ),
+    ...step(
+      5,
+      formerAgencies.length > 0 &&
+        `trust the snapshot's agencies again, without those that you have removed since: ${trustCommand(formerAgencies)}`,
     ),
     ...step(
       6,

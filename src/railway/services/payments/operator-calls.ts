@@ -91,6 +91,7 @@ export class OperatorCalls {
     let needsArchive = false;
     try {
       if (!onlyLook) await takeover.confirmGone(payments.providers, formerGone ?? '');
+      if (!onlyLook && !archiveChecked && unreconciled) takeover.checkNothingArchived(unreconciled);
       // Orphans come first, because the refund of a lost transfer would otherwise be taken for a refund of the old tickets.
       const first = await repairOrphans(
         payments,

@@ -211,11 +211,11 @@ export class ProviderPayments
 
   async payBackAgain(
     caller: Caller,
-    { reference, buyer }: pb.GetPlacedRequest.$Properties,
+    { reference, buyer, notPaid }: pb.GetPlacedRequest.$Properties,
   ): Promise<pb.PlacedOrder.$Properties> {
-    return placedOrder(
-      await this.payments.refunds.payBackAgain(reference ?? '', actingFor(caller, buyer).caller),
-    );
+    const owner = actingFor(caller, buyer).caller;
+    const lostUntilMs = notPaid ? undefined : await this.#takeover.lostUntilMs();
+    return placedOrder(await this.payments.refunds.payBackAgain(reference ?? '', owner, lostUntilMs));
   }
 
   async closeRefunds(

@@ -16,6 +16,9 @@ export interface Recovered extends LossSurvey {
   readonly losses: readonly RecoveredRange[];
 }
 
+/** Names the record of the time at which possible losses were last compared with the payments. */
+const comparedName = (clusterId: string): string => `${clusterId}/compared`;
+
 export class Recoveries {
   /** Whether the last survey found a possible loss. */
   hasLosses = false;
@@ -60,8 +63,16 @@ export class Recoveries {
    */
   async noteCompared(recovered: Recovered, needsArchive: boolean): Promise<boolean> {
     await recoveryRecords(this.railkv.kv).put(recovered.clusterId, recovered.recoveryEpoch);
+    if (recovered.losses.length > 0)
+      await recoveryRecords(this.railkv.kv).put(comparedName(recovered.clusterId), this.#timing.now());
     const left = await endLosses(this.railkv, recovered, !needsArchive, this.#timing);
     return !needsArchive && left.length === 0;
+  }
+
+  /** Returns when the last possible loss was reconciled. It is infinite while one is not. */
+  async lostUntilMs(): Promise<number | undefined> {
+    const { clusterId, losses } = await surveyLosses(this.railkv);
+    return losses.length > 0 ? Infinity : await recoveryRecords(this.railkv.kv).get(comparedName(clusterId));
   }
 
   /** @returns false if no group has a possible loss */

@@ -111,13 +111,20 @@ export class Refunds {
 
   /**
    * Retries the order's failed refunds.
-   * @throws RailkvError INVALID_REQUEST if no refund has failed, or SERVER_BUSY while the new attempt is pending.
+   * @param lostUntilMs An order that was placed by this time may have lost the note that closed its refund.
+   * @throws RailkvError INVALID_REQUEST for such an order or if no refund has failed, or SERVER_BUSY while the new attempt is pending.
    */
-  async payBackAgain(reference: string, buyer: string): Promise<Order> {
+  async payBackAgain(reference: string, buyer: string, lostUntilMs = -Infinity): Promise<Order> {
     const order = await this.payments.order(reference, buyer);
     const failed = (order.money?.debts ?? []).filter(needsOperator);
     if (failed.length === 0)
       throw new RailkvError('INVALID_REQUEST', `order ${reference} has no failed refund to retry`);
+    if (order.createdMs <= lostUntilMs)
+      throw new RailkvError(
+        'INVALID_REQUEST',
+        `no money was moved, because a restore or a recovery may have lost a note that closed the refund of order ${reference}: if the buyer was paid another way, run railkv payments close; otherwise retry with --not-paid (notPaid)`,
+        { metadata: { field: 'not_paid' } },
+      );
     return await this.payBackAll(order, buyer, failed);
   }
 }

@@ -22,6 +22,12 @@ async function sold(id: string, fares = [200]): Promise<{ order: Order; payment:
   return { order, payment: await shop.pay(order) };
 }
 
+/** Saves a snapshot that is only a day old when the run can be archived, so that a reconciliation may begin without the archive. */
+async function saveLate(): Promise<(own: string) => Promise<void>> {
+  await shop.clock.advance(ARCHIVABLE_MS - DAY_MS - shop.clock.wallMs());
+  return shop.save();
+}
+
 const unnotified = async () => (await shop.service.listDifferences(OPERATOR, {})).unnotified;
 
 describe('an order that a restore lost', () => {
@@ -58,7 +64,7 @@ describe('an order that a restore lost', () => {
   });
 
   it('is not refunded if the former cluster has archived its run, or may have', async () => {
-    const restore = shop.save();
+    const restore = await saveLate();
     const { payment } = await sold('travelled');
     await shop.clock.advance(Math.max(0, ARCHIVABLE_MS - shop.clock.wallMs()));
     await restore('second');
@@ -98,7 +104,7 @@ describe('an order that a restore lost', () => {
   });
 
   it('is still within reach of a short period when the archive is named in a second call', async () => {
-    const restore = shop.save();
+    const restore = await saveLate();
     const { payment } = await sold('lost');
     await shop.clock.advance(ARCHIVABLE_MS - shop.clock.wallMs());
     await restore('second');
@@ -119,7 +125,7 @@ describe('an order that a restore lost', () => {
   it.each(['before', 'after'])(
     'stays a difference if this cluster archives its run %s the first reconciliation',
     async (when) => {
-      const restore = shop.save();
+      const restore = await saveLate();
       const { payment } = await sold('lost');
       await shop.clock.advance(ARCHIVABLE_MS - shop.clock.wallMs());
       await restore('second');
@@ -291,7 +297,63 @@ describe('a refund that a restore lost', () => {
   });
 });
 
+describe('a failed refund', () => {
+  async function failed(id: string) {
+    const order = shop.orders.place(id, [200]);
+    const payment = await shop.pay(order, 'unreturnable');
+    await shop.refund(order, 200);
+    await shop.bank.bank.forward(4 * DAY_MS);
+    return { payment, asked: { reference: order.reference, buyer: 'alice' } };
+  }
+
+  it.each(['before', 'after'])(
+    'that was recorded %s the snapshot is retried only if an operator states that it was not paid another way',
+    async (when) => {
+      const { payment, asked } = await failed('closed');
+      if (when === 'before') await shop.reconcile();
+      const restore = shop.save();
+      await shop.reconcile();
+      await shop.service.closeRefunds(OPERATOR, { ...asked, note: 'paid by bank transfer' });
+      await restore('second');
+      await shop.reconcile(NO_ARCHIVE);
+      const refund = vi.spyOn(shop.bank.provider, 'refund');
+      await expect(shop.service.payBackAgain(OPERATOR, asked)).rejects.toThrow('--not-paid');
+      expect(refund).not.toHaveBeenCalled();
+      await shop.service.payBackAgain(OPERATOR, { ...asked, notPaid: true });
+      expect(refund).toHaveBeenCalledExactlyOnceWith(payment, 200, expect.any(String));
+    },
+  );
+
+  it('of an order that was placed after the reconciliation is retried without that statement', async () => {
+    await shop.save()('second');
+    await shop.reconcile();
+    await shop.clock.advance(1_000);
+    const { asked } = await failed('later');
+    await shop.reconcile();
+    const refund = vi.spyOn(shop.bank.provider, 'refund');
+    await shop.service.payBackAgain(OPERATOR, asked);
+    expect(refund).toHaveBeenCalledOnce();
+  });
+});
+
 describe('a restored cluster', () => {
+  it('is not reconciled without the archive if a ticket may have been changed to an archived train', async () => {
+    const { order, payment } = await sold('changed', [500]);
+    const restore = shop.save();
+    await shop.refund(order, 123);
+    await shop.clock.advance(2 * DAY_MS);
+    await restore('second');
+    await expect(shop.reconcile()).rejects.toThrow('--archive DIR');
+    await shop.settle();
+    expect(await shop.returned(payment)).toBe(123);
+    await shop.reconcile({
+      archiveChecked: true,
+      archivedShares: [{ payment, reference: LEG, amount: 377 }],
+    });
+    await shop.settle();
+    expect([await shop.returned(payment), await shop.faults()]).toEqual([123, ['payments-differ']]);
+  });
+
   it('takes no orders until it is reconciled', async () => {
     await shop.save()('second');
     await shop.reconcile({ onlyLook: true });

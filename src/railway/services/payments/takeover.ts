@@ -15,6 +15,7 @@ import type { RecordStore, StoredRecords } from '../../../client/kv/stored-recor
 import type { Clock } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { restoreKey, salesStopped } from '../../../rules/cluster/restore-record.js';
+import { SEAL_AFTER_MS } from '../../../rules/trains/run-limits.js';
 import { archivableFromMs, LostPeriod, type RecoveredRange, type Restored } from './lost-period.js';
 import type { PaymentClusters } from './payments.js';
 import { hasUnknownOrder, type PaymentProvider, type ProviderPayment } from './provider.js';
@@ -82,6 +83,25 @@ export class Takeover {
       throw new RailkvError(
         'SERVER_BUSY',
         `payment ${id} belongs to cluster ${cluster}, which may still be running, so no money was moved: run railkv payments reconcile`,
+      );
+  }
+
+  /** Returns when the last restore or recovery was reconciled. It is infinite while one is not, and -Infinity if there was none. */
+  async lostUntilMs(): Promise<number> {
+    const restore = await this.#records.get(this.clusters.own);
+    return Math.max(
+      restore === undefined ? -Infinity : (restore.reconciledMs ?? Infinity),
+      (await this.recoveries?.lostUntilMs()) ?? -Infinity,
+    );
+  }
+
+  /** @throws RailkvError INVALID_REQUEST if the former cluster may have archived a sale that it made after the snapshot */
+  checkNothingArchived({ from, savedMs, goneMs = this.clock.wallMs() }: Restore): void {
+    if (savedMs + SEAL_AFTER_MS <= goneMs)
+      throw new RailkvError(
+        'INVALID_REQUEST',
+        `nothing was reconciled, because the snapshot is over two days old, so a ticket may have been changed to a train that cluster ${from} has archived: add --archive DIR with that cluster's archive, or --no-archive if it has none`,
+        { metadata: { cluster: from, cause: 'restore' } },
       );
   }
 

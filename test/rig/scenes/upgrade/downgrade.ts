@@ -161,7 +161,7 @@ class Trial {
     await cli.until('the sales are stopped', isStopped);
     this.stage.say(`${KILLED} has taken over by a plan of the ${build} build, and has stopped the sales`);
     await cli.until('the services have registered', () => this.stage.cluster.railkv.orders.available());
-    await cli.done('payments', 'reconcile');
+    await cli.done('payments', 'reconcile', '--single-copy');
     await cli.replace(lost, joining);
   }
 
