@@ -77,6 +77,19 @@ describe('railkv doctor before an upgrade', () => {
     ['doubtful-fares', { apis: selling('recorded') }, { apis: selling() }],
     ['report-archive', deployed('archive'), deployed('snapshot')],
     ['stray-fares', { service: unmatched }, {}],
+    [
+      'stray-transfers',
+      { service: { faults: [{ kind: 'transfers-unmatched', cause: 'NHK', next: '' }] } },
+      {},
+    ],
+    [
+      'agencies-after-restore',
+      { cluster: { trustedAgencies: ['north'] } },
+      { cluster: { trustedAgencies: [] } },
+    ],
+    ['resume-single-copy', { apis: selling() }, { apis: selling(), cluster: { defaultAckQuorum: 1 } }],
+    ['reconcile-archive', { apis: selling('recorded') }, { apis: selling() }],
+    ['retry-after-restore', { apis: selling('recorded') }, { apis: selling() }],
   ])('names %s only for a cluster that it concerns', async (id, concerned, other) => {
     expect(await named(concerned)).toContain(id);
     expect(await named(other)).not.toContain(id);

@@ -36,6 +36,12 @@ const withdrawnIn = ({ view }: UpgradeFacts): string | undefined =>
     ? 'it has withdrawn holders'
     : undefined;
 
+const takesPayments = ({ view }: UpgradeFacts): string | undefined =>
+  needsServices(view) ? 'it takes payments' : undefined;
+
+const causeOf = (fault: string, { view }: UpgradeFacts): string | undefined =>
+  view.services.flatMap(({ status }) => status?.faults ?? []).find(({ kind }) => kind === fault)?.cause;
+
 const CHECKS: Record<BreakId, Check> = {
   'lines-with-fares': (facts) => {
     const { length } = linesWithFares(facts);
@@ -54,9 +60,7 @@ const CHECKS: Record<BreakId, Check> = {
     facts.view.cluster.sales === 'open' && linesWithFares(facts).length > 0
       ? 'it has fares, and its sales mode is open'
       : undefined,
-  'stray-fares': ({ view }) =>
-    view.services.flatMap(({ status }) => status?.faults ?? []).find(({ kind }) => kind === 'fares-unmatched')
-      ?.cause,
+  'stray-fares': (facts) => causeOf('fares-unmatched', facts),
   'doubtful-fares': (facts) =>
     linesWithFares(facts).length > 0
       ? 'it has fares, whose files release 0.9 checks less strictly'
@@ -137,6 +141,17 @@ const CHECKS: Record<BreakId, Check> = {
     return folders.length > 1 ? `${folders.join(' and ')} each have CAs` : undefined;
   },
   'withdrawn-webhooks': (facts) => (facts.view.services.length > 0 ? withdrawnIn(facts) : undefined),
+  'agencies-after-restore': ({ view }) =>
+    view.cluster.trustedAgencies?.length ? 'it trusts agencies' : undefined,
+  'resume-single-copy': ({ view, lines }) =>
+    lines.length > 0 && view.cluster.defaultAckQuorum > 1
+      ? 'it has lines, and an ack quorum above 1'
+      : undefined,
+  'reconcile-archive': takesPayments,
+  'retry-after-restore': takesPayments,
+  // Only a later edit of the cluster file is refused.
+  'deploy-settings': () => undefined,
+  'stray-transfers': (facts) => causeOf('transfers-unmatched', facts),
 };
 
 export interface UpgradeStep {

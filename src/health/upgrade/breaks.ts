@@ -136,6 +136,39 @@ export const BREAKS = {
     gain: 'A withdrawn seller went on receiving the orders of its customers.',
     step: 'If a withdrawn holder has got new credentials, let it set its webhooks again after the upgrade. Release 0.9 has not recorded which seller set a webhook, so replace the older webhooks of a withdrawn `seller` yourself.',
   },
+  'agencies-after-restore': {
+    title: 'After a restore, or a recovery of group 0, the cluster trusts no agency.',
+    gain: 'An agency that had been removed could sell without a payment again.',
+    step: 'Keep a record of your trusted agencies, and add `railkv sales --trusted-agencies NAME...` to your procedures for a restore and a recovery.',
+  },
+  'resume-single-copy': {
+    title:
+      'After a recovery, `railkv payments reconcile` and `resume-sales` refuse to resume the sale with an ack quorum of 1.',
+    gain: 'One more lost disk lost the new sales.',
+    step: 'In your procedure for a recovery, replace the lost nodes before you resume the sale, or add `--single-copy`.',
+  },
+  'reconcile-archive': {
+    title: 'The reconciliation of a snapshot that is over two days old needs `--archive` or `--no-archive`.',
+    gain: 'A ticket that had been changed to an archived train could be refunded after its journey.',
+    step: 'Add one of them to `railkv payments reconcile` in your procedure for a restore. A program passes `archivedRuns`.',
+  },
+  'retry-after-restore': {
+    title:
+      'A failed refund of an order from before a restore or a recovery is retried only with `--not-paid`.',
+    gain: 'The note that had closed the refund could be lost, so its buyer was paid twice.',
+    step: 'Check that the buyer was not paid another way, and add `--not-paid` to `railkv payments retry`, or `notPaid` to `payments.retryRefunds`.',
+  },
+  'deploy-settings': {
+    title:
+      '`railkv deploy` refuses a change of the sales mode, the removal of a trusted agency, and a change of the settings that name buyers.',
+    gain: 'The cluster ignored the first two, and a new OpenID issuer or subject claim cut buyers off from their orders.',
+    step: 'After such an edit, make the change with `railkv sales` and deploy with `--sales-changed`, or accept the new names with `--accept-secret name`.',
+  },
+  'stray-transfers': {
+    title: 'A change of trains is not sold if a row of `transfers` with an unknown station may forbid it.',
+    gain: 'The change of a misspelt row was sold with the default time.',
+    step: 'Before the upgrade, correct or remove each row of the rules file whose station the cluster does not know. After a search for connections, `railkv status` lists them as `transfers-unmatched`.',
+  },
 } as const satisfies Record<string, Break>;
 
 export type BreakId = keyof typeof BREAKS;
