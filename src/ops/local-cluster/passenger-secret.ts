@@ -6,7 +6,7 @@ import { dirname, join, resolve } from 'node:path';
 import { describe } from '../../env/describe.js';
 import { PRIVATE_FOLDER } from '../../env/private-files.js';
 import { writeDurably } from '../../server/main/durable-file.js';
-import { UsageError } from '../../text/usage-error.js';
+import { CommandFailed } from '../../text/command-failed.js';
 import type { ClusterFile } from './cluster-file.js';
 
 const PASSENGER_SECRET_FILE = 'passenger.key';
@@ -15,16 +15,17 @@ const PASSENGER_SECRET_FILE = 'passenger.key';
 export const defaultPassengerSecret = (data: string): string =>
   join(dirname(data), 'certs', PASSENGER_SECRET_FILE);
 
-/** Creates the file unless it exists. It is durable on return, because the cluster's key is lost with it. @throws UsageError */
+/** Creates the file unless it exists. It is durable on return, because the cluster's key is lost with it. @throws CommandFailed */
 export function ensurePassengerSecret(path: string): void {
   if (existsSync(path)) return;
   try {
     mkdirSync(dirname(path), { recursive: true, mode: PRIVATE_FOLDER });
     writeDurably(path, `${randomBytes(32).toString('hex')}\n`);
   } catch (error) {
-    throw new UsageError(
+    throw new CommandFailed(
+      'WRITE_FAILED',
       `the passenger secret ${path} cannot be created: ${describe(error)}`,
-      'create one with openssl rand -hex 32, and name its file as services.passengerKeyFrom',
+      { next: 'create one with openssl rand -hex 32, and name its file as services.passengerKeyFrom' },
     );
   }
 }
@@ -43,7 +44,7 @@ export function providePassengerSecret({ path: file, config, places }: ClusterFi
     ensurePassengerSecret(path);
     return `passenger secret created: back up ${path} separately from the snapshots`;
   } catch (error) {
-    if (!(error instanceof UsageError)) throw error;
-    return `${error.message}; before you start services, ${error.next}`;
+    if (!(error instanceof CommandFailed)) throw error;
+    return `${error.message}; before you start services, ${error.details.next}`;
   }
 }
