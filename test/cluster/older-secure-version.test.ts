@@ -2,7 +2,9 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { parseClusterConfig } from '../../src/ops/config/cluster-config.js';
+import { deployFileSchema } from '../../src/ops/deploy/plan/deploy-section.js';
 import { railkvInProcess } from './faults/in-process.js';
 import { OlderFixture, type Step, scriptOf, setClock, useRealClock } from './older-fixture.js';
 
@@ -20,7 +22,9 @@ it('a secure node accepts its certificate and its token, and refuses the withdra
   writeFileSync(old.cluster.configPath, read('cluster.yaml').replace('insecure: true', security));
   await old.serve();
   const as = (credential: string): string => `--ca certs/client-ca.crt ${credential}`;
-  expect(await old.done(`kv get greeting ${as('--cert certs/admin.crt')}`)).toMatchObject({ value: 'hello' });
+  expect(await old.done(`kv get greeting ${as('--cert certs/admin.crt')}`)).toMatchObject({
+    value: { text: 'hello' },
+  });
   await old.done(`timetable list ${as('--token secure/kiosk.token')}`);
   expect((await old.run(`kv get greeting ${as('--cert certs/former.crt')}`)).json).toMatchObject({
     error: { reason: 'UNAUTHENTICATED' },
@@ -52,8 +56,9 @@ it('its deployment is deployed again with the same cluster, secrets and withdraw
   expect(read('machines/m1/etc/certs/withdrawn.txt')).toContain('former');
 });
 
-it.each(['checkout.yaml', 'trial.yaml'])('its cluster file %s is valid', async (name) => {
+it('its cluster files are valid', async () => {
   const { directory } = await OlderFixture.unpack(COMMIT, 'cluster-files');
-  const text = readFileSync(join(directory, 'cluster-files', name), 'utf8');
-  expect(parseClusterConfig(text, name).nodes).toHaveLength(3);
+  const read = (name: string): string => readFileSync(join(directory, 'cluster-files', name), 'utf8');
+  expect(parseClusterConfig(read('checkout.yaml'), 'checkout.yaml').nodes).toHaveLength(3);
+  expect(deployFileSchema.parse(parse(read('trial.yaml'))).nodes).toHaveLength(3);
 });
