@@ -60,5 +60,5 @@ it('its cluster files are valid', async () => {
   const { directory } = await OlderFixture.unpack(COMMIT, 'cluster-files');
   const read = (name: string): string => readFileSync(join(directory, 'cluster-files', name), 'utf8');
   expect(parseClusterConfig(read('checkout.yaml'), 'checkout.yaml').nodes).toHaveLength(3);
-  expect(deployFileSchema.parse(parse(read('trial.yaml'))).nodes).toHaveLength(3);
+  expect(deployFileSchema.parse(parse(read('trial.yaml')))).toMatchObject({ cluster: { name: 'trial' } });
 });
