@@ -186,7 +186,8 @@ async function recovery(space: Namespace, step: Step): Promise<void> {
   });
   await step('a reconciliation, after which tickets are sold again', async () => {
     await assert.rejects(space.run(`${BUY} P2`), /SALE_CLOSED/);
-    await space.run('railkv payments reconcile');
+    // The command refuses until the recovered groups have their ack quorum again.
+    await space.waitFor('a reconciliation', () => space.run('railkv payments reconcile'));
     assert.match(await space.run(`${BUY} P3`), /^sold +CNY/);
     await space.waitFor('a status without problems', () => space.run('railkv status'));
   });

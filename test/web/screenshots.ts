@@ -48,7 +48,7 @@ async function fill(railkv: RailkvClient, offer: Offer): Promise<void> {
       .map((seat) => ({ seat, class: 'business' })),
   ];
   for (const { seat, class: seatClass } of taken)
-    await railkv.tickets.buy({ offer, class: seatClass, passengers: [{ id: seat, seat }] });
+    await railkv.tickets.buy({ offer, class: seatClass, passengers: [{ id: seat, seat }], noPrice: true });
 }
 
 /** Goes from the first page to a ticket, and calls `stop` on each page that is worth a picture. */
@@ -140,6 +140,7 @@ async function operatorConsole(
       offer: offers[count % offers.length]!,
       class: 'second',
       passengers: [`P${count}`],
+      noPrice: true,
     });
     await sleep(40 + 25 * Math.sin(count / 40));
   }
