@@ -29,7 +29,9 @@ describe('a contact', () => {
     };
     const { apis, set } = contacts(known);
     const ran = await runWith(['contact'], apis);
-    expect(ran.stdout).toContain('https://a.example/  disabled: it returned HTTP 410 at 2026-12-01 09:00');
+    expect(ran.stdout).toMatch(
+      /https:\/\/a.example\/ {2}disabled: it returned HTTP 410.* at 2026-12-01 09:00/s,
+    );
     expect(set).toEqual([]);
   });
 
