@@ -1,5 +1,7 @@
 /** Checks that the service processes of two releases enforce one buyer's limit of unpaid orders together, through the list that they share. */
+
 import { connect, type RailkvClient, RailkvError } from '../../../../src/client/index.js';
+import { eventually } from '../../../eventually.js';
 import type { Journey } from '../../load/plan.js';
 import type { Stage } from '../../stage.js';
 
@@ -7,7 +9,11 @@ const RACES = 10;
 
 export async function checkBuyerLimits(stage: Stage, { trip }: Journey): Promise<void> {
   const { nodes, railkv } = stage.cluster;
-  const addresses = [...new Set((await railkv.cluster.describe()).services)];
+  // A process is ready before the nodes list it.
+  const addresses = await eventually('both service processes to be listed', async () => {
+    const listed = [...new Set((await railkv.cluster.describe()).services)];
+    return listed.length === 2 && listed;
+  });
   const clients = await Promise.all(
     addresses.map((only) => {
       const addressMap = Object.fromEntries(addresses.map((address) => [address, only]));
@@ -24,8 +30,7 @@ export async function checkBuyerLimits(stage: Stage, { trip }: Journey): Promise
       throw error;
     }
   };
-  const wrong: string[] =
-    clients.length === 2 ? [] : [`the cluster lists ${clients.length} service processes`];
+  const wrong: string[] = [];
   for (let race = 0; race < RACES; race += 1) {
     const buyer = `limited-${race}`;
     const ordered = race % 2 === 0 ? clients : clients.toReversed();
