@@ -16,8 +16,8 @@ import { SNAPSHOT } from './snapshot.js';
 import { SPLIT } from './split.js';
 import { STORM } from './storm/storm.js';
 import { DOWNGRADE } from './upgrade/downgrade.js';
-import { NO_DOWNGRADE } from './upgrade/no-downgrade.js';
 import { UPGRADE } from './upgrade/upgrade.js';
+import { RECOVERED_DOWNGRADE } from './upgrade/way-back.js';
 import { WALK } from './walk.js';
 
 /** What an operator does during an unpaid sale. The campaign has a job for each. */
@@ -43,7 +43,7 @@ export const SCENES: readonly Scene[] = [
   RUSH,
   UPGRADE,
   DOWNGRADE,
-  NO_DOWNGRADE,
+  RECOVERED_DOWNGRADE,
   ...MEASUREMENTS,
 ];
 
@@ -51,7 +51,7 @@ export const SCENES: readonly Scene[] = [
 export const ALIASES: Readonly<Record<string, readonly string[]>> = {
   all: OPERATIONS.map(({ name }) => name),
   orders: ['walk', 'paid-sale'],
-  downgrade: ['held-level', 'no-downgrade'],
+  downgrade: ['held-level', 'recovered-downgrade'],
   sale: ['paid-sale'],
   'change-quorum': ['hot-changes'],
   'decommission-kill': ['decommission'],

@@ -19,8 +19,8 @@ import { paidOrders } from '../../load/paid-orders.js';
 import type { Journey } from '../../load/plan.js';
 import type { Scene, Stage, Step } from '../../stage.js';
 import { settle } from '../../steps/settle.js';
-import { expectRefused } from './no-downgrade.js';
 import { connectOld, olderCluster } from './older-cluster.js';
+import { expectRefused } from './way-back.js';
 
 type Build = 'old' | 'new';
 

@@ -1,12 +1,11 @@
-/** The checks in which the way back is closed, by the cluster level or by a recovery that changes key ranges. */
+/** The checks that the cluster level closes the way back to the previous release, and that a recovery does not. */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Said } from '../../../cluster/faults/command-line.js';
 import { mainOf, type NodeProcesses } from '../../../cluster/node-processes.js';
 import { START_MS_MAX } from '../../../cluster/server-process.js';
-import { OperatorCli } from '../../cluster/operator-cli.js';
+import { OperatorCli, type Status } from '../../cluster/operator-cli.js';
 import type { Scene, Stage } from '../../stage.js';
 import { loseAfterSplit } from '../../steps/missed-split.js';
 import { olderCluster } from './older-cluster.js';
@@ -40,45 +39,38 @@ export async function expectRefused(
   return `the old build refuses the directory of ${id}, and leaves it unchanged`;
 }
 
-/** Returns the error of a command that must have failed with these words. */
-function refusal({ code, out, err }: Said, words: string): string {
-  const line = err.split('\n').find((each) => each.includes(words));
-  if (code === 0 || line === undefined) throw new Error(`expected a refusal with "${words}":\n${out}${err}`);
-  return line.trim();
-}
-
-export const NO_DOWNGRADE: Scene = {
-  name: 'no-downgrade',
-  summary: 'five nodes of 0.8 (--from) need a recovery that changes key ranges, and then refuse that release',
+export const RECOVERED_DOWNGRADE: Scene = {
+  name: 'recovered-downgrade',
+  summary:
+    'five upgraded nodes with a held level have a recovery that changes key ranges, and return to --from',
   cluster: olderCluster({ nodes: 5, services: [], days: 1 }),
-  steps: [recoverWithoutDowngrade],
+  steps: [recoverAndDowngrade],
   checks: [],
 };
 
-async function recoverWithoutDowngrade(stage: Stage): Promise<void> {
+async function recoverAndDowngrade(stage: Stage): Promise<void> {
   const { nodes, cli } = stage.cluster;
   const oldCli = new OperatorCli(nodes, nodes.options.dist);
+  const restartAll = async (build: 'old' | 'new'): Promise<void> => {
+    for (const { id } of nodes.nodes) {
+      await nodes.end(id, 'SIGTERM');
+      nodes.upgraded[build === 'new' ? 'add' : 'delete'](id);
+      nodes.start(id);
+      await cli.untilUp(id);
+    }
+    await cli.until('group 0 has a leader', ({ level }) => level > 0);
+  };
+  const isStopped = ({ problems }: Status): boolean =>
+    problems.some(({ kind }) => kind === 'recovery-stops-sales');
   await oldCli.done('level', 'hold');
   const lost = await loseAfterSplit(stage.cluster, oldCli, { line: 'jinghu', train: 'G5' });
   stage.say(`5 nodes of the old build have lost ${lost.join(' and ')}, and a survivor has missed a split`);
-  const plan = ['recover', 'plan', '--lost', lost.join(), '--out'];
-  for (const { id } of nodes.nodes) {
-    stage.say(
-      `the new CLI: ${refusal(await cli.run(...plan, 'new.json'), `${id} runs a release before 0.9`)}`,
-    );
-    await nodes.end(id, 'SIGTERM');
-    nodes.upgraded.add(id);
-    nodes.start(id);
-    await cli.untilUp(id);
-  }
-  await cli.until('group 0 has a leader', ({ level }) => level > 0);
-  await oldCli.done(...plan, 'old.json');
-  stage.say(
-    `the old CLI: ${refusal(await oldCli.run('recover', 'apply', 'old.json', '--yes'), 'release 0.9 or later')}`,
-  );
-  const shown = await cli.done(...plan, 'new.json');
-  stage.say(shown.trimEnd());
+  await restartAll('new');
+  const plan = await cli.done('recover', 'plan', '--lost', lost.join(), '--out', 'new.json');
+  stage.check('the plan changes key ranges', plan.includes('gives up jinghu from G5'));
   await cli.done('recover', 'apply', 'new.json', '--yes');
-  for (const { id } of nodes.nodes) stage.say(await expectRefused(nodes, id, 'SIGTERM'));
-  stage.check('the plan has said that it rules out the downgrade', shown.includes('no downgrade:'));
+  await cli.until('the sales are stopped', isStopped);
+  await restartAll('old');
+  await oldCli.until('the old build keeps the sales stopped', isStopped);
+  stage.say('the old build runs on the recovered directories, and keeps the sales stopped');
 }
