@@ -85,6 +85,7 @@ it('the refusal names the order services, and noPrice only to a role that may us
     checksOf({}).refusal(true, asker(role), false, { purchase: { run: { line: 'priced' } } });
   expect(refusal('buyer')?.metadata).toEqual({ services: 'a:1,b:1' });
   expect(refusal('buyer')?.message).not.toContain('noPrice');
+  expect(refusal('agency')?.message).not.toContain('noPrice');
   expect(refusal('seller')?.message).toContain('noPrice');
 });
 

@@ -62,7 +62,7 @@ export class PaymentChecks {
     const mayBeConfined = refund && view.mayBePaid && agencyBehind(asker) !== undefined;
     if (mayBeConfined && agent.viewAgeMs === Number.POSITIVE_INFINITY)
       throw this.placementUnknown('determine whether the agency is trusted');
-    if (purchase ? purchase.currency : !confirm) return undefined;
+    if (purchase ? purchase.fares?.length : !confirm) return undefined;
 
     if (view.revision === 0) throw this.placementUnknown('determine whether tickets require payment');
     const line = (purchase?.run ?? confirm?.order?.run)?.line ?? '';
@@ -71,7 +71,8 @@ export class PaymentChecks {
     const rule = hasFares ? `line ${line} has fares` : 'the sales mode is paid';
     // Without TLS every caller has the role `operator`, so one that acts for no other user counts as a buyer.
     if (role === 'buyer') return this.#paymentRequired(rule, '');
-    if (!noPrice && (hasFares || (role === 'operator' && seller === '')))
+    const isUntrusted = role === 'agency' && !isTrusted(view, seller);
+    if (!noPrice && !isUntrusted && (hasFares || (role === 'operator' && seller === '')))
       return this.#paymentRequired(rule, '; staff can sell without a price by passing noPrice (--no-price)');
     if ((view.sales === 'paid' || role === 'agency') && agent.viewAgeMs > VIEW_AGE_MS_MAX)
       throw new RailkvError(
@@ -79,7 +80,7 @@ export class PaymentChecks {
         `this node has had no contact with the leader of group 0 for more than ${VIEW_AGE_MS_MAX / 1_000} s or since its start, so it sells nothing without a price: try again`,
         { retryAfterMs: 200 },
       );
-    if (role !== 'agency' || isTrusted(view, seller)) return undefined;
+    if (!isUntrusted) return undefined;
     return this.#paymentRequired(
       `the railway has not allowed agency ${seller} to sell without a payment`,
       '',
