@@ -88,7 +88,9 @@ describe('before its turn', () => {
       sellerOrders: await reasonOf(seller.orders.place({ ...order('P1'), buyer: 'buyer', pass })),
       buyerAtNode: await reasonOf(buyer.tickets.buy(order('P1'))),
       sellerAtNode: await reasonOf(seller.tickets.buy({ ...order('P1'), ...other, noPrice: true })),
-      sellerHolds: await reasonOf(seller.tickets.hold({ ...order('P1'), ...other, holdMs: 60_000 })),
+      sellerHolds: await reasonOf(
+        seller.tickets.hold({ ...order('P1'), ...other, holdMs: 60_000, noPrice: true }),
+      ),
       shopAtNode: await reasonOf(shop.tickets.buy({ ...order('P1'), ...other })),
       sellerEnds: await reasonOf(seller.rooms.end('spring')),
       salesOpen: await reasonOf(operator.operations.setSettings({ sales: pb.SalesMode.SALES_MODE_OPEN })),
@@ -119,7 +121,7 @@ describe('before its turn', () => {
     const { group } = (await operator.tickets.lines()).find(({ line }) => line === offer.run.line)!;
     const command = { requestId: 'k2', notAfterMs: Date.now() + 120_000, purchase: purchase() };
     const request = {
-      routed: { group, buyer: 'invented', room: room?.settings?.serial ?? 0 },
+      routed: { group, noPrice: true, buyer: 'invented', room: room?.settings?.serial ?? 0 },
       command: pb.Command.encode(command).finish(),
     };
     const direct = plainGrpc('seller').unary(nodes[0]!.clientAddress, TICKETS.execute, request, ATTEMPT);
