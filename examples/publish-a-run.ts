@@ -2,7 +2,7 @@
  * Acts as a railway: registers a line, publishes one train on it, and prints the seats on sale.
  * node dist/examples/publish-a-run.js [seeds]
  */
-import { connect, type RunPlan } from 'railkv/client';
+import { connect, type NewRunPlan } from 'railkv/client';
 
 const [seeds = '127.0.0.1:7201'] = process.argv.slice(2);
 const railkv = await connect({ seeds: seeds.split(','), caller: 'publish-a-run' });
@@ -16,19 +16,18 @@ const stations = [
 await railkv.tickets.registerLines([{ line: 'gotthard', name: 'Gotthard', stations }]);
 
 const tomorrow = new Date(Date.now() + 86_400_000).toISOString().slice(0, 10);
-const plan: RunPlan = {
+const plan: NewRunPlan = {
   run: { line: 'gotthard', train: 'EC 11', date: tomorrow },
   stops: stations.map(({ code, name }, at) => ({
     station: code,
     name,
-    arrivalS: (9 + at) * 3_600, // Seconds since dayStartMs.
+    arrivalS: (9 + at) * 3_600, // Seconds since the start of the day in Zurich.
     departureS: (9 + at) * 3_600 + 120,
   })),
   coaches: [
     { number: 1, class: 'first', rows: 12, letters: 'ABD', windows: 'AD', aisles: 'BD' },
     { number: 2, class: 'second', rows: 18, letters: 'ABCD', windows: 'AD', aisles: 'BC', missing: ['1A'] },
   ],
-  dayStartMs: Date.parse(`${tomorrow}T00:00:00+01:00`),
   timezone: 'Europe/Zurich',
 };
 await railkv.tickets.publish(plan); // Publishing the same plan again is not an error.

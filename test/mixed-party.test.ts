@@ -92,7 +92,8 @@ beforeAll(async () => {
   await shop.open(pageOf(old));
   // G5 leaves two hours later and costs less, so that the change has a refund too.
   const later = publish(sim.cluster.time.nowMs, { ...runOf('G1'), train: 'G5' });
-  later.publish!.dayStartMs! += 7_200_000;
+  for (const stop of later.publish!.stops!)
+    Object.assign(stop, { arrivalS: stop.arrivalS! + 7_200, departureS: stop.departureS! + 7_200 });
   await sim.cluster.execute(2, later);
   sim.services.fares = flatFares(50_000);
   await sim.sleep(65_000);

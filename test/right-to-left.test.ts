@@ -31,7 +31,6 @@ it('isolates Hebrew names in the shop, the staff site and e-mails, but not in fo
   const { gateway, barcodes } = sim;
   const run = { ...runOf('G1'), train: 'ח1', date: '2026-12-03' };
   const command = { ...publish(sim.cluster.time.nowMs, run), requestId: 'hebrew' };
-  command.publish!.dayStartMs! += 86_400_000;
   for (const [at, stop] of command.publish!.stops!.entries())
     Object.assign(stop, {
       name: `תחנה ${at}`,

@@ -47,11 +47,11 @@ import type {
   Line,
   LineRegistration,
   LostOrder,
+  NewRunPlan,
   Order,
   Registration,
   RunDetail,
   RunKey,
-  RunPlan,
   RunSummary,
   SampleJourney,
   SearchRequest,
@@ -285,10 +285,11 @@ export interface TicketsApi {
   recordFares(change: FareRecordChange, options?: CallOptions): Promise<void>;
 
   /**
-   * Publishes a run (one train on one date) and opens its ticket sale. It is meant for the railway's administrators.
-   * @throws RailkvError RUN_EXISTS or LINE_NOT_FOUND.
+   * Publishes a run (one train on one date) and opens its ticket sale. It is meant for the railway's administrators. The line must be registered.
+   * The call registers each station that the line lacks, so that searches find the run.
+   * @throws RailkvError RUN_EXISTS, LINE_NOT_FOUND, or INVALID_REQUEST, also for a plan that contradicts itself or could never sell a ticket.
    */
-  publish(plan: RunPlan, options?: CommandOptions): Promise<void>;
+  publish(plan: NewRunPlan, options?: CommandOptions): Promise<void>;
 
   /**
    * Opens or closes the ticket sale of a run. It is meant for the railway's administrators.

@@ -330,7 +330,7 @@ describe('a broken connection', () => {
     async (office) => {
       const { tickets } = office.operator;
       const { stops, coaches } = await tickets.run(runOf('G1'));
-      const dayStartMs = Math.floor(office.services.clock.wallMs());
+      const nowS = Math.floor((office.services.clock.wallMs() - Date.parse('2026-12-01')) / 1_000);
       const legs = TRIP.legs.map((leg) => ({
         ...leg,
         offer: { ...leg.offer, run: { ...leg.offer.run, date: '2026-12-01' } },
@@ -338,10 +338,10 @@ describe('a broken connection', () => {
       for (const [leg, { offer }] of legs.entries()) {
         const soon = stops.map((stop, at) => ({
           ...stop,
-          arrivalS: 10 + 60 * leg + at,
-          departureS: 10 + 60 * leg + at,
+          arrivalS: nowS + 10 + 60 * leg + at,
+          departureS: nowS + 10 + 60 * leg + at,
         }));
-        await tickets.publish({ run: offer.run, stops: soon, coaches, dayStartMs, timezone: 'UTC' });
+        await tickets.publish({ run: offer.run, stops: soon, coaches, timezone: 'UTC' });
       }
       const sold = await office.paid(office.orders.placeItinerary({ legs, passengers: ['ann', 'bob'] }));
       await tickets.setDelays(legs[0]!.offer.run, {

@@ -7,7 +7,6 @@ import { apiApp } from '../../src/railway/web/api/app.js';
 import { shopApp } from '../../src/railway/web/shop/app.js';
 import { Visitor } from '../../src/railway/web/shop/testing/visitor.js';
 import { runOf } from '../sim/split-world.js';
-import { EPOCH_MS } from '../sim/virtual-clock.js';
 import { checkedBody } from '../web/openapi-check.js';
 import { FARE, headerIdentity, type SimGateway, simGateway } from '../web/sim-gateway.js';
 
@@ -29,11 +28,10 @@ function publish(run: RunKey, ...calls: [string, number][]): Promise<void> {
     stops: calls.map(([station, minutes]) => ({
       station,
       name: station,
-      arrivalS: 46_800 + 60 * minutes,
-      departureS: 46_800 + 60 * minutes,
+      arrivalS: 75_600 + 60 * minutes,
+      departureS: 75_600 + 60 * minutes,
     })),
     coaches: [{ number: 1, class: 'second', rows: 1, letters: 'AF' }],
-    dayStartMs: EPOCH_MS + 86_400_000 + Date.parse(run.date) - Date.parse(DATE),
     timezone: 'Asia/Shanghai',
   });
 }
@@ -210,7 +208,7 @@ it('shows the labels of a train in offers and orders, and ignores them when a ru
   // The first search reads from the nodes, and the later ones from the gateway's memory.
   for (let round = 0; round < 4; round += 1) {
     const response = await app.request(`/v1/offers?from=AOH&to=HGH&date=${DATE}`);
-    expect(await response.json()).toMatchObject({ data: [{}, {}, shown, {}] });
+    expect(await response.json()).toMatchObject({ data: [{}, {}, shown] });
     await sim.cluster.run(REFRESH_MS);
   }
 });

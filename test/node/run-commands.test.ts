@@ -12,6 +12,7 @@ import { Notifications } from '../../src/railway/services/notifications/notifica
 import { Payments } from '../../src/railway/services/payments/payments.js';
 import { WebhookAddresses } from '../../src/railway/services/webhook-addresses.js';
 import { DAY_MS } from '../../src/rules/dates.js';
+import { dayStartMs } from '../../src/rules/zone-offsets.js';
 import { Cluster } from '../sim/cluster.js';
 import { OrderServices } from '../sim/order-services.js';
 import { connect } from '../sim/split-world.js';
@@ -149,22 +150,24 @@ describe('a change that was entered late', () => {
   /** Sells a ticket to the second stop, and then moves the train so that it arrived there an hour ago. */
   async function arrivedOrder(): Promise<string> {
     const { tickets } = shop.railkv;
-    const plan = await read();
-    const run = { ...RUN, train: 'G3' };
-    const dayStartMs = shop.clock.wallMs() - 1_000 * plan.stops[1]!.arrivalS - 3_600_000;
-    const stops = plan.stops.map((stop) => ({
-      ...stop,
-      arrivalS: stop.arrivalS + 36_000,
-      departureS: stop.departureS + 36_000,
-    }));
-    await cluster.finish(tickets.publish({ ...plan, run, dayStartMs, stops }));
+    const { stops, coaches, timezone } = await read();
+    const run = { ...RUN, train: 'G3', date: '2026-12-01' };
+    const sinceStartS = Math.floor((shop.clock.wallMs() - dayStartMs(run.date, timezone)) / 1_000);
+    const arrivingIn = (inS: number) =>
+      stops.map((stop) => {
+        const shiftS = sinceStartS + inS - stops[1]!.arrivalS;
+        return { ...stop, arrivalS: stop.arrivalS + shiftS, departureS: stop.departureS + shiftS };
+      });
+    await cluster.finish(tickets.publish({ run, stops: arrivingIn(32_400), coaches, timezone }));
     const offer = { run, from: { station: 'VNP', stop: 0 }, to: { station: 'JNK', stop: 1 } };
     const { reference } = await cluster.finish(tickets.buy({ offer, class: 'second', passengers: ['p'] }));
-    await cluster.finish(tickets.amend({ run, baseVersion: 1, reason: 'Earlier', stops: plan.stops }));
+    await cluster.finish(
+      tickets.amend({ run, baseVersion: 1, reason: 'Earlier', stops: arrivingIn(-3_600) }),
+    );
     await cluster.run(100);
     return reference;
   }
-  const G3 = '--train G3 --date 2026-12-02 --other-day -y';
+  const G3 = '--train G3 --date 2026-12-01 -y';
 
   it.each([
     [['run cancel --reason Storm'], 'run cancel --reason Storm'],

@@ -5,7 +5,6 @@ import { EXIT } from '../../src/proto/exit-codes.js';
 import { LEVEL_OF, VERSIONS } from '../../src/proto/versions.js';
 import { describeRange } from '../../src/rules/cluster/boundary.js';
 import { keyAfterLine } from '../../src/rules/cluster/line-ranges.js';
-import { DAY_MS } from '../../src/rules/dates.js';
 import { changeGroup } from '../sim/change-group.js';
 import { Cluster, type ClusterOptions } from '../sim/cluster.js';
 import { OPERATOR } from '../sim/operators.js';
@@ -38,7 +37,7 @@ const routes = async () =>
 const ranges = async () => (await routes()).map(({ range }) => describeRange(range));
 
 function publish(line: string): Promise<void> {
-  const plan = planOf(runOf(line), 30, cluster.live()[0]!.clock.wallMs() + DAY_MS);
+  const plan = planOf(runOf(line), 30);
   const coaches = Array.from({ length: 16 }, (_, at) => ({ ...plan.coaches[0]!, number: at + 1 }));
   return client.tickets.publish({ ...plan, coaches });
 }

@@ -14,7 +14,6 @@ const BUYERS = 2;
 const ROWS = 200;
 const PAUSE_MS = 40;
 const ATTEMPT_MS = 5_000;
-const DAY_MS = 86_400_000;
 
 interface Place {
   readonly group: number;
@@ -60,7 +59,7 @@ export class DisasterSale {
   async open(): Promise<void> {
     const client = await this.world.connect('box-office');
     this.#client = client;
-    const plan: RunPlan = planOf(this.#run, ROWS, this.world.wallMs + 23 * DAY_MS);
+    const plan: RunPlan = planOf(this.#run, ROWS);
     await client.tickets.publish(plan, { timeoutMs: 30_000 });
     for (let buyer = 1; buyer <= BUYERS; buyer += 1) {
       const own = await this.world.connect(`late${buyer}`);

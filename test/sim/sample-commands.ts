@@ -1,5 +1,6 @@
 /** A small train and the commands that sell it. */
 import type { pb } from '../../src/proto/index.js';
+import { dayStartMs } from '../../src/rules/zone-offsets.js';
 import { EPOCH_MS } from './virtual-clock.js';
 
 export const LINE = 'jinghu';
@@ -22,11 +23,11 @@ export function publish(nowMs: number, run = RUN, rows = 5): pb.Command.$Propert
       stops: STATIONS.map((station, at) => ({
         station,
         name: station,
-        arrivalS: 36_000 + at * 3_600,
-        departureS: 36_000 + at * 3_600 + (at === STATIONS.length - 1 ? 0 : 120),
+        arrivalS: 64_800 + at * 3_600,
+        departureS: 64_800 + at * 3_600 + (at === STATIONS.length - 1 ? 0 : 120),
       })),
       coaches: [{ number: 1, class: 'second', rows, letters: 'ABCDF', windows: 'AF', aisles: 'CD' }],
-      dayStartMs: EPOCH_MS + 86_400_000,
+      dayStartMs: dayStartMs(run.date ?? '', 'Asia/Shanghai'),
       timezone: 'Asia/Shanghai',
     },
   };

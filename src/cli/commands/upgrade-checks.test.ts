@@ -56,6 +56,7 @@ describe('railkv doctor before an upgrade', () => {
   const selling = (fares?: string) => ({
     tickets: { ...sampleTimetable(), lines: async () => [{ line: 'jinghu', name: '', group: 2, fares }] },
   });
+  const noLines = { tickets: { ...sampleTimetable(), lines: async () => [] } };
   const unmatched = { faults: [{ kind: 'fares-unmatched', cause: 'fares.csv:2 matches nothing', next: '' }] };
   const deployed = (name: string) => ({
     node: { deployed: { changedMs: 0, services: [], jobs: [{ name, machine: 'm1', sinceMs: 0 }] } },
@@ -63,6 +64,7 @@ describe('railkv doctor before an upgrade', () => {
   });
   it.each([
     ['stop-after-restore', { apis: selling() }, { apis: selling('recorded') }],
+    ['contradictory-plans', { apis: selling() }, { apis: noLines }],
     ['archive-copy', deployed('archive'), deployed('snapshot')],
     ['former-backups', { node: { backup: { lagMs: 0, reportAgeMs: 0, cause: '' } } }, {}],
     ['lines-with-fares', { apis: selling('recorded') }, { apis: selling() }],

@@ -152,6 +152,8 @@ const CHECKS: Record<BreakId, Check> = {
   // Only a later edit of the cluster file is refused.
   'deploy-settings': () => undefined,
   'stray-transfers': (facts) => causeOf('transfers-unmatched', facts),
+  'contradictory-plans': ({ lines }) =>
+    lines.length > 0 ? 'it has lines, whose runs a program of your own may publish' : undefined,
 };
 
 export interface UpgradeStep {

@@ -2,9 +2,11 @@
 
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
+import { DAY_MS } from '../../rules/dates.js';
 import { stationFromWire } from '../../rules/stations/stations.js';
 import { hashOfPlan } from '../../rules/trains/plan-hash.js';
 import { labelsOf } from '../../rules/trains/stop-labels.js';
+import { dayStartMs as serviceDayStartMs } from '../../rules/zone-offsets.js';
 import type { AsOf } from '../call-options.js';
 import { asOfFrom } from '../delivery/reads.js';
 import type { Amendment, Cancellation } from '../types/amendment-requests.js';
@@ -12,13 +14,13 @@ import type {
   ClassInventory,
   Coach,
   Line,
+  NewRunPlan,
   Offer,
   OfferStop,
   Order,
   OrderState,
   RunDetail,
   RunKey,
-  RunPlan,
   RunSummary,
   SeatBlock,
   StationLines,
@@ -327,14 +329,18 @@ const coachToWire = (coach: Coach): pb.Coach.$Properties => ({
   aisles: coach.aisles ?? '',
 });
 
+/** Returns 0 for an invalid date, which the node then rejects by its name. */
+const startOfRunDay = (date: string, timezone = ''): number =>
+  Date.parse(`${date}T00:00:00Z`) >= DAY_MS ? serviceDayStartMs(date, timezone) : 0;
+
 export function publishFrom({
   run,
   stops,
   coaches,
-  dayStartMs,
   timezone,
+  dayStartMs = startOfRunDay(run.date, timezone),
   sale,
-}: RunPlan): pb.Publish.$Properties {
+}: NewRunPlan): pb.Publish.$Properties {
   return {
     run: runKeyFrom(run),
     stops: stops.map(stopToWire),
@@ -372,4 +378,4 @@ export const cancellationFrom = ({
  * Hashes the stops and coaches of a plan, for comparison with `RunSummary.planHash`. Sale times, the order of the coaches, and stops that
  * allow neither boarding nor alighting are ignored.
  */
-export const planHash = (plan: RunPlan): string => hashOfPlan(publishFrom(plan));
+export const planHash = (plan: NewRunPlan): string => hashOfPlan(publishFrom(plan));

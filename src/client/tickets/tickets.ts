@@ -35,11 +35,11 @@ import type {
   Line,
   LineRegistration,
   LostOrder,
+  NewRunPlan,
   Order,
   Registration,
   RunDetail,
   RunKey,
-  RunPlan,
   RunSummary,
   SampleJourney,
   SearchRequest,
@@ -53,6 +53,7 @@ import { previewFrom, saleTimesToWire, sinceToWire } from './amendment-results.j
 import { delaysToWire } from './delay-results.js';
 import { enterLostOrder } from './lost-orders.js';
 import { type OrderCommands, requireOrderAddress } from './order-commands.js';
+import { PlanStations } from './plan-stations.js';
 import { selectedPassengers } from './refund-selection.js';
 import { registrationBatches } from './registration-batches.js';
 import { sampleJourneys } from './sample-journeys.js';
@@ -74,6 +75,8 @@ type OrderOptions = CommandOptions & BuyerOption;
 const REGISTRATION_TIMEOUT_MS = 30_000;
 
 export class Tickets implements TicketsApi {
+  readonly #planStations = new PlanStations(this);
+
   constructor(
     private readonly context: ClientContext,
     private readonly placement: Placement,
@@ -317,7 +320,7 @@ export class Tickets implements TicketsApi {
     await this.placement.write(PLACEMENT.recordFares, request, deadline);
   }
 
-  async publish(plan: RunPlan, options: CommandOptions = {}): Promise<void> {
+  async publish(plan: NewRunPlan, options: CommandOptions = {}): Promise<void> {
     const hasRules = plan.stops.some((stop) => stop.boarding || stop.alighting || stop.timezone);
     if (hasRules)
       await this.placement.requireLevel(
@@ -326,7 +329,9 @@ export class Tickets implements TicketsApi {
         this.context.readDeadline(options),
       );
     if (plan.sale) await this.#requireLifeCycle('the run has sale times', options);
-    await this.commands.execute(runSubject(plan.run), { publish: publishFrom(plan) }, options, NO_RESULT);
+    await this.#planStations.around(plan.run.line, plan.stops, options, () =>
+      this.commands.execute(runSubject(plan.run), { publish: publishFrom(plan) }, options, NO_RESULT),
+    );
   }
 
   async setSale(run: RunKey, open: boolean, options: CommandOptions = {}): Promise<void> {
@@ -365,7 +370,9 @@ export class Tickets implements TicketsApi {
   }
 
   async amend(amendment: Amendment, options: CommandOptions = {}): Promise<Amended> {
-    return await this.#amend(amendment.run, await this.#amendment(amendment, options), options);
+    const { run, stops = [] } = amendment;
+    const amend = await this.#amendment(amendment, options);
+    return await this.#planStations.around(run.line, stops, options, () => this.#amend(run, amend, options));
   }
 
   async cancelRun(cancellation: Cancellation, options: CommandOptions = {}): Promise<Amended> {

@@ -11,8 +11,8 @@ export interface Amendment {
   readonly reason: string;
   /**
    * The new timetable. To drop a stop or to end the run early, leave stops out, or set their `boarding` and `alighting` to `none`. A
-   * dropped stop keeps its index. A stop can be added anywhere, which raises the indexes of the later stops. Searches find it only if
-   * its station is registered for the line. Stations can be reordered only while the run has no orders.
+   * dropped stop keeps its index. A stop can be added anywhere, which raises the indexes of the later stops. Its station is registered
+   * for the line if necessary. Stations can be reordered only while the run has no orders.
    */
   readonly stops?: readonly StopTime[];
   /** The numbers of the coaches to remove. */

@@ -359,7 +359,7 @@ export interface Coach {
   readonly aisles?: string;
 }
 
-/** The timetable and seat layout of a run, as passed to `tickets.publish`. */
+/** The timetable and seat layout of a run. */
 export interface RunPlan {
   /** The run: one train on one date of origin. */
   readonly run: RunKey;
@@ -367,12 +367,21 @@ export interface RunPlan {
   readonly stops: readonly StopTime[];
   /** The coaches of the train. */
   readonly coaches: readonly Coach[];
-  /** The time from which stop times are counted, in milliseconds since the epoch. */
+  /** The start of the service day, from which stop times are counted, in milliseconds since the epoch. */
   readonly dayStartMs: number;
   /** The IANA time zone of the timetable. An unknown zone is rejected, and an empty one means UTC. */
   readonly timezone: string;
   /** When the sale opens and closes. By default it lasts from publication to departure. `publish` ignores it if the run exists. */
   readonly sale?: SaleTimes;
+}
+
+/** A plan as `tickets.publish` takes it. */
+export interface NewRunPlan extends Omit<RunPlan, 'dayStartMs'> {
+  /**
+   * Omit it, because it follows from `run.date` and `timezone`: as in GTFS, a service day starts at noon minus 12 hours, which is midnight
+   * unless the clocks change that night. Any other value is rejected. A plan with an empty `timezone` may give the start of its date in any zone.
+   */
+  readonly dayStartMs?: number;
 }
 
 /** The seat counts of one class. Segment i lies between stops i and i + 1. On each segment, free + held + sold = published. */

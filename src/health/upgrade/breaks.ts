@@ -169,6 +169,12 @@ export const BREAKS = {
     gain: 'The change of a misspelt row was sold with the default time.',
     step: 'Before the upgrade, correct or remove each row of the rules file whose station the cluster does not know. After a search for connections, `railkv status` lists them as `transfers-unmatched`.',
   },
+  'contradictory-plans': {
+    title:
+      'A plan that contradicts itself is refused, such as one whose `dayStartMs` is not the start of its date in its time zone.',
+    gain: 'A train could leave an hour or a week from the time that it was sold for. A run that can never be on sale, and a sale time or `sinceMs` in seconds, are refused too.',
+    step: 'Before the upgrade, make each program that calls `tickets.publish` pass noon minus 12 hours in the zone of the plan. With the SDK of 0.10, omit `dayStartMs`. The timetable import needs no change.',
+  },
 } as const satisfies Record<string, Break>;
 
 export type BreakId = keyof typeof BREAKS;

@@ -7,6 +7,7 @@ import type { RunKey, Station } from '../../client/index.js';
 import { compareText } from '../../env/sorted.js';
 import { addDays, DAY_MS } from '../../rules/dates.js';
 import { numbersOf } from '../../rules/trains/train-names.js';
+import { dayStartMs } from '../../rules/zone-offsets.js';
 import { parseDate } from '../../text/dates.js';
 import { dateIn } from '../../text/time-zones.js';
 import { type Calendar, readCalendar } from './calendar.js';
@@ -22,7 +23,6 @@ import { RefusalList } from './refusal-list.js';
 import { readAgencies, readRoutes } from './routes.js';
 import { displayName, lengthProblem, limitProblem } from './run-limits.js';
 import { nameRuns } from './run-names.js';
-import { dayStartMs } from './service-day.js';
 import { type FeedStation, publishedId, readStations } from './stations.js';
 import { type InSeatTransfers, readInSeatTransfers, ThroughTrains } from './through-trains.js';
 import type {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { dayStartMs, gtfsTime, weekday } from './service-day.js';
+import { dayStartMs } from '../../rules/zone-offsets.js';
+import { gtfsTime, weekday } from './service-day.js';
 
 const iso = (date: string, timezone: string): string => new Date(dayStartMs(date, timezone)).toISOString();
 

@@ -1,27 +1,4 @@
-/**
- * GTFS service days and times of day. A service day starts at noon minus 12 hours, which is midnight except on days with a
- * daylight saving change (GTFS reference, "Service day").
- */
-import { isoIn } from '../../text/time-zones.js';
-
-const HOUR_MS = 3_600_000;
-
-/** Returns the start of the service day `date` (YYYY-MM-DD) in `timezone`, in milliseconds since the epoch. */
-export function dayStartMs(date: string, timezone: string): number {
-  return localTimeMs(date, 12 * 3_600, timezone) - 12 * HOUR_MS;
-}
-
-/** Returns the instant at which the clocks of `timezone` show `timeS` seconds past midnight on `date`. */
-export function localTimeMs(date: string, timeS: number, timezone: string): number {
-  const asUtc = Date.parse(`${date}T00:00:00Z`) + 1_000 * timeS;
-  // Look up the UTC offset twice, because the first estimate may fall on the other side of a clock change.
-  const about = asUtc - offsetMs(timezone, asUtc);
-  return asUtc - offsetMs(timezone, about);
-}
-
-function offsetMs(timezone: string, atMs: number): number {
-  return Date.parse(`${isoIn(timezone, atMs).slice(0, 19)}Z`) - atMs;
-}
+/** GTFS days of the week and times of day. */
 
 /** Returns the day of the week, from 0 for Monday to 6 for Sunday. */
 export function weekday(date: string): number {

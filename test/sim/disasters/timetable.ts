@@ -1,11 +1,9 @@
 /** The trains of the disaster simulation. They leave in 19 days, so they are still on sale after a node was down for some days. */
 import { type RailkvClient, RailkvError, type RunKey } from '../../../src/client/index.js';
 import { runKey } from '../../../src/proto/keys.js';
-import { EPOCH_MS } from '../virtual-clock.js';
 import { DATES, planOf, SEGMENTS, stationOf } from '../workload/timetable.js';
 import { attempt } from './story.js';
 
-const DAY_START_MS = EPOCH_MS + 19 * 86_400_000;
 const ROWS = 200;
 
 const runsOf = (line: string, trains: readonly string[]): RunKey[] =>
@@ -41,7 +39,7 @@ export async function importRuns(client: RailkvClient, runs: readonly RunKey[]):
   const options = { timeoutMs: 10_000 };
   await client.tickets.registerLines(lines, options);
   for (const run of runs) {
-    const result = await attempt(client.tickets.publish(planOf(run, ROWS, DAY_START_MS), options));
+    const result = await attempt(client.tickets.publish(planOf(run, ROWS), options));
     if (result instanceof RailkvError && result.reason !== 'RUN_EXISTS') throw result;
   }
 }

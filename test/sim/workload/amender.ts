@@ -23,7 +23,6 @@ export class Amender {
   constructor(
     private readonly world: World,
     private readonly random: SeededRandom,
-    private readonly dayStartMs: number,
     private readonly hasPrices: boolean,
   ) {}
 
@@ -47,7 +46,7 @@ export class Amender {
 
   async #operate(client: RailkvClient, run: RunKey, count: number): Promise<void> {
     const { random } = this;
-    const plan = planOf(run, Math.ceil(count / 2), this.dayStartMs);
+    const plan = planOf(run, Math.ceil(count / 2));
     await attempt(client.tickets.publish(plan, OPTIONS));
     const bought = await Promise.all(Array.from({ length: count }, () => this.#buy(client, run)));
     const orders = bought.filter((order) => order !== undefined);

@@ -23,10 +23,10 @@ const OPTIONS = { timeoutMs: 5_000 };
 const LINEARIZABLE = { ...OPTIONS, read: 'linearizable' } as const;
 /** The names sort before, between and after the keys at which groups are split, so that both halves get retired runs. */
 const TRAINS = ['B1', 'H1', 'R1'];
-const FIRST_DATE = '2026-11-20';
+const FIRST_DATE = '2026-11-25';
 const RUNS_MAX = 4;
-/** A run is first published with times this much later than its final times, which are on a day that began three days ago. */
-const LATER_S = (6 * DAY_MS) / 1_000;
+/** A run is first published with times this much later than its final times, which are at least two days ago. */
+const LATER_S = (7 * DAY_MS) / 1_000;
 const NEVER_HAPPENED = new Set(['never', 'ORDER_NOT_FOUND', 'RUN_NOT_FOUND']);
 
 export class Archivist {
@@ -65,7 +65,7 @@ export class Archivist {
 
   async #operate({ tickets }: RailkvClient, run: RunKey): Promise<void> {
     const { world } = this;
-    const past = planOf(run, 2, world.wallMs - 3 * DAY_MS);
+    const past = planOf(run, 2);
     const future: RunPlan = {
       ...past,
       stops: past.stops.map((stop) => ({

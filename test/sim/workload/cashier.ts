@@ -40,7 +40,6 @@ export class Cashier {
   constructor(
     private readonly world: World,
     private readonly random: SeededRandom,
-    private readonly dayStartMs: number,
   ) {}
 
   start(): void {
@@ -54,7 +53,7 @@ export class Cashier {
   async #run(): Promise<void> {
     const client = await this.world.connect(CASHIER);
     const run = { line: LINES[0] ?? '', train: 'P1', date: '2026-12-20' };
-    const plan = planOf(run, 3, this.dayStartMs);
+    const plan = planOf(run, 3);
     await untilDone(this.world, () => client.tickets.publish(plan, { timeoutMs: TIMEOUT_MS }));
     for (let n = 1; !this.#winding; n += 1) {
       await pause(this.world, this.random.between(0, 1_500));

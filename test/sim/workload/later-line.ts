@@ -19,7 +19,6 @@ export class LaterLine {
   constructor(
     private readonly world: World,
     private readonly random: SeededRandom,
-    private readonly dayStartMs: number,
   ) {}
 
   start(): void {
@@ -39,9 +38,7 @@ export class LaterLine {
     await pause(world, random.between(1, 2_000));
     await untilDone(world, () => tickets.registerLines([{ line, name: line, stations: [] }], OPTIONS));
     await attempt(this.#expectKnown(tickets.run(LATER_RUN, OPTIONS)));
-    await untilDone(world, () =>
-      this.#expectKnown(tickets.publish(planOf(LATER_RUN, 1, this.dayStartMs), OPTIONS)),
-    );
+    await untilDone(world, () => this.#expectKnown(tickets.publish(planOf(LATER_RUN, 1), OPTIONS)));
     await attempt(this.#expectKnown(buy(client, line)));
     let cursor: string | undefined;
     do {
@@ -57,7 +54,7 @@ export class LaterLine {
   #mistype(client: RailkvClient): Promise<unknown> {
     const run = { ...LATER_RUN, line: MISTYPED_LINE };
     return this.random.pick<() => Promise<unknown>>([
-      () => client.tickets.publish(planOf(run, 1, this.dayStartMs), OPTIONS),
+      () => client.tickets.publish(planOf(run, 1), OPTIONS),
       () => client.tickets.run(run, OPTIONS),
       () => buy(client, run.line),
     ])();

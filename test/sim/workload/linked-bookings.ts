@@ -36,7 +36,6 @@ export class LinkedBookings {
   constructor(
     private readonly world: World,
     private readonly random: SeededRandom,
-    private readonly dayStartMs: number,
   ) {}
 
   start(): void {
@@ -51,7 +50,7 @@ export class LinkedBookings {
     const { world } = this;
     const client = await world.connect(LINKED_BUYER);
     for (const run of LINKED_RUNS)
-      await untilDone(world, () => client.tickets.publish(planOf(run, 1, this.dayStartMs), OPTIONS));
+      await untilDone(world, () => client.tickets.publish(planOf(run, 1), OPTIONS));
     await Promise.all(Array.from({ length: BUYERS }, (_, buyer) => this.#book(client, buyer)));
     this.done = true;
   }

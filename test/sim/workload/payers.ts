@@ -46,7 +46,6 @@ export class Payers {
   constructor(
     private readonly world: World,
     private readonly random: SeededRandom,
-    private readonly dayStartMs: number,
   ) {
     const ill = seededFaults(random.fork(), random.pick([0, 0.1, 0.3]));
     const now = (): FaultProfile => (world.calm ? noFaults : ill);
@@ -102,7 +101,7 @@ export class Payers {
   async #run(): Promise<void> {
     const { world, random } = this;
     const client = await world.connect(PAYER);
-    await untilDone(world, () => client.tickets.publish(planOf(RUN, 3, this.dayStartMs), OPTIONS));
+    await untilDone(world, () => client.tickets.publish(planOf(RUN, 3), OPTIONS));
     this.#services.start();
     while (!this.#winding) {
       await pause(world, random.between(0, 1_500));

@@ -62,7 +62,7 @@ export class Railway implements Workload {
   start(world: World): void {
     this.#recorder = new Recorder(world);
     const random = world.random();
-    const timetable = trains(random, world.wallMs);
+    const timetable = trains(random);
     void this.#open(world, this.#recorder, random, timetable);
     if (!this.usesKeys) return;
     this.#keyUsers = new KeyUsers(world, this.#recorder, world.random());
@@ -143,7 +143,7 @@ export class Railway implements Workload {
       await untilDone(world, () => client.tickets.publish(plan, { timeoutMs: 5_000 }));
     }
     if (this.sharesGroups) {
-      this.#laterLine = new LaterLine(world, world.random(), timetable[0]?.plan.dayStartMs ?? 0);
+      this.#laterLine = new LaterLine(world, world.random());
       this.#laterLine.start();
       if (this.#winding) this.#laterLine.wind();
     }
@@ -174,14 +174,14 @@ export class Railway implements Workload {
       const own = random.fork();
       // The payment service of `Payers` would take the tasks of linked orders, whose payments its bank does not know.
       const Till = world.services && !this.usesLinks && random.chance(0.5) ? Payers : Cashier;
-      this.#till = new Till(world, own, timetable[0]?.plan.dayStartMs ?? 0);
+      this.#till = new Till(world, own);
       this.#till.start();
       if (this.#winding) this.#till.wind();
     }
     if (random.chance(0.4) && !this.#winding) {
       // The payment service of `Payers` would try to refund payments that its bank does not know.
       const hasPrices = !(this.#till instanceof Payers);
-      this.#amender = new Amender(world, random.fork(), timetable[0]?.plan.dayStartMs ?? 0, hasPrices);
+      this.#amender = new Amender(world, random.fork(), hasPrices);
       this.#amender.start();
     }
     if (random.chance(0.4) && !this.#winding) {
@@ -189,11 +189,11 @@ export class Railway implements Workload {
       this.#archivist.start();
     }
     if (this.usesLinks && !this.#winding) {
-      this.#bookings = new LinkedBookings(world, random.fork(), timetable[0]?.plan.dayStartMs ?? 0);
+      this.#bookings = new LinkedBookings(world, random.fork());
       this.#bookings.start();
     }
     if (this.usesTyped && !this.#winding) {
-      this.#typed = new TypedCallers(world, random.fork(), timetable[0]?.plan.dayStartMs ?? 0);
+      this.#typed = new TypedCallers(world, random.fork());
       this.#typed.start();
     }
   }

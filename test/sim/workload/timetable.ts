@@ -3,6 +3,7 @@
  * train is hot, and one is only bought outright, so that a linearizability search can check its history.
  */
 import type { LineRegistration, RunKey, RunPlan } from '../../../src/client/types/ticket-types.js';
+import { dayStartMs } from '../../../src/rules/zone-offsets.js';
 import { SeededRandom } from '../seeded-random.js';
 
 export const CLASS = 'second';
@@ -11,7 +12,6 @@ export const LINES = ['jinghu', 'jingguang'];
 export const DATES = ['2026-12-20', '2026-12-21'] as const;
 /** Returns the trains of the railway line that has this index in `LINES`. */
 export const TRAINS = (line: number): string[] => [0, 1].map((number) => `G${10 * line + number + 1}`);
-const DAY_MS = 86_400_000;
 
 /** The caller and the runs of `LinkedBookings`. The runs are in two groups, and a split can separate the two that share one. */
 export const LINKED_BUYER = 'linker';
@@ -43,22 +43,21 @@ export function registrations(): LineRegistration[] {
 }
 
 /** Returns the trains on sale. The first is the one in highest demand. */
-export function trains(random: SeededRandom, wallMs: number): Train[] {
-  const dayStartMs = wallMs + 19 * DAY_MS;
+export function trains(random: SeededRandom): Train[] {
   const runs = (at: number, day: number): Train[] =>
     TRAINS(at).map((train, number): Train => {
       const run: RunKey = { line: LINES[at] ?? '', train, date: DATES[day] ?? '' };
-      return { plan: planOf(run, random.between(1, 3), dayStartMs + day * DAY_MS), outright: number === 1 };
+      return { plan: planOf(run, random.between(1, 3)), outright: number === 1 };
     });
   return [...runs(0, 0), ...runs(1, 0), ...runs(0, 1)];
 }
 
 /** Returns all runs that are on sale. */
 export function runs(): RunKey[] {
-  return trains(new SeededRandom(0), 0).map(({ plan }) => plan.run);
+  return trains(new SeededRandom(0)).map(({ plan }) => plan.run);
 }
 
-export function planOf(run: RunKey, rows: number, dayStartMs: number): RunPlan {
+export function planOf(run: RunKey, rows: number): RunPlan {
   return {
     run,
     stops: STATIONS.map((code, at) => ({
@@ -68,7 +67,7 @@ export function planOf(run: RunKey, rows: number, dayStartMs: number): RunPlan {
       departureS: 36_000 + at * 3_600 + 120,
     })),
     coaches: [{ number: 1, class: CLASS, rows, letters: 'ABC', windows: 'A', aisles: 'C' }],
-    dayStartMs,
+    dayStartMs: dayStartMs(run.date, 'Asia/Shanghai'),
     timezone: 'Asia/Shanghai',
   };
 }

@@ -29,7 +29,6 @@ export class TypedCallers {
   constructor(
     private readonly world: World,
     private readonly random: SeededRandom,
-    private readonly dayStartMs: number,
   ) {
     this.#transport = world.transport();
   }
@@ -103,7 +102,7 @@ export class TypedCallers {
 
   async #publish(): Promise<void> {
     const { tickets } = await this.world.connect(CALLER);
-    await untilDone(this.world, () => tickets.publish(planOf(RUN, 3, this.dayStartMs), { timeoutMs: 5_000 }));
+    await untilDone(this.world, () => tickets.publish(planOf(RUN, 3), { timeoutMs: 5_000 }));
   }
 
   async #buy(): Promise<void> {

@@ -7,13 +7,13 @@
  * the import, and also while the feed is newer than the last import.
  */
 import { foldName, isAlike } from '../../../rules/stations/station-names.js';
+import { dayStartMs } from '../../../rules/zone-offsets.js';
 import { dateIn } from '../../../text/time-zones.js';
 import type { FeedSource } from '../feed-source.js';
 import { Findings } from '../finding.js';
 import { groupBy } from '../group-by.js';
 import { NEAR_S, publishedNumbers } from '../match/similarity.js';
 import { readAgencies, readRoutes } from '../routes.js';
-import { dayStartMs } from '../service-day.js';
 import { type FeedStation, readStations } from '../stations.js';
 import { TrainLines } from '../train-lines.js';
 import { entryOf, type Leg } from './fare-rules.js';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { RunPlan } from '../../../client/index.js';
-import { dayStartMs } from '../service-day.js';
+import { dayStartMs } from '../../../rules/zone-offsets.js';
 import { writeFeed } from '../testing/feeds.js';
 import { saleSchedule } from './sale-rules.js';
 

@@ -3,12 +3,13 @@ import { createReadStream } from 'node:fs';
 import type { RunPlan, SaleTimes, Station } from '../../../client/index.js';
 import { describe } from '../../../env/describe.js';
 import { addDays } from '../../../rules/dates.js';
+import { localTimeMs } from '../../../rules/zone-offsets.js';
 import { encodingNamed } from '../../../text/encoding.js';
 import { readTable, TableError } from '../../../text/table.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { groupBy } from '../group-by.js';
-import { gtfsTime, localTimeMs } from '../service-day.js';
+import { gtfsTime } from '../service-day.js';
 import type { PublishedIds, TimetablePlan } from '../timetable-plan.js';
 
 export interface SaleRules {

@@ -123,7 +123,6 @@ describe('an itinerary', () => {
     await sim.railway.operations.setSettings({ sales: pb.SalesMode.SALES_MODE_PAID });
     const run = { ...runOf('G5'), date: '2026-12-03' };
     const command = publish(sim.cluster.time.nowMs, run);
-    command.publish!.dayStartMs! += 86_400_000;
     await sim.cluster.execute(2, command);
     for (const [at, date] of [JOURNEY.date, run.date].entries()) {
       const opensMs = sim.gateway.clock.wallMs() + 20_000 + at * 30_000;

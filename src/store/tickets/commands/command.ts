@@ -23,6 +23,7 @@ import { HANDLERS } from './command-table.js';
 import { countProblem, type Problem, requestIdProblem } from './field-rules.js';
 import { undecodableTermsProblem } from './ledger-rules.js';
 import { purchaseProblem } from './order-rules.js';
+import { planContradiction } from './plan-contradictions.js';
 import { timeProblem } from './time-rules.js';
 
 const NEEDLESS_REQUEST_ID: Problem = {
@@ -74,6 +75,7 @@ export function validateCommand(command: pb.Command.$Properties): void {
     commandProblem(command) ??
     byteOrderMarkProblem(commandRun(command)) ??
     timeProblem(command) ??
+    planContradiction(command) ??
     undecodableTermsProblem(command.purchase?.refundTerms);
   if (problem !== undefined) throw invalid(problem);
 }

@@ -5,13 +5,15 @@
 
 import type { pb } from '../../../proto/index.js';
 import { DAY_MS, LAST_INSTANT_MS } from '../../../rules/dates.js';
+import { isKnownZone } from '../../../rules/zone-offsets.js';
 import { STOP_TIME_S_MAX } from '../limits.js';
-import { isKnownZone } from '../runs/stop-clock.js';
 import type { Problem } from './field-rules.js';
 
 export function timeProblem({
   publish,
   amend,
+  suspend,
+  setSale,
   checked,
   notAfterMs,
 }: pb.Command.$Properties): Problem | undefined {
@@ -21,13 +23,30 @@ export function timeProblem({
         field: 'day_start_ms',
         message: 'is beyond the year 9999: give it in milliseconds since the epoch',
       };
-    return zoneProblem('timezone', publish.timezone) ?? stopZonesProblem(publish.stops);
+    return (
+      zoneProblem('timezone', publish.timezone) ??
+      stopZonesProblem(publish.stops) ??
+      secondsProblem('sale.opens_ms', publish.sale?.opensMs ?? [])
+    );
   }
-  if (amend) return stopZonesProblem(amend.stops);
+  if (amend) return stopZonesProblem(amend.stops) ?? secondsProblem('since_ms', [amend.sinceMs ?? 0]);
+  if (suspend) return secondsProblem('since_ms', [suspend.sinceMs ?? 0]);
+  if (setSale) return secondsProblem('sale.opens_ms', setSale.sale?.opensMs ?? []);
   // not_after_ms is at most minutes ahead of the leader's clock. The day allows for the clock of a device that checked offline.
   if (checked && (checked.atMs ?? 0) > (notAfterMs ?? 0) + DAY_MS)
     return { field: 'at_ms', message: 'is more than a day in the future: correct the clock of the device' };
   return undefined;
+}
+
+/** Instants with ten digits lie in 1970 as milliseconds, and between 2001 and 2286 as seconds. */
+function secondsProblem(field: string, instantsMs: readonly number[]): Problem | undefined {
+  const seconds = instantsMs.find((ms) => ms >= 1e9 && ms < 1e10);
+  return seconds === undefined
+    ? undefined
+    : {
+        field,
+        message: `is ${seconds}, which is in 1970: give it in milliseconds since the epoch, not in seconds`,
+      };
 }
 
 function stopZonesProblem(stops: readonly pb.StopTime.$Properties[] | null | undefined): Problem | undefined {

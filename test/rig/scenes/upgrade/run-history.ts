@@ -11,6 +11,7 @@ import { httpSend } from '../../../../src/railway/services/http/http-client.js';
 import { balanceOf } from '../../../../src/railway/services/payments/sandbox/book.js';
 import { readLedgerFile } from '../../../../src/railway/services/payments/sandbox/main/ledger-file.js';
 import { addDays, DAY_MS } from '../../../../src/rules/dates.js';
+import { dayStartMs } from '../../../../src/rules/zone-offsets.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import type { Journey } from '../../load/plan.js';
 
@@ -173,9 +174,15 @@ export class RunHistory {
 
   /** Publishes a copy of the model, `days` after it. */
   async #publish(train: string, days: number, stops: RunDetail['stops']): Promise<RunDetail> {
-    const { run: like, coaches, timezone, dayStartMs } = this.model;
+    const { run: like, coaches, timezone } = this.model;
     const run = { line: like.line, train, date: this.#date(days) };
-    await this.old.tickets.publish({ run, stops, coaches, timezone, dayStartMs: dayStartMs + days * DAY_MS });
+    await this.old.tickets.publish({
+      run,
+      stops,
+      coaches,
+      timezone,
+      dayStartMs: dayStartMs(run.date, timezone),
+    });
     return await this.old.tickets.run(run, NOW);
   }
 
