@@ -30,7 +30,7 @@ function patternOf(quoted: string): RegExp {
       .trim()
       .replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&')
       .replaceAll('\\.\\.\\.', '.*')
-      .replaceAll(/\/[a-z\d]{24}$/g, '/\\w+')
+      .replaceAll(/\/[a-z\d-]{24}$/g, '/[\\w-]+')
       .replaceAll(/\b\d+[A-F]\b/g, '\\d+[A-F]')
       .replaceAll(/\b\d+(\\\.\d+)? m?s\b/g, '.+')
       // Prices stay exact, because they show that a seat was paid for.

@@ -131,9 +131,10 @@ describe('an itinerary', () => {
     async (office) => {
       const release = await office.fill('D1');
       for (const key of ['a', 'a', 'b'])
-        expect(
-          await refusalOf(office.orders.placeItinerary({ ...RETURN_TRIP, key, retry: true })),
-        ).toMatchObject({ reason: 'SOLD_OUT', leg: '1' });
+        expect(await refusalOf(office.orders.placeItinerary({ ...RETURN_TRIP, key }))).toMatchObject({
+          reason: 'SOLD_OUT',
+          leg: '1',
+        });
       expect(await office.free('G1', 'D5')).toEqual([5, 5]);
       await release();
       const placed = await office.orders.placeItinerary(TRIP);

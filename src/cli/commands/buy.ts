@@ -172,7 +172,7 @@ async function placeAtPrice(
 ): Promise<PlacedOrder | undefined> {
   const asked = {
     // Always mark the request as a retry, because an earlier command may have sent the same id and received no response.
-    ...(requestId !== undefined && { key: requestId, retry: true }),
+    ...(requestId !== undefined && { key: requestId }),
     ...(holdMs !== undefined && { holdMs }),
   };
   const order = { ...request, ...asked };

@@ -120,7 +120,7 @@ async function change(
     settled(
       client.orders.change(reference, quote, {
         ...wanted,
-        ...(key && { key, retry: true }),
+        ...(key && { key }),
         passes: passesByRoom(passes),
       }),
       values.buyer,

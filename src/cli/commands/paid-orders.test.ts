@@ -118,17 +118,6 @@ describe('with an order service', () => {
     expect(ran.stdout).toMatch(/^sold {2}CNY 553\.00 {2}G1/);
   });
 
-  it('a request id is sent as a retry, because an earlier run may still be placing its order', async () => {
-    const retries: unknown[] = [];
-    const place = ({ retry }: { readonly retry?: boolean }) => {
-      retries.push(retry);
-      return Promise.resolve(placed());
-    };
-    await runWith(['hold', ...G1, '--request-id', 'k1'], payable({ place }));
-    await runWith(['hold', ...G1], payable({ place }));
-    expect(retries).toEqual([true, undefined]);
-  });
-
   it('a ticket without a fare is sold directly, unless the sales mode is paid', async () => {
     const place = () => Promise.reject(new RailkvError('NO_FARE', 'it has no price'));
     const sell = () => Promise.resolve(sampleOrder());

@@ -129,7 +129,7 @@ export class CommandDelivery {
     }
     let settled: Answer;
     try {
-      settled = await this.settle(command, deadline);
+      settled = await this.settle(command, deadline, command.repeated);
     } catch (error) {
       throw unknownError(command, error);
     }
@@ -137,12 +137,21 @@ export class CommandDelivery {
     return { ...settled, repeated: true }; // GetOutcome returned a stored result, not a new one.
   }
 
-  /** Asks for the outcome of a command with GetOutcome, and returns the result that is recorded for its request id. */
+  /**
+   * Asks for the outcome of a command with GetOutcome, and returns the result that is recorded for its request id.
+   * @param leavesOpen Whether an id of the application stays usable if it has no result. A timeout would otherwise block it for a day.
+   */
   async settle(
     { subject, requestId, notAfterMs, buyer }: CommandIdentity,
     deadline: Deadline,
+    leavesOpen = false,
   ): Promise<Answer> {
-    const getOutcome = { ...subject.outcomeOf, askedRequestId: requestId, askedNotAfterMs: notAfterMs };
+    const getOutcome = {
+      ...subject.outcomeOf,
+      askedRequestId: requestId,
+      askedNotAfterMs: notAfterMs,
+      leavesOpen,
+    };
     const { env } = this.context;
     const question = Command.of(env, subject, { getOutcome }, { buyer }, deadline.timeoutMs);
     const { asked, refusal } = await this.#send(question, deadline);

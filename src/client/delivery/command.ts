@@ -53,7 +53,7 @@ export class Command implements CommandIdentity {
     readonly repeated: boolean,
     /**
      * True if an earlier attempt with this id may still arrive. The leader must then write a rejection to the Raft log, so that the
-     * earlier attempt cannot succeed afterwards.
+     * earlier attempt cannot succeed afterwards. The result of an id that the caller chose is then kept for 24 hours.
      */
     readonly needsRecord: boolean,
     /** Extra facts that the caller sends with the command, for the node's audit log or its waiting room check. Usually undefined. */
@@ -88,8 +88,7 @@ export class Command implements CommandIdentity {
     if (buyer !== '' && !CALLER_SHAPE.test(buyer)) throw notPrintable('buyer');
     const validForMs = Math.min(timeoutMs + CLOCK_SLACK_MS, NOT_AFTER_MS_MAX);
     const notAfterMs = Math.max(Math.round(env.clock.wallMs() + validForMs), notAfterMsMin);
-    const generateId = (): string =>
-      body.purchase ? makeOrderId(env.random) : makeTimedId(env.random, notAfterMs);
+    const generateId = (): string => (body.purchase ? makeOrderId : makeTimedId)(env.random, notAfterMs);
     const requestId = reportOf(body) ? '' : (given ?? generateId());
     const bytes = pb.Command.encode({ requestId, notAfterMs, ...body }).finish();
     const repeated = given !== undefined;

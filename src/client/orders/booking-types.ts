@@ -14,8 +14,6 @@ export type TrainChoice = TripChoice & {
 export interface BookingOptions extends CallOptions, BuyerOption {
   /** The idempotency key, as in `orders.place`. It becomes the id of every order of the booking. After a refusal, use a new key. */
   readonly key?: string;
-  /** Declares the call a retry, as in `orders.place`. */
-  readonly retry?: boolean;
   /** The maximum time to pay, in milliseconds. The railway's own limit applies if it is shorter. */
   readonly holdMs?: number;
   /** The buyer's pass for each waiting room in which one of the trains is sold, by the id of the room. */

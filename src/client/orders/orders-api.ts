@@ -256,15 +256,10 @@ export interface TripFares {
 export interface PlaceOptions extends CallOptions, BuyerOption {
   /**
    * The idempotency key, which becomes the order's id (1 to 64 printable ASCII characters). The same key always yields the same
-   * order. By default the SDK generates one. Pass your own to be able to repeat the call after a crash.
+   * order. By default the SDK generates one. Pass your own to be able to repeat the call after a crash. A refusal by the
+   * store, such as SOLD_OUT, is then repeated for 24 hours too.
    */
   readonly key?: string;
-  /**
-   * Declares the call a retry. Set it when you reuse your own `key` while another client's attempt with that key may still be in
-   * progress, for example after a crash. A SOLD_OUT rejection is then stored for the key, so the earlier attempt cannot take a
-   * seat that is freed later. The option is not needed when the same client made the earlier attempt.
-   */
-  readonly retry?: boolean;
   /** The total price that the buyer was shown. If the current price differs, the call fails with PRICE_CHANGED. */
   readonly price?: number;
   /**

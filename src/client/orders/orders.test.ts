@@ -162,32 +162,12 @@ describe('the key use that is sent to the service', () => {
     },
   );
 
-  it('is settled for a key of the application whose calls have all ended with an answer', async () => {
-    answer(soldOut, HELD);
-    for (let call = 0; call < 3; call += 1) await place({ key: 'k1' });
-    expect(uses()).toEqual([SETTLED, SETTLED, SETTLED]);
-  });
-
-  it('is open after a call with that key ended with UNKNOWN', async () => {
-    answer(lost);
-    expect(await place({ key: 'k1' })).toMatchObject({ reason: 'UNKNOWN' });
-    answer(soldOut);
-    await place({ key: 'k1' });
-    expect(uses().at(-1)).toBe(OPEN);
-  });
-
-  it('is open while another call with that key is in progress', async () => {
-    answer(HELD);
-    await client.run(Promise.all([1, 2].map(() => orders().place({ ...PURCHASE, key: 'k1' }))));
-    expect(uses().sort()).toEqual([OPEN, SETTLED]);
-  });
-
-  it('is open for a key that an SDK made, and for a retry that the application declares', async () => {
-    answer(HELD);
+  it('is open for every key that the application passes, because it may have sent it before a crash', async () => {
+    answer(HELD, HELD, soldOut);
     await place();
     await place({ key: placed()[0]?.key });
-    await place({ key: 'k1', retry: true });
-    expect(uses()).toEqual([NEW, OPEN, OPEN]);
+    for (let call = 0; call < 2; call += 1) await place({ key: 'k1' });
+    expect(uses()).toEqual([NEW, OPEN, OPEN, OPEN]);
   });
 
   it('leaves the outcome unknown when the token expires after an attempt was lost', async () => {

@@ -7,6 +7,7 @@ import { formatOrderReference } from '../../rules/orders/order-reference.js';
 import { hasChoices } from '../../rules/orders/passenger-choices.js';
 import type { BuyerOption, CallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
+import { NOT_AFTER_MS_MAX } from '../delivery/command.js';
 import { makeOrderId } from '../delivery/request-id.js';
 import { UnsentError } from '../delivery/shared-stream.js';
 import type { Deadline } from '../retry/deadline.js';
@@ -29,7 +30,6 @@ import {
   paymentNotBegun,
   serviceTooOld,
 } from './order-errors.js';
-import { OrderKeys } from './order-keys.js';
 import type {
   BuyerErasure,
   EraseBuyerOptions,
@@ -59,7 +59,6 @@ const TRIPS_MAX = 256;
 const PLACED_MAX = 4_096;
 
 export class Orders implements OrdersApi {
-  readonly #keys = new OrderKeys();
   /** The process that placed each recent order, oldest first. It can begin the payment without reading the order. */
   readonly #placedAt = new Map<string, string>();
   readonly #purchases: Purchases;
@@ -214,13 +213,14 @@ export class Orders implements OrdersApi {
     first: pb.Purchase.$Properties | null | undefined,
     deadline: Deadline,
   ): Promise<PlacedOrder> {
-    const key = request.key ?? makeOrderId(this.context.env.random);
-    const isGiven = request.key !== undefined;
-    const keyUse = isGiven ? this.#keys.begin(key, request.retry === true) : pb.KeyUse.KEY_USE_NEW;
+    const { random, clock } = this.context.env;
+    const key = request.key ?? makeOrderId(random, clock.wallMs() + NOT_AFTER_MS_MAX);
+    // Another process, or this one before a crash, may have sent a key of the application.
+    const keyUse = request.key === undefined ? pb.KeyUse.KEY_USE_NEW : pb.KeyUse.KEY_USE_OPEN;
     const { buyer = '', price = 0, passes } = request;
     const message = {
       key,
-      keyUse,
+      keyUse: keyUse as pb.KeyUse,
       buyer,
       ...body,
       price,
@@ -244,7 +244,6 @@ export class Orders implements OrdersApi {
     };
     try {
       const placed = placedFrom(await this.services.ask(ORDERS.place, message, call, failed));
-      if (isGiven) this.#keys.settle(key);
       if (placed.payByMs && !body.pay) this.#remember(placed.order.reference, address);
       return placed;
     } catch (error) {
@@ -253,7 +252,6 @@ export class Orders implements OrdersApi {
       const isTooOld = !body.purchase && foundNoPurchase(error);
       if (error instanceof RailkvError && (isTooOld ? !maybeReceived : isCertain(error, maybeDone))) {
         if (isTooOld) throw serviceTooOld(featureOf(body), error);
-        if (isGiven) this.#keys.settle(key);
         throw error;
       }
       const { line, train, date } = new pb.RunKey(first?.run ?? {});

@@ -29,6 +29,7 @@ import {
   digestKey,
   ownedSpans,
   owns,
+  REQUEST_TREE_BUCKET,
   rowKey,
   TABLE_DIGESTS,
 } from './physical-key.js';
@@ -53,6 +54,8 @@ export interface SplitRequest {
    * parts. The state machine has already written the rows of both.
    */
   readonly keys?: CutDigests | undefined;
+  /** Like `keys`, for the request tree. It is set only if the split is between runs and that tree has rows. */
+  readonly requests?: CutDigests | undefined;
 }
 
 /**
@@ -74,12 +77,13 @@ export async function split(
   const ops: Op[] = [];
   const meta = parent.beginCheckpoint(applied, request.parent, ops);
   let moved = elsewhere;
-  if (cut !== undefined) {
-    const part = request.keys ?? partOf(parent, cut, child.group, child.range);
+  const divide = (bucket: BucketId, part: CutDigests): void => {
     moved = addDigest(moved, part.moves.digest);
-    ops.push(digestOp(digestKey(cut, old), part.stays));
-    if (chain !== undefined) ops.push(digestOp(digestKey(cut, child.range), part.moves));
-  }
+    ops.push(digestOp(digestKey(bucket, old), part.stays));
+    if (chain !== undefined) ops.push(digestOp(digestKey(bucket, child.range), part.moves));
+  };
+  if (cut !== undefined) divide(cut, request.keys ?? partOf(parent, cut, child.group, child.range));
+  if (request.requests !== undefined) divide(REQUEST_TREE_BUCKET, request.requests);
   let childMeta: GroupMeta | undefined;
   if (chain !== undefined) {
     const first = firstRows(request.rows, child.group, child.range, ops);

@@ -25,6 +25,7 @@ export const BUCKET_GROUP = 0x01;
 export const BUCKET_PLACEMENT = 0x02;
 /** The index of a line. It stays in memory once it is loaded. */
 export const BUCKET_LINE = 0x11;
+export const BUCKET_REQUEST_TREE = 0x12;
 /** A hash bucket of plain keys. */
 export const BUCKET_PLAIN = 0x21;
 export const BUCKET_KEY_TREE = 0x22;

@@ -28,6 +28,7 @@ import {
   BUCKET_LINE,
   BUCKET_PLACEMENT,
   BUCKET_PLAIN,
+  BUCKET_REQUEST_TREE,
   ORDERS_ROW_PREFIX,
 } from './key-bytes.js';
 
@@ -52,6 +53,16 @@ export const isAppendOnly = (bucket: BucketId): boolean => bucket.charCodeAt(0) 
  */
 export const KEY_TREE_BUCKET: BucketId = byteOf(BUCKET_KEY_TREE);
 
+/** The single bucket that holds the tree of the long-lived request records of a group's runs. A split between runs divides it. */
+export const REQUEST_TREE_BUCKET: BucketId = byteOf(BUCKET_REQUEST_TREE);
+
+/**
+ * Maps a routed key of a line, train or run to the place in the request tree where its records begin. The whole key becomes one
+ * tuple component, so that no split key begins with another. A node's row would otherwise sort behind the keys that the node covers.
+ */
+export const requestTreePlace = (routedKey: string): string =>
+  `${routedKey.slice(1).replaceAll('\0', '\0\xff')}\0\0`;
+
 /**
  * Returns the bucket that holds the index of a train run. Its id is the table byte followed by the run's own bucket id, so the
  * group that owns the run also owns its index.
@@ -65,7 +76,7 @@ export const isUndigested = (bucket: BucketId): boolean => isAppendOnly(bucket) 
 
 /** Whether the rows of the bucket are read and written one at a time. See `PagedStore`. */
 export const isPaged = (bucket: BucketId): boolean =>
-  bucket.charCodeAt(0) === SPACE_LINES || bucket === KEY_TREE_BUCKET;
+  bucket.charCodeAt(0) === SPACE_LINES || bucket === KEY_TREE_BUCKET || bucket === REQUEST_TREE_BUCKET;
 
 /** The end of the tuple component that begins at `at`, or -1 if it is not terminated. */
 export function componentEnd(key: string, at: number): number {
@@ -88,6 +99,7 @@ function bucketLength(key: string): number {
       return key.length < 9 ? -1 : 9;
     case BUCKET_PLACEMENT:
     case BUCKET_KEY_TREE:
+    case BUCKET_REQUEST_TREE:
       return 1;
     case SPACE_LINES:
       return componentsEnd(key, 3);
@@ -202,12 +214,13 @@ export function groupRowOf(key: Uint8Array): RowKey | undefined {
 }
 
 /**
- * Returns the database key of a bucket's digest. A group split can divide a line's index or a key tree between two groups. The
+ * Returns the database key of a bucket's digest. A group split can divide a line's index or a tree between two groups. The
  * digest of the second part is then stored at the start of the second group's range, so that each group owns the digest of its
  * own part.
  */
 export function digestKey(bucket: BucketId, range: KeyRange): Uint8Array {
-  const start = isLineIndex(bucket) || bucket === KEY_TREE_BUCKET ? cutAt(range.start) : '';
+  let start = isLineIndex(bucket) || bucket === KEY_TREE_BUCKET ? cutAt(range.start) : '';
+  if (bucket === REQUEST_TREE_BUCKET) start = requestTreeSpan(range)?.from ?? '';
   return fromLatin1(byteOf(TABLE_DIGESTS) + (start.startsWith(bucket) ? start : bucket));
 }
 
@@ -266,6 +279,13 @@ function spanOf(range: KeyRange, routedSpace: number, space: number): Span | und
   return { from: moved(from), to: moved(to) };
 }
 
+/** The part of the request tree that holds the records of the runs in a range. */
+function requestTreeSpan(range: KeyRange): Span | undefined {
+  const span = spanOf(range, SPACE_LINES, BUCKET_REQUEST_TREE);
+  const placed = (key: string): string => (key.length === 1 ? key : key[0] + requestTreePlace(key));
+  return span && { from: placed(span.from), to: placed(span.to) };
+}
+
 /**
  * The database key ranges that a group owns, in key order. The hash buckets (an older storage layout of plain keys) cannot be
  * divided by key range. They all belong to the group whose range includes the start of the plain key space.
@@ -278,6 +298,8 @@ export function ownedSpans(group: GroupId, range: KeyRange): readonly Span[] {
       const span = spanOf(range, SPACE_LINES, space);
       if (span !== undefined) spans.push(span);
     }
+    const requests = requestTreeSpan(range);
+    if (requests !== undefined) spans.push(requests);
     const plain = byteOf(SPACE_PLAIN);
     const end = toLatin1(range.end);
     if (toLatin1(range.start) <= plain && (end === '' || plain < end))

@@ -23,6 +23,8 @@ export const CALLER_LENGTH_MAX = 128;
 // --- time (format) ---
 /** The most that a command's expiry time (`notAfterMs`) may be ahead of the group's time. */
 export const NOT_AFTER_AHEAD_MS_MAX = 15 * 60_000;
+/** How long the record of a request id that the caller chose is kept: 24 hours, and the time that a repeat can take to arrive. */
+export const OWN_ID_KEPT_MS = 24 * 3_600_000 + NOT_AFTER_AHEAD_MS_MAX;
 /** How long an ended order without refunds or pending tasks can still be looked up. */
 export const ENDED_ORDER_KEPT_MS = 24 * 3_600_000;
 /**

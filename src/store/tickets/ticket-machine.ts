@@ -132,7 +132,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     for (const answer of answers) clarifyRefusal(answer);
     const leaves = entry.sweep ? ENTRY_LEAF_SWEEPS_MAX : Math.ceil(answers.length / COMMANDS_PER_LEAF_SWEEP);
     if (entry.sweep?.dropFrom) state.keys.dropTombstones(entry.sweep.dropFrom, state.timeMs);
-    else state.forget(state.keys.sweep(state.timeMs, leaves));
+    else state.sweepTrees(leaves);
     state.entryApplied(context.index, answers.length, events);
     if (context.defersWork !== true) state.flushWhatIsDue();
     if (entry.split !== undefined && cuts(entry.split, state)) this.splitOrdered = entry.split;

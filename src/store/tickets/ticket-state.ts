@@ -42,6 +42,8 @@ import { DueRuns } from './orders/due-runs.js';
 import { heldUntilMs } from './orders/order.js';
 import { GroupOutbox, NO_TASKS } from './orders/outbox.js';
 import { RETIRED_MESSAGE } from './refusals.js';
+import { RequestTree } from './requests/request-tree.js';
+import { earlier } from './requests/run-index-page.js';
 import { Revisions } from './revisions.js';
 import { GroupLines } from './runs/group-lines.js';
 import { LineIndex } from './runs/line-index.js';
@@ -66,6 +68,8 @@ export interface SplitRows {
   readonly rows: Rows;
   /** Undefined unless the split is at a plain key. */
   readonly keys: CutDigests | undefined;
+  /** Undefined unless the split divides a request tree that has rows. */
+  readonly requests: CutDigests | undefined;
 }
 
 /** Runs with many changed rows are flushed after this many commands. Encoding them then takes a few milliseconds. */
@@ -113,6 +117,7 @@ export class TicketState {
   readonly group: GroupId;
   readonly runs: OpenRuns;
   readonly keys: PlainKeys;
+  readonly requestTree: RequestTree;
   readonly dueRuns = new DueRuns();
   readonly outbox: GroupOutbox;
   /** Called when a command has set a run's sale times. It must not change the state. */
@@ -142,6 +147,7 @@ export class TicketState {
       { store, cache, isPinned, shortens, revisions: this.revisions },
       this.#rangeStart,
     );
+    this.requestTree = new RequestTree(store, cache, this.#rangeStart);
   }
 
   // --- range ---
@@ -185,6 +191,7 @@ export class TicketState {
     const revisionsRow = this.revisions.encodeRow();
     if (revisionsRow !== undefined) rows.set(ROW_REVISIONS, revisionsRow);
     const keys = child.start[0] === SPACE_PLAIN ? this.keys.cut(cut) : undefined;
+    const requests = child.start[0] === SPACE_LINES ? this.requestTree.cut(cut) : undefined;
     for (const line of this.groupLines.names) {
       if (overlaps(line, cut, end)) rows.set(groupLineRow(line), this.groupLines.encodeRow(line));
       const index = this.#lines.get(lineBucket(line));
@@ -195,7 +202,7 @@ export class TicketState {
     }
     this.setRange(parent);
     this.flush();
-    return { rows, keys };
+    return { rows, keys, requests };
   }
 
   // --- buckets ---
@@ -236,6 +243,7 @@ export class TicketState {
         this.groupLines.adoptRow(value);
       }
     }
+    if (this.keepsBooks) this.requestTree.open();
     this.#clockKnown = true;
   }
 
@@ -370,6 +378,17 @@ export class TicketState {
     if (this.forgottenMs === 0 || notAfterMs <= this.forgottenMs) return;
     this.forgottenMs = notAfterMs;
     this.#clockDirty = true;
+  }
+
+  /** When the first tombstone, or request record of a tree, expires. It is undefined if there is none. */
+  get nextSweepMs(): number | undefined {
+    return earlier(this.keys.nextSweepMs ?? 0, this.requestTree.nextSweepMs) || undefined;
+  }
+
+  /** Deletes the expired tombstones and request records of up to `leaves` leaves of each tree. */
+  sweepTrees(leaves: number): void {
+    this.forget(this.keys.sweep(this.timeMs, leaves));
+    this.forget(this.requestTree.sweep(this.timeMs, leaves));
   }
 
   /** Whether the group has had orders with a price, although the sales mode is `open`. In the other modes, it cannot tell. */
@@ -520,6 +539,7 @@ export class TicketState {
   flushWhatIsDue(): void {
     this.runs.flushFilled();
     this.keys.flushTree(true);
+    this.requestTree.flush(true);
     this.runs.flushExcess();
     if (this.#unflushed < FLUSH_COMMANDS) return;
     this.#unflushed = 0;
@@ -532,6 +552,7 @@ export class TicketState {
     this.runs.flush();
     this.keys.flushBuckets();
     this.keys.flushTree();
+    this.requestTree.flush();
     for (const line of this.#touchedLines)
       line.flush((row, value) => this.store.put(line.bucket, row, value));
     this.#touchedLines.clear();

@@ -243,10 +243,11 @@ class Publication {
     const refusal = this.#withoutRoom.get(nameOf(plan.run));
     if (refusal !== undefined)
       return countRefused(this.#tally, refusal.reason, refusal.message, nameOf(plan.run));
-    const requestId = publicationId(plan, attempt);
+    // A run is published at most once anyway, so the id needs no record that lasts for 24 hours.
+    const options = { requestId: publicationId(plan, attempt), soleAttempt: true };
     try {
       if (this.#options.isDryRun !== true)
-        await this.#withRetries(() => this.#options.client.tickets.publish(plan, { requestId }));
+        await this.#withRetries(() => this.#options.client.tickets.publish(plan, options));
       this.#tally.published += 1;
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;

@@ -343,10 +343,8 @@ export class Sales {
         const allowed =
           passes &&
           (await Promise.all(passes.map(async (pass) => (await this.rooms.passOf(buyer, pass)) ?? '')));
-        // Every attempt counts as a retry, because another gateway may be working on the same key.
         return await place({
           key,
-          retry: true,
           buyer: buyer.name,
           ...sellerOption(buyer),
           ...(allowed && { passes: passesByRoom(allowed) }),

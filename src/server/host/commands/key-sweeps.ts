@@ -1,6 +1,6 @@
 /**
- * Deletes the tombstones and request records of plain keys in groups that get too few commands to do it on their way. The leader
- * proposes one bounded entry at a time, and only if something is due, so that other groups stay quiesced.
+ * Deletes the tombstones and request records of the key tree and the request tree in groups that get too few commands to do it on their
+ * way. The leader proposes one bounded entry at a time, and only if something is due, so that other groups stay quiesced.
  *
  * A group that is too full to take new data also drops its tombstones early, because deleting a small key would otherwise free nothing
  * for a day. Only the leader looks at the disks. Request records never go early, because a retry would then run twice.
@@ -26,7 +26,7 @@ interface Search {
 const FIRST_KEY = '\0';
 
 export class KeySweeps {
-  /** The led replicas that have tombstones or request records. Only groups of plain keys do, so they are few. */
+  /** The led replicas that have tombstones or request records in a tree. */
   #replicas: TicketReplica[] = [];
   readonly #searches = new WeakMap<TicketReplica, Search>();
 
@@ -41,7 +41,7 @@ export class KeySweeps {
     this.#replicas = [];
     if (this.node.view.level < LEVEL_OF.keySweeps) return;
     for (const replica of this.registry.led())
-      if (replica.machine.state.keys.nextSweepMs !== undefined) this.#replicas.push(replica);
+      if (replica.machine.state.nextSweepMs !== undefined) this.#replicas.push(replica);
   }
 
   tick(): void {
@@ -58,7 +58,7 @@ export class KeySweeps {
     const { keys } = machine.state;
     const { clock } = this.node.env;
     const wallMs = Math.floor(clock.wallMs());
-    if ((keys.nextSweepMs ?? Infinity) + GATHER_MS < wallMs) return machine.sweepEntry(wallMs);
+    if ((machine.state.nextSweepMs ?? Infinity) + GATHER_MS < wallMs) return machine.sweepEntry(wallMs);
     const search = this.#searches.get(replica) ?? { from: FIRST_KEY, notBeforeMs: 0 };
     if (clock.monotonicMs() < search.notBeforeMs || this.checks.spaceBlocker(replica) === undefined)
       return undefined;

@@ -65,12 +65,12 @@ export function prepareSplit(
   applied: GroupMeta['applied'],
 ): SplitRequest {
   const { parent, child } = halvesOf(meta, node, order, applied);
-  const { rows, keys } = machine.split(
+  const { rows, keys, requests } = machine.split(
     { ...parent.range, ...parent.epoch },
     { ...child.range, ...child.epoch },
   );
   const first = [...rows].map(([row, value]) => ({ bucket: groupBucket(child.group), row, value }));
-  return { applied, parent, child, rows: first, keys };
+  return { applied, parent, child, rows: first, keys, requests };
 }
 
 interface Halves {

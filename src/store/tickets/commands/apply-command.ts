@@ -3,7 +3,8 @@
  *
  * A command runs at most once, because its answer is stored under its request id and a retry gets the stored answer. Records
  * cannot be kept for ever, so each command has an expiry time (`notAfterMs`). After that time the command is rejected, which
- * makes it safe to delete ("sweep") its record.
+ * makes it safe to delete ("sweep") its record. A caller may repeat an id of its own with a later expiry, so that record is kept for a
+ * day (see `requests/id-lifetime.ts`).
  */
 
 import { fail } from '../../../env/invariant.js';
@@ -11,7 +12,8 @@ import { bodyOf, COMMANDS, type CommandKind, commandPlainKey, kindOf } from '../
 import type { pb } from '../../../proto/index.js';
 import { plainRequestRow, plainRouteKey, requestRow } from '../buckets.js';
 import { NOT_AFTER_AHEAD_MS_MAX } from '../limits.js';
-import { type Result, refuse, refuseForgotten, refuseUnrecorded } from '../refusals.js';
+import { type Result, refuse, refuseForgotten, refuseLateId, refuseUnrecorded } from '../refusals.js';
+import { generatedExpiry, hasPassed } from '../requests/id-lifetime.js';
 import { keepUntil, type RequestRecord } from '../requests/request-record.js';
 import { refuseIfRetired, scheduleSweep } from '../runs/retirement.js';
 import type { Applying, ApplyingCommand, Home } from './applying.js';
@@ -19,7 +21,7 @@ import type { DecodedCommand } from './command.js';
 import { HANDLERS } from './command-table.js';
 import { serveWaitlist } from './links/waiting.js';
 import { refuseOldSender } from './order-commands.js';
-import { recordAnswer, recordedAnswer } from './outcomes.js';
+import { recordAnswer, recordedAnswer, recordsOf } from './outcomes.js';
 import { purchase } from './purchase.js';
 
 export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$Properties {
@@ -51,17 +53,23 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
   const { hash } = decoded;
   const notAfterMs = command.notAfterMs ?? 0;
   const tooFar = notAfterMs > at.nowMs + NOT_AFTER_AHEAD_MS_MAX;
-  const known = command.getOutcome ? undefined : table.get(rowKey);
-  if (known !== undefined) {
+  // The SDK sets `maybeDone` for every id that it is given, and for its own retries.
+  const isGiven = decoded.maybeDone && at.rules.keepsOwnIds;
+  const idExpiryMs = isGiven ? generatedExpiry(requestId, at.nowMs) : undefined;
+  const isOwnId = isGiven && idExpiryMs === undefined;
+  const records = recordsOf(at, home, requestId, isOwnId);
+  const known = command.getOutcome ? undefined : records.get(rowKey);
+  if (known !== undefined && !(isOwnId && hasPassed(known, notAfterMs) && table.get(rowKey) === undefined)) {
     if (!isSame(known, hash)) return { requestId, position, ...refuse('REQUEST_ID_REUSED') };
     if (tooFar) return { requestId, position, ...refuseUnrecorded('NOT_AFTER_TOO_FAR') };
-    keepUntil(table, known, notAfterMs, at.state.countsForgotten);
+    keepUntil(records, known, notAfterMs, at.state.countsForgotten);
     return { ...recordedAnswer(known, home.kind === 'run' ? home.run : undefined), repeated: true };
   }
   if (at.nowMs > notAfterMs) {
     at.state.forget(notAfterMs); // keep rejecting this request even if the group's time is set back
     return { requestId, position, ...refuse('REQUEST_EXPIRED') };
   }
+  if (idExpiryMs !== undefined && at.nowMs > idExpiryMs) return { requestId, position, ...refuseLateId() };
   if (tooFar) return { requestId, position, ...refuseUnrecorded('NOT_AFTER_TOO_FAR') };
   if (mayBeForgotten(at, decoded, kind, notAfterMs))
     return { requestId, position, ...refuseForgotten(at.state.forgottenMs) };
@@ -84,12 +92,13 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
     isConfined,
     requestId,
     notAfterMs,
+    isOwnId,
     hash,
     rowKey,
   };
   const answer = { requestId, position, ...execute(applying, home, command, kind) };
   const isOrder = command.purchase && !answer.refusal; // the order itself is the record
-  if (!command.getOutcome && !isOrder) recordAnswer(applying, table, answer);
+  if (!command.getOutcome && !isOrder) recordAnswer(applying, records, answer);
   if (home.kind === 'run') serveWaitlist(at, home.run);
   return answer;
 }

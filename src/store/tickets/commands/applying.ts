@@ -32,6 +32,8 @@ export interface ApplyingCommand extends Applying {
   readonly isConfined: boolean;
   readonly requestId: string;
   readonly notAfterMs: number;
+  /** Whether the caller chose the request id, so that its record is kept for `OWN_ID_KEPT_MS`. */
+  readonly isOwnId: boolean;
   readonly hash: CommandHash;
   /** The key of the row that records the answer to this request id. */
   readonly rowKey: string;

@@ -183,15 +183,7 @@ export const HANDLERS: { readonly [Kind in CommandKind]: Row<Bodies[Kind]> } = {
       },
     ],
   },
-  getOutcome: {
-    problem: outcomeProblem,
-    apply(at, home, asked) {
-      const rowKey = home.row(asked.askedRequestId ?? '');
-      return home.kind === 'run'
-        ? getOutcome(at, home.run.requests, home.run, asked, rowKey)
-        : getOutcome(at, home.keys, undefined, asked, rowKey);
-    },
-  },
+  getOutcome: { problem: outcomeProblem, apply: getOutcome },
 
   openPayment: {
     problem: ({ payment, order }) => paymentProblem(payment) ?? orderProblem(order),

@@ -116,8 +116,9 @@ describe('an outcome that GetOutcome has returned', () => {
     expect(reasonOf(replica.one(at, put(5)))).toBe('CAS_MISMATCH');
   });
 
-  it('is forgotten once no duplicate can arrive any more', () => {
+  it('is forgotten below entry format 23 once no duplicate can arrive any more', () => {
     const replica = soldOut();
+    replica.format = 22;
     replica.one(T0, late(1));
     ask(replica, 5);
     const at = T0 + 30 * MINUTE;

@@ -1,14 +1,27 @@
 /** Records the answer to each request id and replays it for retries. It also implements GetOutcome. */
 
 import { fail } from '../../../env/invariant.js';
+import { isGeneratedId } from '../../../proto/generated-ids.js';
 import { pb } from '../../../proto/index.js';
-import { NOT_AFTER_AHEAD_MS_MAX } from '../limits.js';
+import { NOT_AFTER_AHEAD_MS_MAX, OWN_ID_KEPT_MS } from '../limits.js';
 import { describeOrder, recordedPart, stopRulesOf } from '../orders/order.js';
 import { type Result, refusal } from '../refusals.js';
-import { keepUntil, type RequestLog, type RequestRecord } from '../requests/request-record.js';
+import { generatedExpiry, hasPassed, isPassing, mayBeSwept } from '../requests/id-lifetime.js';
+import { isOrder, keepUntil, type RequestLog, type RequestRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
-import type { ApplyingCommand } from './applying.js';
+import type { Applying, ApplyingCommand, Home } from './applying.js';
 import { omitsRecords } from './plain-commands.js';
+
+/**
+ * Returns the records among which a request id is found. An id in the generated format is never in the request tree, so the usual sale
+ * does not read that tree.
+ */
+export function recordsOf({ state }: Applying, home: Home, requestId: string, isOwnId: boolean): RequestLog {
+  if (home.kind === 'plain') return home.keys;
+  const { requests, bucket } = home.run;
+  if ((!isOwnId && state.requestTree.nextSweepMs === 0) || isGeneratedId(requestId)) return requests;
+  return state.requestTree.logOf(bucket, requests, isOwnId);
+}
 
 /** @param run the record's run, or undefined for plain keys */
 export function recordedAnswer(record: RequestRecord, run: Run | undefined): pb.Answer.$Properties {
@@ -52,7 +65,7 @@ export function recordAnswer(at: ApplyingCommand, table: RequestLog, answer: pb.
     notAfterMs,
     group,
     index,
-    untilMs: notAfterMs,
+    untilMs: at.isOwnId && !isPassing(answer) ? at.nowMs + OWN_ID_KEPT_MS : notAfterMs,
     outcome: { kind: 'answer', bytes },
   });
 }
@@ -61,24 +74,25 @@ export function recordAnswer(at: ApplyingCommand, table: RequestLog, answer: pb.
  * Returns the outcome of another request id, and makes that outcome final. If that request has not run, it is recorded as
  * abandoned. If the request still arrives later, it either finds that record or has expired, so it can never run. GetOutcome
  * needs no record of its own, because repeating it gives the same result.
- * @param rowKey the row key of the request id that is asked about
  */
-export function getOutcome(
-  at: ApplyingCommand,
-  table: RequestLog,
-  run: Run | undefined,
-  asked: pb.GetOutcome.$Properties,
-  rowKey: string,
-): Result {
-  const found = table.get(rowKey);
+export function getOutcome(at: ApplyingCommand, home: Home, asked: pb.GetOutcome.$Properties): Result {
   const requestId = asked.askedRequestId ?? '';
+  const idExpiryMs = at.rules.keepsOwnIds ? generatedExpiry(requestId, at.nowMs) : undefined;
+  const isOwnId = at.rules.keepsOwnIds && idExpiryMs === undefined;
+  const run = home.kind === 'run' ? home.run : undefined;
+  const table = recordsOf(at, home, requestId, isOwnId);
+  const rowKey = home.row(requestId);
+  const found = table.get(rowKey);
   const { group, index, caller } = at;
   const askedNotAfterMs = asked.askedNotAfterMs ?? 0;
   const cannotCome = askedNotAfterMs > 0 && askedNotAfterMs < at.nowMs;
-  // Keep the record until every attempt of the request that may already have been sent has expired.
-  const untilMs = Math.max(askedNotAfterMs, at.notAfterMs, at.nowMs + NOT_AFTER_AHEAD_MS_MAX);
-  if (found !== undefined) {
-    if (at.rules.keepsOutcomes && !cannotCome) keepUntil(table, found, untilMs, at.state.countsForgotten);
+  const onlyReads = isOwnId && asked.leavesOpen === true;
+  // Keep the record until every attempt of the request that may already have been sent has expired. An ended order stays a day longer.
+  const keptMs = isOwnId && !isOrder(found) ? OWN_ID_KEPT_MS : NOT_AFTER_AHEAD_MS_MAX;
+  const untilMs = Math.max(askedNotAfterMs, at.notAfterMs, at.nowMs + keptMs);
+  if (found !== undefined && !(onlyReads && hasPassed(found, askedNotAfterMs))) {
+    if (isOwnId ? !onlyReads : at.rules.keepsOutcomes && !cannotCome)
+      keepUntil(table, found, untilMs, at.state.countsForgotten);
     return { asked: recordedAnswer(found, run) };
   }
   // The request has expired and can never run, so no record is needed. If it did run, its record may have been deleted.
@@ -87,6 +101,8 @@ export function getOutcome(
     at.state.forget(askedNotAfterMs);
     return { asked: expired };
   }
+  if (onlyReads || (idExpiryMs !== undefined && mayBeSwept(requestId, idExpiryMs, at.nowMs)))
+    return { asked: expired };
   // It is unknown whether the request ran if its record may have been deleted early, after the group's time was set back, or if it
   // may have left no record.
   const isForgotten =

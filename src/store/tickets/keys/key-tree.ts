@@ -1,5 +1,6 @@
 /**
- * The plain keys of a group and their request ids, in a B+tree whose nodes are rows of the store.
+ * The plain keys of a group and their request ids, in a B+tree whose nodes are rows of the store. A second tree of this kind
+ * holds request records of runs (`../requests/request-tree.ts`).
  *
  * LevelDB is ordered already, so one row for each key would be simpler. But LevelDB can lose a row without reporting it, and a lost row
  * would then read as "no such key" or "this request has not run". Here each branch stores the digest of all rows below each child, and
@@ -16,7 +17,7 @@
  */
 
 import { fail } from '../../../env/invariant.js';
-import type { PagedStore, RowKey } from '../../state/bucket.js';
+import type { BucketId, PagedStore, RowKey } from '../../state/bucket.js';
 import {
   type BucketDigest,
   type CutDigests,
@@ -47,6 +48,9 @@ export interface Swept {
 
 export const NOTHING_SWEPT: Swept = { forgottenMs: 0, removedRevision: 0 };
 
+/** A tree is flushed early if it has more dirty nodes than this, because encoding this many already takes tens of milliseconds. */
+const DIRTY_NODES_MAX = 2_048;
+
 const NO_ROWS = digestToText(EMPTY_BUCKET);
 
 const rowOf = ({ parent, low, level }: KeyNode): RowKey =>
@@ -69,10 +73,11 @@ export class KeyTree {
     private readonly cache: CacheOwner,
     low: string,
     private readonly shortens: () => boolean,
+    bucket: BucketId = KEY_TREE_BUCKET,
   ) {
-    this.#bucket = new PagedBucket(store, KEY_TREE_BUCKET);
+    this.#bucket = new PagedBucket(store, bucket);
     const { digest } = this.#bucket;
-    if (digest.rows > 0 || store.read(KEY_TREE_BUCKET, rootRow(low)) !== undefined) {
+    if (digest.rows > 0 || store.read(bucket, rootRow(low)) !== undefined) {
       this.#root = this.#read(rootRow(low), low, digest);
       return;
     }
@@ -328,7 +333,9 @@ export class KeyTree {
 
   // --- rows ---
 
-  flush(): void {
+  /** @param onlyIfLarge flush only if many nodes are dirty. This avoids re-encoding the top nodes, which every command changes. */
+  flush(onlyIfLarge = false): void {
+    if (onlyIfLarge && this.dirtyNodes <= DIRTY_NODES_MAX) return;
     if (this.#root.isDirty && !sameBucketDigest(this.#write(this.#root), this.#bucket.digest))
       fail('the digests in the key tree do not add up to the digest of its rows');
   }

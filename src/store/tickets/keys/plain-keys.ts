@@ -39,9 +39,6 @@ import {
 } from './key-store.js';
 import { KeyTree, NOTHING_SWEPT } from './key-tree.js';
 
-/** The tree is flushed early if it has more dirty nodes than this, because encoding this many already takes tens of milliseconds. */
-const DIRTY_NODES_MAX = 2_048;
-
 export interface PlainKeysParts {
   readonly store: PagedStore;
   readonly cache: CacheOwner;
@@ -341,8 +338,7 @@ export class PlainKeys {
     for (const decoded of this.#touched) this.#flushBucket(decoded);
   }
 
-  /** @param onlyIfLarge flush only if many nodes are dirty. This avoids re-encoding the top nodes, which every command changes. */
   flushTree(onlyIfLarge = false): void {
-    if (!onlyIfLarge || (this.#tree?.dirtyNodes ?? 0) > DIRTY_NODES_MAX) this.#tree?.flush();
+    this.#tree?.flush(onlyIfLarge);
   }
 }

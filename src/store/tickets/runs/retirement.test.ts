@@ -1,5 +1,6 @@
 /** Tests how a run leaves the store: what blocks Seal, what Retire deletes, and what remains known about a retired run. */
 import { describe, expect, it } from 'vitest';
+import { encodeExpiry } from '../../../proto/generated-ids.js';
 import { pb } from '../../../proto/index.js';
 import { runKey, trainKey } from '../../../proto/keys.js';
 import { LIFE_CYCLE_ENTRY_FORMAT } from '../../../proto/versions.js';
@@ -245,10 +246,11 @@ describe('the refusals under a run that is not published', () => {
   it('are kept while they can be retried, and then deleted without a further command', () => {
     const replica = new Replica();
     expect(send(replica, T0, purchase())).toEqual(['RUN_NOT_FOUND']);
-    send(replica, T0 + 10 * MINUTE, getOutcome('late'));
+    const late = `0123456789abcdef-${encodeExpiry(T0 + 21 * MINUTE)}`;
+    send(replica, T0 + 10 * MINUTE, getOutcome(late));
     replica.restart();
     send(replica, T0 + 20 * MINUTE);
-    expect(send(replica, T0 + 20 * MINUTE, purchase({}, { requestId: 'late' }))).toEqual(['ABANDONED']);
+    expect(send(replica, T0 + 20 * MINUTE, purchase({}, { requestId: late }))).toEqual(['ABANDONED']);
     runTimers(replica);
     const fresh = new Replica();
     send(fresh, T0);
