@@ -43,6 +43,23 @@ it.each([
   await until(async () => !existsSync(directory) && (await isFree(seeds[0] ?? '')));
 });
 
+it('listens on the chosen ports, and names one that is taken', async () => {
+  // Ports below the system's ephemeral range, so that no other test is given one meanwhile.
+  const addresses = (port: number) => Array.from({ length: 9 }, (_, at) => `127.0.0.1:${port + at}`);
+  let port = 20_000;
+  while ((await Promise.all(addresses(port).map(isFree))).includes(false)) port += 9;
+  const cluster = await startCluster({ nodes: 3, port });
+  onTestFinished(cluster.stop);
+  expect(cluster.seeds).toEqual(addresses(port).slice(0, 3));
+  expect(await Promise.all(addresses(port).map(isFree))).not.toContain(true);
+  await expect(startCluster({ port: port + 8 })).rejects.toThrow(
+    `port ${port + 8}, the client address of n1, is in use`,
+  );
+  await expect(startCluster({ port: 65_535 })).rejects.toThrow(
+    'port is 65535: pass an integer from 1 to 65533',
+  );
+});
+
 it('explains an invalid option and a start that takes too long', async () => {
   await expect(startCluster({ nodes: 2 } as unknown as TestClusterOptions)).rejects.toThrow(
     'nodes is 2: pass 1 or 3',

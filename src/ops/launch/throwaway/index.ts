@@ -15,6 +15,11 @@ const { clearTimeout, setImmediate, setTimeout } = timers;
 export interface TestClusterOptions {
   /** The number of nodes. Defaults to 1. */
   readonly nodes?: 1 | 3;
+  /**
+   * The first of the loopback ports that the nodes use, three for each node. It is the port of the first seed, and the other seeds
+   * follow it. By default the system chooses free ports.
+   */
+  readonly port?: number;
   /** How long the start may take, in milliseconds. Defaults to 60,000. */
   readonly timeoutMs?: number;
 }
@@ -32,22 +37,26 @@ export interface TestCluster {
 const START_TIMEOUT_MS = 60_000;
 /** Node.js runs a timer with a longer delay immediately. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
+const PORTS_PER_NODE = 3;
 const LOG_LINES_SHOWN = 10;
 
 /**
- * Starts an empty cluster without TLS on free loopback ports, and resolves once it is ready. The cluster does not keep this process
+ * Starts an empty cluster without TLS on loopback, and resolves once it is ready. The cluster does not keep this process
  * alive. If the process ends without `stop`, even by SIGKILL, the cluster removes itself.
  * @throws RangeError if an option is invalid, or Error with the end of the log if the cluster does not start.
  */
 export async function startCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
-  const { nodes = 1, timeoutMs = START_TIMEOUT_MS } = options;
+  const { nodes = 1, port, timeoutMs = START_TIMEOUT_MS } = options;
   if (nodes !== 1 && nodes !== 3) throw new RangeError(`nodes is ${JSON.stringify(nodes)}: pass 1 or 3`);
   if (typeof timeoutMs !== 'number' || !(timeoutMs > 0))
     throw new RangeError(`timeoutMs is ${String(timeoutMs)}: pass a positive number of milliseconds`);
+  const portMax = 65_536 - PORTS_PER_NODE * nodes;
+  if (port !== undefined && !(Number.isInteger(port) && port >= 1 && port <= portMax))
+    throw new RangeError(`port is ${JSON.stringify(port)}: pass an integer from 1 to ${portMax}, or omit it`);
   const directory = mkdtempSync(join(tmpdir(), 'railkv-test-'));
   const logPath = join(directory, 'cluster.log');
   const log = openSync(logPath, 'a', 0o600);
-  const args = [join(import.meta.dirname, 'main.js'), directory, String(nodes)];
+  const args = [join(import.meta.dirname, 'main.js'), directory, String(nodes), String(port ?? '')];
   const child = spawn(process.execPath, args, {
     stdio: ['ignore', log, log, 'ipc'],
     detached: true, // A signal to the tests' process group must leave the child alive to remove the folder.

@@ -15,12 +15,12 @@ import { readClusterFile } from '../../local-cluster/cluster-file.js';
 import { createNodes } from '../../local-cluster/create-nodes.js';
 import { DEFAULT_CONFIG } from '../../local-cluster/data-directory.js';
 import { providePassengerSecret } from '../../local-cluster/passenger-secret.js';
-import { freePort } from '../../local-cluster/ports.js';
+import { addressesOf, checkPortsFree, freePort } from '../../local-cluster/ports.js';
 import { waitUntilReady } from '../../local-cluster/readiness.js';
 import { versionAt } from '../package-root.js';
 
 process.umask(PRIVATE_UMASK);
-const [directory = '', count] = process.argv.slice(2);
+const [directory = '', count, firstPort] = process.argv.slice(2);
 
 /** A single node needs no votes, so its first election need not wait for the usual timeout of one to two seconds. */
 const SINGLE_NODE_LIMITS = { tick: '25ms', electionTicks: 4, heartbeatTicks: 1, peerHeartbeat: '30ms' };
@@ -31,10 +31,13 @@ function removeAndExit(): never {
 }
 
 async function writeClusterFile(ids: readonly string[]): Promise<string> {
-  const address = async (): Promise<string> => `127.0.0.1:${await freePort()}`;
   const nodes = [];
-  for (const id of ids)
-    nodes.push({ id, zone: id, peer: await address(), client: await address(), http: await address() });
+  for (const [at, id] of ids.entries()) {
+    const address = async (block: number): Promise<string> =>
+      `127.0.0.1:${firstPort ? Number(firstPort) + block * ids.length + at : await freePort()}`;
+    nodes.push({ id, zone: id, client: await address(0), peer: await address(1), http: await address(2) });
+  }
+  await checkPortsFree(nodes.flatMap((node) => addressesOf(node, () => 'with the option port')));
   const cluster = { name: 'test', replicas: ids.length, ackQuorum: Math.min(2, ids.length) };
   const limits = ids.length === 1 ? SINGLE_NODE_LIMITS : {};
   const path = join(directory, DEFAULT_CONFIG);
