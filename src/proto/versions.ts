@@ -57,6 +57,7 @@ export const CANCELLATION_PROTOCOL = 5;
  *   An entry can sweep the key tree, whose leaves are divided by the shortest separators.
  * - 23: the buyer of an order with a price is notified in every sales mode, an order that was paid stays until it is archived,
  *   a resend records the channels that still fail, and an offline check from before an undone check is not recorded.
+ *   A suspension and its end give every live order a new revision, and a sold order that an amendment ends stays until it is archived.
  */
 export const ENTRY_FORMAT = 1;
 export const SPLIT_ENTRY_FORMAT = 2;

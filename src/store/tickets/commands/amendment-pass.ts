@@ -61,9 +61,9 @@ function adjust(at: Applying, run: Run, record: OrderRecord): void {
 }
 
 /** Starts the pass that records the run's delays and its suspension in the orders, if any order can have a history. */
-export function startNotifying({ state }: Applying, run: Run): void {
+export function startNotifying({ state }: Applying, run: Run, cause: 'delay' | 'suspension'): void {
   if (!state.recordsHistory(true) || !run.requests.hasOrders()) return;
-  run.setDelayCursor('');
+  run.setDelayCursor('', cause === 'suspension' && state.keepsBooks);
   state.noteDue(run);
 }
 
@@ -81,7 +81,14 @@ export function continuePass(at: Applying, run: Run, ordersMax: number): number 
       run,
       run.delayCursor ?? fail('a run has no pass'),
       ordersMax,
-      (record) => notify(at, run, record),
+      (record) => {
+        const { order } = record.outcome;
+        const { revision } = order;
+        notify(at, run, record);
+        // An order shows the suspension even if its history does not, so the change feed must deliver it.
+        if (run.suspensionChanged && order.revision === revision && order.states.some(isLive))
+          changed(at, run, record);
+      },
     );
     run.setDelayCursor(cursor);
     return examined;

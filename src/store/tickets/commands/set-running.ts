@@ -37,7 +37,7 @@ export function setRunning(at: Applying, run: Run, command: pb.SetRunning.$Prope
   run.setDelays(delays);
   const isTighter =
     arrivesLater(previous, delays) || (at.state.recordsFacts && departsEarlier(previous, delays));
-  if (reachesNewStep(previous, delays) || (run.hasConnections && isTighter)) startNotifying(at, run);
+  if (reachesNewStep(previous, delays) || (run.hasConnections && isTighter)) startNotifying(at, run, 'delay');
   // The report may show that the train had not yet come as far as an amendment assumed.
   const corrected = withDelays(plan, delays);
   if (corrected !== plan) changePlan(at, run, corrected);

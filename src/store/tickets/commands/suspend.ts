@@ -26,7 +26,7 @@ export function suspend(at: Applying, run: Run, { action, reason, sinceMs }: pb.
     if (suspension === undefined) return {};
     run.setSuspension('lifted');
   } else run.setSuspension(undefined);
-  if (run.suspension !== suspension) startNotifying(at, run);
+  if (run.suspension !== suspension) startNotifying(at, run, 'suspension');
   indexRun(at, run);
   return {};
 }

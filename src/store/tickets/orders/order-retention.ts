@@ -6,7 +6,7 @@ import {
   REFUNDED_ORDER_KEPT_MS,
 } from '../limits.js';
 import { PAID } from './money.js';
-import { isLive, type Order } from './order.js';
+import { isLive, type Order, REFUNDED } from './order.js';
 import { pendingTasksOf, TASK_BITS } from './outbox.js';
 
 /** The entry formats that a group has begun to use, as `TicketState` reports them. */
@@ -25,6 +25,8 @@ export function orderKeptMs(order: Order, rules: RetentionRules): number | undef
   const hasRefund = money !== undefined && money.debts.length > 0;
   // Reports and the reconciliation read the money from the orders.
   if (rules.keepsBooks && (money?.state === PAID || hasRefund)) return undefined;
+  // An application with its own payments must find the refunds that an amendment has made due, however late it looks.
+  if (rules.keepsBooks && order.amended?.withdrawnVersion && states.includes(REFUNDED)) return undefined;
   if (tasks !== 0) return GIVEN_UP_KEPT_MS;
   const sharesPayment = links !== undefined && money?.state === PAID;
   if (!hasRefund && !sharesPayment) return ENDED_ORDER_KEPT_MS;

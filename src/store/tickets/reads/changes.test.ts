@@ -4,7 +4,9 @@ import { plainKey, runKey } from '../../../proto/keys.js';
 import { CORRECTIONS_ENTRY_FORMAT, ENTRY_FORMAT_MAX } from '../../../proto/versions.js';
 import { TOMBSTONE_KEPT_MS } from '../../../rules/cluster/changes.js';
 import { DAY_MS } from '../../../rules/dates.js';
+import { ENTRY_ADJUSTS_MAX, SUSPENSION_MESSAGES_MAX } from '../limits.js';
 import {
+  amend,
   follow,
   LARGE_TRAIN,
   MINUTE,
@@ -14,6 +16,7 @@ import {
   retire,
   seal,
   setSale,
+  suspend,
   T0,
 } from '../testing/commands.js';
 import { cut } from '../testing/cut.js';
@@ -128,6 +131,40 @@ describe('the feeds of runs and orders', () => {
       ['old sold'],
     ]);
     expect([runs.pass(replica), orders.pass(replica)]).toEqual([[], []]);
+  });
+
+  /** Applies a command, and the pass over the orders that it starts, with a restart between the entries. */
+  function finish(replica: Replica, command: pb.Command.$Properties): void {
+    replica.one(T0, command);
+    for (replica.restart(); replica.run().hasPass; replica.restart())
+      replica.apply(replica.machine.expireEntry(replica.machine.nextDeadlineMs()!));
+  }
+
+  it.each([false, true])('deliver every suspension, its end and a cancellation (notifying: %s)', (notes) => {
+    const { replica, orders } = onSale();
+    replica.notes = notes;
+    const count = ENTRY_ADJUSTS_MAX + 10;
+    for (let at = 0; at < count; at += 1) buy(replica, `o${at}`);
+    replica.one(T0, follow('refund', 'o0', { requestId: 'refund' }));
+    orders.pass(replica);
+    for (let round = 0; round <= SUSPENSION_MESSAGES_MAX; round += 1)
+      for (const action of ['suspend', 'resume'] as const) {
+        finish(replica, { ...suspend(action), requestId: `${action}${round}` });
+        const shown = orders.page(replica).orders?.map(({ order }) => Boolean(order?.suspension));
+        expect(shown).toEqual(Array(count - 1).fill(action === 'suspend'));
+      }
+    finish(replica, amend({ baseVersion: 1, cancel: true }));
+    const ended = orders.page(replica).orders?.map(({ order }) => order?.withdrawn && order.state);
+    expect(ended).toEqual(Array(count - 1).fill('refunded'));
+  });
+
+  it('still have the tickets of a cancelled train days later', () => {
+    const { replica, orders } = onSale();
+    buy(replica, 'sold');
+    finish(replica, amend({ baseVersion: 1, cancel: true }));
+    const laterMs = T0 + 3 * DAY_MS;
+    replica.one(laterMs, setSale(false, { requestId: 'sweep', notAfterMs: laterMs + MINUTE }));
+    expect(orders.pass(replica)).toEqual(['sold refunded']);
   });
 
   it.each(['checkpoint', 'restart', 'installSnapshot'] as const)(

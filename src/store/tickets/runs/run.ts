@@ -75,6 +75,8 @@ export class Run {
   delays: Delays | undefined;
   /** Like `passCursor`, for the pass that notifies buyers of a delay or a suspension. */
   delayCursor: RowKey | undefined;
+  /** Whether a suspension has begun or ended since that pass was last completed, so that the change feed must deliver the live orders. */
+  suspensionChanged = false;
   suspension: Suspension | undefined;
   /** Whether a person has lifted a suspension that its source has not taken back yet. */
   isSuspensionLifted = false;
@@ -183,12 +185,13 @@ export class Run {
     this.effects = effects ? new Effects(effects) : undefined;
     this.delays = delays ? delaysOf(delays) : undefined;
     this.delayCursor = delayPass ? toLatin1(delayPass.afterRow ?? new Uint8Array()) : undefined;
+    this.suspensionChanged = delayPass?.suspensionChanged === true;
     return this.plan;
   }
 
   #encodeRow(): Uint8Array {
     if (this.isDeleting) return pb.RunRow.encode({ deleting: true }).finish();
-    const { closed, passCursor, presentPlan: plan } = this;
+    const { closed, passCursor, delayCursor, suspensionChanged, presentPlan: plan } = this;
     return pb.RunRow.encode({
       plan: plan.publish,
       closed,
@@ -199,7 +202,7 @@ export class Run {
       pass: passCursor === undefined ? null : { afterRow: fromLatin1(passCursor), stage: this.passStage },
       effects: this.effects?.describe() ?? null,
       delays: this.delays ?? null,
-      delayPass: this.delayCursor === undefined ? null : { afterRow: fromLatin1(this.delayCursor) },
+      delayPass: delayCursor === undefined ? null : { afterRow: fromLatin1(delayCursor), suspensionChanged },
       refundedMs: this.refundedMs,
       linkedMs: this.linkedMs,
       hasConnections: this.hasConnections,
@@ -269,8 +272,9 @@ export class Run {
     this.#dirtyPlan = true;
   }
 
-  setDelayCursor(cursor: RowKey | undefined): void {
+  setDelayCursor(cursor: RowKey | undefined, suspensionChanged = false): void {
     this.delayCursor = cursor;
+    this.suspensionChanged = cursor !== undefined && (this.suspensionChanged || suspensionChanged);
     this.#dirtyPlan = true;
   }
 
