@@ -69,7 +69,7 @@ const GRPC = [
   'test/history/',
 ];
 
-/** The simulations with their minutes, 40 in all. The general one is two jobs, so that an interruption loses little. */
+/** The simulations with their minutes, 42 in all. The general one is two jobs, so that an interruption loses little. */
 const SIMULATIONS: readonly (readonly [
   name: string,
   flag: string,
@@ -84,6 +84,7 @@ const SIMULATIONS: readonly (readonly [
   ['lasting', '--lasting', 2, src('health/', 'server/host/node/')],
   ['advice', '--advice', 2, src('health/', 'shard/driver/')],
   ['disasters', '--disasters', 6, [...RECOVERY, ...PLACEMENT, ...src('health/')]],
+  ['repeats', '--repeats', 2, src('store/tickets/', 'store/state/', 'client/delivery/')],
   ['overload', '--overload', 1, src('edge/admission/')],
 ];
 

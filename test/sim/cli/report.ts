@@ -20,6 +20,8 @@ export interface RunFlags extends PlanOptions {
   readonly advice?: true;
   /** Loses disks, and follows the manual. See `test/sim/disasters/`. */
   readonly disasters?: true;
+  /** Repeats request ids after hours. See `test/sim/repeats/`. */
+  readonly repeats?: true;
   /** Simulates weeks of a railway. See `test/sim/railway/`. */
   readonly railway?: true;
   /** Prints every event of the railway. */
@@ -32,6 +34,7 @@ export function replayCommand(seed: number, run: RunFlags): string {
   if (run.reverts) return `npm run sim -- --reverts --seed ${seed}`;
   if (run.advice) return `npm run sim -- --advice --seed ${seed}`;
   if (run.disasters) return `npm run sim -- --disasters --seed ${seed}`;
+  if (run.repeats) return `npm run sim -- --repeats --seed ${seed}`;
   if (run.lasting) return `npm run sim -- --lasting --seed ${seed}`;
   if (run.railway) return `npm run sim -- --railway --seed ${seed} --diary`;
   const parts = [`npm run sim -- ${run.core ? '--core ' : ''}--seed ${seed}`];

@@ -5,6 +5,7 @@ import type { Figures } from '../figures.js';
 import { simulateAdvice } from '../lasting/advice.js';
 import { simulateLasting } from '../lasting/lasting.js';
 import { simulateOverload } from '../overload/overload.js';
+import { simulateRepeats } from '../repeats/repeats.js';
 import { simulateRevert } from '../reverts/reverts.js';
 import { type Failure, simulate } from '../simulation.js';
 import type { RunFlags } from './report.js';
@@ -45,6 +46,7 @@ async function runOnce(seed: number, run: RunFlags): Promise<Ran> {
     return { ...(await (await import('../disasters/disasters.js')).simulateDisaster(seed)), faults: [] };
   if (run.overload) return { ...(await simulateOverload(seed)), faults: [] };
   if (run.reverts) return { ...(await simulateRevert(seed)), faults: [] };
+  if (run.repeats) return { ...(await simulateRepeats(seed)), faults: [] };
   if (run.lasting) return { ...(await simulateLasting(seed)), faults: [] };
   if (run.advice) return { ...(await simulateAdvice(seed)), faults: [] };
   if (run.core) {

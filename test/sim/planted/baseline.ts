@@ -20,6 +20,7 @@ const SEEDS_AT_ONCE = {
   interruptions: 2,
   lookup: 8,
   years: 1,
+  repeats: 4,
 } as const;
 
 /** Returns the arguments of `try-seeds.ts`: stage, first seed, number of seeds, faults, and kind of cluster. */

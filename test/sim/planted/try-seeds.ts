@@ -7,6 +7,7 @@ import { simulateAdvice } from '../lasting/advice.js';
 import { simulateLasting } from '../lasting/lasting.js';
 import { simulateOverload } from '../overload/overload.js';
 import { drawPlan, FAULT_KINDS } from '../plan.js';
+import { simulateRepeats } from '../repeats/repeats.js';
 import { simulateRevert } from '../reverts/reverts.js';
 import { type Failure, type SimulationOptions, simulate } from '../simulation.js';
 import { simulateTarget } from '../target/target-simulation.js';
@@ -49,6 +50,7 @@ function isThere(seed: number): boolean {
 async function run(seed: number): Promise<{ readonly failure: Failure | undefined }> {
   if (stage === 'overload') return await simulateOverload(seed);
   if (stage === 'reverts') return await simulateRevert(seed);
+  if (stage === 'repeats') return await simulateRepeats(seed);
   if (stage === 'advice') return await simulateAdvice(seed);
   if (stage === 'lasting') return await simulateLasting(seed);
   if (stage === 'target') return await simulateTarget(seed);
