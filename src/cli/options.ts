@@ -146,7 +146,7 @@ export const requestIdOf = ({
 export const requestIdOption = optionGroup((command: Command) =>
   command.option(
     '--request-id <id>',
-    'idempotency key: a request that is repeated with the same id is applied at most once',
+    'idempotency key: for 24 hours, a request that is repeated with the same id is applied at most once',
   ),
 );
 

@@ -171,7 +171,6 @@ async function placeAtPrice(
   invocation: Invocation,
 ): Promise<PlacedOrder | undefined> {
   const asked = {
-    // Always mark the request as a retry, because an earlier command may have sent the same id and received no response.
     ...(requestId !== undefined && { key: requestId }),
     ...(holdMs !== undefined && { holdMs }),
   };

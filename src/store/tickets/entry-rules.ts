@@ -41,8 +41,6 @@ const FIRST_FORMAT_OF = {
   omitsListRecords: versions.LIST_SWAPS_ENTRY_FORMAT,
   /** An offline check is not recorded if staff have undone a check of its ticket since it was made. */
   keepsChecksUndone: versions.BOOKS_ENTRY_FORMAT,
-  /** A request id that the caller chose is recorded for a day, and a generated one expires at the time that it contains. */
-  keepsOwnIds: versions.BOOKS_ENTRY_FORMAT,
 };
 
 /** The first format that writes each marker row. A marker's rules also hold for all later entries (see `format-markers.ts`). */

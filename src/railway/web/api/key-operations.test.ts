@@ -44,6 +44,17 @@ it('stores text, empty and binary values', async () => {
   }
 });
 
+it('runs a write with an idempotency key once, although it is repeated after 23 hours', async () => {
+  const put = (value: string, key: string) =>
+    send('PUT', '/key?name=once', { value }, { 'idempotency-key': key });
+  const first = await put('old', 'first-write');
+  await put('new', 'second-write');
+  sim.cluster.time.skipTo(sim.cluster.time.nowMs + 23 * 3_600_000);
+  expect(await put('old', 'first-write')).toMatchObject({ status: first.status, etag: first.etag });
+  expect(await put('other', 'first-write')).toMatchObject({ reason: 'REQUEST_ID_REUSED' });
+  expect(await send('GET', '/key?name=once')).toMatchObject({ value: 'new' });
+});
+
 it('writes only if the preconditions hold', async () => {
   const put = (headers: Record<string, string>) => send('PUT', '/key?name=c', { value: 'v' }, headers);
   expect(await put({ 'if-match': '*' })).toMatchObject({ status: 412 });

@@ -34,7 +34,7 @@ interface KeyRequest<Query = unknown, Body = unknown> {
 
 const IDEMPOTENCY = {
   'Idempotency-Key':
-    '8 to 64 letters, digits, `_` or `-`, new for each write. For a minute, a retry with the same key returns the first result and changes nothing.',
+    '8 to 64 letters, digits, `_` or `-`, new for each write. For 24 hours, a retry with the same key returns the first result and changes nothing.',
 };
 const PRECONDITIONS = {
   'If-Match': 'The revision that the key must have, or `*` if it must exist.',

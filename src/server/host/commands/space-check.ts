@@ -26,6 +26,14 @@ export function newDataRefusal(
   return nodes && refusal(`group ${replica.group} accepts no new data`, nodes.sort());
 }
 
+/** Turns the refusal of new data into that of a write of plain keys whose only new data is the record of its request id. */
+export const noSpaceForRecord = ({ reason, message, metadata, retryAfterMs }: RailkvError): RailkvError =>
+  new RailkvError(
+    reason,
+    `${message}. A request id of the caller takes space for 24 hours: free some space and repeat the call, or send a deletion without an id`,
+    { metadata, retryAfterMs },
+  );
+
 /** Returns the refusal of any command, or undefined if enough replicas still append entries. */
 export function appendRefusal(node: SpaceView, replica: HostedReplica): RailkvError | undefined {
   const nodes = blockingNodes(node, replica, appends, node.disk.exhausted);

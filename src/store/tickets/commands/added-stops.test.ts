@@ -50,6 +50,17 @@ function withTickets(rides: readonly string[], format?: number): Train {
 }
 
 describe('a run that gains stops', () => {
+  it('replays a purchase that is repeated with the new indexes of its stations, but not with other stations', () => {
+    const train = withTickets(['EG']);
+    expect(train.send(amend({ stops: stopsAt('ACEG') }))).toBe('done');
+    const repeat = (stations: string): pb.Answer.$Properties => {
+      const command = ride(train, purchase({}, { requestId: 'EG' }), stations);
+      return train.replica.send(T0, { command, maybeDone: true })[0]!;
+    };
+    expect(repeat('EG')).toMatchObject({ repeated: true, order: { state: 'sold' } });
+    expect(repeat('CE').refusal?.reason).toBe('REQUEST_ID_REUSED');
+  });
+
   it('keeps its tickets, blocks, delays and sale times at their stations', () => {
     const train = withTickets(['CE']);
     const stale = ride(train, purchase(), 'EG');

@@ -9,10 +9,11 @@
 
 import { fail } from '../../../env/invariant.js';
 import { bodyOf, COMMANDS, type CommandKind, commandPlainKey, kindOf } from '../../../proto/commands.js';
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import { plainRequestRow, plainRouteKey, requestRow } from '../buckets.js';
 import { NOT_AFTER_AHEAD_MS_MAX } from '../limits.js';
 import { type Result, refuse, refuseForgotten, refuseLateId, refuseUnrecorded } from '../refusals.js';
+import { commandHash } from '../requests/command-hash.js';
 import { generatedExpiry, hasPassed } from '../requests/id-lifetime.js';
 import { keepUntil, type RequestRecord } from '../requests/request-record.js';
 import { refuseIfRetired, scheduleSweep } from '../runs/retirement.js';
@@ -54,13 +55,14 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
   const notAfterMs = command.notAfterMs ?? 0;
   const tooFar = notAfterMs > at.nowMs + NOT_AFTER_AHEAD_MS_MAX;
   // The SDK sets `maybeDone` for every id that it is given, and for its own retries.
-  const isGiven = decoded.maybeDone && at.rules.keepsOwnIds;
+  const isGiven = decoded.maybeDone && at.state.keepsBooks;
   const idExpiryMs = isGiven ? generatedExpiry(requestId, at.nowMs) : undefined;
   const isOwnId = isGiven && idExpiryMs === undefined;
   const records = recordsOf(at, home, requestId, isOwnId);
   const known = command.getOutcome ? undefined : records.get(rowKey);
   if (known !== undefined && !(isOwnId && hasPassed(known, notAfterMs) && table.get(rowKey) === undefined)) {
-    if (!isSame(known, hash)) return { requestId, position, ...refuse('REQUEST_ID_REUSED') };
+    if (!isSame(known, hash) && !(isGiven && isRenumbered(known, command)))
+      return { requestId, position, ...refuse('REQUEST_ID_REUSED') };
     if (tooFar) return { requestId, position, ...refuseUnrecorded('NOT_AFTER_TOO_FAR') };
     keepUntil(records, known, notAfterMs, at.state.countsForgotten);
     return { ...recordedAnswer(known, home.kind === 'run' ? home.run : undefined), repeated: true };
@@ -147,6 +149,17 @@ function mayBeForgotten(
 function isSame(known: RequestRecord, hash: { low: number; high: number }): boolean {
   if (known.hash.low === 0 && known.hash.high === 0) return true;
   return known.hash.low === hash.low && known.hash.high === hash.high;
+}
+
+/**
+ * Whether a purchase differs from that of an order only in the indexes of its stops. A caller that repeats its search gets other indexes
+ * for the same stations after an amendment has added a stop.
+ */
+function isRenumbered(known: RequestRecord, command: pb.Command.$Properties): boolean {
+  if (known.outcome.kind !== 'order' || !command.purchase) return false;
+  const { boughtFrom: fromStop, boughtTo: toStop } = known.outcome.order;
+  const first = { ...command, purchase: { ...command.purchase, fromStop, toStop } };
+  return isSame(known, commandHash(pb.Command.encode(first).finish()));
 }
 
 function execute<Kind extends CommandKind>(

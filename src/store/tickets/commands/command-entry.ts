@@ -32,9 +32,14 @@ export class CommandEntry {
   /** The last caller that passed validation. It is cached because a caller's purchases usually arrive together. */
   #validCaller = '';
 
+  /**
+   * @param keepsOwnIds whether the group keeps the ids of callers for a day. It then needs `maybeDone` in every format, because a leader
+   *   that has just restarted writes the oldest one.
+   */
   constructor(
     private readonly format: number,
     private readonly rangeVersion: number,
+    private readonly keepsOwnIds = false,
   ) {
     this.#purchases = new PurchaseColumns(format);
   }
@@ -73,7 +78,7 @@ export class CommandEntry {
     if (seller !== '') command.seller = seller;
     if (soldBy !== '') command.soldBy = soldBy;
     if (sender.isConfined && rules.storesSellers) command.isConfined = true;
-    if (maybeDone && rules.setsTimeBack) command.maybeDone = true;
+    if (maybeDone && (rules.setsTimeBack || this.keepsOwnIds)) command.maybeDone = true;
     if (predatesLinks && rules.hasLinks) command.predatesLinks = true;
     if (purchases.count > 0) command.place = purchases.count;
     this.#commands.push(command);

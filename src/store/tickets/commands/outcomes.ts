@@ -77,8 +77,8 @@ export function recordAnswer(at: ApplyingCommand, table: RequestLog, answer: pb.
  */
 export function getOutcome(at: ApplyingCommand, home: Home, asked: pb.GetOutcome.$Properties): Result {
   const requestId = asked.askedRequestId ?? '';
-  const idExpiryMs = at.rules.keepsOwnIds ? generatedExpiry(requestId, at.nowMs) : undefined;
-  const isOwnId = at.rules.keepsOwnIds && idExpiryMs === undefined;
+  const idExpiryMs = at.state.keepsBooks ? generatedExpiry(requestId, at.nowMs) : undefined;
+  const isOwnId = at.state.keepsBooks && idExpiryMs === undefined;
   const run = home.kind === 'run' ? home.run : undefined;
   const table = recordsOf(at, home, requestId, isOwnId);
   const rowKey = home.row(requestId);
