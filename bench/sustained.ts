@@ -9,6 +9,7 @@ import { count, counts, developmentCommand, positive } from '../test/command-lin
 import { builtTree, ownDist } from './cluster/builds.js';
 import { plainKeys } from './sustained/keys.js';
 import { generatedLines, importedFeed, orders } from './sustained/orders.js';
+import { counterWithOwnIds, ordersWithOwnIds } from './sustained/own-ids.js';
 import { report } from './sustained/report.js';
 import { type RunFigures, runWorkload } from './sustained/run.js';
 import type { Workload } from './sustained/workload.js';
@@ -22,6 +23,7 @@ interface Flags {
   readonly days: number;
   readonly keys?: readonly number[];
   readonly operations: number;
+  readonly ownIds?: number;
   readonly cache: readonly string[];
   readonly atOnce: number;
   readonly minutes: number;
@@ -55,6 +57,14 @@ const command = developmentCommand('bench --sustained')
   .option('--days <n>', 'with --feed: service dates to import', count, 1)
   .option('--keys <list>', 'write this many plain keys instead, such as 30000,3000000', counts)
   .option('--operations <n>', 'with --keys: random gets and compare-and-sets after that', count, 400_000)
+  .addOption(
+    new Option(
+      '--own-ids <n>',
+      'instead, this many writes with request ids of the caller: on one key, and then on orders',
+    )
+      .argParser(count)
+      .conflicts(['keys', 'orders']),
+  )
   .option('--cache <list>', 'limits.cache of each node, such as 1GiB,128MiB', cacheSizes, ['32MiB'])
   .option('--at-once <n>', 'requests in flight', count, 1_000)
   .option('--minutes <n>', 'time limit of each phase of load', positive, 20)
@@ -64,12 +74,13 @@ const command = developmentCommand('bench --sustained')
   .parse();
 const flags = command.opts<Flags>();
 
-function workloads({ keys, feed, from, days, lines, trains }: Flags): Workload[] {
+function workloads({ keys, feed, from, days, lines, trains, ownIds }: Flags): Workload[] {
   if ((feed === undefined) !== (from === undefined))
     command.error('error: --feed and --from go together, such as --feed gtfs.zip --from 2016-03-10');
   if (keys !== undefined) return keys.map((each) => plainKeys(each, flags.operations));
   const isImported = feed !== undefined && from !== undefined;
   const timetable = isImported ? importedFeed(resolve(feed), from, days) : generatedLines(lines, trains);
+  if (ownIds !== undefined) return [counterWithOwnIds(ownIds), ordersWithOwnIds(timetable, ownIds)];
   return [orders(timetable, flags.orders)];
 }
 

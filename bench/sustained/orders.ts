@@ -1,6 +1,6 @@
 /** The order workload: each order buys one seat on a random leg of a random run, for a passenger of its own. */
 
-import type { RailkvClient, RunDetail, RunKey, Trip } from '../../src/client/index.js';
+import type { BuyRequest, RailkvClient, RunDetail, RunKey, Trip } from '../../src/client/index.js';
 import { inParallel } from '../../src/env/in-parallel.js';
 import type { NodeProcesses } from '../../test/cluster/node-processes.js';
 import { PATIENT, PATIENT_READ, SETUP_CONCURRENCY } from '../cluster/trains.js';
@@ -69,7 +69,10 @@ interface Leg {
   readonly seats: number;
 }
 
-export const orders = (timetable: Timetable, requests: number): Workload => ({
+type Sell = (client: RailkvClient, request: BuyRequest) => Promise<unknown>;
+const buy: Sell = ({ tickets }, request) => tickets.buy(request);
+
+export const orders = (timetable: Timetable, requests: number, sell = buy): Workload => ({
   title: `${whole(requests)} orders on ${timetable.title}`,
   async setUp(client, nodes) {
     await timetable.publish(client, nodes);
@@ -82,7 +85,7 @@ export const orders = (timetable: Timetable, requests: number): Workload => ({
     const send = async (n: number): Promise<void> => {
       const leg = legs[Math.floor(Math.random() * legs.length)]!;
       sent += 1;
-      await client.tickets.buy({ offer: leg.offer, class: leg.class, passengers: [`passenger-${n}`] });
+      await sell(client, { offer: leg.offer, class: leg.class, passengers: [`passenger-${n}`] });
       answered += 1;
     };
     const audit = async (): Promise<string[]> => {
