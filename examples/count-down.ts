@@ -17,7 +17,7 @@ const refused = results.filter(
     result.reason.reason === 'BELOW_FLOOR',
 ).length;
 
-const left = await railkv.kv.get(key, { read: 'linearizable' });
+const left = await railkv.kv.get(key);
 console.log(`sold ${sold}, refused ${refused}, left ${left?.text}`);
 await railkv.kv.delete(key);
 await railkv.close();

@@ -98,7 +98,7 @@ function atNight(line: string) {
 it.each([
   'run delay --by 5m',
   CANCEL,
-  'run amend --shift 5m --reason Works --yes',
+  'run amend --shift 5m --base-version 1 --reason Works --yes',
   'sale close',
   'passengers',
 ])(
@@ -128,7 +128,7 @@ it('names a night train on the day of its arrival, also in JSON and if no train 
 
 it('reports the first departure before and after an amendment, and another day in JSON', async () => {
   const { out, err } = await railkv(
-    'run amend --train early --date 2026-12-04 --shift 30m --reason Works --yes',
+    'run amend --train early --date 2026-12-04 --shift 30m --base-version 1 --reason Works --yes',
   );
   expect(err).toContain('amend Coast (early) on 2026-12-04 (coast, first departure 2026-12-04 08:00)');
   expect(out).toContain('first departure 2026-12-04 08:30');

@@ -6,6 +6,7 @@ import {
   Option,
   type OptionValues,
 } from '@commander-js/extra-typings';
+import type { ReadLevel } from '../client/index.js';
 import { UsageError } from '../text/usage-error.js';
 import { parseDurationFlag } from './dates.js';
 import { FixedZoneOption } from './default-zone.js';
@@ -124,6 +125,9 @@ export const readOption = optionGroup((command: Command, standard: string) =>
     ).choices(['stale', 'session', 'linearizable']),
   ),
 );
+
+export const readOf = ({ read }: OptionsOf<typeof readOption>): { read?: ReadLevel } =>
+  read === undefined ? {} : { read };
 
 /** Adds `--buyer`, with which a seller acts on behalf of a buyer. */
 export const buyerOption = optionGroup((command: Command) =>

@@ -176,7 +176,7 @@ export interface TicketsApi {
   settle(reference: string, options?: SettleOptions & BuyerOption): Promise<Settlement>;
 
   /**
-   * Reads an order by its reference.
+   * Reads an order by its reference. By default the result includes every acknowledged change, and the call fails without a quorum.
    * @throws RailkvError ORDER_NOT_FOUND.
    */
   order(reference: string, options?: ReadCallOptions & BuyerOption): Promise<Order>;

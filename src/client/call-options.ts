@@ -41,8 +41,8 @@ export interface NoPriceOption {
 /** Options that every read accepts. */
 export interface ReadCallOptions extends CallOptions {
   /**
-   * The read consistency. Defaults to `stale` for searches and lists of runs, and to `session` for an order and a run. Plain keys
-   * default to `linearizable`, with a fallback to `session` during an outage (see `kv.get`).
+   * The read consistency. Defaults to `linearizable` for plain keys and orders, to `session` for a run, and to `stale` for searches
+   * and lists of runs. A linearizable read fails while its group has no quorum.
    */
   readonly read?: ReadLevel;
 }

@@ -6,7 +6,6 @@ import type { CallOptions } from './call-options.js';
 import type { CallMetadata, ClientTransport } from './client-transport.js';
 import { Queries } from './delivery/queries.js';
 import { RetryBudget } from './delivery/retry-budget.js';
-import type { KvLock } from './kv/kv-types.js';
 import { Lifetime } from './lifetime.js';
 import {
   type ClientEnv,
@@ -24,8 +23,6 @@ import { RouteCache } from './routing/route-cache.js';
 
 export class ClientContext {
   readonly lifetime = new Lifetime();
-  /** The locks that the client holds. While there is one, a default read of a key never falls back to a weaker level. */
-  readonly locks = new Set<KvLock>();
   readonly budget: RetryBudget;
   readonly directory: NodeDirectory;
   readonly leaders: Leaders;

@@ -1,7 +1,8 @@
 /** Default reads, the delay of a watch, the TTL of a swap and the deletion of a prefix, with the real SDK on a simulated cluster. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { runWith } from '../../src/cli/testing/fakes.js';
-import type { KvApi, KvPair, RailkvClient } from '../../src/client/index.js';
+import type { KvApi, KvPair, RailkvClient, ReadCallOptions, TicketsApi } from '../../src/client/index.js';
+import { EXIT } from '../../src/proto/exit-codes.js';
 import { plainKey } from '../../src/proto/keys.js';
 import type { Cluster } from '../sim/cluster.js';
 import { connect, runOf } from '../sim/split-world.js';
@@ -20,9 +21,9 @@ beforeEach(async () => {
 });
 afterEach(() => cluster.shutDown());
 
-async function scan(prefix: string): Promise<KvPair[]> {
+async function scan(prefix: string, options: ReadCallOptions = {}): Promise<KvPair[]> {
   const pairs: KvPair[] = [];
-  for await (const pair of kv.scan({ prefix })) pairs.push(pair);
+  for await (const pair of kv.scan({ prefix, ...options })) pairs.push(pair);
   return pairs;
 }
 
@@ -40,36 +41,53 @@ describe('a read without a level', () => {
       await writer.kv.put('k', String(n));
       const found = await kv.get('k');
       expect(found?.text).toBe(String(n));
-      expect(found).not.toHaveProperty('fallback');
       expect((await scan('k'))[0]?.text).toBe(String(n));
     }
   });
 
-  it('falls back without a quorum and says so, but not at an explicit level or after the outage', async () => {
+  it('fails without a quorum, and names the weaker read, which works', async () => {
     await kv.put('k', 'mine');
+    const offer = { run: runOf('G1'), from: { station: 'VNP', stop: 0 }, to: { station: 'AOH', stop: 3 } };
+    const { reference } = await railkv.tickets.buy({ offer, class: 'second', passengers: ['p'] });
+    await driver.sleep(1_000);
     const stopped = followers();
     for (const node of stopped) node.kill();
-    expect(await kv.get('k')).toMatchObject({ text: 'mine', fallback: true });
-    await driver.sleep(10_000);
-    const many = await kv.getMany(Array.from({ length: 1_000 }, () => 'k'));
-    expect(many.filter((each) => each?.fallback)).toHaveLength(1_000);
-    expect(await scan('k')).toMatchObject([{ text: 'mine', fallback: true }]);
-    expect(await kv.get('absent')).toBeUndefined();
-    await expect(kv.get('k', { read: 'linearizable' })).rejects.toThrow();
-    expect(await kv.get('k', { read: 'session' })).not.toHaveProperty('fallback');
+    const reads = [
+      (options: ReadCallOptions) => kv.get('k', options),
+      (options: ReadCallOptions) => kv.getMany(['k'], options),
+      (options: ReadCallOptions) => scan('k', options),
+      (options: ReadCallOptions) => railkv.tickets.order(reference, options),
+    ];
+    for (const read of reads) {
+      await expect(read({})).rejects.toMatchObject({
+        reason: expect.stringMatching(/NO_LEADER|UNREACHABLE|DEADLINE/),
+        message: expect.stringContaining('set the option read to stale'),
+      });
+      expect(JSON.stringify(await read({ read: 'stale' }))).toMatch(/mine|sold/);
+    }
+    for (const args of [
+      ['kv', 'get', 'k'],
+      ['kv', 'scan', 'k'],
+      ['order', reference],
+    ]) {
+      const apis = {
+        kv,
+        tickets: { order: (...call: Parameters<TicketsApi['order']>) => railkv.tickets.order(...call) },
+        orders: { available: async () => false },
+      };
+      expect(await runWith(args, apis)).toMatchObject({
+        code: EXIT.unavailable,
+        stdout: '',
+        stderr: expect.stringContaining('--read stale'),
+      });
+      expect(await runWith([...args, '--read', 'stale'], apis)).toMatchObject({
+        code: 0,
+        stdout: expect.stringMatching(/mine|sold/),
+      });
+    }
     for (const node of stopped) await driver.drive(node.start());
     await driver.sleep(10_000);
-    expect(await kv.get('k')).not.toHaveProperty('fallback');
-  });
-
-  it('fails without a quorum while the client holds a lock', async () => {
-    await kv.lock('job', { ttlMs: 90_000 });
-    for (const node of followers()) node.kill();
-    await expect(kv.get('job')).rejects.toMatchObject({
-      reason: expect.stringMatching(/NO_LEADER|UNREACHABLE|DEADLINE/),
-    });
-    await expect(scan('job')).rejects.toThrow();
-    expect((await kv.get('job', { read: 'session' }))?.text).toBe('app');
+    expect((await kv.get('k'))?.text).toBe('mine');
   });
 });
 

@@ -1,8 +1,10 @@
 /** Tests the commands that change the times and the runs of a waiting room, and their warnings, on whole nodes. */
+
 import { afterEach, expect, it } from 'vitest';
 import { askStatus } from '../../src/health/status.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import { LEVEL_OF, VERSIONS } from '../../src/proto/versions.js';
+import { daysBetween } from '../../src/rules/dates.js';
 import type { Cluster } from '../sim/cluster.js';
 import { OrderServices } from '../sim/order-services.js';
 import { publish } from '../sim/sample-commands.js';
@@ -37,10 +39,14 @@ const notes = async () =>
     .map(({ kind }) => kind)
     .filter((kind) => kind.startsWith('room-'));
 
-/** Publishes a run of any service date that leaves at the same time as G1, on 2026-12-02. */
+/** Publishes a run of an earlier service date that leaves at the same time as G1, on 2026-12-02. */
 async function publishRun(train: string, date: string) {
   const run = { ...runOf('G1'), train, date };
-  await cluster.execute(group, publish(cluster.time.nowMs, run));
+  const command = publish(cluster.time.nowMs, run);
+  const laterS = daysBetween(date, '2026-12-02') * 86_400;
+  for (const stop of command.publish!.stops!)
+    Object.assign(stop, { arrivalS: stop.arrivalS! + laterS, departureS: stop.departureS! + laterS });
+  await cluster.execute(group, command);
   await cluster.run(1_000);
   return run;
 }
@@ -63,7 +69,7 @@ it('keeps a pass through a postponement, an extension, a restart and a pause bey
   await railkv(`${CREATE} --opens +30s --for 10s`);
   const pass = (await cluster.finish(shop.rooms.join(caller, { room: 'spring' }))).pass ?? '';
   expect(await railkv('room postpone spring --opens +40s')).toContain('postponed waiting room');
-  await railkv('room extend spring --by 10s');
+  await railkv('room extend spring --by 10s', 'y');
   expect(await railkv('room pause spring')).toContain('after 20.0 s of further admission');
   await restart();
   shop = await OrderServices.start(cluster, shop);
@@ -80,11 +86,27 @@ it('keeps a pass through a postponement, an extension, a restart and a pause bey
   expect(shop.rooms.covers(runOf('G1'))).toBe(false);
 });
 
+it('extends a room once, however often a script repeats the command that the refusal of --by advises', async () => {
+  await start();
+  await railkv(`${CREATE} --opens 2026-12-01_12:00 --for 1h`);
+  const before = await settings();
+  expect(await railkv('room extend spring --by 1h')).toContain("--until '2026-12-01 14:00'");
+  expect(await settings()).toEqual(before);
+  for (let turn = 0; turn < 2; turn += 1) await railkv('room extend spring --until 2026-12-01_14:00');
+  expect((await settings())?.endsMs).toBe(Date.parse('2026-12-01T14:00+08:00'));
+});
+
+it('refuses a room for an empty line, which would cover all lines', async () => {
+  await start();
+  const room = { id: 'spring', date: '2026-12-02', line: '', opensMs: 2e12, endsMs: 2e12 + 60_000 };
+  await expect(cluster.finish(shop.railkv.rooms.create(room))).rejects.toThrow('line is empty');
+});
+
 it('stores nothing new below its cluster level, and warns that a pause keeps the end', async () => {
   await start(LEVEL_OF.roomTimes - 1);
   await railkv(`${CREATE} --opens +1h`);
   const before = await settings();
-  expect(await railkv('room extend spring --by 1h')).toContain('VERSION_TOO_OLD');
+  expect(await railkv('room extend spring --until +9h')).toContain('VERSION_TOO_OLD');
   expect(await railkv('room postpone spring --opens +2h')).toContain('VERSION_TOO_OLD');
   expect(await railkv('room pause spring')).toContain('still ends at its time');
   expect(await settings()).toEqual({ ...before, paused: true });
@@ -161,7 +183,7 @@ it('adds the runs of its day that have another service date when it is created, 
     expect(printed).not.toContain('warning');
   }
   expect(await notes()).toEqual([]);
-  runs.push(await publishRun('W1', '2026-12-03'));
+  runs.push(await publishRun('W1', '2026-11-30'));
   expect(await notes()).toEqual(['room-misses-runs']);
   expect(await railkv('room cover spring')).toContain('added 1 run');
   await restart();

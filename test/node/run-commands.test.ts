@@ -207,7 +207,7 @@ describe('run amend', () => {
       await cluster.finish(
         shop.railkv.ledger.hold({ ...hold, passengers, fares: passengers.map(() => FARE) }),
       );
-    const { err, out } = await railkv(`${AMEND} --shift 30m -y`);
+    const { err, out } = await railkv(`${AMEND} --shift 30m -y --base-version 1`);
     expect(err).toContain('10 passengers in 2 orders will be retimed\n  1 waiter in 1 order will be retimed');
     expect(out).toContain('10 passengers in 2 orders were retimed\n  1 waiter in 1 order was retimed');
     expect(JSON.parse((await railkv(`${CANCEL} --dry-run -o json`)).out)).toMatchObject({
@@ -219,7 +219,7 @@ describe('run amend', () => {
   it('gives the full time to pay for a train that was about to leave and is moved later', async () => {
     const { stops, dayStartMs } = await read();
     await paidOrder('a');
-    await railkv(`${AMEND} --shift 3h -y`);
+    await railkv(`${AMEND} --shift 3h -y --base-version 1`);
     await cluster.run(2_000);
     shop.clock.offsetMs += dayStartMs + 1_000 * stops[0]!.departureS - 180_000 - shop.clock.wallMs();
     const { order } = await cluster.finish(shop.place('b'));
@@ -250,7 +250,7 @@ describe('run amend', () => {
     await paidOrder('far');
     await paidOrder('near', 1);
     const { effects } = JSON.parse(
-      (await railkv(`${AMEND} --end-at NKH --drop @0 --shift JNK=3h -y -o json`)).out,
+      (await railkv(`${AMEND} --end-at NKH --drop @0 --shift JNK=3h --base-version 1 -y -o json`)).out,
     );
     expect(effects.withdrawn.orders).toBe(2);
     expect((await railkv(`${AMEND} --arrive NKH=00:10 --dry-run`)).out).toContain(
@@ -301,7 +301,11 @@ describe('run amend', () => {
         throw new RailkvError('UNKNOWN', 'no response arrived');
       };
     };
-    const lost = await railkv(`${AMEND} --shift 5m -y`, { alter });
+    expect(await railkv(`${AMEND} --shift 5m -y`)).toMatchObject({
+      code: EXIT.usage,
+      err: expect.stringContaining('add --base-version 1'),
+    });
+    const lost = await railkv(`${AMEND} --shift 5m -y --base-version 1`, { alter });
     expect(lost).toMatchObject({ code: 3, err: expect.stringContaining('--base-version 1') });
     expect((await railkv(`${AMEND} --shift 5m -y --base-version 1`)).code).toBe(EXIT.refused);
     expect(await read()).toMatchObject({ planVersion: 2 });

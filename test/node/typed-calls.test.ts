@@ -163,19 +163,65 @@ describe('a request id', () => {
     await start();
     const [leader, node] = [await cluster.waitForLeader(PLAIN_GROUP), await other()];
     const success = [{ key: 'n', add: { by: 1 } }];
-    await call(node, KEYS.txn, { success });
+    const { revision } = await call(node, KEYS.txn, { success, requestId: 'first' });
+    const conditions = [{ key: 'n', revision }];
     cluster.network.cutOneWay(leader.id, node.id);
-    const error = await call(node, KEYS.txn, { success, requestId }, OPERATOR, 500).then(
+    const error = await call(node, KEYS.txn, { conditions, success, requestId }, OPERATOR, 500).then(
       () => undefined,
       (thrown: RailkvError) => thrown,
     );
     expect(error?.reason).toBe('UNKNOWN');
     const { results } = await call(leader, KEYS.txn, {
+      conditions,
       success,
       requestId: error?.metadata['requestId'] ?? '',
     });
     expect(Buffer.from(results[0]!.value).toString()).toBe('2');
   });
+});
+
+it('an addition needs a request id, or a condition on the revision of its key', async () => {
+  await start();
+  const node = await other();
+  const add = [{ key: '{t}n', add: { by: 1 } }];
+  const guard = [{ key: '{t}n', revision: 0 }];
+  for (const request of [
+    { success: add },
+    { conditions: [{ key: '{t}other', revision: 0 }], success: add },
+    { conditions: guard, failure: add },
+  ])
+    await expect(call(node, KEYS.txn, request)).rejects.toMatchObject({ metadata: { field: 'request_id' } });
+  for (const succeeded of [true, false])
+    expect(await call(node, KEYS.txn, { conditions: guard, success: add })).toMatchObject({ succeeded });
+});
+
+it('a node that is cut off reads keys and orders only if the caller asks for a stale read', async () => {
+  await start();
+  const node = await other();
+  await call(node, KEYS.put, { key: 'k', text: 'v' });
+  const { reference } = await call(node, SALES_CALLS.buy, PURCHASE);
+  await cluster.run(1_000);
+  isolate(node);
+  await cluster.run(5_000);
+  for (const ask of [
+    (read: string) => call(node, KEYS.get, { key: 'k', read }),
+    (read: string) => call(node, KEYS.scan, { read }),
+    (read: string) => call(node, SALES_CALLS.getOrder, { reference, read }),
+  ]) {
+    await expect(ask('')).rejects.toThrow('set the option read to stale');
+    await expect(ask('session')).rejects.toMatchObject({ metadata: { field: 'read' } });
+    await ask('stale');
+  }
+  const raw = (read: pb.ReadOptions.$Properties | null) =>
+    cluster.finish(
+      node.services.kv.get(
+        OPERATOR,
+        { routed: { group: PLAIN_GROUP }, key: 'k', read },
+        node.clock.wallMs() + 2_000,
+      ),
+    );
+  await expect(raw(null)).rejects.toMatchObject({ reason: expect.stringMatching(/NO_LEADER|DEADLINE/) });
+  expect(await raw({ level: pb.ReadLevel.READ_LEVEL_STALE })).toMatchObject({ found: true });
 });
 
 describe('tickets', () => {
@@ -188,13 +234,18 @@ describe('tickets', () => {
     const { reference, tickets } = await call(node, SALES_CALLS.buy, purchase, ALICE);
     expect(tickets).toMatchObject([{ passengerId: 'p', coach: 1, seat: '2A', state: 'sold' }]);
     const bob: Caller = { id: 'bob', role: 'buyer' };
-    for (const method of [SALES_CALLS.getOrder, SALES_CALLS.refund]) {
-      await expect(call(node, method, { reference }, bob)).rejects.toMatchObject({
-        reason: 'ORDER_NOT_FOUND',
-      });
-      await expect(call(node, method, { reference, buyer: 'alice' }, bob)).rejects.toMatchObject(denied);
+    for (const ask of [
+      (buyer: string) => call(node, SALES_CALLS.getOrder, { reference, buyer }, bob),
+      (buyer: string) => call(node, SALES_CALLS.refund, { reference, buyer, allPassengers: true }, bob),
+    ]) {
+      await expect(ask('')).rejects.toMatchObject({ reason: 'ORDER_NOT_FOUND' });
+      await expect(ask('alice')).rejects.toMatchObject(denied);
     }
-    await call(node, SALES_CALLS.refund, { reference }, ALICE);
+    for (const selection of [{}, { allPassengers: true, passengerIds: ['p'] }])
+      await expect(call(node, SALES_CALLS.refund, { reference, ...selection }, ALICE)).rejects.toMatchObject({
+        metadata: { field: 'passenger_ids' },
+      });
+    await call(node, SALES_CALLS.refund, { reference, allPassengers: true }, ALICE);
     expect((await call(node, SALES_CALLS.getOrder, { reference }, ALICE)).state).toBe('refunded');
   });
 
@@ -262,9 +313,13 @@ it("a token's prefixes and the reserved prefix apply at every node", async () =>
   await call(await other(), KEYS.put, { key: 'railkv/secret' });
   for (const node of cluster.nodes) {
     await call(node, KEYS.put, { key: 'basket/1' }, basket);
-    for (const method of [KEYS.put, KEYS.get, KEYS.delete]) {
-      await expect(call(node, method, { key: 'stock/1' }, basket)).rejects.toMatchObject(denied);
-      await expect(call(node, method, { key: 'railkv/secret' }, unlimited)).rejects.toMatchObject(denied);
+    for (const ask of [
+      (key: string, caller: Caller) => call(node, KEYS.put, { key }, caller),
+      (key: string, caller: Caller) => call(node, KEYS.get, { key }, caller),
+      (key: string, caller: Caller) => call(node, KEYS.delete, { key }, caller),
+    ]) {
+      await expect(ask('stock/1', basket)).rejects.toMatchObject(denied);
+      await expect(ask('railkv/secret', unlimited)).rejects.toMatchObject(denied);
     }
     await expect(call(node, KEYS.txn, { success: [{ key: 's', get: {} }] }, basket)).rejects.toMatchObject(
       denied,
@@ -334,7 +389,7 @@ describe('a cancelled call', () => {
       begin(node, KEYS.get, { key: 'kept' }),
       begin(node, KEYS.scan, {}),
       begin(node, SALES_CALLS.buy, { ...PURCHASE, passengers: [{ passengerId: 'q' }, { passengerId: 'r' }] }),
-      begin(node, SALES_CALLS.refund, { reference }),
+      begin(node, SALES_CALLS.refund, { reference, allPassengers: true }),
       begin(node, SALES_CALLS.getOrder, { reference }),
     ];
     await cluster.run(1_000);

@@ -25,6 +25,7 @@ import {
   buyerOption,
   clusterOptions,
   type OptionsOf,
+  readOf,
   readOption,
   requestIdOf,
   requestIdOption,
@@ -79,7 +80,7 @@ export function addOrder(parent: Command, cli: Cli): void {
     ],
     'The roles staff, clerk and operator find the order of any buyer. That search is audited. A barcode only finds its order: railkv check verifies it and records the check.',
   );
-  clusterOptions(timezoneOption(readOption(buyerOption(command), 'session'))).action((text, values) =>
+  clusterOptions(timezoneOption(readOption(buyerOption(command), 'linearizable'))).action((text, values) =>
     cli.run(command, values.settle === true ? 'changes' : 'reads', async (invocation) => {
       const scanned = values.settle === true ? undefined : scannedOrder(text);
       const reference = scanned?.reference ?? text;
@@ -95,8 +96,7 @@ export function addOrder(parent: Command, cli: Cli): void {
       const listed = scanned && (await orderOfBarcode(scanned, invocation));
       if (listed) return await showListed(listed, invocation);
       const client = await invocation.client();
-      const read = values.read === undefined ? {} : { read: values.read };
-      const call = { ...invocation.call, ...read, ...buyerOf(values) };
+      const call = { ...invocation.call, ...readOf(values), ...buyerOf(values) };
       const look = (of: string): Promise<Order> => client.tickets.order(of, call);
       if (values.settle !== true)
         return await currentOrder(client, reference, call).then(

@@ -50,7 +50,7 @@ export function addTicket(parent: Command, cli: Cli): void {
       const call = { ...invocation.call, ...buyerOf(values) };
       const placed = (await client.orders.available(invocation.call))
         ? await client.orders.get(reference, { ...call, barcodes: true })
-        : { order: await client.tickets.order(reference, call) };
+        : { order: await client.tickets.order(reference, { ...call, read: 'linearizable' }) };
       const nowMs = invocation.terminal.now();
       const view = viewOrder(placed, nowMs);
       requireSold(view);

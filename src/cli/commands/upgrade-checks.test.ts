@@ -65,6 +65,9 @@ describe('railkv doctor before an upgrade', () => {
   it.each([
     ['stop-after-restore', { apis: selling() }, { apis: selling('recorded') }],
     ['contradictory-plans', { apis: selling() }, { apis: noLines }],
+    ['all-passengers', { apis: selling() }, { apis: noLines }],
+    ['relative-changes', { apis: selling() }, { apis: noLines }],
+    ['latest-reads', {}, { cluster: { nodes: sampleCluster.nodes.slice(0, 1) } }],
     ['archive-copy', deployed('archive'), deployed('snapshot')],
     ['former-backups', { node: { backup: { lagMs: 0, reportAgeMs: 0, cause: '' } } }, {}],
     ['lines-with-fares', { apis: selling('recorded') }, { apis: selling() }],

@@ -152,6 +152,14 @@ const CHECKS: Record<BreakId, Check> = {
   // Only a later edit of the cluster file is refused.
   'deploy-settings': () => undefined,
   'stray-transfers': (facts) => causeOf('transfers-unmatched', facts),
+  // A cluster does not record which calls its programs make.
+  'latest-reads': ({ view }) =>
+    view.nodes.length > 1 ? 'its groups can lose their quorum while a node still responds' : undefined,
+  'all-passengers': ({ lines }) =>
+    lines.length > 0 ? 'it has lines, whose tickets a gRPC program may refund' : undefined,
+  'relative-changes': ({ lines }) =>
+    lines.length > 0 ? 'it has lines, whose runs a script may amend' : undefined,
+  'additions-need-ids': () => 'a gRPC or HTTP program may add to its plain keys',
   'contradictory-plans': ({ lines }) =>
     lines.length > 0 ? 'it has lines, whose runs a program of your own may publish' : undefined,
 };

@@ -156,6 +156,8 @@ export function nextStepOf({ reason, metadata, message }: RailkvError): string {
   const { clusterId, suspended, cause } = metadata;
   if (cause === 'restore') return 'see the restore procedure in docs/backup.md#restoring';
   if (cause === 'recovery') return 'see the recovery procedure in docs/operations.md#lost-quorum';
+  if (metadata['weakerRead'] !== undefined)
+    return 'check railkv status; or, with railkv kv get, kv scan or order, add --read stale to accept data that may be out of date';
   if (suspended !== undefined)
     return 'choose another train; if this one does run, staff can resume it: railkv run resume --train TRAIN --date DATE';
   if (reason === 'UNREACHABLE' && wasRejectedByListener({ message, metadata })) return FREE_CONNECTIONS;

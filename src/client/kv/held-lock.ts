@@ -62,7 +62,6 @@ export class HeldLock implements KvLock {
         return false;
     }
     this.#holding.throwIfEnded();
-    this.#context.locks.add(this);
     this.#cancelCleanup = this.#context.lifetime.beforeClose(() => {
       this.#end('the client was closed');
       return this.#releasing ?? this.release();
@@ -123,7 +122,6 @@ export class HeldLock implements KvLock {
   #end(why: string): void {
     if (this.signal.aborted) return;
     this.#distrust?.cancel();
-    this.#context.locks.delete(this);
     const { key, token } = this;
     const details = { metadata: { key, token: String(token) }, cause: this.#lastError };
     this.#ended.abort(new RailkvError('LOCK_LOST', `the lock ${key} has ended, because ${why}`, details));

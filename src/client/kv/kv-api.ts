@@ -32,8 +32,7 @@ import type {
 export interface KvApi {
   /**
    * Reads a key. Returns undefined if the key does not exist. By default the result includes every acknowledged write. If no quorum
-   * confirms that within two thirds of the timeout, the call falls back to `session`, and the result has `fallback: true`. It never
-   * falls back if `read` is given, or while this client holds a lock.
+   * confirms that in time, the call fails. A weaker `read` needs no quorum.
    */
   get(key: string, options?: ReadCallOptions): Promise<KvValue | undefined>;
 

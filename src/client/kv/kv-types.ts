@@ -17,23 +17,14 @@ export interface KvEntry {
   readonly expiresMs?: number;
 }
 
-/** A value that was read. */
-export interface KvRead extends KvEntry {
-  /**
-   * Set if the call named no read level and no quorum confirmed the read in time. The value then includes this client's own writes,
-   * but may miss those of other clients.
-   */
-  readonly fallback?: true;
-}
-
 /** The result of `kv.get`. */
-export interface KvValue extends KvRead {
+export interface KvValue extends KvEntry {
   /** How fresh the value is. */
   readonly asOf: AsOf;
 }
 
 /** One result of `kv.scan`. */
-export interface KvPair extends KvRead {
+export interface KvPair extends KvEntry {
   /** The key. */
   readonly key: string;
 }

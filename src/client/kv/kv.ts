@@ -19,6 +19,7 @@ import {
 import type { CommandOptions, ReadCallOptions, SettleOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { Commands } from '../delivery/commands.js';
+import { readLatest } from '../delivery/default-read.js';
 import { asOfFrom, type Reads } from '../delivery/reads.js';
 import { expiredError, keySubject } from '../delivery/unknown-outcome.js';
 import type { ChangeBatch } from '../feed/feed-types.js';
@@ -28,7 +29,6 @@ import { copyOf } from '../routing/cluster-results.js';
 import type { Placement } from '../routing/placement.js';
 import { deletePrefix } from './delete-prefix.js';
 import { boundsOf, checkWatchable, isBefore, keyAfter, watchedRange } from './key-ranges.js';
-import { KeyReads } from './key-reads.js';
 import type { KvApi } from './kv-api.js';
 import type {
   AddRequest,
@@ -84,7 +84,6 @@ const SWAP_FIELDS = { expected: 'bytes', value: 'bytes', ttlMs: 'number', keepTt
 
 export class Kv implements KvApi {
   readonly #options: OptionChecker;
-  readonly #levels: KeyReads;
 
   constructor(
     private readonly context: ClientContext,
@@ -94,7 +93,6 @@ export class Kv implements KvApi {
     private readonly feeds: Feeds,
   ) {
     this.#options = new OptionChecker(context.env);
-    this.#levels = new KeyReads(context);
   }
 
   #check(call: keyof KvApi, options: object): void {
@@ -118,11 +116,10 @@ export class Kv implements KvApi {
   }
 
   async #get(key: string, { read }: ReadCallOptions, deadline: Deadline): Promise<KvValue | undefined> {
-    const { result, mark } = await this.#levels.at(key, read, deadline, (level, until) =>
-      this.reads.at(plainKey(key), level, until, KV.get, (routed) => ({ ...routed, key })),
+    const { response } = await readLatest(read, (level) =>
+      this.reads.at(plainKey(key), level, deadline, KV.get, (routed) => ({ ...routed, key })),
     );
-    const { response } = result;
-    return response.found ? entryFrom(response, { asOf: asOfFrom(response.asOf), ...mark }) : undefined;
+    return response.found ? entryFrom(response, { asOf: asOfFrom(response.asOf) }) : undefined;
   }
 
   async put(key: string, value: KvInput, options: KvPutOptions = {}): Promise<KvWritten> {
@@ -168,11 +165,10 @@ export class Kv implements KvApi {
       if (to !== '' && !isBefore(from, to)) return;
       const limit = Math.min(left, PAGE_PAIRS);
       const deadline = this.context.readDeadline(options);
-      const { result, mark } = await this.#levels.at(from, options.read, deadline, (level, until) =>
-        this.reads.at(plainKey(from), level, until, KV.scan, (read) => ({ ...read, from, to, limit })),
+      const { response, route } = await readLatest(options.read, (level) =>
+        this.reads.at(plainKey(from), level, deadline, KV.scan, (read) => ({ ...read, from, to, limit })),
       );
-      const { response, route } = result;
-      for (const pair of response.pairs) yield entryFrom(pair, { key: pair.key ?? '', ...mark });
+      for (const pair of response.pairs) yield entryFrom(pair, { key: pair.key ?? '' });
       left -= response.pairs.length;
       const last = response.pairs.at(-1);
       next = response.more ? last && keyAfter(last.key ?? '') : startOf(route.range.end);

@@ -1,5 +1,5 @@
 /** Types of the orders API, which sells tickets at a price through the order and payment services. */
-import type { BuyerOption, CallOptions } from '../call-options.js';
+import type { BuyerOption, CallOptions, ReadLevel } from '../call-options.js';
 import type { RefundTerms } from '../types/money-types.js';
 import type { BuyRequest, Order, Trip } from '../types/ticket-types.js';
 import type {
@@ -103,11 +103,18 @@ export interface OrdersApi {
    * Returns the current state of an order. If its payment is open, the service first checks it with the provider.
    * @param options.barcodes Also returns the barcodes of the sold tickets.
    * @param options.skipProvider Returns the order as it is stored. Use it for frequent polls: the provider's webhook updates the order too.
+   * @param options.read `stale` also works while the order's group has no quorum. The order may then be out of date, and comes without
+   *   barcodes, a check of its payment, and the other orders of its booking.
    * @throws RailkvError ORDER_NOT_FOUND.
    */
   get(
     reference: string,
-    options?: CallOptions & BuyerOption & { readonly barcodes?: boolean; readonly skipProvider?: boolean },
+    options?: CallOptions &
+      BuyerOption & {
+        readonly barcodes?: boolean;
+        readonly skipProvider?: boolean;
+        readonly read?: ReadLevel;
+      },
   ): Promise<PlacedOrder>;
 
   /** Returns one page of a buyer's orders, newest first. */

@@ -5,14 +5,14 @@ import { pb } from '../../proto/index.js';
 import { ORDERS, PAYMENTS } from '../../proto/services.js';
 import { formatOrderReference } from '../../rules/orders/order-reference.js';
 import { hasChoices } from '../../rules/orders/passenger-choices.js';
-import type { BuyerOption, CallOptions } from '../call-options.js';
+import type { BuyerOption, CallOptions, ReadLevel } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import { NOT_AFTER_MS_MAX } from '../delivery/command.js';
 import { makeOrderId } from '../delivery/request-id.js';
 import { UnsentError } from '../delivery/shared-stream.js';
 import type { Deadline } from '../retry/deadline.js';
 import type { OrderCommands } from '../tickets/order-commands.js';
-import { selectedPassengers } from '../tickets/refund-selection.js';
+import { passengerSelection } from '../tickets/refund-selection.js';
 import { decodeRefundTerms } from '../tickets/refund-terms.js';
 import type { BuyRequest, Trip } from '../types/ticket-types.js';
 import type {
@@ -284,12 +284,17 @@ export class Orders implements OrdersApi {
   async get(
     reference: string,
     options: CallOptions &
-      BuyerOption & { readonly barcodes?: boolean; readonly skipProvider?: boolean } = {},
+      BuyerOption & {
+        readonly barcodes?: boolean;
+        readonly skipProvider?: boolean;
+        readonly read?: ReadLevel;
+      } = {},
   ): Promise<PlacedOrder> {
     const request = {
       ...orderRequest(reference, options),
       ...(options.barcodes && { barcodes: true }),
       ...(options.skipProvider && { skipProvider: true }),
+      ...(options.read === 'stale' && { read: 'stale', skipProvider: true }),
     };
     const placed = await this.services.ask(
       ORDERS.get,
@@ -322,7 +327,7 @@ export class Orders implements OrdersApi {
   }
 
   async quoteRefund(reference: string, options: RefundOptions = {}): Promise<RefundQuote> {
-    const message = { ...orderRequest(reference, options), passengerIds: selectedPassengers(options) };
+    const message = { ...orderRequest(reference, options), ...passengerSelection(options) };
     const quote = await this.services.ask(ORDERS.quoteRefund, message, options);
     const { paid, fee, back, currency, rule, goodUntilMs, feePercent, nextFeePercent, waiver } = quote;
     return {
@@ -345,7 +350,7 @@ export class Orders implements OrdersApi {
   ): Promise<PlacedOrder> {
     const message = {
       ...orderRequest(reference, options),
-      passengerIds: selectedPassengers(options),
+      ...passengerSelection(options),
       back,
       ...passedSeller(options),
     };
@@ -355,12 +360,10 @@ export class Orders implements OrdersApi {
   }
 
   async refundInFull(reference: string, reason: string, options: RefundOptions = {}): Promise<PlacedOrder> {
-    const passengerIds = selectedPassengers(options);
     const message = {
       ...orderRequest(reference, options),
       reason,
-      allPassengers: passengerIds.length === 0,
-      passengerIds,
+      ...passengerSelection(options),
     };
     return await this.#atMostOnce('ALREADY_REFUNDED', reference, options, (failed) =>
       this.services.ask(ORDERS.refundInFull, message, options, failed),

@@ -55,7 +55,13 @@ export class Purchases {
         'passengers is empty: name at least one, or omit passengers to change all tickets',
       );
     const purchase = await this.single({ ...request, passengers: [] }, deadline);
-    return { reference, passengerIds: [...(passengers ?? [])], purchase, seats: [...seats] };
+    return {
+      reference,
+      passengerIds: [...(passengers ?? [])],
+      allPassengers: passengers === undefined,
+      purchase,
+      seats: [...seats],
+    };
   }
 
   #several(

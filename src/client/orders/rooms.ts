@@ -40,6 +40,10 @@ export class Rooms implements RoomsApi {
 
   async create(room: NewRoom, options: CallOptions = {}): Promise<CreatedRoom> {
     const { id, date, line = '', opensMs, endsMs, rateMax, sellers = [] } = room;
+    if (room.line === '')
+      throw new RailkvError('INVALID_REQUEST', 'line is empty: name a line, or omit it to cover all lines', {
+        metadata: { field: 'line' },
+      });
     checkNumbers({ opensMs, endsMs, rateMax: rateMax ?? 1 });
     const create = { id, date, line, opensMs, endsMs, rateMax: rateMax ?? 0, sellers: [...sellers] };
     const created = await this.#change({ create }, options);

@@ -14,3 +14,12 @@ export function selectedPassengers({ passengers }: { readonly passengers?: reado
     { metadata: { field: 'passengers' } },
   );
 }
+
+/** Returns the fields with which a request to the order service selects passengers. @throws RailkvError INVALID_REQUEST. */
+export function passengerSelection(options: { readonly passengers?: readonly string[] }): {
+  passengerIds: string[];
+  allPassengers: boolean;
+} {
+  const passengerIds = selectedPassengers(options);
+  return { passengerIds, allPassengers: passengerIds.length === 0 };
+}

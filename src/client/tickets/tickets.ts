@@ -19,6 +19,7 @@ import type {
 } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { Commands, ResultMapping } from '../delivery/commands.js';
+import { readLatest } from '../delivery/default-read.js';
 import type { Reads } from '../delivery/reads.js';
 import { expiredError, runSubject } from '../delivery/unknown-outcome.js';
 import type { ChangeBatch, LineFeedOptions, RunChange } from '../feed/feed-types.js';
@@ -147,16 +148,12 @@ export class Tickets implements TicketsApi {
     const { run, orderId } = requireOrderAddress(reference);
     const key = runKey(run.line, run.train, run.date);
     const deadline = this.context.readDeadline(options);
-    const { response } = await this.reads.at(
-      key,
-      options.read ?? 'session',
-      deadline,
-      TICKETS.getOrder,
-      ({ routed, read }) => ({
+    const { response } = await readLatest(options.read, (level) =>
+      this.reads.at(key, level, deadline, TICKETS.getOrder, ({ routed, read }) => ({
         routed: { ...routed, buyer: options.buyer ?? '' },
         read,
         order: { run, orderId },
-      }),
+      })),
     );
     return orderFrom(response.order);
   }

@@ -11,6 +11,8 @@ import { type Audit, auditedCall } from '../identity/audit.js';
 import { authoriseCall } from '../identity/permissions.js';
 
 export interface CallContext {
+  /** Whether the call names its cluster, as every release of the SDK does. It is no credential. */
+  readonly isFromSdk?: boolean;
   readonly path: string;
   readonly caller: Caller;
   /** Wall-clock time in milliseconds. It is slightly earlier than the gRPC deadline, so that a response can still arrive in time. */
@@ -73,7 +75,8 @@ export class CallContexts {
     const caller = this.identity.identify(call);
     this.#checkCluster(call.metadata);
     this.#authorise(caller, call);
-    return { path: call.getPath(), caller, deadlineMs: this.#deadline(call) };
+    const isFromSdk = call.metadata.get(CLUSTER_METADATA).length > 0;
+    return { path: call.getPath(), caller, deadlineMs: this.#deadline(call), isFromSdk };
   }
 
   /**

@@ -175,6 +175,42 @@ export const BREAKS = {
     gain: 'A train could leave an hour or a week from the time that it was sold for. A run that can never be on sale, and a sale time or `sinceMs` in seconds, are refused too.',
     step: 'Before the upgrade, make each program that calls `tickets.publish` pass noon minus 12 hours in the zone of the plan. With the SDK of 0.10, omit `dayStartMs`. The timetable import needs no change.',
   },
+  'latest-reads': {
+    title:
+      'A read of a key or an order fails while its group has no quorum, unless the caller asks for a weaker read.',
+    gain: 'In an outage, `kv.get` returned an overwritten value, and `tickets.order` showed a refunded order as sold. The field `fallback` and its type `KvRead` are gone.',
+    step: "Before you upgrade the SDK or the command, pass `read: 'session'` or `--read stale` to each read that must work in an outage and can use older data. A raw gRPC read needs its message `read` for that.",
+    surface: [
+      ...['connect > result > Promise[0] > kv', 'type KvApi'].flatMap((api) =>
+        [
+          'get > result > Promise[0]',
+          'scan > result > AsyncIterable[0]',
+          'watch > result > AsyncIterable[0] > changes > ReadonlyArray[0]',
+        ].map((result) => `railkv/client ${api} > ${result} > fallback was removed`),
+      ),
+      'railkv/client type KvRead was removed',
+      // Both commands still exit with 4 in an outage. The check found that code in the source of their fallback.
+      'railkv kv get > exit 4 was removed',
+      'railkv kv scan > exit 4 was removed',
+    ],
+  },
+  'all-passengers': {
+    title:
+      'A gRPC refund, ticket change or quote needs `all_passengers` or a passenger, and `rooms.create` refuses an empty `line`.',
+    gain: 'An empty selection refunded every ticket of the order, or closed the sale of every line.',
+    step: 'Before the upgrade, make each gRPC program that omits `passenger_ids` in a call of `Sales` or `Orders` set `all_passengers`, which 0.9 ignores. Omit an empty `line`. Refunds by the SDK, the CLI and HTTP need no change.',
+  },
+  'relative-changes': {
+    title: 'A script cannot repeat `railkv run amend --shift` or `railkv room extend --by` by accident.',
+    gain: 'A repeat after exit code 3 moved the times, or extended the room, twice.',
+    step: 'Add `--base-version` to each `--shift` with `--yes`. Replace `room extend --by` with `--until` in scripts.',
+  },
+  'additions-need-ids': {
+    title:
+      'A transaction with `add` needs an idempotency key over HTTP and typed gRPC, unless a condition fixes the revision of the key.',
+    gain: 'A retry after a timeout added twice.',
+    step: 'Before the upgrade, send `Idempotency-Key` or `request_id` with each such transaction.',
+  },
 } as const satisfies Record<string, Break>;
 
 export type BreakId = keyof typeof BREAKS;

@@ -9,7 +9,7 @@ import { kvScan, missingKvScan } from '../../store/tickets/reads/plain-scan.js';
 import { kvGet, missingKvGet } from '../../store/tickets/reads/reads.js';
 import type { NodeRef } from '../host/node/node-core.js';
 import type { KvService } from '../node-api.js';
-import { type ReadingCore, readResponse } from './reads.js';
+import { latestByDefault, type ReadingCore, readResponse } from './reads.js';
 
 export class NodeKvService implements KvService {
   constructor(private readonly node: NodeRef<keyof ReadingCore>) {}
@@ -21,7 +21,7 @@ export class NodeKvService implements KvService {
   ): Promise<pb.KvGetResponse.$Properties> {
     if (request.key !== LEVEL_HOLD_KEY) authoriseKey(caller, request.key ?? '');
     const { core } = this.node;
-    return readResponse(core, request, deadlineMs, ({ machine, group, isLeader }) => ({
+    return readResponse(core, latestByDefault(request), deadlineMs, ({ machine, group, isLeader }) => ({
       missing: () => missingKvGet(machine, request),
       read: () => {
         const response = kvGet(machine, request);
@@ -41,7 +41,7 @@ export class NodeKvService implements KvService {
       start: plainKey(request.from ?? ''),
       end: request.to ? plainKey(request.to) : new Uint8Array(0),
     });
-    return readResponse(this.node.core, request, deadlineMs, ({ machine, state }) => ({
+    return readResponse(this.node.core, latestByDefault(request), deadlineMs, ({ machine, state }) => ({
       missing: () => missingKvScan(machine, request),
       read: () => kvScan(machine, (buckets) => state.view(buckets), request, mayUseServiceKeys(caller.role)),
     }));

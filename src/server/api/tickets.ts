@@ -17,7 +17,7 @@ import type { Reply, TicketsService } from '../node-api.js';
 import { readAvailability } from './availability.js';
 import { AvailabilityCache } from './availability-cache.js';
 import { monotonicDeadline } from './call-deadline.js';
-import { type ReadingCore, readResponse } from './reads.js';
+import { latestByDefault, type ReadingCore, readResponse } from './reads.js';
 import type { RegisteredLines } from './registered-lines.js';
 import type { ResponseCache } from './response-cache.js';
 import { unservedGroup } from './routed-group.js';
@@ -207,7 +207,7 @@ export class NodeTicketsService implements TicketsService {
   ): Promise<pb.GetOrderResponse.$Properties> {
     const owner = actingFor(caller, request.routed?.buyer).caller;
     return this.lines.guard(request, request.order?.run?.line, deadlineMs, () =>
-      readResponse(this.node.core, request, deadlineMs, ({ machine }) => ({
+      readResponse(this.node.core, latestByDefault(request), deadlineMs, ({ machine }) => ({
         missing: () => missingOrder(machine, request),
         read: () => getOrder(machine, owner, request),
       })),

@@ -1,7 +1,9 @@
 /** The handlers of the Keys service. Each checks its request, and translates it into one call of the SDK. */
 import type { RailkvClient } from '../../client/api.js';
+import { readOptionOf } from '../../client/delivery/default-read.js';
 import { watchedRange } from '../../client/kv/key-ranges.js';
 import type { KvCondition, KvOperation, KvRange } from '../../client/kv/kv-types.js';
+import { unguardedAdd } from '../../client/kv/unguarded-add.js';
 import { fail } from '../../env/invariant.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
@@ -25,9 +27,9 @@ export const KEY_HANDLERS: Handlers<typeof KEYS> = {
     return await call.client.kv.put(key, bytes, { ...commandOptions(call, requestId), ...ttlOf(ttlMs) });
   },
 
-  async get({ client, options }, { key }) {
+  async get({ client, options }, { key, read }) {
     check(keyProblem(key));
-    const entry = await client.kv.get(key, { ...options, read: 'linearizable' });
+    const entry = await client.kv.get(key, { ...options, ...readOptionOf(read) });
     if (entry === undefined) return {};
     return { found: true, value: entry.value, revision: entry.revision, expiresMs: entry.expiresMs ?? 0 };
   },
@@ -43,7 +45,12 @@ export const KEY_HANDLERS: Handlers<typeof KEYS> = {
     const pairs: pb.KvPair.$Properties[] = [];
     let bytes = 0;
     // One more pair is read, because its key is the start of the next page.
-    const scan = client.kv.scan({ ...rangeOf(request), ...options, limit: limit + 1, read: 'linearizable' });
+    const scan = client.kv.scan({
+      ...rangeOf(request),
+      ...options,
+      limit: limit + 1,
+      ...readOptionOf(request.read),
+    });
     for await (const pair of scan) {
       if (pairs.length === limit || bytes >= SCAN_VALUE_BYTES) return { pairs, nextStart: pair.key };
       pairs.push(pair);
@@ -59,6 +66,12 @@ export const KEY_HANDLERS: Handlers<typeof KEYS> = {
       success: request.success.map((each, at) => operationOf(each, `success[${at}]`)),
       failure: request.failure.map((each, at) => operationOf(each, `failure[${at}]`)),
     };
+    const add = request.requestId === '' ? unguardedAdd(transaction) : undefined;
+    if (add !== undefined)
+      check({
+        field: 'request_id',
+        message: `is empty, so a retry would repeat the addition in ${add}: set it, or add a condition on the revision of that key`,
+      });
     const options = commandOptions(call, request.requestId);
     const { succeeded, results, revision } = await call.client.kv.txn(transaction, options);
     return { succeeded, results: [...results], revision };

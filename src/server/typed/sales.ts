@@ -1,10 +1,13 @@
 /** The handlers of the Sales service. Each checks its request, and translates it into a call of the SDK. */
+
+import { readOptionOf } from '../../client/delivery/default-read.js';
 import type { Offer, Order, Passenger, Trip, TripChoice } from '../../client/types/ticket-types.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { CALLER_SHAPE } from '../../proto/principal.js';
 import type { SALES_CALLS } from '../../proto/services.js';
 import { parseOrderReference } from '../../rules/orders/order-reference.js';
+import { checkPassengerSelection } from '../../rules/orders/passenger-selection.js';
 import {
   countProblem,
   isDate,
@@ -50,13 +53,14 @@ export const SALES_HANDLERS: Handlers<typeof SALES_CALLS> = {
 
   async getOrder({ client, options }, request) {
     orderOf(request);
-    const asked = { ...options, buyer: buyerOf(request), read: 'linearizable' } as const;
+    const asked = { ...options, buyer: buyerOf(request), ...readOptionOf(request.read) };
     return orderToWire(await client.tickets.order(request.reference, asked));
   },
 
   async refund(call, request) {
     const { reference, passengerIds, requestId } = request;
     check(refundProblem({ order: orderOf(request), passengerIds }));
+    checkPassengerSelection(request);
     const options = {
       ...commandOptions(call, requestId),
       ...(passengerIds.length > 0 && { passengers: passengerIds }),

@@ -72,13 +72,24 @@ export class Operator {
     const since =
       sinceMs === undefined ? [] : ['--since', `${Math.ceil((this.site.nowMs - sinceMs) / MINUTE_MS)}m`];
     const run = ['--line', line, '--train', train, '--date', date, '--other-day'];
-    const args = ['run', command, ...run, ...flags, ...since, '--reason', 'Fault', '--yes'];
-    const { code, json } = await this.site.cli(args, [0, 1]);
+    const args = async (): Promise<string[]> => {
+      const base = flags.some((flag) => flag.startsWith('--shift'))
+        ? await this.#baseVersion(line, train, date)
+        : [];
+      return ['run', command, ...run, ...flags, ...since, ...base, '--reason', 'Fault', '--yes'];
+    };
+    const { code, json } = await this.site.cli(await args(), [0, 1]);
     if (code === 0) return;
     // An import may have amended the run a moment ago. The operator then follows the error's advice, once.
     const { error } = json as { error?: { reason: string } };
     if (error?.reason === 'RUN_CHANGING') await this.site.driver.sleep(5_000);
-    await this.site.cli(args);
+    await this.site.cli(await args());
+  }
+
+  async #baseVersion(line: string, train: string, date: string): Promise<string[]> {
+    const show = ['timetable', 'show', train, '--line', line, '--date', date, '--read', 'linearizable'];
+    const { json } = await this.site.cli(show);
+    return ['--base-version', String((json as { planVersion: number }).planVersion)];
   }
 
   /**

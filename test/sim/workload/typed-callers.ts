@@ -122,7 +122,8 @@ export class TypedCallers {
     const again = await this.#call(SALES_CALLS.buy, request);
     if (again !== undefined && again.reference !== reference)
       world.fail('TypedCallsRunOnce', `${request.requestId} bought ${reference} and ${again.reference}`);
-    if (!(await this.#call(SALES_CALLS.refund, { reference, requestId: this.#newId() }))) return;
+    if (!(await this.#call(SALES_CALLS.refund, { reference, allPassengers: true, requestId: this.#newId() })))
+      return;
     const state = (await this.#call(SALES_CALLS.getOrder, { reference }))?.state ?? 'refunded';
     if (state !== 'refunded') world.fail('TypedReadsAreCurrent', `${reference} is ${state} after its refund`);
   }

@@ -23,7 +23,7 @@ export async function requestBase(invocation: Invocation): Promise<Result> {
   );
   for (let polls = 1, shown = ''; ; polls += 1) {
     await sleep(POLL_MS);
-    const request = await kv.get(BASE_REQUEST_KEY, call);
+    const request = await kv.get(BASE_REQUEST_KEY, { ...call, read: 'linearizable' });
     if (request === undefined) return { human: 'saved a new base\n', json: { saved: true } };
     if (polls % POLLS_PER_REQUEST !== 0) continue;
     const cause = await causeOfLag(invocation);

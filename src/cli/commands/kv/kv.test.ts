@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type KvScanOptions, RailkvError, type ReadCallOptions } from '../../../client/index.js';
+import { type KvScanOptions, RailkvError } from '../../../client/index.js';
 import { boundsOf } from '../../../client/kv/key-ranges.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { each, FakeTerminal, runWith } from '../../testing/fakes.js';
@@ -18,21 +18,6 @@ describe('kv', () => {
     expect((await runWith(['kv', 'get', 'a'], { kv: { get } })).stdout).toBe('100\n');
     const json = await runWith(['kv', 'get', 'b', '-o', 'json'], { kv: { get } });
     expect(JSON.parse(json.stdout)).toMatchObject({ key: 'b', value: { base64: '/w==' } });
-  });
-
-  it('reads the latest value, or warns and reads from any replica if the group has no quorum', async () => {
-    const levels: unknown[] = [];
-    const get = (_key: string, { read }: ReadCallOptions = {}) => {
-      levels.push(read);
-      if (read === 'linearizable') return Promise.reject(new RailkvError('NO_LEADER', 'no leader'));
-      return Promise.resolve({ ...entry(bytes('old')), asOf });
-    };
-    const ran = await runWith(['kv', 'get', 'a'], { kv: { get } });
-    expect(ran).toMatchObject({ code: EXIT.ok, stdout: 'old\n' });
-    expect(ran.stderr).toContain('may be out of date');
-    const insisted = await runWith(['kv', 'get', 'a', '--read', 'linearizable'], { kv: { get } });
-    expect(insisted).toMatchObject({ code: EXIT.unavailable, stdout: '' });
-    expect(levels).toEqual(['linearizable', 'stale', 'linearizable']);
   });
 
   it("leaves the services' keys out of the table unless they are asked for", async () => {
@@ -92,7 +77,7 @@ describe('kv', () => {
       return each(pairs);
     };
     const ran = await runWith(['kv', 'scan', 'u/', '--limit', '2', '-o', 'json'], { kv: { scan } });
-    expect(range).toMatchObject({ prefix: 'u/', limit: 3, read: 'linearizable' });
+    expect(range).toMatchObject({ prefix: 'u/', limit: 3 });
     expect(JSON.parse(ran.stdout)).toMatchObject({
       more: true,
       next: 'u/3',

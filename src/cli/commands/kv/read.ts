@@ -1,15 +1,7 @@
 /** The subcommands of `railkv kv` that read keys: `get`, `scan` and `watch`. */
 import type { Command } from '@commander-js/extra-typings';
-import {
-  type KvApi,
-  type KvChange,
-  type KvPair,
-  type KvRange,
-  RailkvError,
-  type ReadCallOptions,
-} from '../../../client/index.js';
+import type { KvApi, KvChange, KvPair, KvRange, ReadCallOptions } from '../../../client/index.js';
 import { withoutServiceKeys } from '../../../client/kv/key-ranges.js';
-import { EXIT, exitCodeOfReason } from '../../../proto/exit-codes.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { escapeControls, escapeControlsInLines } from '../../../text/escape.js';
 import { UsageError } from '../../../text/usage-error.js';
@@ -21,6 +13,7 @@ import {
   type OptionsOf,
   optionGroup,
   parseCount,
+  readOf,
   readOption,
 } from '../../options.js';
 import { renderJsonLine } from '../../output/json.js';
@@ -29,33 +22,7 @@ import { sameCommand } from '../../output/same-command.js';
 import { renderTable } from '../../output/table.js';
 import { cellOf, entryJson, textOf } from './values.js';
 
-const reading = optionGroup((command: Command) =>
-  clusterOptions(readOption(command, 'linearizable, or stale with a warning if the group has no quorum')),
-);
-
-/**
- * Reads at the level of `--read`. Without it, the read is linearizable. If that is impossible, any replica serves it, because an
- * operator needs to read keys during an outage too. Each of the two reads gets half of `--timeout`.
- */
-async function latest<T>(
-  { call, terminal }: Invocation,
-  values: OptionsOf<typeof readOption>,
-  read: (options: ReadCallOptions) => Promise<T>,
-): Promise<T> {
-  if (values.read !== undefined) return await read({ ...call, read: values.read });
-  const half = call.timeoutMs === undefined ? {} : { timeoutMs: call.timeoutMs / 2 };
-  try {
-    return await read({ ...half, read: 'linearizable' });
-  } catch (error) {
-    if (!(error instanceof RailkvError) || exitCodeOfReason(error.reason, false) !== EXIT.unavailable)
-      throw error;
-    const result = await read({ ...half, read: 'stale' });
-    terminal.err(
-      `warning: this result may be out of date, because no quorum confirmed it (${error.reason}): check railkv status\n`,
-    );
-    return result;
-  }
-}
+const reading = optionGroup((command: Command) => clusterOptions(readOption(command, 'linearizable')));
 
 export function addGet(kv: Command, cli: Cli): void {
   const command = kv
@@ -71,7 +38,7 @@ export function addGet(kv: Command, cli: Cli): void {
   reading(command).action((key, values) =>
     cli.run(command, 'reads', async (invocation) => {
       const client = await invocation.client();
-      const found = await latest(invocation, values, (options) => client.kv.get(key, options));
+      const found = await client.kv.get(key, { ...invocation.call, ...readOf(values) });
       if (found === undefined) throw new CommandFailed('KEY_NOT_FOUND', `key '${key}' has no value`);
       const text = invocation.terminal.outIsTty
         ? escapeControlsInLines(textOf(found.value))
@@ -104,9 +71,7 @@ export function addScan(kv: Command, cli: Cli): void {
       const ranges = isTable ? withoutServiceKeys(range) : [range];
       const client = await invocation.client();
       // One extra key shows whether there is another page.
-      const found = await latest(invocation, values, (options) =>
-        scan(client.kv, ranges, limit + 1, options),
-      );
+      const found = await scan(client.kv, ranges, limit + 1, { ...invocation.call, ...readOf(values) });
       return scanResult(found.slice(0, limit), found[limit]?.key, values.keys === true, command, invocation);
     }),
   );

@@ -6,6 +6,7 @@ import { plannedEndOf, ROOM_RATE_DEFAULT } from '../../../rules/orders/rooms.js'
 import { CommandFailed } from '../../../text/command-failed.js';
 import { parseDate } from '../../../text/dates.js';
 import { plural } from '../../../text/format.js';
+import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { addExamples, type Cli } from '../../cli.js';
 import { confirm } from '../../confirm.js';
@@ -20,6 +21,7 @@ import {
   parseCount,
 } from '../../options.js';
 import { withLocalTimes } from '../../output/local-times.js';
+import { dateAndTime } from '../../output/order.js';
 import { roomFacts, roomJson, roomsTable } from './room-output.js';
 import { compareRoom, confirmOpening, timetableWarnings } from './room-warnings.js';
 
@@ -141,7 +143,7 @@ function addExtend(room: Command, cli: Cli) {
   const own = room
     .command('extend <id>')
     .description('Give a waiting room a later end. Buyers keep their places.')
-    .option('--by <duration>', 'how much later the room ends')
+    .option('--by <duration>', 'how much later the room ends; only on a terminal, which asks')
     .option('--until <time>', "when the room ends: '2026-12-01 12:00', 'tomorrow 12:00' or +3h");
   addExamples(
     own,
@@ -213,13 +215,25 @@ async function extendRoom(
   if ((by === undefined) === (until === undefined))
     throw new UsageError(
       'room extend needs either --by or --until',
-      'for example: railkv room extend spring --by 1h',
+      "for example: railkv room extend spring --until 'tomorrow 12:00'",
     );
   const byMs = by === undefined ? 0 : parseDurationFlag(by);
   const untilMs = until === undefined ? undefined : timeOf(until, invocation);
   const { rooms } = await invocation.client();
   const endsMs = untilMs ?? plannedEndOf(named(id, (await rooms.settings(invocation.call)).rooms)) + byMs;
+  if (untilMs === undefined) await confirmEnd(id, endsMs, invocation);
   return await reportChange('extended', rooms.extend(id, endsMs, invocation.call), invocation);
+}
+
+/** A script must name the end, because repeating --by would extend the room twice. */
+async function confirmEnd(id: string, endsMs: number, invocation: Invocation): Promise<void> {
+  const until = dateAndTime(invocation.timezone, Math.ceil(endsMs / 60_000) * 60_000);
+  if (!invocation.terminal.inIsTty || invocation.json)
+    throw new UsageError(
+      '--by needs a terminal, because a repeated command would extend the room twice',
+      `name the end instead: railkv room extend ${shellWord(id)} --until '${until}'`,
+    );
+  await confirm(invocation, `waiting room ${id} will end at ${until}`);
 }
 
 async function postponeRoom(

@@ -13,6 +13,7 @@ import { runOptions } from './run-options.js';
 import { amendedStops, describeStops, namedDrops, stopOptions } from './stop-changes.js';
 
 const NOTES = `Flags can be combined, and all but --start-at and --end-at can be repeated.
+--shift with --yes needs --base-version, which railkv timetable show and --dry-run print.
 A station is its name, its code, or the index of its stop, such as @3.
 A coach is its number, followed by settings: like (a coach to copy), class, rows, letters, windows, aisles and missing (seats, such as 1A+1B). A swapped coach keeps the settings that are not given.
 Passengers whose seats are removed get other seats in their class. If there are none, or if their stop is dropped, they get the whole fare back. Journeys that have ended stay as they are. If the change took effect earlier, give --since, or correct it later with "railkv run backdate".`;
@@ -63,6 +64,12 @@ function amendRun(values: OptionsOf<typeof addAmend>, invocation: Invocation): P
     );
   return changeRun(values, invocation, async (client, present, common) => {
     if (present.cancelled) throw alreadyCancelled(present);
+    // With --yes, nobody sees that the times have moved already.
+    if (values.shift !== undefined && values.yes && !values.dryRun && values.baseVersion === undefined)
+      throw new UsageError(
+        '--shift with --yes needs --base-version, because a repeated command would move the times twice',
+        `the plan now has version ${present.planVersion}: if it does not have this change yet, add --base-version ${present.planVersion}`,
+      );
     const detail = await withStationNames(client, present, invocation.call);
     const { tickets } = client;
     const stops = changesStops ? amendedStops(detail, values) : undefined;

@@ -140,7 +140,12 @@ export async function changeRun(
   }
   const warned = warnings.map((text) => `warning: ${text}\n`).join('');
   const plan = `${change.verb} ${name}\n${indented([...change.lines, ...effectLines(preview)])}`;
-  if (values.dryRun) return { human: plan, aside: `${warned}dry run: nothing was changed\n`, json };
+  if (values.dryRun)
+    return {
+      human: plan,
+      aside: `${warned}dry run: nothing was changed, and the plan has version ${detail.planVersion}\n`,
+      json,
+    };
   if (values.yes) invocation.note(`${plan}${warned}`);
   else await confirm(invocation, `${plan}${warned}`.trimEnd());
 

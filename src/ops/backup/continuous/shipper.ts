@@ -296,7 +296,7 @@ export class Shipper {
     const { kv } = this.parts.client;
     const isRequested = this.#isBaseRequested;
     this.#isBaseRequested = false;
-    const request = isRequested ? await kv.get(BASE_REQUEST_KEY) : undefined;
+    const request = isRequested ? await kv.get(BASE_REQUEST_KEY, { read: 'linearizable' }) : undefined;
     if (isRequested && request === undefined) return;
     if (isRequested) this.#watch.checkWithin(0);
     if ((await this.#saveBase(isRequested)) && request)

@@ -102,6 +102,28 @@ it('only a process that serves payments begins the payment of a checkout', async
   expect(await linkFrom(orders, PAYMENTS_ONLY)).toBe('https://bank.test/p1');
 });
 
+it('a refund, a change and their quotes need a passenger or all_passengers, except from an older SDK', async () => {
+  const accept = async () => ({});
+  const orders = { refund: accept, quoteRefund: accept, quoteChange: accept, place: accept };
+  const { address } = await serve({ orders: orders as unknown as OrdersService });
+  const grpc = new GrpcTransport();
+  ends.push(async () => grpc.close());
+  const outcomes = async (selection: object, pinned = {}): Promise<unknown[]> => {
+    const attempt = { metadata: { caller: 'shop', ...pinned }, timeoutMs: 30_000 };
+    const settled = await Promise.allSettled([
+      grpc.unary(address, ORDERS.refund, selection, attempt),
+      grpc.unary(address, ORDERS.quoteRefund, selection, attempt),
+      grpc.unary(address, ORDERS.quoteChange, { change: selection }, attempt),
+      grpc.unary(address, ORDERS.place, { change: selection }, attempt),
+    ]);
+    return [...new Set(settled.map((each) => (each.status === 'fulfilled' ? 'OK' : each.reason.reason)))];
+  };
+  expect(await outcomes({})).toEqual(['INVALID_REQUEST']);
+  expect(await outcomes({ allPassengers: true })).toEqual(['OK']);
+  expect(await outcomes({ passengerIds: ['p'] })).toEqual(['OK']);
+  expect(await outcomes({}, { cluster: 'c-1' })).toEqual(['OK']);
+});
+
 it('a client whose token may change makes unary calls', async () => {
   const { place, sent } = await clientOf([await serve(ORDERS_ONLY)], true);
   await place('alice');

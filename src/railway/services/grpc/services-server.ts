@@ -16,6 +16,7 @@ import { decodeRequest, serverStreamHandler, unaryHandler } from '../../../edge/
 import { actingFor } from '../../../edge/identity/acting-for.js';
 import { type CredentialReport, statusFields } from '../../../env/credential-report.js';
 import type { RailkvError } from '../../../proto/errors.js';
+import type { pb } from '../../../proto/index.js';
 import {
   CALLS,
   ITINERARIES,
@@ -30,6 +31,7 @@ import {
   STREAMED_CALLS,
 } from '../../../proto/services.js';
 import type { WithdrawalSummary } from '../../../proto/withdrawal-summary.js';
+import { checkPassengerSelection } from '../../../rules/orders/passenger-selection.js';
 import type { SalesPolicy } from '../../../rules/orders/sellers.js';
 import type { Rooms } from '../rooms/rooms.js';
 import type {
@@ -62,6 +64,15 @@ export interface ServicesServerParts extends CallListenerParts {
   /** Reads the sales mode and the trusted agencies. */
   readonly salesPolicy?: () => Promise<SalesPolicy>;
   readonly withdrawn?: (() => WithdrawalSummary) | undefined;
+}
+
+/** @throws RailkvError INVALID_REQUEST if a refund, a change or a quote of one selects no passenger. */
+function checkSelection(path: string, request: unknown): void {
+  if (path === ORDERS.refund.path || path === ORDERS.quoteRefund.path)
+    checkPassengerSelection(request as pb.RefundPlacedRequest);
+  const { change } = request as { readonly change?: pb.ChangePurchase | null };
+  if (change && (path === ORDERS.place.path || path === ORDERS.quoteChange.path))
+    checkPassengerSelection(change);
 }
 
 export class ServicesServer {
@@ -204,8 +215,14 @@ export class ServicesServer {
             .then(done, failed);
         },
       });
-    return unaryHandler(this.#listener.handlers, method, ({ caller, deadlineMs }, request) =>
-      run(caller, request, deadlineMs),
+    return unaryHandler(
+      this.#listener.handlers,
+      method,
+      async ({ caller, deadlineMs, isFromSdk }, request) => {
+        // The SDK refuses an empty selection itself, and up to release 0.9 it sends an empty list for all passengers.
+        if (!isFromSdk) checkSelection(path, request);
+        return await run(caller, request, deadlineMs);
+      },
     );
   }
 }

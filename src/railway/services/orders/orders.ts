@@ -3,6 +3,7 @@
  * stateless, because each order is a row in the store, so any number of processes can share the work.
  */
 
+import { readOptionOf } from '../../../client/delivery/default-read.js';
 import type { CallOptions, Order, RailkvClient, SavedPassenger } from '../../../client/index.js';
 import { orderFrom } from '../../../client/tickets/ticket-results.js';
 import { actingFor, soldByOf } from '../../../edge/identity/acting-for.js';
@@ -225,7 +226,11 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
     deadlineMs: number,
   ): Promise<pb.PlacedOrder.$Properties> {
     const buyer = buyerOf(caller, request);
-    const stored = await this.#order(caller, request, deadlineMs);
+    const asked = readOptionOf(request.read);
+    const call = { ...this.#call(deadlineMs), buyer, ...asked };
+    const stored = await this.options.railkv.tickets.order(request.reference ?? '', call);
+    // A barcode would make a refunded ticket look valid, and the other steps need a quorum.
+    if (asked.read === 'stale') return placedOrder(stored);
     const isSettled = request.skipProvider || !(awaitsProvider(stored) || hasPendingLink(stored));
     const order = isSettled ? stored : await this.#look(caller, request, stored, deadlineMs);
     const placed = await placedBooking(this.#reader(buyer, deadlineMs), order);

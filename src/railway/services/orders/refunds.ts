@@ -4,6 +4,7 @@ import type { Order, RailkvClient, RefundTerms } from '../../../client/index.js'
 import type { Clock } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
+import { checkPassengerSelection } from '../../../rules/orders/passenger-selection.js';
 import { dateIn } from '../../../text/time-zones.js';
 import type { Standing } from '../../sales/booking/reader.js';
 import { checkPayingPassengerStays } from '../../sales/rules/passenger-rules.js';
@@ -36,17 +37,13 @@ export interface TicketReturn {
 const REASON_LENGTH_MAX = 200;
 
 /** @throws RailkvError INVALID_REQUEST */
-export function checkRefundInFull({
-  reason,
-  allPassengers,
-  passengerIds,
-}: pb.RefundInFullRequest.$Properties): void {
+export function checkRefundInFull(request: pb.RefundInFullRequest.$Properties): void {
+  const { reason } = request;
   const invalid = (field: string, message: string): RailkvError =>
     new RailkvError('INVALID_REQUEST', `nothing was refunded: ${message}`, { metadata: { field } });
   if (!reason?.trim() || reason.length > REASON_LENGTH_MAX)
     throw invalid('reason', `give a reason of 1 to ${REASON_LENGTH_MAX} characters for the audit record`);
-  if (!allPassengers === !passengerIds?.length)
-    throw invalid('passenger_ids', 'set either all_passengers or passenger_ids');
+  checkPassengerSelection(request);
 }
 
 /** The reference under which a free refund is counted. All legs of an itinerary share one. */

@@ -82,6 +82,16 @@ it('runs a transaction once for each idempotency key', async () => {
   expect(await add(3)).toMatchObject({ status: 422 });
 });
 
+it('refuses an addition that a retry would repeat', async () => {
+  const success = [{ op: 'add', key: 'once' }];
+  expect(await send('POST', '/transactions', { success })).toMatchObject({
+    status: 400,
+    detail: expect.stringContaining('Idempotency-Key'),
+  });
+  const conditions = [{ key: 'once', revision: 0 }];
+  expect(await send('POST', '/transactions', { conditions, success })).toMatchObject({ succeeded: true });
+});
+
 it.each([
   [400, 'same tag', [{ op: 'get', key: '{u}/b' }]],
   [400, 'divide it', Array.from({ length: 64 }, () => ({ op: 'get', key: '{t}/b' }))],
@@ -91,7 +101,9 @@ it.each([
   [409, 'floor', [{ op: 'add', key: '{t}/b', by: -1, floor: 0 }]],
 ])('a transaction that is rejected with %i (%s) changes nothing', async (status, detail, more) => {
   const success = [{ op: 'put', key: '{t}/a', value: 'v' }, ...more];
-  expect(await send('POST', '/transactions', { success })).toMatchObject({
+  expect(
+    await send('POST', '/transactions', { success }, { 'idempotency-key': sim.gateway.newKey() }),
+  ).toMatchObject({
     status,
     detail: expect.stringContaining(detail),
   });

@@ -9,6 +9,7 @@ import {
   type KvTxnResult,
   RailkvError,
 } from '../../../client/index.js';
+import { unguardedAdd } from '../../../client/kv/unguarded-add.js';
 import { authoriseKey } from '../../../edge/identity/permissions.js';
 import { isoIn } from '../../../text/time-zones.js';
 import { PublicError } from '../../sales/public-error.js';
@@ -92,12 +93,12 @@ export const KEY_OPERATIONS: readonly Operation[] = [
     summary: 'Read a key',
     description:
       'Returns the latest acknowledged value. The operations on keys need a token with the role `keys`, and a gateway with `web.plainKeys`.',
-    query: schemas.keyQuery,
+    query: schemas.keyReadQuery,
     response: schemas.keyEntry,
     hasRevisionTag: true,
     refusals: ['KEY_NOT_FOUND'],
-    run: async ({ kv, signal, query: { name } }) => {
-      const found = await kv.get(unreserved(name), { read: 'linearizable', signal });
+    run: async ({ kv, signal, query: { name, read } }) => {
+      const found = await kv.get(unreserved(name), { ...(read && { read }), signal });
       if (found === undefined) throw refusal('KEY_NOT_FOUND');
       return { key: name, ...entryJson(found, true) };
     },
@@ -167,7 +168,7 @@ export const KEY_OPERATIONS: readonly Operation[] = [
     work: 'sale',
     summary: 'Run a transaction',
     description:
-      'Checks the conditions, and then runs `success` or `failure` atomically. A condition that does not hold is not an error. Different keys must begin with the same tag in braces, such as `{acct7}`.',
+      'Checks the conditions, and then runs `success` or `failure` atomically. A condition that does not hold is not an error. Different keys must begin with the same tag in braces, such as `{acct7}`. An `add` needs an `Idempotency-Key`, unless it is in `success` and a condition fixes the revision of its key.',
     headers: IDEMPOTENCY,
     body: schemas.transaction,
     response: schemas.transactionResult,
@@ -245,6 +246,15 @@ async function transact({ kv, req, signal }: KeyRequest, lists: Transaction): Pr
     success: success.map(decoded),
     failure: failure.map(decoded),
   };
+  const add = options.requestId === undefined ? unguardedAdd(transaction as KvTransaction) : undefined;
+  if (add !== undefined)
+    throw invalid([
+      {
+        field: add,
+        detail:
+          'adds to a key, which a retry would repeat: send an Idempotency-Key, or add a condition on the revision of that key',
+      },
+    ]);
   try {
     return await kv.txn(transaction as KvTransaction, { ...options, signal });
   } catch (error) {

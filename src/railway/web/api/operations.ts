@@ -166,10 +166,11 @@ export const OPERATIONS: readonly Operation[] = [
     tag: 'Orders',
     summary: 'Get an order',
     description:
-      "Returns an order with the barcodes of its sold tickets. Poll it to learn that a payment has arrived. Another buyer's order is not found.",
+      "Returns an order with the barcodes of its sold tickets. Poll it to learn that a payment has arrived. Another buyer's order is not found. A stale read returns neither barcodes nor the other orders of a booking.",
+    query: schemas.orderQuery,
     response: schemas.order,
     refusals: ORDER_REFUSALS,
-    run: async (sales, { buyer, id }) => orderJson(await sales.order(buyer, id)),
+    run: async (sales, { buyer, id, query }) => orderJson(await sales.order(buyer, id, query.read)),
   }),
   orderFile({
     operationId: 'getTicket',

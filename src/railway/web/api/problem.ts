@@ -36,6 +36,9 @@ const GATEWAY_FAULTS: ReadonlySet<Reason> = new Set([
   'VERSION_TOO_OLD',
 ]);
 
+const WEAKER_READ =
+  ' Getting a key or an order with the parameter read=stale may still work, but its result may be out of date.';
+
 /** A cached failure is returned to many requests, and is logged only for the first. */
 const logged = new WeakSet<object>();
 
@@ -55,11 +58,12 @@ export function problemResponse(
   const text = isListed(explained) ? REASON_TEXTS[explained] : OTHER_REFUSAL;
   // A message about an invalid field is shown even if a service wrote it, because it describes only the caller's own input.
   const field = reason === 'INVALID_REQUEST' ? error.metadata['field'] : undefined;
+  const advice = error.metadata['weakerRead'] ? WEAKER_READ : '';
   const body: Problem = {
     type: `${publicUrl}/v1/docs#${isListed(explained) ? explained : 'errors'}`,
     title: text.title,
     status,
-    detail: error instanceof PublicError || field !== undefined ? error.message : text.detail,
+    detail: error instanceof PublicError || field !== undefined ? error.message : `${text.detail}${advice}`,
     reason,
     retry: retryOf(status),
     errors: errors ?? (field === undefined ? undefined : [{ field, detail: error.message }]),

@@ -172,13 +172,13 @@ export class Sales {
    * the provider at most every 3 s.
    * @throws RailkvError ORDER_NOT_FOUND, also for another buyer's order, or RUN_RETIRED if the order's train is archived.
    */
-  async order(buyer: Buyer, id: string): Promise<BuyerOrder> {
+  async order(buyer: Buyer, id: string, read?: 'stale' | 'linearizable'): Promise<BuyerOrder> {
     const reference = referenceOfOrderId(id);
     const key = `${buyer.name} ${id}`;
     const nowMs = this.gateway.clock.monotonicMs();
     const skipProvider = nowMs < (this.#nextPollMs.get(key) ?? Number.NEGATIVE_INFINITY);
     if (!skipProvider) this.#nextPollMs.set(key, nowMs + PROVIDER_POLL_MS);
-    const options = { buyer: buyer.name, barcodes: true, skipProvider };
+    const options = { buyer: buyer.name, barcodes: true, skipProvider, ...(read && { read }) };
     const placed = await this.gateway.railkv.orders.get(reference, options);
     if (!awaitsProvider(placed.order)) this.#nextPollMs.delete(key);
     return this.#view(placed);

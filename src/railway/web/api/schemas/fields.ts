@@ -34,3 +34,9 @@ export const name = (description: string, example: string) =>
     description,
     example,
   );
+
+export const readLevel = about(
+  z.enum(['linearizable', 'stale']),
+  'By default the result is the latest acknowledged one, and the request fails without a quorum. `stale` needs no quorum, but may be out of date.',
+  'linearizable',
+).optional();

@@ -1,7 +1,7 @@
 /** The schemas of plain keys. They check the form of a request. The SDK checks the sizes, the tags and the fields of each operation. */
 import { z } from 'zod';
 import { TTL_MS_MAX, TTL_MS_MIN } from '../../../../proto/kv-txn.js';
-import { about, count, flag, list, named, text, time } from './fields.js';
+import { about, count, flag, list, named, readLevel, text, time } from './fields.js';
 
 /** The longest wait for a change. It is shorter than the time that a gateway's shutdown allows a request. */
 const WAIT_S_MAX = 10;
@@ -25,6 +25,8 @@ const entryFields = {
 };
 
 export const keyQuery = z.strictObject({ name: key });
+
+export const keyReadQuery = keyQuery.extend({ read: readLevel });
 
 export const keyEntry = named('KeyEntry', 'A key and its value.', z.object({ key, ...entryFields }));
 

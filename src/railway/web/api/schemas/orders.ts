@@ -5,7 +5,7 @@ import { ORDER_STATES } from '../../../../proto/order-limits.js';
 import { ORDER_STATUSES } from '../../../sales/booking/status.js';
 import { RELATIONS } from '../../../sales/order-view.js';
 import { LANGUAGES } from '../../../sales/texts/language.js';
-import { about, count, list, name, named, text, time } from './fields.js';
+import { about, count, list, name, named, readLevel, text, time } from './fields.js';
 import { journey } from './offers.js';
 import { partyOf, passenger, passengerIds, train } from './order-fields.js';
 import { currency, EXAMPLE_ORDER_ID, EXAMPLE_PASSENGER_ID, passText, seatClass } from './shared-fields.js';
@@ -266,6 +266,9 @@ export const refundRequest = named(
       .optional(),
   }),
 );
+
+/** Other parameters are ignored, because a page that polls may add one to avoid a cache. */
+export const orderQuery = z.object({ read: readLevel });
 
 export const fileQuery = z.strictObject({
   language: about(
