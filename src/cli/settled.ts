@@ -1,5 +1,6 @@
 /** Explains how to find out whether a write with an unknown outcome was applied. */
 import { RailkvError } from '../proto/errors.js';
+import { isGeneratedId } from '../proto/generated-ids.js';
 import { CommandFailed } from '../text/command-failed.js';
 import { shellWord } from '../text/shell-word.js';
 
@@ -27,8 +28,9 @@ function howToSettle(error: RailkvError, buyer: string | undefined): CommandFail
     steps.push(`find out whether it succeeded: railkv kv settle ${shellWord(key)} ${shellWord(requestId)}`);
   }
   if (requestId !== undefined) {
+    const when = isGeneratedId(requestId) ? ' within a minute' : '';
     steps.push(
-      `repeat the same command with --request-id ${shellWord(requestId)}: it is applied at most once`,
+      `repeat the same command${when} with --request-id ${shellWord(requestId)}: it is applied at most once`,
     );
   }
   return new CommandFailed(error.reason, `the request may or may not have been applied: ${error.message}`, {

@@ -50,12 +50,13 @@ export interface ReadCallOptions extends CallOptions {
 /** Options that every command (write) accepts. */
 export interface CommandOptions extends CallOptions {
   /**
-   * The idempotency key (1 to 64 printable ASCII characters). A command with the same id and content runs once, however often it is
-   * sent. For a purchase, it also becomes the order's id.
+   * The idempotency key (1 to 64 printable ASCII characters). For a purchase, it also becomes the order's id.
    *
-   * By default the SDK generates one for each call. Pass your own to be able to repeat the call after a crash. The command is then
-   * treated as a possible retry. Even a rejection that the leader could return from memory, such as SOLD_OUT, is then written to the
-   * Raft log, so that an earlier attempt cannot succeed afterwards.
+   * Pass your own to be able to repeat the call after a crash. For 24 hours, a call with the same id and arguments then has the first
+   * result and no second effect, and one with other arguments fails with REQUEST_ID_REUSED. A rejection such as SOLD_OUT is a result too.
+   *
+   * By default the SDK generates an id for each call, which errors report. Repeat such an id within a minute. After that, the call fails
+   * with REQUEST_EXPIRED, unless it has placed an order that is still stored.
    */
   readonly requestId?: string;
 }
@@ -63,9 +64,8 @@ export interface CommandOptions extends CallOptions {
 /** Options of `tickets.settle` and `kv.settle`. */
 export interface SettleOptions extends CallOptions {
   /**
-   * The `metadata.notAfterMs` of the UNKNOWN error: when the command expires, in milliseconds since the epoch. Pass it if you
-   * chose the command's request id yourself. A purchase does not need it. The result of any other command is deleted after the
-   * command expires. Without this time, a later `settle` would find no result and wrongly report that the command never ran.
+   * The `metadata.notAfterMs` of the UNKNOWN error. Pass it only below cluster level 32, and only for a request id of your own. Such a
+   * cluster deletes the result after that time, and `settle` would then report that the command never ran.
    */
   readonly notAfterMs?: number;
 }
@@ -94,8 +94,8 @@ export interface Position {
 export interface HoldOptions {
   /**
    * Declares that no other attempt with this request id is in progress. The leader may then return SOLD_OUT from memory, without
-   * writing it to the Raft log. Because that rejection is not stored, a later attempt can use the same id. If an order with this
-   * id already exists, the leader never returns SOLD_OUT from memory.
+   * writing it to the Raft log. A rejection is then stored for about a minute at most, instead of 24 hours. An order protects its id
+   * in either case.
    */
   readonly soleAttempt?: boolean;
   /** If an order with this request id already exists, rejects with REQUEST_ID_REUSED instead of returning the original result. */

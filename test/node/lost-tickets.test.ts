@@ -1,6 +1,7 @@
 /** Tests a railway with its own payments after a restore or a recovery: the stop of sales, entering lost tickets, and resuming. */
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { surveyLosses } from '../../src/client/admin/possible-losses.js';
+import { makeOrderId } from '../../src/client/delivery/request-id.js';
 import { restoreRecords } from '../../src/client/kv/restore-records.js';
 import { requireReconciled } from '../../src/ops/backup/archiver.js';
 import { pb } from '../../src/proto/index.js';
@@ -152,6 +153,15 @@ describe('entering a lost ticket', () => {
     await expect(enter('other', '1-1A')).rejects.toMatchObject({ reason: 'SEAT_TAKEN' });
     await expect(enter('unseated', '')).rejects.toMatchObject({ reason: 'INVALID_REQUEST' });
     await expect(enter('two words', '1-2A')).rejects.toThrow('orderId must be');
+  });
+
+  it('takes a generated order id that has expired, and a corrected entry two minutes after a refusal', async () => {
+    const { cluster, tickets } = await afterLoss('restore');
+    const enter = (id: string, seat: string) => cluster.finish(tickets.enterLost(lostOrder(id, seat)));
+    expect((await enter(makeOrderId(cluster.random, EPOCH_MS - 3_600_000), '1-2A')).state).toBe('sold');
+    await expect(enter('other', '1-1A')).rejects.toMatchObject({ reason: 'SEAT_TAKEN' });
+    await cluster.run(120_000);
+    expect((await enter('other', '1-2B')).state).toBe('sold');
   });
 
   it('works on a line with fares, where resuming the sale leaves the reconciliation open', async () => {

@@ -20,7 +20,7 @@ const ADVICE: Partial<Record<Reason, string>> = {
   PASSENGER_HOLDS_TRAIN: `repeat the refund or the cancellation of the passenger's other order; then ${REPEAT}`,
   REQUEST_ID_REUSED: `if this corrects a refused entry, ${REPEAT}; otherwise enter the ticket under a new --order-id`,
   REQUEST_EXPIRED: "correct this machine's clock, and repeat the command",
-  ABANDONED: REPEAT,
+  ABANDONED: `${REPEAT}; if it is refused again, the id was settled, so enter the ticket under a new --order-id`,
   RUN_CHANGING: REPEAT,
   DEPARTED: `give the train's next stop as --from, and ${REPEAT}`,
 };

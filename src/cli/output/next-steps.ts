@@ -77,7 +77,7 @@ export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
   OPERATOR_NOT_FOUND: 'list the operators: railkv operator list, railkv operator history',
   // --- refusals of the state machine ---
   REQUEST_EXPIRED:
-    "correct this machine's clock; if you passed --request-id, the id has expired: send the request without it",
+    "correct this machine's clock; if --request-id had an id that railkv printed, check whether that request has run, and otherwise send it without the id",
   NOT_AFTER_TOO_FAR: "correct this machine's clock, or use a shorter timeout: --timeout 10m",
   REQUEST_ID_REUSED:
     'this --request-id was used for another request: repeat that one unchanged, or leave the id out',
