@@ -93,11 +93,16 @@ describe('railkv doctor before an upgrade', () => {
       { cluster: { trustedAgencies: [] } },
     ],
     ['resume-single-copy', { apis: selling() }, { apis: selling(), cluster: { defaultAckQuorum: 1 } }],
+    ['retry-option', { apis: selling('recorded') }, { apis: selling() }],
     ['reconcile-archive', { apis: selling('recorded') }, { apis: selling() }],
     ['retry-after-restore', { apis: selling('recorded') }, { apis: selling() }],
   ])('names %s only for a cluster that it concerns', async (id, concerned, other) => {
     expect(await named(concerned)).toContain(id);
     expect(await named(other)).not.toContain(id);
+  });
+
+  it('names the lifetime of request ids for every cluster', async () => {
+    expect(await named()).toContain('own-ids');
   });
 
   it('leaves out a break that does not concern the cluster', async () => {

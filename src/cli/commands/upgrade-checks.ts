@@ -162,6 +162,9 @@ const CHECKS: Record<BreakId, Check> = {
   'additions-need-ids': () => 'a gRPC or HTTP program may add to its plain keys',
   'contradictory-plans': ({ lines }) =>
     lines.length > 0 ? 'it has lines, whose runs a program of your own may publish' : undefined,
+  // A cluster does not see how programs choose their ids.
+  'own-ids': () => 'a program of your own may reuse a request id, or repeat a generated one',
+  'retry-option': takesPayments,
 };
 
 export interface UpgradeStep {

@@ -116,7 +116,8 @@ export interface KvApi {
    * run.
    * @param key The error's `metadata.key`.
    * @param requestId The error's `metadata.requestId`.
-   * @throws RailkvError REQUEST_EXPIRED if the command is so old that its result is no longer stored. Read the key in that case.
+   * @throws RailkvError REQUEST_EXPIRED if the id was generated and has expired. Read the key in that case. An id of your own can be
+   *   settled for 24 hours.
    */
   settle(key: string, requestId: string, options?: SettleOptions): Promise<KvSettlement>;
 }

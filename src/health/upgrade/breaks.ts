@@ -211,6 +211,18 @@ export const BREAKS = {
     gain: 'A retry after a timeout added twice.',
     step: 'Before the upgrade, send `Idempotency-Key` or `request_id` with each such transaction.',
   },
+  'own-ids': {
+    title:
+      'From level 32, a request id of the caller lasts 24 hours, and a generated one is refused after its expiry.',
+    gain: 'A write that was repeated after a crash ran twice, because its id was forgotten after a minute.',
+    step: 'Before the level rises, make each program use a new id for each write, also after a refusal. A program that repeats a call after more than a minute must choose the id itself. On a full disk, delete keys without an id.',
+  },
+  'retry-option': {
+    title:
+      'The option `retry` of `orders.place` and of bookings is removed, because every key of the caller counts as a possible repeat.',
+    gain: 'Without it, a repeated key could get `SOLD_OUT` while its first attempt took a seat.',
+    step: 'Delete `retry: true` when you upgrade the SDK. After `SOLD_OUT`, order with a new key.',
+  },
 } as const satisfies Record<string, Break>;
 
 export type BreakId = keyof typeof BREAKS;
