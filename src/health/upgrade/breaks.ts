@@ -222,6 +222,20 @@ export const BREAKS = {
       'The option `retry` of `orders.place` and of bookings is removed, because every key of the caller counts as a possible repeat.',
     gain: 'Without it, a repeated key could get `SOLD_OUT` while its first attempt took a seat.',
     step: 'Delete `retry: true` when you upgrade the SDK. After `SOLD_OUT`, order with a new key.',
+    surface: [
+      'railkv/client connect > result > Promise[0] > orders > place > argument 1 > retry was removed',
+      'railkv/client connect > result > Promise[0] > orders > checkout > argument 1 > retry was removed',
+      'railkv/client connect > result > Promise[0] > orders > placeItinerary > argument 1 > retry was removed',
+      'railkv/client connect > result > Promise[0] > orders > placeWaiting > argument 1 > retry was removed',
+      'railkv/client connect > result > Promise[0] > orders > quoteChange > argument 2 > retry was removed',
+      'railkv/client type BookingOptions > retry was removed',
+      'railkv/client type ChangeRequest > retry was removed',
+      'railkv/client type ItineraryRequest > retry was removed',
+      'railkv/client type OrdersApi > place > argument 1 > retry was removed',
+      'railkv/client type OrdersApi > checkout > argument 1 > retry was removed',
+      'railkv/client type OrdersApi > placeWaiting > argument 1 > retry was removed',
+      'railkv/client type PlaceOptions > retry was removed',
+    ],
   },
 } as const satisfies Record<string, Break>;
 
