@@ -119,7 +119,11 @@ async function opening(stage: Stage, practice: Stage, after: 'start' | 'pause', 
     cluster.runs.map(({ line }) => line),
     after,
   );
-  await inParallel(runs, SETUP_CONCURRENCY, (run) => client.tickets.setSaleTimes(run, { opensMs }, PATIENT));
+  await inParallel(
+    runs,
+    SETUP_CONCURRENCY,
+    async (run) => void (await client.tickets.setSaleTimes(run, { opensMs }, PATIENT)),
+  );
   await sleepUntil(opensMs - 1_500 * seconds);
   await sell(practice, practice.cluster.runs, seconds);
   const memoryMb = Math.round(Math.max(...cluster.pids.map(residentMb)));

@@ -18,7 +18,7 @@ import { withAdviceIfEmpty } from './empty-store.js';
 import type { CliHost } from './host.js';
 import { type CliCommand, type CommonFlags, timeoutMs } from './options.js';
 import { type Colours, coloursFor } from './output/colour.js';
-import { errorReportOf, renderError, renderErrorJson, renderNext } from './output/errors.js';
+import { errorReportOf, orderJsonOf, renderError, renderErrorJson, renderNext } from './output/errors.js';
 import { type Json, renderJson } from './output/json.js';
 import { NEXT_STEPS } from './output/next-steps.js';
 import { callerOption, pasteable, withTypedOrder } from './output/pasteable.js';
@@ -35,6 +35,8 @@ export interface Result {
   /** Undefined when the command has already printed its own JSON output, one document per line. */
   readonly json: Json | undefined;
   readonly exitCode?: ExitCode;
+  /** Set if an earlier request with the same id has made the change. The JSON document and a remark then say so. */
+  readonly replayed?: true | undefined;
 }
 
 export interface Invocation {
@@ -91,6 +93,7 @@ export async function invoke(
     const isFixed = Object.values(NEXT_STEPS).some((fixed) => fixed === next);
     const errorReport = {
       ...found,
+      ...(json && { order: await orderJsonOf(error, terminal.now()) }),
       next: next && suggested(isFixed ? withTypedOrder(next, command) : next),
     };
     ending(errorReport.exitCode);
@@ -142,10 +145,12 @@ export async function invoke(
       pasteable: suggested,
     });
     ending(result.exitCode ?? EXIT.ok);
-    const { human } = result;
+    const { human, replayed } = result;
     if (!json)
       terminal.out(terminal.outIsTty && typeof human === 'string' ? escapeForTerminal(human) : human);
-    else if (result.json !== undefined) terminal.out(renderJson(result.json));
+    else if (result.json !== undefined)
+      terminal.out(renderJson(replayed ? { ...(result.json as object), replayed } : result.json));
+    if (replayed) note('replayed: an earlier request has already done this, so nothing was changed now\n');
     if (result.aside !== undefined) note(result.aside);
     if (result.next !== undefined) note(renderNext(result.next, asideColours));
   } catch (error) {

@@ -91,7 +91,10 @@ describe('tomorrow', () => {
     );
     expect(list.stdout).toMatch(/^7 +2026-11-30 +A +08:00 +B +10:00 +2:00/m);
     const set: unknown[] = [];
-    const tickets = { ...trains([]), setSale: (run: object) => Promise.resolve(void set.push(run)) };
+    const tickets = {
+      ...trains([]),
+      setSale: (run: object) => Promise.resolve(set.push(run)).then(() => ({})),
+    };
     await runWith(['sale', 'close', '--train', '7', '--date', 'tomorrow'], { tickets }, at());
     expect(set).toEqual([{ line: 'oahu', train: '7', date: '2026-12-01' }]);
   });

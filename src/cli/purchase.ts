@@ -220,8 +220,10 @@ export async function orderResult(
   return {
     human: shown.map((order) => renderOrder(viewWith(order), invocation.colours)).join('\n'),
     ...(next !== undefined && { next }),
+    replayed: read.order.replayed,
     json: {
       order: orderJson(view),
+      ...(read.order.refunded && { refunded: { ...read.order.refunded } }),
       ...(booking && {
         booking: {
           ...booking,

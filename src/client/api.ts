@@ -39,9 +39,11 @@ import type { DelayReport } from './types/delay-types.js';
 import type { ReplicaChunk } from './types/export-types.js';
 import type { GatewayReport } from './types/gateway-types.js';
 import type { RecoveryRequest } from './types/recovery-types.js';
+import type { Replayable } from './types/replay-types.js';
 import type { BlockRequest, SeatMap } from './types/seat-types.js';
 import type {
   BuyRequest,
+  ExternalOption,
   FareRecordChange,
   HoldRequest,
   Line,
@@ -123,22 +125,41 @@ export interface TicketsApi {
    * Buys seats without a hold, and returns the order in the state `sold`.
    * @throws RailkvError SOLD_OUT, SEAT_TAKEN, SEAT_NOT_FOUND, NOT_YET_ON_SALE, SALE_CLOSED, DEPARTED, RUN_NOT_FOUND, RUN_CANCELLED, RUN_CHANGING,
    *   CLASS_NOT_FOUND, STATION_MISMATCH or PASSENGER_HOLDS_TRAIN, or PAYMENT_REQUIRED on a line with fares unless `noPrice` is set.
+   *   With `external`, also PERMISSION_DENIED, or VERSION_TOO_OLD below cluster level 32.
    */
-  buy(request: BuyRequest & CommandOptions & BuyerOption & NoPriceOption): Promise<Order>;
+  buy(request: BuyRequest & CommandOptions & BuyerOption & NoPriceOption & ExternalOption): Promise<Order>;
 
   /**
-   * Reserves seats for `holdMs` milliseconds. Call `confirm` to buy them or `cancel` to release them.
+   * Reserves seats for `holdMs` milliseconds. Call `confirm` to buy them or `cancel` to release them. A repeated call returns the order as it
+   * is now, so check its `state` before you take a payment.
    * @throws RailkvError with the same reasons as `buy`.
    */
-  hold(request: HoldRequest & CommandOptions & BuyerOption & NoPriceOption): Promise<Order>;
+  hold(request: HoldRequest & CommandOptions & BuyerOption & NoPriceOption & ExternalOption): Promise<Order>;
 
   /**
-   * Turns a hold into sold tickets.
+   * Turns a hold into sold tickets. A repeated call returns the order as it is now, which may have been refunded since. An error that is
+   * due to the state of the order or its run has the order as `error.order`.
    * @param reference The order's reference.
-   * @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED or NOT_A_HOLD, PAYMENT_REQUIRED on a line with fares unless `noPrice` is set, or
-   *   SALE_CLOSED while a restore or a recovery stops the sale.
+   * @throws RailkvError ORDER_NOT_FOUND, RUN_NOT_FOUND, RUN_RETIRED, HOLD_EXPIRED, DEPARTED, NOT_A_HOLD if another request has sold the order,
+   *   ALREADY_REFUNDED, ALREADY_CANCELLED (also if the railway has cancelled the train), PAYMENT_REQUIRED for an order with a price, and on a line
+   *   with fares unless `noPrice` is set, or SALE_CLOSED while the train is suspended, or a restore or a recovery stops the sale. With `external`,
+   *   also PERMISSION_DENIED, or VERSION_TOO_OLD below cluster level 32.
    */
-  confirm(reference: string, options?: CommandOptions & BuyerOption & NoPriceOption): Promise<Order>;
+  confirm(
+    reference: string,
+    options?: CommandOptions & BuyerOption & NoPriceOption & ExternalOption,
+  ): Promise<Order>;
+
+  /**
+   * Lets a hold end `holdMs` milliseconds from now, and never shortens it. A hold can be extended to 24 hours from its start, and until its
+   * train departs. Only the roles `seller`, `operator` and `service` and trusted agencies may call it. Use a new `requestId` for each extension.
+   * @throws RailkvError HOLD_LIMIT beyond those limits or for an order with a price, ORDER_NOT_FOUND, RUN_NOT_FOUND, RUN_RETIRED, HOLD_EXPIRED,
+   *   NOT_A_HOLD, ALREADY_CANCELLED, ALREADY_REFUNDED, DEPARTED, SALE_CLOSED, NOT_YET_ON_SALE, PERMISSION_DENIED, or VERSION_TOO_OLD below cluster level 32.
+   */
+  extendHold(
+    reference: string,
+    options: CommandOptions & BuyerOption & { readonly holdMs: number },
+  ): Promise<Order>;
 
   /**
    * Enters an order that a restore or a recovery has lost, from the railway's own records, and returns it in the state `sold`. It works
@@ -152,14 +173,14 @@ export interface TicketsApi {
 
   /**
    * Cancels a hold and releases its seats.
-   * @throws RailkvError ORDER_NOT_FOUND, NOT_A_HOLD or ALREADY_CANCELLED.
+   * @throws RailkvError ORDER_NOT_FOUND, RUN_NOT_FOUND, RUN_RETIRED, NOT_A_HOLD, HOLD_EXPIRED, ALREADY_CANCELLED, ALREADY_REFUNDED or LINKED_ORDER.
    */
   cancel(reference: string, options?: CommandOptions & BuyerOption): Promise<Order>;
 
   /**
-   * Cancels sold tickets and releases their seats.
+   * Cancels sold tickets and releases their seats. The result's `refunded` names the tickets that this request refunded, also in a replay.
    * @param options.passengers The ids of the passengers whose tickets are cancelled. Defaults to all. An empty list is rejected.
-   * @throws RailkvError ORDER_NOT_FOUND, NOT_SOLD, ALREADY_REFUNDED or ALREADY_CHECKED.
+   * @throws RailkvError ORDER_NOT_FOUND, RUN_NOT_FOUND, RUN_RETIRED, NOT_SOLD, ALREADY_REFUNDED, ALREADY_CHECKED, DEPARTED or QUOTE_REQUIRED.
    */
   refund(
     reference: string,
@@ -199,13 +220,13 @@ export interface TicketsApi {
    * @throws RailkvError BLOCK_EXISTS, SEAT_TAKEN, SEAT_NOT_FOUND, SOLD_OUT, CLASS_NOT_FOUND, RUN_NOT_FOUND, RUN_CHANGING, RUN_CANCELLED, or
    *   VERSION_TOO_OLD until every node supports blocks (cluster level 16).
    */
-  block(request: BlockRequest, options?: CommandOptions): Promise<void>;
+  block(request: BlockRequest, options?: CommandOptions): Promise<Replayable>;
 
   /**
    * Puts the seats of a block on general sale. Tickets that were sold from a quota stay valid.
    * @throws RailkvError BLOCK_NOT_FOUND or RUN_NOT_FOUND.
    */
-  unblock(run: RunKey, name: string, options?: CommandOptions): Promise<void>;
+  unblock(run: RunKey, name: string, options?: CommandOptions): Promise<Replayable>;
 
   /**
    * Iterates over the runs of a line, sorted by train and date. Pages are fetched on demand, and `timeoutMs` applies to each
@@ -289,26 +310,26 @@ export interface TicketsApi {
    * The call registers each station that the line lacks, so that searches find the run.
    * @throws RailkvError RUN_EXISTS, LINE_NOT_FOUND, or INVALID_REQUEST, also for a plan that contradicts itself or could never sell a ticket.
    */
-  publish(plan: NewRunPlan, options?: CommandOptions): Promise<void>;
+  publish(plan: NewRunPlan, options?: CommandOptions): Promise<Replayable>;
 
   /**
    * Opens or closes the ticket sale of a run. It is meant for the railway's administrators.
    * @throws RailkvError RUN_NOT_FOUND.
    */
-  setSale(run: RunKey, open: boolean, options?: CommandOptions): Promise<void>;
+  setSale(run: RunKey, open: boolean, options?: CommandOptions): Promise<Replayable>;
 
   /**
    * Replaces the times at which the sale of a run opens and closes. `{}` removes them. A sale that `setSale` closed stays closed.
    * @throws RailkvError RUN_NOT_FOUND or VERSION_TOO_OLD.
    */
-  setSaleTimes(run: RunKey, sale: SaleTimes, options?: CommandOptions): Promise<void>;
+  setSaleTimes(run: RunKey, sale: SaleTimes, options?: CommandOptions): Promise<Replayable>;
 
   /**
    * Reports how late a run is. The report replaces the previous one, unless that one is newer. Offers and orders show the delay, and a
    * buyer is notified when it first reaches 15, 30, 60 or 120 minutes. The sale still ends at the timetabled departure.
    * @throws RailkvError RUN_NOT_FOUND, RUN_CANCELLED, or VERSION_TOO_OLD if a node or a connected notification service is too old.
    */
-  setDelays(run: RunKey, report: DelayReport, options?: CommandOptions): Promise<void>;
+  setDelays(run: RunKey, report: DelayReport, options?: CommandOptions): Promise<Replayable>;
 
   /**
    * Changes the stops or coaches of a published run. The new plan applies immediately. The run's orders are adjusted in the following
@@ -339,14 +360,14 @@ export interface TicketsApi {
    * a fee, but no order ends. `cancelRun` confirms it. The call changes nothing if the run is suspended or its suspension was lifted.
    * @throws RailkvError RUN_NOT_FOUND, RUN_CANCELLED, or VERSION_TOO_OLD if a node or a connected service is too old.
    */
-  suspendRun(request: SuspensionRequest, options?: CommandOptions): Promise<void>;
+  suspendRun(request: SuspensionRequest, options?: CommandOptions): Promise<Replayable>;
 
   /**
    * Ends a suspension. The sale resumes, and buyers are notified.
    * @param options.lift Overrules the source of the suspension: `suspendRun` has no effect until this is called without `lift`.
    * @throws RailkvError RUN_NOT_FOUND, RUN_CANCELLED or VERSION_TOO_OLD.
    */
-  resumeRun(run: RunKey, options?: CommandOptions & { readonly lift?: boolean }): Promise<void>;
+  resumeRun(run: RunKey, options?: CommandOptions & { readonly lift?: boolean }): Promise<Replayable>;
 
   /**
    * Freezes a departed run permanently, so that it can be archived. It can still be read, but commands on it fail with RUN_RETIRED. The

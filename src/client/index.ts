@@ -49,6 +49,7 @@ export type { GatewayReport, ReportedGateway } from './types/gateway-types.js';
 export type * from './types/link-types.js';
 export type * from './types/money-types.js';
 export type * from './types/recovery-types.js';
+export type * from './types/replay-types.js';
 export type * from './types/seat-types.js';
 export type * from './types/ticket-types.js';
 

@@ -9,6 +9,7 @@ import { isServiceKey, JOB_KEYS } from './keys.js';
 import { txnKeys } from './kv-txn.js';
 import {
   CLERKS,
+  COUNTER_SELLERS,
   KEY_WRITERS,
   OPERATORS,
   PUBLISHERS,
@@ -143,6 +144,13 @@ export const COMMANDS: { readonly [Kind in CommandKind]: CommandRow<Bodies[Kind]
   kvDelete: WRITES_KEY,
   cancel: { ...BY_BUYER, does: 'cancel holds' },
   refund: { ...BY_BUYER, does: 'refund tickets' },
+  extendHold: {
+    ...ON_ORDER,
+    roles: COUNTER_SELLERS,
+    does: 'extend holds',
+    level: LEVEL_OF.ownPayments,
+    retry: 'recorded',
+  },
   unpaid: { ...BY_SERVICE, does: 'close payments' },
   moneyBack: { ...BY_SERVICE, does: 'record refund results' },
   transfer: { ...BY_SERVICE, does: 'transfer tickets', level: LEVEL_OF.links },

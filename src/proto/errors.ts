@@ -125,6 +125,7 @@ export const ERRORS = {
   ORDER_NOT_FOUND: { grpc: NOT_FOUND, retry: 'never' },
   NOT_A_HOLD: { grpc: FAILED_PRECONDITION, retry: 'never' },
   HOLD_EXPIRED: { grpc: FAILED_PRECONDITION, retry: 'never' },
+  HOLD_LIMIT: { grpc: FAILED_PRECONDITION, retry: 'never' },
   ALREADY_CANCELLED: { grpc: FAILED_PRECONDITION, retry: 'never' },
   ALREADY_REFUNDED: { grpc: FAILED_PRECONDITION, retry: 'never' },
   NOT_SOLD: { grpc: FAILED_PRECONDITION, retry: 'never' },

@@ -1,14 +1,16 @@
 /**
  * Converts a RailkvError to and from a gRPC status. The trailer `grpc-status-details-bin` holds a google.rpc.Status with an
- * ErrorInfo (domain `railkv`), a RetryInfo and a railkv.v1.Failure. Only the Failure carries the current routes. A status from
+ * ErrorInfo (domain `railkv`), a RetryInfo, a railkv.v1.Failure, and the railkv.v1.Order that it is about. Only the Failure carries the current routes. A status from
  * another source maps to the closest reason. The conversion never throws, because it already runs on the error path.
  */
+import { attachOrderMessage, orderMessageOf } from './error-order.js';
 import { ERROR_DOMAIN, ERRORS, isReason, RailkvError, type Reason } from './errors.js';
 import { pb, rpc, type wellKnown } from './index.js';
 
 const TYPE = 'type.googleapis.com/';
 const ERROR_INFO = `${TYPE}google.rpc.ErrorInfo`;
 const RETRY_INFO = `${TYPE}google.rpc.RetryInfo`;
+const ORDER = `${TYPE}railkv.v1.Order`;
 const FAILURE = `${TYPE}railkv.v1.Failure`;
 
 /** The values that a gRPC library needs to fail a call. */
@@ -34,7 +36,9 @@ export function statusFromFailure(given: pb.Failure.$Properties): WireStatus {
   const failure = { ...given, ...wellFormedTexts(given.message, given.metadata) };
   const text = failure.reason ?? '';
   const reason: Reason = isReason(text) ? text : 'INTERNAL';
-  const full = encodeDetails(reason, failure);
+  let full = encodeDetails(reason, failure);
+  if (full.length > DETAILS_BYTES_MAX && failure.order)
+    full = encodeDetails(reason, { ...failure, order: null });
   return {
     code: ERRORS[reason].grpc,
     message: truncate(failure.message),
@@ -44,18 +48,20 @@ export function statusFromFailure(given: pb.Failure.$Properties): WireStatus {
 
 /** Converts an error to a Failure. A status is built from it, and an item of a batch, which has no status, carries it directly. */
 export function failureFromError(error: RailkvError): pb.Failure.$Properties {
+  const order = orderMessageOf(error);
   return {
     reason: error.reason,
     ...wellFormedTexts(error.message, error.metadata),
     retryAfterMs: error.retryAfterMs,
     routes: [...error.routes],
+    ...(order && { order: pb.Order.encode(order).finish() }),
   };
 }
 
 export function errorFromFailure(failure: pb.Failure.$Properties): RailkvError {
   const reason = failure.reason ?? '';
   const known = isReason(reason);
-  return new RailkvError(
+  const error = new RailkvError(
     known ? reason : 'INTERNAL',
     known ? (failure.message ?? '') : `unknown reason ${reason}: ${failure.message ?? ''}`,
     {
@@ -64,6 +70,7 @@ export function errorFromFailure(failure: pb.Failure.$Properties): RailkvError {
       routes: failure.routes ?? [],
     },
   );
+  return failure.order?.length ? attachOrderMessage(error, pb.Order.decode(failure.order)) : error;
 }
 
 /**
@@ -103,7 +110,10 @@ function errorFromDetails(bytes: Uint8Array): RailkvError | undefined {
     let retryAfterMs = 0;
     for (const { type_url: typeUrl, value } of status.details) {
       if (!value) continue;
-      if (typeUrl === FAILURE) return errorFromFailure(pb.Failure.decode(value));
+      if (typeUrl === FAILURE) {
+        const order = status.details.find((each) => each.type_url === ORDER)?.value ?? null;
+        return errorFromFailure({ ...pb.Failure.decode(value), order });
+      }
       if (typeUrl === ERROR_INFO) info = rpc.ErrorInfo.decode(value);
       if (typeUrl === RETRY_INFO) retryAfterMs = milliseconds(rpc.RetryInfo.decode(value).retryDelay);
     }
@@ -147,8 +157,9 @@ function encodeDetails(reason: Reason, failure: pb.Failure.$Properties): Uint8Ar
   }).finish();
   const details: wellKnown.Any.$Properties[] = [
     { type_url: ERROR_INFO, value: info },
-    { type_url: FAILURE, value: pb.Failure.encode(failure).finish() },
+    { type_url: FAILURE, value: pb.Failure.encode({ ...failure, order: null }).finish() },
   ];
+  if (failure.order?.length) details.push({ type_url: ORDER, value: failure.order });
   const retryMs = failure.retryAfterMs ?? 0;
   if (retryMs > 0) {
     const retryDelay = { seconds: Math.floor(retryMs / 1_000), nanos: (retryMs % 1_000) * 1_000_000 };

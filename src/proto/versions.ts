@@ -58,6 +58,7 @@ export const CANCELLATION_PROTOCOL = 5;
  * - 23: the buyer of an order with a price is notified in every sales mode, an order that was paid stays until it is archived,
  *   a resend records the channels that still fail, and an offline check from before an undone check is not recorded.
  *   A suspension and its end give every live order a new revision, and a sold order that an amendment ends stays until it is archived.
+ *   A hold can be extended, and an order stores its seller's own reference and amount. Replays and refusals show the order as it is now.
  */
 export const ENTRY_FORMAT = 1;
 export const SPLIT_ENTRY_FORMAT = 2;
@@ -321,6 +322,7 @@ export const LEVEL_OF = {
   keySweeps: 31,
   servedUntil: 31,
   safeDefaults: 32,
+  ownPayments: 32,
   waitlistPause: 32,
   passengerSecret: 32,
 } as const;

@@ -81,7 +81,7 @@ async function finish<T>(work: Promise<T>): Promise<T> {
   return await work;
 }
 
-function publish(day: number, train = 'G1'): Promise<void> {
+function publish(day: number, train = 'G1'): Promise<unknown> {
   const stops = STATIONS.map((station, at) => {
     const timeS = 36_000 + 3_600 * at;
     return { station, name: station, arrivalS: timeS, departureS: timeS };

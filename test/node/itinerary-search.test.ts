@@ -22,7 +22,7 @@ let coastGroup: number;
 const coast = (train: string, date = DATE): RunKey => ({ line: 'coast', train, date });
 
 /** Publishes a train with two seats. @param calls each station with the minutes since G1's arrival at AOH */
-function publish(run: RunKey, ...calls: [string, number][]): Promise<void> {
+function publish(run: RunKey, ...calls: [string, number][]): Promise<unknown> {
   return sim.railway.tickets.publish({
     run,
     stops: calls.map(([station, minutes]) => ({

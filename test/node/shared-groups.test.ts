@@ -36,7 +36,7 @@ const routes = async () =>
   (await cluster.finish(client.cluster.routes())).filter(({ group }) => group >= GROUP);
 const ranges = async () => (await routes()).map(({ range }) => describeRange(range));
 
-function publish(line: string): Promise<void> {
+function publish(line: string): Promise<unknown> {
   const plan = planOf(runOf(line), 30);
   const coaches = Array.from({ length: 16 }, (_, at) => ({ ...plan.coaches[0]!, number: at + 1 }));
   return client.tickets.publish({ ...plan, coaches });

@@ -97,6 +97,7 @@ export class RailwayInMemory {
       publish: async (plan) => {
         if (this.runs.has(nameOf(plan.run))) throw new RailkvError('RUN_EXISTS', 'the run exists');
         this.runs.set(nameOf(plan.run), plan as RunPlan);
+        return {};
       },
       run: async (run) => ({ ...this.runs.get(nameOf(run)), open: true }) as RunDetail,
       runs: (line, { date } = {}) =>

@@ -33,6 +33,7 @@ it('applies a delay to the published run as soon as the static feed has given it
   const sent: string[] = [];
   const setDelays: TicketsApi['setDelays'] = async ({ line, train }, { stops = [] }) => {
     sent.push(`${line} ${train}: ${stops.map(({ departureS }) => departureS).join(' ')}`);
+    return {};
   };
   const poller = new RealtimePoller(
     { everyMs: 3_600_000, source: (nowMs) => ({ path, from: 'today', days: 1, layout: undefined, nowMs }) },

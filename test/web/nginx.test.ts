@@ -117,7 +117,7 @@ async function startWithFakeGateways(
 /** Compares an error of nginx with the gateway's response for the same reason. */
 async function expectProblem(response: Response, reason: Reason, base = ''): Promise<void> {
   const own = problemResponse(
-    { publicUrl: `https://tickets.example${base}`, log: silentLogger },
+    { publicUrl: `https://tickets.example${base}`, log: silentLogger, clock: { wallMs: () => 0 } },
     new RailkvError(reason, ''),
   );
   expect(response.status).toBe(own.status);

@@ -92,7 +92,7 @@ function remainsOf({ lastRunDate }: BuyerErasure, nowMs: number) {
     },
     {
       place: 'orders',
-      text: `the buyer's name and passenger ids, until railkv archive retires their runs${last}`,
+      text: `the buyer's name, passenger ids and external references, until railkv archive retires their runs${last}`,
     },
     {
       place: 'request records',

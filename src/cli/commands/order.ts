@@ -1,8 +1,9 @@
-/** `railkv order`, `confirm` and `cancel`: commands that act on one order reference. */
+/** `railkv order`, `confirm`, `extend` and `cancel`: commands that act on one order reference. */
 import { type Command, Option } from '@commander-js/extra-typings';
 import {
   type BuyerOption,
   type CommandOptions,
+  isReason,
   type ListedOrder,
   type NoPriceOption,
   type Order,
@@ -11,14 +12,18 @@ import {
   type ReadCallOptions,
   type Settlement,
 } from '../../client/index.js';
+import { withOrder } from '../../client/tickets/order-results.js';
 import { scannedOrder } from '../../railway/sales/order-lookup.js';
 import type { ReadOrder } from '../../railway/sales/order-view.js';
 import { currentOrder } from '../../railway/sales/payment.js';
 import { hasReason } from '../../railway/sales/public-error.js';
 import { confirmHold } from '../../railway/sales/purchase.js';
+import { HOLD_MS_MAX } from '../../rules/trains/run-limits.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { shellWord } from '../../text/shell-word.js';
+import { UsageError } from '../../text/usage-error.js';
 import { addExamples, type Cli } from '../cli.js';
+import { parseDurationFlag } from '../dates.js';
 import type { Invocation, Result } from '../invocation.js';
 import {
   buyerOf,
@@ -33,7 +38,6 @@ import {
 } from '../options.js';
 import { withBarcodes } from '../orders/barcodes.js';
 import { adviseOnPrice, noPriceOf, noPriceOption } from '../orders/no-price.js';
-import { orderJson } from '../output/order.js';
 import { renderHistory } from '../output/order-history.js';
 import { explainMissingPassenger, orderResult, viewOf } from '../purchase.js';
 import { canonicalReference, checkReference } from '../references.js';
@@ -161,14 +165,15 @@ async function showWithHistory(
 
 /**
  * Replaces the order in `settlement` (the stored outcome of an earlier request) with its current state, because the order may have been
- * cancelled or refunded since that request.
+ * cancelled or refunded since that request. From cluster level 32, the nodes have done that already.
  */
 async function asOfNow(
   settlement: Settlement,
   look: (reference: string) => Promise<Order>,
   invocation: Invocation,
 ): Promise<Settlement> {
-  if (settlement.outcome !== 'done' || settlement.order === undefined) return settlement;
+  if (settlement.outcome !== 'done' || settlement.order === undefined || settlement.replayed)
+    return settlement;
   try {
     return { ...settlement, order: await look(settlement.order.reference) };
   } catch (error) {
@@ -189,15 +194,19 @@ async function settlementResult(
 ): Promise<Result> {
   switch (settlement.outcome) {
     case 'done': {
-      const { order } = settlement;
-      if (order === undefined) return { human: 'the request was applied\n', json: { outcome: 'done' } };
+      const { order, replayed } = settlement;
+      if (order === undefined)
+        return { human: 'the request was applied\n', json: { outcome: 'done', replayed } };
       const shown = await showOrder(order, invocation, buyer);
-      return { ...shown, json: { outcome: 'done', order: orderJson(viewOf(order, invocation)) } };
+      return { ...shown, json: { outcome: 'done', ...(shown.json as object), replayed } };
     }
-    case 'refused':
-      throw new CommandFailed(settlement.reason, `the request was refused: ${settlement.message}`, {
+    case 'refused': {
+      const { reason, message, order } = settlement;
+      throw new CommandFailed(reason, `the request was refused: ${message}`, {
         metadata: { outcome: 'refused' },
+        ...(order && isReason(reason) && { cause: withOrder(new RailkvError(reason, message), order) }),
       });
+    }
     case 'never':
       throw new CommandFailed(
         'ABANDONED',
@@ -274,6 +283,38 @@ const confirm = (client: RailkvClient, reference: string, options: StepOptions):
     const next = `release the seats, then buy them at their price: railkv cancel ${shellWord(reference)}`;
     throw adviseOnPrice(error, () => next);
   });
+
+export function addExtend(parent: Command, cli: Cli): void {
+  const own = parent
+    .command('extend')
+    .description('Extend a hold while a payment outside railkv is in progress.')
+    .argument('<reference>', REFERENCE, canonicalReference)
+    .requiredOption('--for <duration>', 'the hold ends this long from now, unless it ends later already');
+  addExamples(
+    own,
+    ['railkv extend jinghu/G1/2026-12-01/4711 --for 10m'],
+    'It needs the role seller, operator or service, or a trusted agency. A hold can be extended to 24 hours from its start, and until its train departs. An order with a price cannot be extended.',
+  );
+  const command = clusterOptions(timezoneOption(requestIdOption(buyerOption(own))));
+  command.action((reference, values) =>
+    cli.run(command, 'changes', async (invocation) => {
+      checkReference(reference);
+      const holdMs = parseDurationFlag(values.for);
+      if (holdMs === 0 || holdMs > HOLD_MS_MAX)
+        throw new UsageError(
+          `a hold cannot be extended by ${values.for}`,
+          'give a duration up to 24h, such as 10m',
+        );
+      const { tickets } = await invocation.client();
+      const options = { ...invocation.call, ...buyerOf(values), ...requestIdOf(values), holdMs };
+      return await showOrder(
+        await settled(tickets.extendHold(reference, options), values.buyer),
+        invocation,
+        values.buyer,
+      );
+    }),
+  );
+}
 
 export function addCancel(parent: Command, cli: Cli): void {
   const command = stepCommand(

@@ -143,8 +143,10 @@ async function refundResult(
     requestId === undefined
       ? { ...(await refund()), isRepeat: false }
       : await refundOnce(which.passengers, refund, read);
-  if (isRepeat) invocation.note('already refunded: no further amount is due\n');
-  return await orderResult({ order }, invocation.timezone, invocation, buyer);
+  const shown = await orderResult({ order }, invocation.timezone, invocation, buyer);
+  if (!isRepeat) return shown;
+  invocation.note('already refunded: no further amount is due\n');
+  return { ...shown, replayed: true };
 }
 
 /** Explains a failed quote: paid tickets cannot be refunded without the order service, and only by staff after departure. */

@@ -22,7 +22,7 @@ const tickets = (set: unknown[]) => ({
     ),
   setSale: (...args: unknown[]) => {
     set.push(args.slice(0, 2));
-    return Promise.resolve();
+    return Promise.resolve({});
   },
 });
 

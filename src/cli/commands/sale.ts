@@ -35,11 +35,14 @@ function addSetSale(sale: Command, cli: Cli, name: string, description: string, 
       checkDate(values.date);
       const client = await invocation.client();
       const { run, title, json } = await findRun(client, values, invocation);
-      await settled(client.tickets.setSale(run, open, { ...invocation.call, ...requestIdOf(values) }));
+      const { replayed } = await settled(
+        client.tickets.setSale(run, open, { ...invocation.call, ...requestIdOf(values) }),
+      );
       const state = open ? 'open' : 'closed';
       return {
-        human: `sale of ${title} is ${state}\n`,
+        human: `sale of ${title} ${replayed ? 'was set to' : 'is'} ${state}\n`,
         json: { ...json, open },
+        replayed,
       };
     }),
   );

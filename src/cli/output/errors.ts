@@ -22,6 +22,20 @@ export interface ErrorReport {
   readonly metadata: Readonly<Record<string, string>>;
   readonly retryAfterMs: number;
   readonly stack?: string;
+  /** The order that the error is about, as it is now. */
+  readonly order?: Json | undefined;
+}
+
+/** Returns the order of an error or of its cause. The formatter is imported only then, because every command loads this file. */
+export async function orderJsonOf(error: unknown, nowMs: number): Promise<Json | undefined> {
+  const cause = error instanceof CommandFailed ? error.cause : error;
+  const order = cause instanceof RailkvError ? cause.order : undefined;
+  if (order === undefined) return undefined;
+  const [{ orderJson }, { viewOrder }] = await Promise.all([
+    import('./order.js'),
+    import('../../railway/sales/order-view.js'),
+  ]);
+  return orderJson(viewOrder({ order }, nowMs));
 }
 
 /** @param changes whether the command that failed may have changed something. */
@@ -125,6 +139,7 @@ export function renderErrorJson(errorReport: ErrorReport): string {
     message: errorReport.message,
     next: errorReport.next,
     metadata: errorReport.metadata,
+    order: errorReport.order,
     retryAfterMs: errorReport.retryAfterMs,
     exitCode: errorReport.exitCode,
   };

@@ -111,6 +111,7 @@ export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
     'check the order reference, and that the order is your own (without TLS: --as); for another buyer, staff and sellers add --buyer, and an agency sees only its own customers',
   NOT_A_HOLD: 'check the order: railkv order REFERENCE',
   HOLD_EXPIRED: 'the seats were released: buy or hold them again',
+  HOLD_LIMIT: 'the hold keeps its deadline; to check the order: railkv order REFERENCE',
   ALREADY_CANCELLED: 'nothing is left to do; to check the order: railkv order REFERENCE',
   ALREADY_REFUNDED: 'nothing is left to do; to check the order: railkv order REFERENCE',
   NOT_SOLD: 'check the order: railkv order REFERENCE; to release a hold: railkv cancel REFERENCE',

@@ -49,6 +49,7 @@ export function orderJson(view: OrderView): Json {
       ...(ticket.checked && { checked: { at: isoIn(fromZone, ticket.checked.atMs), by: ticket.checked.by } }),
     })),
     ...(order.soldBy !== undefined && { soldBy: order.soldBy }),
+    ...(order.external && { external: { ...order.external } }),
     ...(order.correctedBy !== undefined && { correctedBy: order.correctedBy }),
     ...(order.withdrawn !== undefined && { withdrawn: order.withdrawn }),
     ...(order.boughtTimes && {
@@ -142,7 +143,7 @@ const RELATION_LABELS = {
 
 /** Describes the order's seller, its links and its place on the waitlist, as pairs of a label and a text. The orders of a booking are printed anyway. */
 function linkLines({
-  order: { waiting, reference, correctedBy, soldBy },
+  order: { waiting, reference, correctedBy, soldBy, external },
   links,
   booking,
   fromZone,
@@ -154,6 +155,8 @@ function linkLines({
       `${link.reference}${link.passengers ? ` for ${link.passengers.join(', ')}` : ''}`,
     ]);
   if (soldBy !== undefined && soldBy !== DIRECT) lines.push(['sold by', soldBy]);
+  if (external)
+    lines.push(['external', `${external.reference}, ${formatAmount(external.amount, external.currency)}`]);
   if (correctedBy !== undefined) lines.push(['corrected by', correctedBy]);
   if (waiting)
     lines.push([

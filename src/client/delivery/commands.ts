@@ -2,6 +2,7 @@
  * The entry point through which the SDK's APIs execute commands. It builds and delivers a command, and turns the response into a
  * result or an error.
  */
+import { attachOrderMessage } from '../../proto/error-order.js';
 import { pb } from '../../proto/index.js';
 import type { BuyerOption, CommandOptions, SettleOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
@@ -9,6 +10,7 @@ import type { Router } from '../routing/router.js';
 import type { Session } from '../routing/session.js';
 import { Command, type CommandBody, NOT_AFTER_MS_MAX } from './command.js';
 import { type Answer, CommandDelivery } from './command-delivery.js';
+import { isReplay } from './replay.js';
 import { notAfterOf } from './request-id.js';
 import { refusalError, type Subject } from './unknown-outcome.js';
 
@@ -17,7 +19,7 @@ const CLOCKS_DIFFER = `the command did not run, because the cluster's clocks are
 /** Describes how the response to a command becomes the result of the call. */
 export interface ResultMapping<T> {
   /** Converts the response to the value that the caller gets. */
-  result(answer: Answer): T;
+  result(answer: Answer, replayed: boolean): T;
   /** Rejection reasons that are passed to `result` instead of being thrown. */
   readonly expected?: readonly string[];
   /** True if the command must reach a new leader without delay, as the renewal of a lock must. */
@@ -41,7 +43,7 @@ export class Commands {
    * @param deadline The call's existing deadline, if the call did other work (such as a search) before this command.
    * @throws RailkvError The reason of the rejection, UNKNOWN, or an error that proves that the command did not run.
    */
-  async execute<T>(
+  async execute<T extends object>(
     subject: Subject,
     body: CommandBody,
     options: CommandOptions & BuyerOption,
@@ -68,8 +70,12 @@ export class Commands {
         });
     }
     const { refusal } = answer;
-    if (refusal && !expected.includes(refusal.reason)) throw refusalError(refusal, command.requestId);
-    return result(answer);
+    const replayed = isReplay(command, answer);
+    if (refusal && !expected.includes(refusal.reason)) {
+      const error = refusalError(refusal, command.requestId, replayed);
+      throw answer.present ? attachOrderMessage(error, answer.present) : error;
+    }
+    return replayed ? Object.assign(result(answer, true), { replayed }) : result(answer, false);
   }
 
   /**

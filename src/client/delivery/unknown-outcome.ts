@@ -34,11 +34,15 @@ export function keySubject(key: string): Subject {
   return { key: plainKey(key), outcomeOf: { key }, settledBy: () => ({ key }) };
 }
 
-export function refusalError(refusal: pb.Refusal.$Properties, requestId: string): RailkvError {
+export function refusalError(
+  refusal: pb.Refusal.$Properties,
+  requestId: string,
+  replayed = false,
+): RailkvError {
   return errorFromFailure({
     reason: refusal.reason ?? '',
     message: refusal.message ?? '',
-    metadata: { ...refusal.metadata, requestId },
+    metadata: { ...refusal.metadata, requestId, ...(replayed && { replayed: 'true' }) },
   });
 }
 

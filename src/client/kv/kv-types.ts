@@ -1,6 +1,7 @@
 /** The request and result types of the key-value API. */
 import type { AsOf, CallOptions, CommandOptions, Position, ReadCallOptions } from '../call-options.js';
 import type { FeedOptions } from '../feed/feed-types.js';
+import type { Replayable } from '../types/replay-types.js';
 
 /** A value to write. A string is stored as UTF-8. */
 export type KvInput = Uint8Array | string;
@@ -52,7 +53,7 @@ export interface KvPutOptions extends CommandOptions {
 }
 
 /** The result of a write. */
-export interface KvWritten {
+export interface KvWritten extends Replayable {
   /** The log position of the write. */
   readonly position: Position;
   /** The revision of the keys that the call changed. It is 0 if the call changed none, and below cluster level 19. */
@@ -218,6 +219,16 @@ export interface KvLock {
  * (`never`). `txn` is the result of a transaction, an `add` or a `put` with a TTL.
  */
 export type KvSettlement =
-  | { readonly outcome: 'done'; readonly value?: Uint8Array; readonly txn?: KvTxnResult }
-  | { readonly outcome: 'refused'; readonly reason: string; readonly message: string }
+  | {
+      readonly outcome: 'done';
+      readonly value?: Uint8Array;
+      readonly txn?: KvTxnResult;
+      readonly replayed?: true;
+    }
+  | {
+      readonly outcome: 'refused';
+      readonly reason: string;
+      readonly message: string;
+      readonly replayed?: true;
+    }
   | { readonly outcome: 'never' };

@@ -21,6 +21,7 @@ import type { ClientContext } from '../context.js';
 import type { Commands } from '../delivery/commands.js';
 import { readLatest } from '../delivery/default-read.js';
 import { asOfFrom, type Reads } from '../delivery/reads.js';
+import { replayOf } from '../delivery/replay.js';
 import { expiredError, keySubject } from '../delivery/unknown-outcome.js';
 import type { ChangeBatch } from '../feed/feed-types.js';
 import { FEED_OPTIONS, type Feeds } from '../feed/feeds.js';
@@ -126,12 +127,12 @@ export class Kv implements KvApi {
     this.#check('put', options);
     const { ttlMs } = options;
     if (ttlMs !== undefined) {
-      const { position, revision } = await this.#single(
-        { op: 'put', key, value, ttlMs },
-        'the key has a TTL',
-        options,
-      );
-      return { position, revision };
+      const {
+        succeeded: _,
+        results: __,
+        ...written
+      } = await this.#single({ op: 'put', key, value, ttlMs }, 'the key has a TTL', options);
+      return written;
     }
     const kvPut = { key: checkString(key, 'key'), value: bytesOf(value) };
     return await this.commands.execute(keySubject(key), { kvPut }, options, { result: writtenFrom });
@@ -245,8 +246,12 @@ export class Kv implements KvApi {
       ...(ceiling !== undefined && { ceiling }),
       ...(ttlMs !== undefined && { ttlMs }),
     };
-    const { position, revision, results } = await this.#single(add, 'the command is an addition', request);
-    return { position, revision, value: Number(results[0]?.text) };
+    const {
+      succeeded: _,
+      results,
+      ...written
+    } = await this.#single(add, 'the command is an addition', request);
+    return { ...written, value: Number(results[0]?.text) };
   }
 
   async decrement(key: string, request: DecrementRequest & CommandOptions = {}): Promise<KvCounter> {
@@ -325,9 +330,15 @@ export class Kv implements KvApi {
     const { refusal, kv } = answer;
     if (refusal?.reason === 'ABANDONED') return { outcome: 'never' };
     if (refusal?.reason === 'REQUEST_EXPIRED') throw expiredError(`request ${requestId}`);
-    if (refusal) return { outcome: 'refused', reason: refusal.reason ?? '', message: refusal.message ?? '' };
-    if (kv?.txn) return { outcome: 'done', txn: txnResultFrom(answer) };
-    return kv?.found === true ? { outcome: 'done', value: copyOf(kv.value) } : { outcome: 'done' };
+    if (refusal)
+      return {
+        outcome: 'refused',
+        reason: refusal.reason ?? '',
+        message: refusal.message ?? '',
+        ...replayOf(answer),
+      };
+    if (kv?.txn) return { outcome: 'done', txn: txnResultFrom(answer), ...replayOf(answer) };
+    return { outcome: 'done', ...(kv?.found === true && { value: copyOf(kv.value) }), ...replayOf(answer) };
   }
 }
 

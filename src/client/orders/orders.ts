@@ -244,6 +244,9 @@ export class Orders implements OrdersApi {
     };
     try {
       const placed = placedFrom(await this.services.ask(ORDERS.place, message, call, failed));
+      // Only an attempt of this call can have used a generated key.
+      if (placed.order.replayed && request.key === undefined)
+        Reflect.deleteProperty(placed.order, 'replayed');
       if (placed.payByMs && !body.pay) this.#remember(placed.order.reference, address);
       return placed;
     } catch (error) {

@@ -11,6 +11,7 @@ import type { ClientContext } from '../context.js';
 import { CallStream } from '../delivery/call-stream.js';
 import { callWithRetries } from '../retry/retrying.js';
 import type { Placement } from '../routing/placement.js';
+import { showOrder } from '../tickets/order-results.js';
 import { Hedging } from './hedging.js';
 import { ServiceDirectory } from './service-directory.js';
 
@@ -165,7 +166,7 @@ export class ServiceCalls {
     } catch (error) {
       if (error instanceof RailkvError && (isGone(error) || isNotReady(error)))
         this.#directory.markFailed(address, isGone(error));
-      if (!isNotImplemented(error)) throw error;
+      if (!isNotImplemented(error)) throw showOrder(error);
       unsupported.add(address);
       this.#directory.markLacking(address, method.path);
       throw new RailkvError('UNREACHABLE', `${address} does not implement the method ${method.path}`, {

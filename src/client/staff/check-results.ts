@@ -13,7 +13,7 @@ export function listedFrom(buyer: string, order: pb.Order | null | undefined): L
 
 export function checkResultFrom(answer: pb.Answer, { buyer, ticket }: SignedTicket): CheckResult {
   if (answer.refusal) return { verdict: 'not-found' };
-  const order = listedFrom(buyer, answer.order);
-  if (answer.isFirstCheck) return { verdict: 'valid', order };
-  return { verdict: order.tickets[ticket]?.state === 'sold' ? 'already-checked' : 'refunded', order };
+  const order = listedFrom(buyer, answer.present ?? answer.order);
+  if (order.tickets[ticket]?.state !== 'sold') return { verdict: 'refunded', order };
+  return { verdict: answer.isFirstCheck ? 'valid' : 'already-checked', order };
 }

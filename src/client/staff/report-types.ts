@@ -40,13 +40,26 @@ export interface MoneyTotals {
   readonly prepaid: number;
 }
 
+/**
+ * The amounts that applications with their own payments have recorded in `Order.external`, summed for one currency. railkv has received none
+ * of this money. The tickets of an order have equal parts of its amount, and holds that were never sold do not count.
+ */
+export interface ExternalTotals {
+  /** The ISO 4217 currency code. */
+  readonly currency: string;
+  /** The parts of the tickets that are sold now. */
+  readonly revenue: number;
+  /** The parts of the refunded tickets, in full, because railkv does not know which fee the application has kept. */
+  readonly refunds: number;
+}
+
 /** The tickets and money of some orders, as they are now. */
 export interface SalesTotals {
   /** The orders that were sold, including those that were refunded later. */
   readonly orders: number;
   /** The tickets that are sold now. */
   readonly sold: number;
-  /** The part of `sold` that has no price. */
+  /** The part of `sold` for which railkv took no payment, including the tickets with an external amount. */
   readonly unpriced: number;
   /** The tickets whose seats are held now. */
   readonly held: number;
@@ -58,6 +71,8 @@ export interface SalesTotals {
   readonly changed: number;
   /** The money in each currency, sorted by currency. */
   readonly money: readonly MoneyTotals[];
+  /** The external amounts in each currency, sorted by currency. They are not part of `money`. Absent if there are none. */
+  readonly external?: readonly ExternalTotals[];
 }
 
 /** The seats of all classes between two consecutive stops. */

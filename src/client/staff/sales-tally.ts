@@ -1,9 +1,10 @@
 /** The arithmetic of a sales report: it adds up the tickets and money of orders, and computes load factors. */
 
 import { compareText } from '../../env/sorted.js';
+import { externalShare } from '../../rules/orders/external-sale.js';
 import { payerLink } from '../../rules/orders/order-links.js';
-import type { Order, RunDetail } from '../types/ticket-types.js';
-import type { Load, MoneyTotals, SalesTotals, SegmentLoad } from './report-types.js';
+import type { ExternalSale, Order, RunDetail } from '../types/ticket-types.js';
+import type { ExternalTotals, Load, MoneyTotals, SalesTotals, SegmentLoad } from './report-types.js';
 
 interface Amounts {
   paid: number;
@@ -19,6 +20,7 @@ export class SalesTally {
   /** The waitlist requests that have been counted, by buyer and by the reference of the order that takes the payment. */
   readonly #requests = new Set<string>();
   readonly #amounts = new Map<string, Amounts>();
+  readonly #external = new Map<string, ExternalTotals>();
 
   add(order: Order & { readonly buyer?: string }): void {
     const { state, tickets, money, waiting, links = [] } = order;
@@ -38,6 +40,8 @@ export class SalesTally {
       if (money === undefined || fare === undefined) counts.unpriced += 1;
       else this.#in(money.currency).fares += fare;
     }
+    if (order.external && (state === 'sold' || state === 'refunded'))
+      this.#addExternal(order, order.external);
     if (money === undefined) return;
     if (money.paid > 0) this.#in(money.currency).paid += money.paid;
     if (waiting && money.state === 'paid') this.#in(money.currency).prepaid += sum(money.fares);
@@ -51,12 +55,21 @@ export class SalesTally {
     }
   }
 
+  #addExternal({ tickets }: Order, { amount, currency }: ExternalSale): void {
+    const sold = sum(
+      tickets.map(({ state }, at) => (state === 'sold' ? externalShare(amount, tickets.length, at) : 0)),
+    );
+    const { revenue = 0, refunds = 0 } = this.#external.get(currency) ?? {};
+    this.#external.set(currency, { currency, revenue: revenue + sold, refunds: refunds + amount - sold });
+  }
+
   get totals(): SalesTotals {
     const money = [...this.#amounts].map(([currency, amounts]): MoneyTotals => {
       const revenue = amounts.paid - amounts.refunds - amounts.prepaid;
       return { currency, ...amounts, fees: revenue - amounts.fares, revenue };
     });
-    return { ...this.#counts, money: money.sort((a, b) => compareText(a.currency, b.currency)) };
+    const external = [...this.#external.values()].sort(byCurrency);
+    return { ...this.#counts, money: money.sort(byCurrency), ...(external.length > 0 && { external }) };
   }
 
   #in(currency: string): Amounts {
@@ -100,5 +113,8 @@ export function loadOf(segments: readonly SegmentLoad[]): { readonly load?: Load
   );
   return { load: { factor: weighted('sold') / offered, peak } };
 }
+
+const byCurrency = (a: { currency: string }, b: { currency: string }): number =>
+  compareText(a.currency, b.currency);
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, each) => total + each, 0);

@@ -98,7 +98,7 @@ export class Staff implements StaffApi {
     );
     const undoCheck = { run, orderId, buyer, passengerId: passenger, reason };
     return await this.commands.execute(runSubject(run), { undoCheck }, options, {
-      result: ({ order }) => listedFrom(buyer, order),
+      result: ({ order, present }) => listedFrom(buyer, present ?? order),
     });
   }
 

@@ -35,8 +35,7 @@ export async function enterLostOrder(
   if (stored === undefined) return await orders.purchase({ ...declared, offer, requestId: orderId }, 0);
   const isSame = matches(stored, offer, lost);
   if (isSame && stored.state === 'sold') return stored;
-  if (isSame && stored.state === 'held')
-    return await orders.change(reference, (order) => ({ confirm: { order } }), declared);
+  if (isSame && stored.state === 'held') return await orders.confirm(reference, declared);
   throw new RailkvError(
     'REQUEST_ID_REUSED',
     `order ${reference} exists already, and ${isSame ? `is ${stored.state}` : 'has another journey, passenger or seat'}: compare it with your records, and enter a valid ticket under another order id`,

@@ -6,23 +6,35 @@ import { parseOrderReference } from '../../rules/orders/order-reference.js';
 import { hasChoices } from '../../rules/orders/passenger-choices.js';
 import { passengerIdRefusal } from '../../rules/orders/passenger-id.js';
 import { matchingTrains } from '../../rules/trains/train-names.js';
+import { checkObject, checkString } from '../arguments.js';
 import type { BuyerOption, CallOptions, CommandOptions, HoldOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { CommandBody } from '../delivery/command.js';
 import type { Commands, ResultMapping } from '../delivery/commands.js';
 import { runSubject } from '../delivery/unknown-outcome.js';
 import type { Placement } from '../routing/placement.js';
-import type { BuyRequest, Order, Passenger, RunKey, Trip, TripChoice } from '../types/ticket-types.js';
+import type {
+  BuyRequest,
+  ExternalOption,
+  ExternalSale,
+  Order,
+  Passenger,
+  RunKey,
+  Trip,
+  TripChoice,
+} from '../types/ticket-types.js';
+import { amountOf } from './money-results.js';
+import { presentOrderFrom, showOrder } from './order-results.js';
 import type { Search } from './search.js';
 import { orderFrom } from './ticket-results.js';
 
 export type OrderOptions = CommandOptions & BuyerOption;
 
-const ORDER: ResultMapping<Order> = { result: ({ order }) => orderFrom(order) };
+const ORDER: ResultMapping<Order> = { result: presentOrderFrom };
 const NEW_ORDER: ResultMapping<Order> = {
-  result: ({ order, repeated, requestId }) => {
+  result: ({ order, repeated, requestId }, replayed) => {
     if (repeated !== true) return orderFrom(order);
-    const metadata = { requestId, reference: order?.reference ?? '' };
+    const metadata = { requestId, reference: order?.reference ?? '', ...(replayed && { replayed: 'true' }) };
     throw new RailkvError('REQUEST_ID_REUSED', `order ${metadata.reference} was already placed`, {
       metadata,
     });
@@ -42,7 +54,7 @@ export class OrderCommands {
    * @param price Omit it for an order without a price.
    */
   async purchase(
-    request: BuyRequest & OrderOptions & HoldOptions,
+    request: BuyRequest & OrderOptions & HoldOptions & ExternalOption,
     holdMs: number,
     price: Pick<pb.Purchase.$Properties, 'fares' | 'currency' | 'refundTerms' | 'links' | 'waitUntilMs'> = {},
   ): Promise<Order> {
@@ -74,6 +86,7 @@ export class OrderCommands {
       await this.placement.requireLevel(LEVEL_OF.holdCorrections, 'the purchase corrects a hold', deadline);
       purchase.corrects = request.corrects;
     }
+    if (request.external !== undefined) purchase.external = await this.#external(request.external, request);
     const wanted = request.failIfRepeated === true ? NEW_ORDER : ORDER;
     return await this.commands.execute(runSubject(trip.run), { purchase }, request, wanted, deadline);
   }
@@ -92,7 +105,29 @@ export class OrderCommands {
     options: OrderOptions,
   ): Promise<Order> {
     const { run, orderId } = requireOrderAddress(reference);
-    return await this.commands.execute(runSubject(run), body({ run, orderId }), options, ORDER);
+    try {
+      return await this.commands.execute(runSubject(run), body({ run, orderId }), options, ORDER);
+    } catch (error) {
+      throw showOrder(error);
+    }
+  }
+
+  async confirm(reference: string, options: OrderOptions & ExternalOption): Promise<Order> {
+    const external = options.external === undefined ? null : await this.#external(options.external, options);
+    return await this.change(reference, (order) => ({ confirm: { order, external } }), options);
+  }
+
+  /** Checks the level too, because an older node would ignore the field and sell the order without it. */
+  async #external(external: ExternalSale, options: CallOptions): Promise<pb.ExternalSale.$Properties> {
+    checkObject(external, 'external', 'an object with reference, amount and currency');
+    const checked = {
+      reference: checkString(external.reference, 'external.reference'),
+      amount: amountOf(external.amount, 'external.amount'),
+      currency: checkString(external.currency, 'external.currency'),
+    };
+    const what = 'the order has an external reference and amount';
+    await this.placement.requireLevel(LEVEL_OF.ownPayments, what, this.context.readDeadline(options));
+    return checked;
   }
 
   async #find(

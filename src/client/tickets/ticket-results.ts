@@ -3,6 +3,7 @@
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { DAY_MS } from '../../rules/dates.js';
+import { externalOf } from '../../rules/orders/external-sale.js';
 import { stationFromWire } from '../../rules/stations/stations.js';
 import { hashOfPlan } from '../../rules/trains/plan-hash.js';
 import { labelsOf } from '../../rules/trains/stop-labels.js';
@@ -165,6 +166,8 @@ export function orderFrom(order: Maybe<pb.Order>): Order {
     amendedOrderFrom(order),
     order.delay && { delay: journeyDelayFrom(order.delay) },
     suspensionFrom(order),
+    order.external && { external: externalOf(order.external) },
+    order.replayed && { replayed: true },
   );
   return Object.defineProperty(converted, MESSAGE, { value: order });
 }

@@ -8,7 +8,9 @@ import { LEVEL_OF } from '../../proto/versions.js';
 import { LINES_PER_GROUP_MAX } from '../../rules/cluster/placement-limits.js';
 import { presentStops } from '../../rules/trains/added-stops.js';
 import { nearDateFilter } from '../../rules/trains/near-date.js';
+import { HOLD_MS_MAX } from '../../rules/trains/run-limits.js';
 import type { TicketsApi } from '../api.js';
+import { checkInteger, checkObject, invalidArgument } from '../arguments.js';
 import type {
   BuyerOption,
   CallOptions,
@@ -21,6 +23,7 @@ import type { ClientContext } from '../context.js';
 import type { Commands, ResultMapping } from '../delivery/commands.js';
 import { readLatest } from '../delivery/default-read.js';
 import type { Reads } from '../delivery/reads.js';
+import { replayOf } from '../delivery/replay.js';
 import { expiredError, runSubject } from '../delivery/unknown-outcome.js';
 import type { ChangeBatch, LineFeedOptions, RunChange } from '../feed/feed-types.js';
 import type { Feeds } from '../feed/feeds.js';
@@ -28,9 +31,11 @@ import type { Placement } from '../routing/placement.js';
 import type { Amendment, Backdating, Cancellation, SuspensionRequest } from '../types/amendment-requests.js';
 import type { Amended, AmendmentPreview, SaleTimes } from '../types/amendment-types.js';
 import type { DelayReport } from '../types/delay-types.js';
+import type { Replayable } from '../types/replay-types.js';
 import type { BlockRequest, SeatMap } from '../types/seat-types.js';
 import type {
   BuyRequest,
+  ExternalOption,
   FareRecordChange,
   HoldRequest,
   Line,
@@ -54,6 +59,7 @@ import { previewFrom, saleTimesToWire, sinceToWire } from './amendment-results.j
 import { delaysToWire } from './delay-results.js';
 import { enterLostOrder } from './lost-orders.js';
 import { type OrderCommands, requireOrderAddress } from './order-commands.js';
+import { presentOrderFrom } from './order-results.js';
 import { PlanStations } from './plan-stations.js';
 import { selectedPassengers } from './refund-selection.js';
 import { registrationBatches } from './registration-batches.js';
@@ -92,19 +98,27 @@ export class Tickets implements TicketsApi {
     return this.searcher.run(request);
   }
 
-  buy(request: BuyRequest & OrderOptions & NoPriceOption): Promise<Order> {
+  buy(request: BuyRequest & OrderOptions & NoPriceOption & ExternalOption): Promise<Order> {
     return this.#sell(request, () => this.orders.purchase(request, 0));
   }
 
-  async hold(request: HoldRequest & OrderOptions & NoPriceOption): Promise<Order> {
+  async hold(request: HoldRequest & OrderOptions & NoPriceOption & ExternalOption): Promise<Order> {
     if (!(request.holdMs >= 1)) throw new RailkvError('INVALID_REQUEST', 'holdMs must be at least 1');
     return this.#sell(request, () => this.orders.purchase(request, request.holdMs));
   }
 
-  confirm(reference: string, options: OrderOptions & NoPriceOption = {}): Promise<Order> {
-    return this.#sell(options, () =>
-      this.orders.change(reference, (order) => ({ confirm: { order } }), options),
-    );
+  confirm(reference: string, options: OrderOptions & NoPriceOption & ExternalOption = {}): Promise<Order> {
+    return this.#sell(options, () => this.orders.confirm(reference, options));
+  }
+
+  async extendHold(reference: string, options: OrderOptions & { readonly holdMs: number }): Promise<Order> {
+    checkObject(options, 'the options of tickets.extendHold', 'an object, such as { holdMs: 600_000 }');
+    const holdMs = checkInteger(options.holdMs, 'holdMs');
+    if (holdMs < 1 || holdMs > HOLD_MS_MAX)
+      throw invalidArgument('holdMs', `holdMs is ${holdMs}: pass from 1 to ${HOLD_MS_MAX} (24 hours)`);
+    const deadline = this.context.readDeadline(options);
+    await this.placement.requireLevel(LEVEL_OF.ownPayments, 'the hold would be extended', deadline);
+    return await this.orders.change(reference, (order) => ({ extendHold: { order, holdMs } }), options);
   }
 
   enterLost(lost: LostOrder & CallOptions & BuyerOption): Promise<Order> {
@@ -137,11 +151,16 @@ export class Tickets implements TicketsApi {
 
   async settle(reference: string, options: SettleOptions & BuyerOption = {}): Promise<Settlement> {
     const { run, orderId } = requireOrderAddress(reference);
-    const { refusal, order } = await this.commands.settle(runSubject(run), orderId, options);
+    const answer = await this.commands.settle(runSubject(run), orderId, options);
+    const { refusal } = answer;
     if (refusal?.reason === 'ABANDONED') return { outcome: 'never' };
     if (refusal?.reason === 'REQUEST_EXPIRED') throw expiredError(reference);
-    if (refusal) return { outcome: 'refused', reason: refusal.reason, message: refusal.message };
-    return order ? { outcome: 'done', order: orderFrom(order) } : { outcome: 'done' };
+    const found = {
+      ...((answer.present ?? answer.order) && { order: presentOrderFrom(answer) }),
+      ...replayOf(answer),
+    };
+    if (refusal) return { outcome: 'refused', reason: refusal.reason, message: refusal.message, ...found };
+    return { outcome: 'done', ...found };
   }
 
   async order(reference: string, options: ReadCallOptions & BuyerOption = {}): Promise<Order> {
@@ -317,7 +336,7 @@ export class Tickets implements TicketsApi {
     await this.placement.write(PLACEMENT.recordFares, request, deadline);
   }
 
-  async publish(plan: NewRunPlan, options: CommandOptions = {}): Promise<void> {
+  async publish(plan: NewRunPlan, options: CommandOptions = {}): Promise<Replayable> {
     const hasRules = plan.stops.some((stop) => stop.boarding || stop.alighting || stop.timezone);
     if (hasRules)
       await this.placement.requireLevel(
@@ -326,44 +345,48 @@ export class Tickets implements TicketsApi {
         this.context.readDeadline(options),
       );
     if (plan.sale) await this.#requireLifeCycle('the run has sale times', options);
-    await this.#planStations.around(plan.run.line, plan.stops, options, () =>
+    return await this.#planStations.around(plan.run.line, plan.stops, options, () =>
       this.commands.execute(runSubject(plan.run), { publish: publishFrom(plan) }, options, NO_RESULT),
     );
   }
 
-  async setSale(run: RunKey, open: boolean, options: CommandOptions = {}): Promise<void> {
+  async setSale(run: RunKey, open: boolean, options: CommandOptions = {}): Promise<Replayable> {
     const { line, train, date } = run;
     const setSale = { run: { line, train, date }, open };
-    await this.commands.execute(runSubject(run), { setSale }, options, NO_RESULT);
+    return await this.commands.execute(runSubject(run), { setSale }, options, NO_RESULT);
   }
 
-  async setSaleTimes(run: RunKey, sale: SaleTimes, options: CommandOptions = {}): Promise<void> {
+  async setSaleTimes(run: RunKey, sale: SaleTimes, options: CommandOptions = {}): Promise<Replayable> {
     const { line, train, date } = run;
     const setSale = { run: { line, train, date }, sale: saleTimesToWire(sale) };
     // An older node would ignore the times and read the command as closing the sale.
     await this.#requireLifeCycle('the run would have sale times', options);
-    await this.commands.execute(runSubject(run), { setSale }, options, NO_RESULT);
+    return await this.commands.execute(runSubject(run), { setSale }, options, NO_RESULT);
   }
 
-  async setDelays(run: RunKey, report: DelayReport, options: CommandOptions = {}): Promise<void> {
+  async setDelays(run: RunKey, report: DelayReport, options: CommandOptions = {}): Promise<Replayable> {
     const { line, train, date } = run;
     const setRunning = { run: { line, train, date }, delays: delaysToWire(report) };
     await this.#requireLifeCycle('the run would have delays', options);
-    await this.commands.execute(runSubject(run), { setRunning }, options, NO_RESULT);
+    return await this.commands.execute(runSubject(run), { setRunning }, options, NO_RESULT);
   }
 
-  async block(request: BlockRequest, options: CommandOptions = {}): Promise<void> {
-    await this.#setBlock(request.run, setBlockFrom(request), options);
+  async block(request: BlockRequest, options: CommandOptions = {}): Promise<Replayable> {
+    return await this.#setBlock(request.run, setBlockFrom(request), options);
   }
 
-  async unblock(run: RunKey, name: string, options: CommandOptions = {}): Promise<void> {
+  async unblock(run: RunKey, name: string, options: CommandOptions = {}): Promise<Replayable> {
     const { line, train, date } = run;
-    await this.#setBlock(run, { run: { line, train, date }, block: { name }, release: true }, options);
+    return await this.#setBlock(run, { run: { line, train, date }, block: { name }, release: true }, options);
   }
 
-  async #setBlock(run: RunKey, setBlock: pb.SetBlock.$Properties, options: CommandOptions): Promise<void> {
+  async #setBlock(
+    run: RunKey,
+    setBlock: pb.SetBlock.$Properties,
+    options: CommandOptions,
+  ): Promise<Replayable> {
     await this.#requireLifeCycle('the run would have blocks', options);
-    await this.commands.execute(runSubject(run), { setBlock }, options, NO_RESULT);
+    return await this.commands.execute(runSubject(run), { setBlock }, options, NO_RESULT);
   }
 
   async amend(amendment: Amendment, options: CommandOptions = {}): Promise<Amended> {
@@ -405,21 +428,27 @@ export class Tickets implements TicketsApi {
     return amend;
   }
 
-  async suspendRun({ run, reason, sinceMs }: SuspensionRequest, options: CommandOptions = {}): Promise<void> {
+  async suspendRun(
+    { run, reason, sinceMs }: SuspensionRequest,
+    options: CommandOptions = {},
+  ): Promise<Replayable> {
     const action = pb.Suspend.Action.ACTION_SUSPEND;
-    await this.#suspend(run, { action, reason, ...sinceToWire(sinceMs) }, options);
+    return await this.#suspend(run, { action, reason, ...sinceToWire(sinceMs) }, options);
   }
 
-  async resumeRun(run: RunKey, options: CommandOptions & { readonly lift?: boolean } = {}): Promise<void> {
+  async resumeRun(
+    run: RunKey,
+    options: CommandOptions & { readonly lift?: boolean } = {},
+  ): Promise<Replayable> {
     const { ACTION_LIFT, ACTION_RESUME } = pb.Suspend.Action;
-    await this.#suspend(run, { action: options.lift ? ACTION_LIFT : ACTION_RESUME }, options);
+    return await this.#suspend(run, { action: options.lift ? ACTION_LIFT : ACTION_RESUME }, options);
   }
 
-  async #suspend(run: RunKey, fields: pb.Suspend.$Properties, options: CommandOptions): Promise<void> {
+  async #suspend(run: RunKey, fields: pb.Suspend.$Properties, options: CommandOptions): Promise<Replayable> {
     const { line, train, date } = run;
     const suspend = { run: { line, train, date }, ...fields };
     await this.#requireCorrections('the run would have a suspension', options);
-    await this.commands.execute(runSubject(run), { suspend }, options, NO_RESULT);
+    return await this.commands.execute(runSubject(run), { suspend }, options, NO_RESULT);
   }
 
   async seal({ line, train, date }: RunKey, options: CallOptions = {}): Promise<void> {
@@ -476,4 +505,4 @@ export class Tickets implements TicketsApi {
 }
 
 const AMENDED: ResultMapping<Amended> = { result: ({ planVersion }) => ({ planVersion }) };
-const NO_RESULT: ResultMapping<void> = { result: () => {} };
+const NO_RESULT: ResultMapping<Replayable> = { result: () => ({}) };

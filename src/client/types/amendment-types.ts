@@ -1,5 +1,6 @@
 /** The sale times of a run, and the results of its amendments. */
 import type { AsOf } from '../call-options.js';
+import type { Replayable } from './replay-types.js';
 
 /** When the tickets of a run are on sale. */
 export interface SaleTimes {
@@ -13,7 +14,7 @@ export interface SaleTimes {
 }
 
 /** The result of `tickets.amend` and `tickets.cancelRun`. */
-export interface Amended {
+export interface Amended extends Replayable {
   /** The version of the run's plan after the call. It equals `baseVersion` if the run already had the amended plan. */
   readonly planVersion: number;
 }

@@ -9,6 +9,7 @@ import type { AmendmentEffects, AmendmentSummary, SaleTimes, Suspension } from '
 import type { JourneyDelay, RunDelays } from './delay-types.js';
 import type { OrderLink, Waiting, Waiver } from './link-types.js';
 import type { FailedNotification, OrderChange, OrderMoney } from './money-types.js';
+import type { Replayable } from './replay-types.js';
 
 /** Identifies a run: one train on one date of origin. */
 export interface RunKey {
@@ -168,6 +169,43 @@ export type BuyRequest = TripChoice & {
   readonly passengers: readonly (Passenger | string)[];
 };
 
+/**
+ * The application's own reference and amount of an order whose payment it takes itself. railkv stores and reports them, and moves no
+ * money.
+ */
+export interface ExternalSale {
+  /** The application's id of the booking or payment: 1 to 128 printable characters. It must not contain personal data. */
+  readonly reference: string;
+  /** The amount for all tickets of the order, in the currency's smallest unit: a whole number from 0 to 10^12. */
+  readonly amount: number;
+  /** The ISO 4217 currency code, such as `EUR`. */
+  readonly currency: string;
+}
+
+/** Lets an application that takes its own payments record them in an order. */
+export interface ExternalOption {
+  /**
+   * The application's own reference and amount. The value of `confirm` replaces that of `hold`. Only the roles `seller`, `operator` and
+   * `service` and trusted agencies may set it, and it needs cluster level 32.
+   */
+  readonly external?: ExternalSale | undefined;
+}
+
+/** The tickets that one call of `refund` has refunded. */
+export interface RefundedTickets {
+  /** The ids of their passengers. */
+  readonly passengers: readonly string[];
+  /** The amount that railkv's payment service pays back for them. Absent if the order has no price. */
+  readonly amount?: number;
+}
+
+declare module '../../proto/errors.js' {
+  interface RailkvError {
+    /** The order as it is now, if the error is due to the state of that order or its run. It needs cluster level 32. */
+    readonly order?: Order;
+  }
+}
+
 /** The parameters of `tickets.hold`. */
 export type HoldRequest = BuyRequest & {
   /** How long the seats are held, in milliseconds. */
@@ -175,14 +213,15 @@ export type HoldRequest = BuyRequest & {
 };
 
 /** The parameters of `tickets.enterLost`. */
-export type LostOrder = TripChoice & {
-  /** The id that the order had, which is the last part of its reference. */
-  readonly orderId: string;
-  /** The seat class, such as `second`. */
-  readonly class: string;
-  /** The 1 to 5 passengers, each with the seat on their ticket, such as `3-12A`. */
-  readonly passengers: readonly (Passenger & { readonly seat: string })[];
-};
+export type LostOrder = TripChoice &
+  ExternalOption & {
+    /** The id that the order had, which is the last part of its reference. */
+    readonly orderId: string;
+    /** The seat class, such as `second`. */
+    readonly class: string;
+    /** The 1 to 5 passengers, each with the seat on their ticket, such as `3-12A`. */
+    readonly passengers: readonly (Passenger & { readonly seat: string })[];
+  };
 
 /** The state of an order or ticket. A hold ends as `sold`, `expired` or `cancelled`, and a sold ticket can become `refunded`. */
 export type OrderState = (typeof ORDER_STATES)[number];
@@ -226,7 +265,7 @@ export interface SeatBlock {
 }
 
 /** A purchase or hold of seats on one run. */
-export interface Order {
+export interface Order extends Replayable {
   /** The printable order reference (`line/train/date/id`), which all later calls on this order take. */
   readonly reference: string;
   /** The run: one train on one date of origin. */
@@ -253,6 +292,10 @@ export interface Order {
   readonly holdUntilMs?: number;
   /** The price, payment and refunds. Absent if the order has no price. */
   readonly money?: OrderMoney;
+  /** The application's own reference and amount. Absent if it has set none. */
+  readonly external?: ExternalSale;
+  /** Only in the result of `refund`, and of its replay or `settle`: the tickets that this request refunded. It needs cluster level 32. */
+  readonly refunded?: RefundedTickets;
   /** The links to the other orders of an itinerary, a ticket change or a waitlist request, oldest first. Absent if there are none. */
   readonly links?: readonly OrderLink[];
   /** The waivers of the tickets, oldest first. Absent if there is none. */
@@ -299,8 +342,16 @@ export interface Order {
  * (`never`).
  */
 export type Settlement =
-  | { readonly outcome: 'done'; readonly order?: Order }
-  | { readonly outcome: 'refused'; readonly reason: string; readonly message: string }
+  /** `order` is the order as it is now. */
+  | { readonly outcome: 'done'; readonly order?: Order; readonly replayed?: true }
+  /** `order` is present if the rejection was due to the state of that order or its run. */
+  | {
+      readonly outcome: 'refused';
+      readonly reason: string;
+      readonly message: string;
+      readonly order?: Order;
+      readonly replayed?: true;
+    }
   /** The command never ran and can no longer run. */
   | { readonly outcome: 'never' };
 

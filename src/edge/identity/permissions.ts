@@ -136,6 +136,8 @@ export function authoriseCommand(rights: Rights, command: pb.Command.$Properties
   if (namesPrice && !SERVICES.includes(role)) throw denied(role, SERVICES, 'set fares or refund amounts');
   if (command.refund?.evenIfChecked && !SERVICES.includes(role))
     throw denied(role, SERVICES, 'refund checked tickets');
+  if ((command.purchase ?? command.confirm)?.external && !COUNTER_SELLERS.includes(role))
+    throw denied(role, COUNTER_SELLERS, 'set an external reference and amount');
   if (bodies > 1)
     throw new RailkvError(
       'INVALID_REQUEST',

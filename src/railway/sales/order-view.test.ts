@@ -90,6 +90,9 @@ const ORDER: Complete<Order> = {
   withdrawn: 'typhoon',
   correctedBy: 'jinghu/G1/2026-12-01/o3',
   soldBy: 'agency:north',
+  external: { reference: 'booking-7', amount: 2_450, currency: 'EUR' },
+  replayed: true,
+  refunded: { passengers: ['P1'], amount: 1 },
   boughtTimes: { departureMs: DEPARTURE - HOUR, arrivalMs: DEPARTURE + 4 * HOUR },
   delay: { departureS: 600, arrivalS: 900, reason: 'wind', asOfMs: NOW },
   suspension: { reason: 'storm', atMs: NOW, sinceMs: NOW },
@@ -181,8 +184,10 @@ async function droppedBy(project: (view: OrderView) => unknown, omitted: string)
   return [...fields].filter((field) => !shown.has(field) && !isListed(field));
 }
 
+/** These fields describe the call that returned the order, and the result of that call shows them. */
+const OF_A_CALL = 'replayed refunded';
 /** The provider's ids, the notifier's progress and the inputs of later decisions are of no use to a buyer. */
-const INTERNAL = `links.booking waiting.unpaid tickets.chosenSeat money.payment money.debts.number money.debts.payment money.debts.refund money.refundTerms
+const INTERNAL = `${OF_A_CALL} links.booking waiting.unpaid tickets.chosenSeat money.payment money.debts.number money.debts.payment money.debts.refund money.refundTerms
   reviewMs links.transferTimes links.keepsChange
   told untold planVersion suspension.sinceMs waitUntilMs links.share links.refund links.untilMs links.departureMs links.returning links.lost`;
 /** Only the CLI's JSON has these details. */
@@ -209,7 +214,7 @@ describe('every field of an order is shown, or omitted on purpose', () => {
   it('in the events', async () => {
     const events = ({ order }: OrderView) =>
       messagesOf(order, 'alice').map((each) => eventOf(each, 'cluster'));
-    const omitted = `${DETAILS} soldBy correctedBy from.onRequest to.onRequest tickets.kind tickets.checked createdMs holdUntilMs money.fares
+    const omitted = `${DETAILS} soldBy external correctedBy from.onRequest to.onRequest tickets.kind tickets.checked createdMs holdUntilMs money.fares
       money.state money.paid money.debts withdrawn boughtTimes delay.asOfMs links waiting trainName lineName headsign from.platform to.platform`;
     expect(await droppedBy(events, omitted)).toEqual([]);
   });
@@ -223,7 +228,7 @@ describe('every field of an order is shown, or omitted on purpose', () => {
       expect(response.status).toBe(200);
       return await response.text();
     };
-    const omitted = `${DETAILS} soldBy run.line run.train run.date from.station to.station tickets.checked.atMs money.paid money.debts.failure
+    const omitted = `${DETAILS} soldBy external run.line run.train run.date from.station to.station tickets.checked.atMs money.paid money.debts.failure
       money.debts.note money.state createdMs changes.passengers delay.asOfMs`;
     expect(await droppedBy(page, omitted)).toEqual([]);
     cluster.shutDown();

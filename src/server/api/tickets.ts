@@ -2,6 +2,7 @@
 
 import { failureOf } from '../../edge/failure.js';
 import { actingFor, soldByOf } from '../../edge/identity/acting-for.js';
+import { attachOrderMessage } from '../../proto/error-order.js';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
@@ -142,7 +143,11 @@ export class NodeTicketsService implements TicketsService {
         // A purchase that found its order deleted would run as a new one, without any check.
         read: () => getOrder(machine, unchecked.caller, request, notAfterMs),
       }));
-      if (confirm && order?.state === 'held') throw refusal;
+      if (confirm && order?.state === 'held') {
+        // The refusal is copied, because the commands of other buyers may share it.
+        const own = new RailkvError(refusal.reason, refusal.message, refusal);
+        throw attachOrderMessage(own, pb.Order.decode(pb.Order.encode(order).finish()));
+      }
       this.#submitAgain(unchecked, item);
     } catch (error) {
       const isNew = !confirm && error instanceof RailkvError && error.reason === 'ORDER_NOT_FOUND';

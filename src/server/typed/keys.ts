@@ -73,8 +73,8 @@ export const KEY_HANDLERS: Handlers<typeof KEYS> = {
         message: `is empty, so a retry would repeat the addition in ${add}: set it, or add a condition on the revision of that key`,
       });
     const options = commandOptions(call, request.requestId);
-    const { succeeded, results, revision } = await call.client.kv.txn(transaction, options);
-    return { succeeded, results: [...results], revision };
+    const { succeeded, results, revision, replayed = false } = await call.client.kv.txn(transaction, options);
+    return { succeeded, results: [...results], revision, replayed };
   },
 };
 

@@ -136,5 +136,16 @@ function offerToWire(offer: Offer): pb.SeatOffer.$Properties {
 
 function orderToWire(order: Order): pb.TicketOrder.$Properties {
   const { reference, state, class: seatClass, tickets, createdMs } = order;
-  return { ...journeyToWire(order), reference, state, seatClass, tickets: [...tickets], createdMs };
+  const { external = null, replayed = false, refunded } = order;
+  const ofCall = { replayed, refundedPassengerIds: [...(refunded?.passengers ?? [])] };
+  return {
+    ...journeyToWire(order),
+    reference,
+    state,
+    seatClass,
+    tickets: [...tickets],
+    createdMs,
+    external,
+    ...ofCall,
+  };
 }

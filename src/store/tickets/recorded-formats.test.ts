@@ -54,7 +54,7 @@ const RECORDED = [
   '705df69e90833a4b', // 20
   'b0c742b937a07435', // 21
   '835454cf3541cbb5', // 22
-  '120de33550fe86db', // 23
+  'e90d6fd867e06a35', // 23
 ];
 
 const LIVES = [randomEntries, livesOfAnOrder, livesOfARun, journeysOfARun].flatMap((lives) =>

@@ -10,6 +10,7 @@ import { publish, RUN, STATIONS } from './testing/commands.js';
 import { cut } from './testing/cut.js';
 import { type ModelOrder, owedBack } from './testing/model-order.js';
 import {
+  extendedHolds,
   journeysOfARun,
   livesOfAnOrder,
   livesOfARun,
@@ -119,6 +120,7 @@ describe('the machine and the reference model', () => {
     ['whatever is sent, repeated, expired or restarted', randomEntries, 150],
     ['and on every cent, in whatever order one is paid, cancelled, given back and late', livesOfAnOrder, 300],
     ['while the run is amended, cancelled, and given sale times and blocks', livesOfARun, 200],
+    ['while holds are extended', extendedHolds, 100],
     ['while the run is delayed and amended on its way, and then sealed and retired', journeysOfARun, 200],
   ])('agree on every answer, every seat and every order, %s', (_, lives, numRuns) => {
     fc.assert(
@@ -146,7 +148,7 @@ describe('the machine and the reference model', () => {
 describe('two replicas of one log', () => {
   it('have the same answers and the same rows, whenever each flushed, trimmed or restarted', () => {
     fc.assert(
-      fc.property(fc.oneof(randomEntries, livesOfAnOrder, livesOfARun, journeysOfARun), (entries) => {
+      fc.property(fc.oneof(randomEntries, extendedHolds, livesOfAnOrder, livesOfARun, journeysOfARun), (entries) => {
         const steady = play(entries, () => 'nothing');
         const restless = play(entries, (entry) => entry.afterwards);
         const restarted = play(entries, () => 'restart');

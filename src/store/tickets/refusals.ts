@@ -123,7 +123,17 @@ export function refusal(
 /** The result of a command: an answer that still lacks its request id and log position. */
 export type Result = Pick<
   pb.Answer.$Properties,
-  'refusal' | 'unrecorded' | 'order' | 'kv' | 'asked' | 'planVersion' | 'isFirstCheck'
+  | 'refusal'
+  | 'unrecorded'
+  | 'order'
+  | 'kv'
+  | 'asked'
+  | 'planVersion'
+  | 'isFirstCheck'
+  | 'isCheck'
+  | 'refusedOrderId'
+  | 'refundedTickets'
+  | 'refundedAmount'
 >;
 
 export function refuse(reason: RefusalReason, metadata?: Record<string, string>): Result {

@@ -244,7 +244,7 @@ describe('a request id', () => {
     const replica = onSale();
     const first = replica.one(T0, purchase({}, { requestId: 'x', notAfterMs: T0 + MINUTE }));
     const again = replica.one(T0, purchase({}, { requestId: 'x', notAfterMs: T0 + 9 * MINUTE }));
-    expect(again).toEqual({ ...first, repeated: true });
+    expect([again.repeated, answerBytes(again)]).toEqual([true, answerBytes(first)]);
   });
 
   it('is kept for as long as its latest duplicate may arrive', () => {

@@ -27,6 +27,7 @@ import type { Applying } from './commands/applying.js';
 import type { DecodedCommand } from './commands/command.js';
 import { type DecodedEntry, decodeCommandEntry } from './commands/command-entry.js';
 import { doDueWork } from './commands/due-work.js';
+import { addPresentOrder } from './commands/present-order.js';
 import { refusePlan } from './commands/purchase.js';
 import { type EntryRules, rulesOf } from './entry-rules.js';
 import { EntryEvents } from './legacy/entry-events.js';
@@ -128,7 +129,11 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
       countOrder: context.countOrder,
     };
     if (!ahead) doDueWork(at); // skipped if the time was set back, because `missing` may not have opened the runs now due
-    const answers = entry.commands.map((command) => applyCommand(at, command));
+    const answers = entry.commands.map((command) => {
+      const answer = applyCommand(at, command);
+      addPresentOrder(at, command, answer);
+      return answer;
+    });
     for (const answer of answers) clarifyRefusal(answer);
     const leaves = entry.sweep ? ENTRY_LEAF_SWEEPS_MAX : Math.ceil(answers.length / COMMANDS_PER_LEAF_SWEEP);
     if (entry.sweep?.dropFrom) state.keys.dropTombstones(entry.sweep.dropFrom, state.timeMs);

@@ -11,7 +11,8 @@ export interface BookedOrder {
   readonly class: string;
   readonly from: number;
   readonly to: number;
-  readonly holdMs: number;
+  /** The length of the hold, including its extensions. */
+  holdMs: number;
   deadlineMs: number;
   readonly tickets: readonly BookedTicket[];
   /** The latest time at which one of the order's tickets ended. */

@@ -142,6 +142,8 @@ export class Books implements CanonListener {
     if (!this.#ids.isFirst(run, key, sent, entry.nowMs)) return;
     if (reason === '' && (command.amend ?? command.suspend)) this.amended.add(name);
     const isBooked = !this.amended.has(name);
+    if (isBooked && command.extendHold && !reason.endsWith('_NOT_FOUND') && reason !== 'REQUEST_EXPIRED')
+      run?.restartHolds();
     if (isBooked && reason === '') this.#done(entry, name, key, command, answer);
     if (isBooked && reason === 'SOLD_OUT' && run !== undefined) this.#soldOut(run, key, command);
     if (reason !== 'REQUEST_EXPIRED') this.#ids.record(this.#run(name), key, sent);
@@ -269,7 +271,7 @@ export class Books implements CanonListener {
     command: pb.Command.$Properties,
     answer: pb.Answer.$Properties,
   ): void {
-    const ref = (command.confirm ?? command.cancel ?? command.refund)?.order;
+    const ref = (command.confirm ?? command.extendHold ?? command.cancel ?? command.refund)?.order;
     const orderKey = `${key.slice(0, key.indexOf('/'))}/${ref?.orderId}`;
     const order = run.orders.get(orderKey);
     if (order === undefined) {
@@ -277,6 +279,17 @@ export class Books implements CanonListener {
       return;
     }
     if (order.money !== undefined) settleMoney(order.money, answer.order ?? {});
+    if (command.extendHold) {
+      const byMs = Math.max(0, nowMs + (command.extendHold.holdMs ?? 0) - order.deadlineMs);
+      order.deadlineMs += byMs;
+      order.holdMs += byMs;
+      if (order.tickets[0]?.state !== 'held' || answer.order?.deadlineMs !== order.deadlineMs)
+        this.fail(
+          'D6ExpiresByEntryTime',
+          `${key} extended the ${order.tickets[0]?.state} order ${orderKey} to ${answer.order?.deadlineMs}, and not to ${order.deadlineMs}`,
+        );
+      return;
+    }
     const kind = command.refund ? 'REFUNDED' : command.confirm ? 'CONFIRMED' : 'CANCELLED';
     this.changes.push(changeOf(kind, runName(ref?.run), orderKey));
     if (command.refund) {
@@ -345,7 +358,7 @@ function publish(run: BookedRun, plan: pb.Publish.$Properties): void {
 
 export function runOf(command: pb.Command.$Properties): pb.RunKey.$Properties | undefined {
   const { publish: plan, setSale, amend, purchase, confirm, cancel, refund, getOutcome } = command;
-  const order = (confirm ?? cancel ?? refund ?? reportOf(command))?.order;
+  const order = (confirm ?? command.extendHold ?? cancel ?? refund ?? reportOf(command))?.order;
   return (
     (plan ?? setSale ?? amend ?? command.suspend ?? command.setRunning ?? purchase ?? order ?? getOutcome)
       ?.run ?? undefined

@@ -158,7 +158,7 @@ const positionOf = ({ group, index }: CanonEntry): Pick<Change, 'group' | 'index
 function nameOf({ caller, command = {} }: CanonCommand): string | undefined {
   const { purchase, confirm, cancel, refund } = command;
   const ref: pb.OrderRef.$Properties | null | undefined =
-    (confirm ?? cancel ?? refund ?? reportOf(command))?.order ?? undefined;
+    (confirm ?? command.extendHold ?? cancel ?? refund ?? reportOf(command))?.order ?? undefined;
   const orderId = purchase ? command.requestId : ref?.orderId;
   return orderId ? `${caller} ${runName(runOf(command))}/${orderId}` : undefined;
 }

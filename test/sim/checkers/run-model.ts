@@ -1,6 +1,6 @@
 /**
  * The model of a run for the linearizability search: the owner of each seat on each segment, and which orders are only held. It
- * requires that no seat has two owners, that only a held order is confirmed or cancelled, that only a sold order is refunded, and
+ * requires that no seat has two owners, that only a held order is confirmed, extended or cancelled, that only a sold order is refunded, and
  * that reads match the state. The books check whether a sold-out answer is justified.
  */
 import { compareText } from '../../../src/env/sorted.js';
@@ -53,6 +53,8 @@ function told(seats: Seats, op: Told): Seats | undefined {
       if (!seats.held.includes(operation.reference)) return outcome === undefined ? seats : undefined;
       return { ...seats, held: seats.held.filter((order) => order !== operation.reference) };
     }
+    case 'extend':
+      return outcome === undefined || seats.held.includes(operation.reference) ? seats : undefined;
     case 'cancel':
       return ended(seats, operation.reference, 'held') ?? (outcome === undefined ? seats : undefined);
     case 'refund':
@@ -100,7 +102,11 @@ function refunded(
   if (outcome === undefined) return ended({ ...seats, blind: true }, reference, 'sold') ?? seats;
   if (outcome !== 'ok') return seats;
   if (seats.held.includes(reference)) return undefined;
-  const freed = (detail.order?.tickets ?? []).filter(({ state }) => state === 'refunded');
+  // After a retry, the order also shows the tickets of later refunds.
+  const own = detail.order?.refunded?.passengers;
+  const freed = (detail.order?.tickets ?? []).filter(
+    ({ passengerId, state }) => own?.includes(passengerId) ?? state === 'refunded',
+  );
   const isFreed = (place: string): boolean =>
     freed.some(({ coach, seat }) => place.startsWith(`${coach}-${seat} `));
   const left = Object.entries(seats.owners).filter(

@@ -21,7 +21,7 @@ export type Operation =
       readonly fresh: boolean;
     }
   | {
-      readonly type: 'confirm' | 'cancel' | 'refund';
+      readonly type: 'confirm' | 'extend' | 'cancel' | 'refund';
       readonly reference: string;
       readonly run: RunKey;
       readonly passengers: readonly string[];
@@ -101,6 +101,7 @@ export function scopeOf(operation: Operation): string {
     case 'buy':
       return runScope(operation.trip.run);
     case 'confirm':
+    case 'extend':
     case 'cancel':
     case 'refund':
     case 'setSale':

@@ -238,7 +238,24 @@ export class Passenger {
   #end(order: Order): Promise<unknown> {
     const kinds = order.state === 'held' ? (['confirm', 'cancel'] as const) : (['refund'] as const);
     const wanted = this.random.chance(0.3) ? [...kinds, ...kinds] : [this.random.pick(kinds)];
-    return Promise.all(wanted.map((type) => this.#change(order, type)));
+    const extend = order.state === 'held' && this.random.chance(0.3) ? this.#extend(order) : undefined;
+    // An extended hold is sometimes left to expire.
+    if (extend !== undefined && this.random.chance(0.5)) return extend;
+    return Promise.all([extend, ...wanted.map((type) => this.#change(order, type))]);
+  }
+
+  async #extend({ reference, run }: Order): Promise<void> {
+    const { client, name } = this.#connection();
+    const requestId = this.#nextId();
+    const operation: Operation = { type: 'extend', reference, run, passengers: [], requestId, fresh: true };
+    const options = { requestId, holdMs: this.random.between(200, 8_000), timeoutMs: TIMEOUT_MS };
+    const ended = await this.recorder.run(name, operation, async () => ({
+      order: await client.tickets.extendHold(reference, options),
+      requestId,
+    }));
+    this.#after(ended, runScope(run), undefined, run);
+    if (ended.outcome === 'INVALID_REQUEST' || ended.outcome === 'PERMISSION_DENIED')
+      this.world.fail('NotVacuous', `an extension was rejected with ${ended.outcome}, so it tests nothing`);
   }
 
   async #change(order: Order, type: 'confirm' | 'cancel' | 'refund'): Promise<void> {

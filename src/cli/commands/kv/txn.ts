@@ -55,6 +55,7 @@ export function addTxn(kv: Command, cli: Cli): void {
       return {
         human: `${result.succeeded ? 'succeeded' : 'failed: a condition does not hold'}\n${table}`,
         json: txnJson(result),
+        replayed: result.replayed,
         exitCode: result.succeeded ? EXIT.ok : EXIT.refused,
       };
     }),

@@ -37,10 +37,14 @@ export function addPut(kv: Command, cli: Cli): void {
       const ttl = ttlOf(values.ttl);
       const bytes = value === '-' ? await readValue(invocation) : value;
       const client = await invocation.client();
-      const { position, revision } = await settled(
+      const { position, revision, replayed } = await settled(
         client.kv.put(key, bytes, { ...ttl, ...invocation.call, ...requestIdOf(values) }),
       );
-      return { human: `put ${escapeControls(key)}\n`, json: { key, revision, position: { ...position } } };
+      return {
+        human: `put ${escapeControls(key)}\n`,
+        json: { key, revision, position: { ...position } },
+        replayed,
+      };
     }),
   );
 }
@@ -73,12 +77,13 @@ export function addDel(kv: Command, cli: Cli): void {
     cli.run(command, 'changes', async (invocation) => {
       if (values.prefix) return await deletePrefix(invocation, key);
       const client = await invocation.client();
-      const { found, position, revision } = await settled(
+      const { found, position, revision, replayed } = await settled(
         client.kv.delete(key, { ...invocation.call, ...requestIdOf(values) }),
       );
       return {
         human: found ? `deleted ${escapeControls(key)}\n` : `${escapeControls(key)} had no value\n`,
         json: { key, found, revision, position: { ...position } },
+        replayed,
       };
     }),
   );
@@ -135,11 +140,16 @@ export function addCas(kv: Command, cli: Cli): void {
       );
       if (!answer.swapped) {
         const now = answer.value === undefined ? 'no value' : `'${textOf(answer.value)}'`;
-        throw new CommandFailed('CAS_MISMATCH', `key '${key}' holds ${now}, so nothing was written`);
+        throw new CommandFailed(
+          'CAS_MISMATCH',
+          `key '${key}' holds ${now}, so nothing was written`,
+          answer.replayed && { metadata: { replayed: 'true' } },
+        );
       }
       return {
         human: `set ${escapeControls(key)}\n`,
         json: { key, swapped: true, revision: answer.revision, position: { ...answer.position } },
+        replayed: answer.replayed,
       };
     }),
   );
@@ -195,9 +205,10 @@ export function addAdd(kv: Command, cli: Cli): void {
   );
 }
 
-const counterResult = (key: string, { value, revision, position }: KvCounter): Result => ({
+const counterResult = (key: string, { value, revision, position, replayed }: KvCounter): Result => ({
   human: `${value}\n`,
   json: { key, value, revision, position: { ...position } },
+  replayed,
 });
 
 function parseInteger(text: string, name: string): number {
@@ -233,7 +244,7 @@ function settlementResult(settlement: KvSettlement, key: string, requestId: stri
       const branch = txn?.succeeded === false ? ', but its conditions did not hold' : '';
       return {
         human: `the request was applied${branch}\n`,
-        json: { outcome: 'done', key, value, txn: txn && txnJson(txn) },
+        json: { outcome: 'done', key, value, txn: txn && txnJson(txn), replayed: settlement.replayed },
       };
     }
     case 'refused':

@@ -19,8 +19,14 @@ async function run(command: string, ...args: string[]) {
   const ran = await runWith(['run', command, '--train', 'G101', '--date', '2026-12-01', ...args], {
     tickets: {
       ...sampleTimetable({ blocks: [CREW] }),
-      block: async (request) => void asked.push(request),
-      unblock: async (_, name) => void asked.push(name),
+      block: async (request) => {
+        asked.push(request);
+        return {};
+      },
+      unblock: async (_, name) => {
+        asked.push(name);
+        return {};
+      },
     },
   });
   return { ...ran, asked };

@@ -38,10 +38,10 @@ export function addBlocks(parent: Command, cli: Cli): void {
   clusterOptions(timezoneOption(requestIdOption(unblock))).action((values) =>
     cli.run(unblock, 'changes', async (invocation) => {
       const { client, found } = await open(values, invocation);
-      await settled(
+      const written = await settled(
         client.tickets.unblock(found.run, values.name, { ...invocation.call, ...requestIdOf(values) }),
       );
-      return await listBlocks(client, found, invocation);
+      return { ...(await listBlocks(client, found, invocation)), ...written };
     }),
   );
 
@@ -107,8 +107,10 @@ async function blockSeats(values: BlockFlags, invocation: Invocation): Promise<R
     quota: values.quota ?? false,
     ...(beforeMs !== undefined && { untilMs: departureMs - beforeMs }),
   };
-  await settled(client.tickets.block(request, { ...invocation.call, ...requestIdOf(values) }));
-  return await listBlocks(client, found, invocation);
+  const written = await settled(
+    client.tickets.block(request, { ...invocation.call, ...requestIdOf(values) }),
+  );
+  return { ...(await listBlocks(client, found, invocation)), ...written };
 }
 
 function seatsOf({ seat, count }: BlockFlags): readonly string[] | number {

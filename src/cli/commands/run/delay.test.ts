@@ -29,7 +29,7 @@ async function delayOf(dayStartMs: number, flags: readonly string[], failure?: R
         delays,
       } as unknown as RunDetail),
     setDelays: (_: unknown, report: DelayReport) =>
-      failure ? Promise.reject(failure) : Promise.resolve(void reports.push(report)),
+      failure ? Promise.reject(failure) : Promise.resolve(reports.push(report)).then(() => ({})),
   };
   const named = ['--train', RUN.train, '--date', RUN.date, '--line', RUN.line];
   const ran = await runWith(['run', 'delay', ...named, ...flags], { tickets });

@@ -52,11 +52,9 @@ export function addSaleTimes(sale: Command, cli: Cli) {
       const read = await client.tickets.run(run, { ...invocation.call, read: 'linearizable' });
       const detail = await withStationNames(client, read, invocation.call);
       const times = values.clear ? {} : saleTimesOf(detail, values, invocation.terminal.now());
-      if (changes)
-        await settled(
-          client.tickets.setSaleTimes(run, times, { ...invocation.call, ...requestIdOf(values) }),
-        );
-      return present(found, detail, times, invocation);
+      const call = { ...invocation.call, ...requestIdOf(values) };
+      const written = changes ? await settled(client.tickets.setSaleTimes(run, times, call)) : {};
+      return { ...present(found, detail, times, invocation), ...written };
     });
   });
   return command;

@@ -2,6 +2,7 @@
 import { type Command, Option } from '@commander-js/extra-typings';
 import {
   type CashPeriod,
+  type ExternalTotals,
   formatAmount,
   type Load,
   type MoneyTotals,
@@ -24,7 +25,7 @@ import { dayOf, readRuns } from './reading-runs.js';
 
 const LINES_NAMED_MAX = 5;
 
-const NOTES = `A report by travel or sale shows the orders as they are now, so a later refund changes it. A report by cash shows the money that was received and refunded on the day. Revenue is the fares of the sold tickets plus the fees that were kept from refunded ones. LOAD is the share of seats sold, weighted by running time, and PEAK is that share on the fullest segment. The table leaves out runs without tickets or money; JSON and CSV have them. A day with archived runs needs --archive or --no-archive. The command needs the role staff, operator or service. An agency may run it too, and gets only its own sales.`;
+const NOTES = `A report by travel or sale shows the orders as they are now, so a later refund changes it. A report by cash shows the money that was received and refunded on the day. Revenue is the fares of the sold tickets plus the fees that were kept from refunded ones. Amounts that applications have recorded for their own payments are shown separately, as external: the tickets of an order have equal parts of its amount, and only sold tickets count as revenue. The report by cash leaves them out. LOAD is the share of seats sold, weighted by running time, and PEAK is that share on the fullest segment. The table leaves out runs without tickets or money; JSON and CSV have them. A day with archived runs needs --archive or --no-archive. The command needs the role staff, operator or service. An agency may run it too, and gets only its own sales.`;
 
 export function addReport(parent: Command, cli: Cli) {
   const own = parent
@@ -127,18 +128,23 @@ function localDay(date: string, timezone: string): CashPeriod {
 
 function reportJson({ runs, totals, sellers, load }: SalesReport): Record<string, Json> {
   return {
-    runs: runs.map(({ run, money, segments, load: own, ...counts }) => ({
+    runs: runs.map(({ run, segments, load: own, ...rest }) => ({
       ...run,
-      ...counts,
-      money: money.map((each) => ({ ...each })),
+      ...totalsJson(rest),
       load: own === undefined ? null : { ...own },
       segments: segments.map((each) => ({ ...each })),
     })),
-    totals: { ...totals, money: totals.money.map((each) => ({ ...each })) },
-    sellers: sellers.map((seller) => ({ ...seller, money: seller.money.map((each) => ({ ...each })) })),
+    totals: totalsJson(totals),
+    sellers: sellers.map(totalsJson),
     load: load === undefined ? null : { ...load },
   };
 }
+
+const totalsJson = ({ money, external, ...counts }: SalesTotals): Record<string, Json> => ({
+  ...counts,
+  money: money.map((each) => ({ ...each })),
+  ...(external && { external: external.map((each) => ({ ...each })) }),
+});
 
 const COUNTS = ['orders', 'sold', 'unpriced', 'held', 'refunded'] as const;
 const AMOUNTS = [
@@ -152,14 +158,31 @@ const AMOUNTS = [
   'prepaid',
 ] as const;
 
+const EXTERNAL_COLUMNS = ['externalRevenue', 'externalRefunds'];
+
+/** The cells of each currency: its code with the amounts of railkv's payments, and the external amounts. There is at least one row. */
+function currencyCells({ money, external = [] }: SalesTotals): { own: CsvCell[]; other: CsvCell[] }[] {
+  const currencies = [...new Set([...money, ...external].map(({ currency }) => currency))];
+  return (currencies.length > 0 ? currencies : [undefined]).map((currency) => {
+    const own = money.find((each) => each.currency === currency);
+    const other = external.find((each) => each.currency === currency);
+    return {
+      own: [currency, ...AMOUNTS.map((name) => own && amountCell(own[name], own.currency))],
+      other: (['revenue', 'refunds'] as const).map(
+        (name) => other && amountCell(other[name], other.currency),
+      ),
+    };
+  });
+}
+
 /**
  * Formats the report as CSV, with one row for each run and currency. Only a run's first row has its ticket counts and load
  * factor, so that adding up a column does not count them twice.
  */
 function csvOf({ runs }: SalesReport, { terminal }: Invocation): string {
   const rows = runs.flatMap((each) => {
-    const { run, money, load } = each;
-    return (money.length > 0 ? money : [undefined]).map((amounts, at): CsvCell[] => [
+    const { run, load } = each;
+    return currencyCells(each).map(({ own, other }, at): CsvCell[] => [
       run.line,
       run.train,
       { value: run.date },
@@ -168,9 +191,9 @@ function csvOf({ runs }: SalesReport, { terminal }: Invocation): string {
       ...[load?.factor, load?.peak].map((ratio) =>
         at === 0 && ratio !== undefined ? { value: ratio.toFixed(4) } : undefined,
       ),
-      amounts?.currency,
-      ...AMOUNTS.map((name) => amounts && amountCell(amounts[name], amounts.currency)),
+      ...own,
       at === 0 ? each.waiting : undefined,
+      ...other,
     ]);
   });
   const columns = [
@@ -184,6 +207,7 @@ function csvOf({ runs }: SalesReport, { terminal }: Invocation): string {
     'currency',
     ...AMOUNTS,
     'waiting',
+    ...EXTERNAL_COLUMNS,
   ];
   return renderCsv(columns, rows, terminal.outIsTty);
 }
@@ -192,14 +216,18 @@ function csvOf({ runs }: SalesReport, { terminal }: Invocation): string {
 function sellersCsv({ sellers }: SalesReport, { terminal }: Invocation): string {
   const counts = [...COUNTS, 'waiting'] as const;
   const rows = sellers.flatMap((each) =>
-    (each.money.length > 0 ? each.money : [undefined]).map((amounts, at): CsvCell[] => [
+    currencyCells(each).map(({ own, other }, at): CsvCell[] => [
       each.soldBy,
       ...counts.map((name) => (at === 0 ? each[name] : undefined)),
-      amounts?.currency,
-      ...AMOUNTS.map((name) => amounts && amountCell(amounts[name], amounts.currency)),
+      ...own,
+      ...other,
     ]),
   );
-  return renderCsv(['soldBy', ...counts, 'currency', ...AMOUNTS], rows, terminal.outIsTty);
+  return renderCsv(
+    ['soldBy', ...counts, 'currency', ...AMOUNTS, ...EXTERNAL_COLUMNS],
+    rows,
+    terminal.outIsTty,
+  );
 }
 
 function textOf(
@@ -217,6 +245,13 @@ function textOf(
       `${totals.sold} sold${totals.unpriced > 0 ? ` (${totals.unpriced} without a price)` : ''}, ${totals.refunded} refunded${totals.changed > 0 ? ` (${totals.changed} by a change)` : ''}, ${totals.held} held${totals.waiting > 0 ? `, ${totals.waiting} waiting` : ''}; ${plural(totals.orders, 'order')}`,
     ],
     ...totals.money.flatMap(moneyFacts),
+    ...(totals.external ?? []).map(
+      ({ revenue, refunds, currency }) =>
+        [
+          'external revenue',
+          `${formatAmount(revenue, currency)}, after refunds of ${formatAmount(refunds, currency)}`,
+        ] as const,
+    ),
     ...(load === undefined
       ? []
       : [['load', `${percentOf(load, 'factor')}, fullest segment ${percentOf(load, 'peak')}`] as const]),
@@ -228,29 +263,38 @@ function textOf(
 
 type Table = [columns: Parameters<typeof renderTable>[0], rows: string[][]];
 
-const FIGURES = ['SOLD', 'REFUNDED', 'HELD', 'REVENUE', 'REFUNDS'];
-
-function figuresOf({ sold, refunded, held, money }: SalesTotals): string[] {
-  const amounts = (name: 'revenue' | 'refunds'): string =>
-    money.map((each) => formatAmount(each[name], each.currency)).join(', ') || '-';
-  return [...[sold, refunded, held].map(String), amounts('revenue'), amounts('refunds')];
-}
-
-const sellerTable = ({ sellers }: SalesReport): Table => [
-  ['SOLD BY', ...[...FIGURES, 'NO PRICE'].map(right)],
-  sellers.map((each) => [each.soldBy, ...figuresOf(each), String(each.unpriced)]),
+/** @param all The report's totals. The column of the external revenue is shown only if they have any. */
+const figureNames = (all: SalesTotals): string[] => [
+  'SOLD',
+  'REFUNDED',
+  'HELD',
+  'REVENUE',
+  'REFUNDS',
+  ...(all.external ? ['EXTERNAL REVENUE'] : []),
 ];
 
-function runTable({ runs, load }: SalesReport): Table {
+function figuresOf({ sold, refunded, held, money, external = [] }: SalesTotals, all: SalesTotals): string[] {
+  const amounts = (totals: readonly ExternalTotals[], name: 'revenue' | 'refunds'): string =>
+    totals.map((each) => formatAmount(each[name], each.currency)).join(', ') || '-';
+  const own = [...[sold, refunded, held].map(String), amounts(money, 'revenue'), amounts(money, 'refunds')];
+  return all.external ? [...own, amounts(external, 'revenue')] : own;
+}
+
+const sellerTable = ({ sellers, totals }: SalesReport): Table => [
+  ['SOLD BY', ...[...figureNames(totals), 'NO PRICE'].map(right)],
+  sellers.map((each) => [each.soldBy, ...figuresOf(each, totals), String(each.unpriced)]),
+];
+
+function runTable({ runs, totals, load }: SalesReport): Table {
   const busy = runs.filter(({ sold, held, refunded, money }) => sold + held + refunded + money.length > 0);
   const ratios = load === undefined ? [] : (['factor', 'peak'] as const);
   return [
-    ['LINE', 'TRAIN', 'DATE', ...[...FIGURES, ...(load ? ['LOAD', 'PEAK'] : [])].map(right)],
+    ['LINE', 'TRAIN', 'DATE', ...[...figureNames(totals), ...(load ? ['LOAD', 'PEAK'] : [])].map(right)],
     busy.map((each) => [
       each.run.line,
       each.cancelled ? `${each.run.train} (cancelled)` : each.run.train,
       each.run.date,
-      ...figuresOf(each),
+      ...figuresOf(each, totals),
       ...ratios.map((name) => percentOf(each.load, name)),
     ]),
   ];

@@ -32,9 +32,16 @@ export async function undoCheck(
       `add --passenger with one of ${ids.join(', ')}`,
     );
   const { staff } = await invocation.client();
-  await staff.undoCheck(reference, { ...invocation.call, ...requestIdOf(values), buyer, passenger, reason });
+  const { replayed } = await staff.undoCheck(reference, {
+    ...invocation.call,
+    ...requestIdOf(values),
+    buyer,
+    passenger,
+    reason,
+  });
   return {
     human: `undid the check of passenger ${passenger} in ${reference}\n`,
     json: { reference, buyer, passenger, reason },
+    replayed,
   };
 }

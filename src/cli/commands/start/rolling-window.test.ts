@@ -21,7 +21,10 @@ function setUp() {
       tickets: {
         registerLines: async () => ({ lines: [], created: 0 }),
         runs: () => each([]),
-        publish: async ({ run }) => void dates.add(run.date),
+        publish: async ({ run }) => {
+          dates.add(run.date);
+          return {};
+        },
       },
     });
     await window.catchUp(cluster, client);

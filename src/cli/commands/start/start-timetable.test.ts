@@ -34,7 +34,10 @@ const cluster = (published: RunPlan[]) =>
       lines: () => Promise.resolve([]),
       registerLines: () => Promise.resolve({ lines: [], created: 2 }),
       runs: () => each([]),
-      publish: async (plan: RunPlan) => void published.push(plan),
+      publish: async (plan: RunPlan) => {
+        published.push(plan);
+        return {};
+      },
     },
   });
 

@@ -37,7 +37,7 @@ const publishing = (published: RunPlan[]) => ({
     runs: () => each([]),
     publish: (plan: RunPlan) => {
       published.push(plan);
-      return Promise.resolve();
+      return Promise.resolve({});
     },
   },
 });

@@ -18,7 +18,7 @@ import type { BookingReader } from '../../sales/booking/reader.js';
 import { awaitsProvider } from '../../sales/order-view.js';
 import type { Contact, Contacts } from '../contacts.js';
 import { orderName } from '../new-orders.js';
-import { placedOrder } from '../order-message.js';
+import { about, placedOrder } from '../order-message.js';
 import { refusalSamples } from '../refusal-samples.js';
 import type { Rooms } from '../rooms/rooms.js';
 import type {
@@ -44,7 +44,7 @@ import { FareQuotes } from './fare-quotes.js';
 import { FareTables } from './fare-tables.js';
 import { FareWatch } from './fare-watch.js';
 import { LineSchedules } from './line-schedules.js';
-import { operationCall } from './operation-call.js';
+import { type OperationCall, operationCall } from './operation-call.js';
 import { OrderAdmission } from './order-admission.js';
 import { invalid } from './order-intent.js';
 import type { PassengerIds } from './passenger-ids.js';
@@ -191,10 +191,15 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
     const placing = change ? this.#changes : itinerary || waitlist ? this.#bookings : this.#placing;
     const call = this.#change(caller, request, deadlineMs);
     const place = async (): Promise<pb.PlacedOrder.$Properties> => {
-      const order = await this.#admission.run(buyer, request, call, (left) =>
-        placing.place(caller, buyer, request, this.options.tariff(), operationCall(this.options.clock, left)),
-      );
-      return await placedBooking(this.#reader(buyer, deadlineMs), order);
+      let own: OperationCall | undefined;
+      const order = await this.#admission.run(buyer, request, call, (left) => {
+        own = operationCall(this.options.clock, left);
+        return placing.place(caller, buyer, request, this.options.tariff(), own);
+      });
+      const placed = await placedBooking(this.#reader(buyer, deadlineMs), order);
+      // A correction that changes nothing returns the old order, which has another id.
+      const isReplay = order.orderId === request.key && !(own && this.#steps.hasPlaced(own));
+      return isReplay ? { ...placed, order: { ...placed.order, replayed: true } } : placed;
     };
     return await (request.pay ? this.#checkout.run(caller, request, deadlineMs, place) : place());
   }
@@ -319,7 +324,7 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
       free: _free,
       passengers: _passengers,
       ...quote
-    } = await this.#refunds.quote(await this.#inItinerary(returned, deadlineMs));
+    } = await this.#refunds.quote(await this.#inItinerary(returned, deadlineMs)).catch(about(returned.order));
     return quote;
   }
 
@@ -332,7 +337,8 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
     const reader = this.#reader(returned.buyer, deadlineMs, SETTLING);
     const itinerary = await reader.standing(returned.order, returned.asked);
     if (itinerary?.brokenUntilMs) await keepWaivers(this.options.railkv.ledger, reader, returned.order);
-    return placedOrder(await this.#refunds.make({ ...returned, itinerary }, request.back ?? 0));
+    const refund = this.#refunds.make({ ...returned, itinerary }, request.back ?? 0);
+    return placedOrder(await refund.catch(about(returned.order)));
   }
 
   async refundInFull(
@@ -342,7 +348,8 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
   ): Promise<pb.PlacedOrder.$Properties> {
     checkRefundInFull(request);
     const returned = await this.#returned(caller, request, deadlineMs, SETTLING);
-    return placedOrder(await this.#refunds.makeInFull(returned, `${caller.id}: ${request.reason}`));
+    const refund = this.#refunds.makeInFull(returned, `${caller.id}: ${request.reason}`);
+    return placedOrder(await refund.catch(about(returned.order)));
   }
 
   async setContact(caller: Caller, request: pb.Contact.$Properties): Promise<pb.Contact.$Properties> {

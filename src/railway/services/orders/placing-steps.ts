@@ -49,7 +49,14 @@ export interface PlacingParts {
 export type HoldTerms = Price & LinkOptions & { readonly holdMs: number; readonly corrects?: string };
 
 export class PlacingSteps {
+  readonly #placers = new WeakSet<CallOptions>();
+
   constructor(readonly parts: PlacingParts) {}
+
+  /** Whether this call has placed an order, and has not only found those of an earlier call. */
+  hasPlaced(call: CallOptions): boolean {
+    return this.#placers.has(call);
+  }
 
   /** Rereads the buyer's list, and checks that no concurrent order for another train has taken the idempotency key meanwhile. */
   async newest(intent: OrderIntent, buyer: string, call: CallOptions): Promise<Page> {
@@ -287,8 +294,12 @@ export class PlacingSteps {
       corrects: terms.corrects,
     };
     try {
-      if (isFreeByRule(intent, terms)) return await tickets.buy({ ...request, noPrice: true });
-      const order = await ledger.hold({ ...request, ...terms });
+      const isFree = isFreeByRule(intent, terms);
+      const order = await (isFree
+        ? tickets.buy({ ...request, noPrice: true })
+        : ledger.hold({ ...request, ...terms }));
+      this.#placers.add(call);
+      if (isFree) return order;
       if (!intent.waits) this.parts.soldOut.forget(journeyOf(intent));
       // The node returns the result that it stores for retries of the key. That result omits the payment state, because the state
       // changes later. Add the initial payment state here.
@@ -301,6 +312,9 @@ export class PlacingSteps {
       );
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
+      // The SDK names the order of a repeated hold. Without `replayed`, its own retry has found the order that it had just placed.
+      const { reference, replayed } = error.metadata;
+      if (error.reason === 'REQUEST_ID_REUSED' && reference && !replayed) this.#placers.add(call);
       if (error.metadata['room'] !== undefined) {
         await this.parts.rooms.refresh();
         throw new RailkvError('SERVER_BUSY', 'the waiting rooms have just changed: try again');

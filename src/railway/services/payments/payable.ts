@@ -1,12 +1,16 @@
 /** Decides whether an order's own state allows a payment to be opened, and for which amount. */
-import { type Order, RailkvError } from '../../../client/index.js';
+import { type Order, RailkvError, type Reason } from '../../../client/index.js';
+import { withOrder } from '../../../client/tickets/order-results.js';
 import { legShares } from '../../../rules/orders/order-links.js';
 import { trainNameOf } from '../../../rules/trains/train-names.js';
 import type { Booking } from '../../sales/booking/money.js';
 import type { PaymentTerms } from './provider.js';
 
 /** @throws RailkvError NO_PRICE, DEPARTED, NOT_A_HOLD, HOLD_EXPIRED, ALREADY_CANCELLED or ALREADY_REFUNDED */
-export function checkPayable({ reference, state, money, departureMs }: Order, nowMs: number): void {
+export function checkPayable(order: Order, nowMs: number): void {
+  const { reference, state, money, departureMs } = order;
+  const refusal = (reason: Reason, message: string): RailkvError =>
+    withOrder(new RailkvError(reason, message), order);
   if (money === undefined)
     throw new RailkvError(
       'NO_PRICE',
@@ -14,9 +18,9 @@ export function checkPayable({ reference, state, money, departureMs }: Order, no
     );
   if (state === 'held') {
     if (nowMs >= departureMs)
-      throw new RailkvError('DEPARTED', `the train of ${reference} has departed: order another train`);
+      throw refusal('DEPARTED', `the train of ${reference} has departed: order another train`);
     if (money.state === 'closing')
-      throw new RailkvError('HOLD_EXPIRED', `the time to pay for ${reference} is over: order again`);
+      throw refusal('HOLD_EXPIRED', `the time to pay for ${reference} is over: order again`);
     return;
   }
   const reason = {
@@ -25,7 +29,7 @@ export function checkPayable({ reference, state, money, departureMs }: Order, no
     cancelled: 'ALREADY_CANCELLED',
     refunded: 'ALREADY_REFUNDED',
   } as const;
-  throw new RailkvError(reason[state], `${reference} is ${state}: there is nothing to pay`);
+  throw refusal(reason[state], `${reference} is ${state}: there is nothing to pay`);
 }
 
 export function termsOf(

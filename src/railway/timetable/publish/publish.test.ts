@@ -110,6 +110,7 @@ describe('an import with a waiting room', () => {
     const publishRun = async ({ run }: RunPlan) => {
       events.push(`publish ${run.train}`);
       rooms.push(...createdMeanwhile.splice(0));
+      return {};
     };
     const { tally } = await publish(
       ['coast'],
@@ -189,7 +190,7 @@ describe('an import', () => {
       },
       publish: (plan) => {
         calls.push(`publish ${plan.run.train}`);
-        return Promise.resolve();
+        return Promise.resolve({});
       },
     });
     expect(calls).toEqual([`register ${LINES_PER_BATCH}`, 'register 1', 'publish G1']);
@@ -203,7 +204,7 @@ describe('an import', () => {
       runs: () => each([summaryOf(plans[0]!)]),
       publish: (plan) => {
         published.push(plan.run.train);
-        return Promise.resolve();
+        return Promise.resolve({});
       },
     });
     expect(published).toEqual(['G2']);
@@ -233,7 +234,7 @@ describe('an import', () => {
         ids.push(options?.requestId);
         if (ids.length === 1) return Promise.reject(new RailkvError('UNKNOWN', 'the leader went away'));
         if (ids.length === 2) return Promise.reject(new RailkvError('NO_LEADER', 'an election is under way'));
-        return Promise.resolve();
+        return Promise.resolve({});
       },
     });
     expect(tally.published).toBe(1);
@@ -247,7 +248,7 @@ describe('an import', () => {
         ids.push(options?.requestId);
         return ids.length < 3
           ? Promise.reject(new RailkvError('ABANDONED', 'asked for before it came'))
-          : Promise.resolve();
+          : Promise.resolve({});
       },
     });
     expect(tally).toMatchObject({ published: 1 });
@@ -260,7 +261,7 @@ describe('an import', () => {
     const { tally } = await publish(['jinghu'], plans, {
       publish: (plan) =>
         plan.run.train === 'G2'
-          ? Promise.resolve()
+          ? Promise.resolve({})
           : Promise.reject(new RailkvError('INVALID_REQUEST', 'a train needs seats')),
     });
     expect(tally.published).toBe(1);
@@ -357,7 +358,7 @@ describe('an import', () => {
           registerLines: () => Promise.resolve({ lines: [], created: 1 }),
           runs: () => each([]),
           publish: () => {
-            if (time >= 10_000) return Promise.resolve();
+            if (time >= 10_000) return Promise.resolve({});
             return Promise.reject(new RailkvError('UNREACHABLE', 'nobody listens there'));
           },
         },

@@ -2,7 +2,7 @@
 import { Readable } from 'node:stream';
 import bindings, { type transit_realtime as rt } from 'gtfs-realtime-bindings';
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { RunDetail, RunKey, RunSummary } from '../../../client/index.js';
+import type { Amended, RunDetail, RunKey, RunSummary } from '../../../client/index.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { planOf, stopTimes } from '../testing/feeds.js';
 import { RealtimeFollower, type RealtimeRound } from './realtime-follower.js';
@@ -75,7 +75,7 @@ class Railway {
     return new RealtimeFollower(clock, amends, this.cancelsEarly);
   }
 
-  #change(run: RunKey, change: Partial<Record<keyof RunDetail, unknown>>): Promise<{ planVersion: number }> {
+  #change(run: RunKey, change: Partial<Record<keyof RunDetail, unknown>>): Promise<Amended> {
     this.writes += 1;
     this.runs.set(nameOf(run), { ...this.runs.get(nameOf(run))!, ...change } as RunDetail);
     return Promise.resolve({ planVersion: 2 });
@@ -92,17 +92,16 @@ class Railway {
           options?.suspended ? suspension : run.date === options?.date,
         ),
       ) as AsyncIterable<RunSummary>,
-    setDelays: async (run, report) => void (await this.#change(run, { delays: { asOfMs: 0, ...report } })),
+    setDelays: (run, report) => this.#change(run, { delays: { asOfMs: 0, ...report } }),
     cancelRun: ({ run, sinceMs }) => {
       this.sinceMs = sinceMs;
       return this.#change(run, { cancelled: true, suspension: undefined });
     },
     suspendRun: async ({ run, reason, sinceMs }) => {
       if (this.isTooOld) throw new RailkvError('VERSION_TOO_OLD', 'the cluster is at level 17');
-      await this.#change(run, { suspension: { reason, sinceMs, atMs: this.nowMs } });
+      return await this.#change(run, { suspension: { reason, sinceMs, atMs: this.nowMs } });
     },
-    resumeRun: async (run) =>
-      void (await this.#change(run, { suspension: undefined, suspensionLifted: undefined })),
+    resumeRun: (run) => this.#change(run, { suspension: undefined, suspensionLifted: undefined }),
     amend: ({ run, stops = [], sinceMs }) => {
       this.sinceMs = sinceMs;
       return this.#change(run, { stops, planVersion: 2 });

@@ -10,7 +10,12 @@ import { referencePage } from './reference-page.js';
 import type { Json } from './resources.js';
 import { EXAMPLE_OFFER_ID, EXAMPLE_ORDER_ID } from './schemas/index.js';
 
-const GATEWAY = { publicUrl: 'https://tickets.example/shop', basePath: '/shop', log: silentLogger };
+const GATEWAY = {
+  publicUrl: 'https://tickets.example/shop',
+  basePath: '/shop',
+  log: silentLogger,
+  clock: { wallMs: () => 0 },
+};
 const PAGE = referencePage(GATEWAY);
 
 it('docs/openapi.json is up to date (npm run docs writes it)', () => {

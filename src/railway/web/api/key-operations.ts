@@ -118,8 +118,12 @@ export const KEY_OPERATIONS: readonly Operation[] = [
     hasRevisionTag: true,
     refusals: ['CAS_MISMATCH', 'REQUEST_ID_REUSED', 'ABANDONED'],
     run: async (request) => {
-      const { revision } = await write(request, { op: 'put', key: request.query.name, ...request.body });
-      return { revision };
+      const { revision, replayed } = await write(request, {
+        op: 'put',
+        key: request.query.name,
+        ...request.body,
+      });
+      return { revision, replayed };
     },
   }),
   keyCall({
@@ -134,8 +138,8 @@ export const KEY_OPERATIONS: readonly Operation[] = [
     response: schemas.keyDeleted,
     refusals: ['CAS_MISMATCH', 'REQUEST_ID_REUSED', 'ABANDONED'],
     run: async (request) => {
-      const { revision, results } = await write(request, { op: 'delete', key: request.query.name });
-      return { found: results[0]?.found ?? false, revision };
+      const { revision, results, replayed } = await write(request, { op: 'delete', key: request.query.name });
+      return { found: results[0]?.found ?? false, revision, replayed };
     },
   }),
   keyCall({
@@ -182,12 +186,13 @@ export const KEY_OPERATIONS: readonly Operation[] = [
       'ABANDONED',
     ],
     run: async (request) => {
-      const { succeeded, revision, results } = await transact(request, request.body);
+      const { succeeded, revision, results, replayed } = await transact(request, request.body);
       const ran = request.body[succeeded ? 'success' : 'failure'] ?? [];
       const reads = ran.map(({ op }) => op === 'get' || op === 'add');
       return {
         succeeded,
         revision,
+        replayed,
         results: results.map((each, at) => ({
           found: each.found,
           ...entryJson(each, each.found && reads[at] === true),
@@ -197,8 +202,8 @@ export const KEY_OPERATIONS: readonly Operation[] = [
   }),
 ];
 
-const refusal = (reason: 'KEY_NOT_FOUND' | 'CAS_MISMATCH'): PublicError =>
-  new PublicError(reason, REASON_TEXTS[reason].detail);
+const refusal = (reason: 'KEY_NOT_FOUND' | 'CAS_MISMATCH', replayed = false): PublicError =>
+  new PublicError(reason, REASON_TEXTS[reason].detail, replayed ? { metadata: { replayed: 'true' } } : {});
 
 /** A query parser replaces invalid bytes, which would make different names the same key. */
 function checkEncoding(url: string): void {
@@ -220,7 +225,7 @@ async function write(request: KeyRequest, step: Step): Promise<KvTxnResult> {
     conditions: preconditionsOf(request.req, step.key),
     success: [step],
   });
-  if (!result.succeeded) throw refusal('CAS_MISMATCH');
+  if (!result.succeeded) throw refusal('CAS_MISMATCH', result.replayed);
   return result;
 }
 

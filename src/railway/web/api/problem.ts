@@ -3,9 +3,12 @@ import type { z } from 'zod';
 import { RailkvError, type Reason } from '../../../client/index.js';
 import { describe } from '../../../env/describe.js';
 import { isoIn } from '../../../text/time-zones.js';
+import { orderIdOf } from '../../sales/ids.js';
+import { viewOrder } from '../../sales/order-view.js';
 import { PublicError } from '../../sales/public-error.js';
 import type { Gateway } from '../gateway.js';
 import { isListed, OTHER_REFUSAL, REASON_TEXTS, retryOf, statusOf } from './reasons.js';
+import { orderJson } from './resources.js';
 import type { problem } from './schemas/index.js';
 
 type Problem = z.output<typeof problem>;
@@ -43,7 +46,11 @@ const WEAKER_READ =
 const logged = new WeakSet<object>();
 
 export function problemResponse(
-  { publicUrl, log }: Pick<Gateway, 'publicUrl' | 'log'>,
+  {
+    publicUrl,
+    log,
+    clock,
+  }: Pick<Gateway, 'publicUrl' | 'log'> & { readonly clock: Pick<Gateway['clock'], 'wallMs'> },
   thrown: unknown,
   headers: Readonly<Record<string, string>> = {},
 ): Response {
@@ -52,7 +59,7 @@ export function problemResponse(
     logged.add(Object(thrown));
     log.error({ error: describe(thrown) }, 'API request failed');
   }
-  const { reason } = error;
+  const { reason, order } = error;
   const { status = statusOf(reason), errors } = error instanceof RequestError ? error.http : {};
   const explained = status === 503 && !isListed(reason) ? 'UNREACHABLE' : reason;
   const text = isListed(explained) ? REASON_TEXTS[explained] : OTHER_REFUSAL;
@@ -68,6 +75,7 @@ export function problemResponse(
     retry: retryOf(status),
     errors: errors ?? (field === undefined ? undefined : [{ field, detail: error.message }]),
     ...extensionsOf(error),
+    order: order && orderJson({ ...viewOrder({ order }, clock.wallMs()), id: orderIdOf(order.reference) }),
   };
   const retryAfter = String(Math.max(1, Math.ceil(error.retryAfterMs / 1_000)));
   return new Response(JSON.stringify(body), {
@@ -99,6 +107,7 @@ function extensionsOf({ reason, metadata }: RailkvError): Partial<Problem> {
   const { limit, room, place, waitlist, why, toPay, leg, cause } = metadata;
   return {
     orderId,
+    replayed: metadata['replayed'] === undefined ? undefined : true,
     price: numberOf(price),
     refundAmount: numberOf(back),
     amountDue: numberOf(toPay),

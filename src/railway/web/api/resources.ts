@@ -232,6 +232,8 @@ export function orderJson(view: BuyerOrder): Json<'order'> {
         forwardedAmount: amount,
         passengers,
       })),
+    external: order.external,
+    replayed: order.replayed,
     booking: view.booking && bookingJson(view.booking),
   };
 }

@@ -21,6 +21,7 @@ import {
   type TrainChoice,
   type Trip,
 } from '../../../client/index.js';
+import { withOrder } from '../../../client/tickets/order-results.js';
 import { isLoopback } from '../../../edge/address.js';
 import type { Work } from '../../../proto/services.js';
 import { DOCUMENT_SHAPE } from '../../../rules/orders/passenger-document.js';
@@ -262,7 +263,7 @@ export class Sales {
         await this.gateway.railkv.orders.cancel(referenceOfOrderId(id), { buyer: buyer.name }),
       );
     } catch (error) {
-      if (hasReason(error, 'ALREADY_CANCELLED')) return await this.order(buyer, id);
+      if (hasReason(error, 'ALREADY_CANCELLED')) return replayed(await this.order(buyer, id));
       throw withOrderId(error);
     }
   }
@@ -294,7 +295,8 @@ export class Sales {
         { ...selection(buyer, passengers), ...sellerOption(buyer) },
       );
     try {
-      return this.#view(await refundOnce(passengers, refund, () => this.order(buyer, id)));
+      const refunded = await refundOnce(passengers, refund, () => this.order(buyer, id));
+      return refunded.isRepeat ? replayed(this.#view(refunded)) : this.#view(refunded);
     } catch (error) {
       throw withOrderId(error);
     }
@@ -390,12 +392,15 @@ export class Sales {
 function withOrderId(error: unknown): unknown {
   const reference = error instanceof RailkvError ? error.metadata['reference'] : undefined;
   if (!(error instanceof RailkvError) || reference === undefined) return error;
-  return new RailkvError(error.reason, error.message, {
+  const named = new RailkvError(error.reason, error.message, {
     metadata: { ...error.metadata, orderId: orderIdOf(reference) },
     retryAfterMs: error.retryAfterMs,
     cause: error.cause,
   });
+  return error.order ? withOrder(named, error.order) : named;
 }
+
+const replayed = (view: BuyerOrder): BuyerOrder => ({ ...view, order: { ...view.order, replayed: true } });
 
 const selection = ({ name }: Buyer, passengers: readonly string[] | undefined): RefundOptions => ({
   buyer: name,

@@ -298,6 +298,9 @@ ${currency && html`<b class="amount">${format.money(ticket.fare, currency)}</b>`
 }
 
 function payments({ texts, format }: Page, { order, currency, price, paid, refunds }: OrderView): Html {
+  const { external } = order;
+  if (external !== undefined && currency === undefined)
+    return html`<dl class="stack">${fact(texts.externalAmount, format.money(external.amount, external.currency))}${fact(texts.externalReference, external.reference)}</dl>`;
   if (currency === undefined) return html`<p>${texts.noPrice}</p>`;
   const moved = forwarded(order);
   const states = { owed: texts.refundPending, back: texts.refundPaid, failed: texts.refundFailed };

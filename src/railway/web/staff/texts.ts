@@ -345,6 +345,8 @@ export const TEXTS_IN = byLanguage({
   waitsUntil: both('Waits until', '候补截止时间'),
   forwarded: both('Used for linked orders', '已用于关联订单'),
   buyer: both('Buyer', '购票账户'),
+  externalReference: both("Seller's reference", '售票方单号'),
+  externalAmount: both("Seller's amount", '售票方金额'),
   soldBy: both('Sold by', '售票方'),
 
   // Refunds

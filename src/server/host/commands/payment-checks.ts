@@ -56,6 +56,14 @@ export class PaymentChecks {
     const { purchase, confirm, refund } = command;
     const { view, agent, tookPayments } = this.node;
     if (noPrice) authoriseNoPrice(role);
+    if (role === 'agency' && (command.extendHold || (purchase ?? confirm)?.external)) {
+      const untrusted = this.#refuseUntrusted(
+        seller,
+        command.extendHold ? 'extend holds' : 'set an external reference and amount',
+      );
+      if (untrusted && command.extendHold) throw untrusted;
+      if (untrusted) return untrusted;
+    }
     // A cluster that has never charged anything sells even if this node cannot get the state of group 0 after a start.
     if (view.revision === 0 && !hasLedger && !tookPayments) return undefined;
     // After a start, the view may trust an agency that the operator has confined since.
@@ -84,6 +92,19 @@ export class PaymentChecks {
     return this.#paymentRequired(
       `the railway has not allowed agency ${seller} to sell without a payment`,
       '',
+    );
+  }
+
+  /** Only an agency that the railway trusts takes its own payments, in every sales mode. */
+  #refuseUntrusted(agency: string, action: string): RailkvError | undefined {
+    const { view, agent } = this.node;
+    if (view.revision === 0 || agent.viewAgeMs > VIEW_AGE_MS_MAX)
+      throw this.placementUnknown('determine whether the agency is trusted');
+    if (isTrusted(view, agency)) return undefined;
+    return new RailkvError(
+      'PERMISSION_DENIED',
+      `agency ${agency} may not ${action}, because the railway has not allowed it to take its own payments: ask the railway to trust it`,
+      { metadata: { role: 'agency' } },
     );
   }
 

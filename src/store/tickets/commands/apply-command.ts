@@ -65,7 +65,7 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
       return { requestId, position, ...refuse('REQUEST_ID_REUSED') };
     if (tooFar) return { requestId, position, ...refuseUnrecorded('NOT_AFTER_TOO_FAR') };
     keepUntil(records, known, notAfterMs, at.state.countsForgotten);
-    return { ...recordedAnswer(known, home.kind === 'run' ? home.run : undefined), repeated: true };
+    return { ...recordedAnswer(at, known, home.kind === 'run' ? home.run : undefined), repeated: true };
   }
   if (at.nowMs > notAfterMs) {
     at.state.forget(notAfterMs); // keep rejecting this request even if the group's time is set back

@@ -61,12 +61,13 @@ export class CommandEntry {
     const purchases = this.#purchases;
     const { caller, seller } = sender;
     const soldBy = (rules.storesSellers && purchase?.purchase && sender.soldBy) || '';
-    // The columnar encoding has no fields for chosen seats, passenger kinds, links, waiting times and corrections.
+    // The columnar encoding has no fields for chosen seats, passenger kinds, links, waiting times, corrections and external sales.
     if (
       purchase?.purchase &&
       !hasChoices(purchase.purchase) &&
       !usesLinks(purchase.purchase) &&
       !purchase.purchase.corrects &&
+      !purchase.purchase.external &&
       rules.hasPurchaseColumns &&
       this.#isValid(caller)
     ) {

@@ -19,6 +19,7 @@ import type { TicketState } from '../ticket-state.js';
 import type { Applying, ApplyingCommand, Home } from './applying.js';
 import { setBlock, setBlockProblem } from './block-commands.js';
 import { checkedProblem, undoCheckProblem } from './check-rules.js';
+import { extendHold } from './extend-hold.js';
 import {
   countProblem,
   keyProblem,
@@ -35,7 +36,13 @@ import { linkedProblem, reviewProblem, transferProblem } from './links/link-rule
 import { noteReview } from './links/review.js';
 import { amend, publish, setSale } from './operator-commands.js';
 import { endHold, refund } from './order-commands.js';
-import { outcomeProblem, purchaseProblem, refundProblem } from './order-rules.js';
+import {
+  confirmProblem,
+  extensionProblem,
+  outcomeProblem,
+  purchaseProblem,
+  refundProblem,
+} from './order-rules.js';
 import { getOutcome } from './outcomes.js';
 import { kvCompareAndSet, kvDecrement, kvDelete, kvPut } from './plain-commands.js';
 import {
@@ -106,11 +113,25 @@ const SALE_TIMES: LaterFeature<Pick<pb.SetSale.$Properties, 'sale'>> = {
   drop: (body) => void delete body.sale,
 };
 
+const EXTERNAL: LaterFeature<Pick<pb.Confirm.$Properties, 'external'>> = {
+  level: LEVEL_OF.ownPayments,
+  what: 'the order has an external reference and amount',
+  isIn: ({ external }) => !!external,
+  drop: (body) => void delete body.external,
+};
+
+/** Marks the answer to a command whose order belongs to another caller. */
+const onTicket = <Body>(
+  apply: (at: ApplyingCommand, run: Run, body: Body) => Result,
+): Handlers<Body>['apply'] =>
+  onRun((at, run, body) => ({ ...apply(at, run, body), ...(at.state.keepsBooks && { isCheck: true }) }));
+
 export const HANDLERS: { readonly [Kind in CommandKind]: Row<Bodies[Kind]> } = {
   purchase: {
     problem: purchaseProblem,
     apply: onRun(purchase),
     later: [
+      EXTERNAL,
       {
         level: LEVEL_OF.holdCorrections,
         what: 'the purchase corrects a hold',
@@ -164,12 +185,14 @@ export const HANDLERS: { readonly [Kind in CommandKind]: Row<Bodies[Kind]> } = {
     ],
   },
   confirm: {
-    problem: ({ order }) => orderProblem(order),
-    apply: onRun((at, run, { order }) => endHold(at, run, order, 'Confirm')),
+    problem: confirmProblem,
+    apply: onRun((at, run, confirm) => endHold(at, run, confirm, 'Confirm')),
+    later: [EXTERNAL],
   },
+  extendHold: { problem: extensionProblem, apply: onRun(extendHold) },
   cancel: {
     problem: ({ order }) => orderProblem(order),
-    apply: onRun((at, run, { order }) => endHold(at, run, order, 'Cancel')),
+    apply: onRun((at, run, cancel) => endHold(at, run, cancel, 'Cancel')),
   },
   refund: {
     problem: refundProblem,
@@ -282,8 +305,8 @@ export const HANDLERS: { readonly [Kind in CommandKind]: Row<Bodies[Kind]> } = {
   setRunning: { problem: runningProblem, apply: onRun(setRunning) },
   setBlock: { problem: setBlockProblem, apply: onRun(setBlock) },
   suspend: { problem: suspendProblem, apply: onRun(suspend) },
-  checked: { problem: checkedProblem, apply: onRun(checked) },
-  undoCheck: { problem: undoCheckProblem, apply: onRun(undoCheck) },
+  checked: { problem: checkedProblem, apply: onTicket(checked) },
+  undoCheck: { problem: undoCheckProblem, apply: onTicket(undoCheck) },
   seal: { problem: ({ run }) => runProblem('run', run), archive: applySeal },
   retire: { problem: ({ run }) => runProblem('run', run), archive: applyRetire },
 

@@ -1,17 +1,34 @@
 /** Validates the payment and notification fields of commands. */
 import { pb } from '../../../proto/index.js';
 import { NOTE_LENGTH_MAX } from '../../../proto/order-reports.js';
+import { EXTERNAL_REFERENCE_LENGTH_MAX } from '../../../rules/orders/external-sale.js';
 import { AMOUNT_MAX, PAYMENT_LENGTH_MAX, REFUND_TERMS_BYTES_MAX } from '../limits.js';
 import { countProblem, type Problem } from './field-rules.js';
 
 const CURRENCY = /^[A-Z]{3}$/;
 const PAYMENT = new RegExp(`^[\\x21-\\x7e]{1,${PAYMENT_LENGTH_MAX}}$`);
+const EXTERNAL_REFERENCE = new RegExp(`^[^\\p{Cc}\\p{Cs}]{1,${EXTERNAL_REFERENCE_LENGTH_MAX}}$`, 'u');
 const NUMBER_MAX = 2 ** 32 - 1;
 
-const currencyProblem = (currency: string | null | undefined): Problem | undefined =>
+const currencyProblem = (currency: string | null | undefined, field = 'currency'): Problem | undefined =>
   CURRENCY.test(currency ?? '')
     ? undefined
-    : { field: 'currency', message: 'must be three capital letters, such as CNY' };
+    : { field, message: 'must be three capital letters, such as CNY' };
+
+export function externalProblem({
+  reference,
+  amount,
+  currency,
+}: pb.ExternalSale.$Properties): Problem | undefined {
+  if (!EXTERNAL_REFERENCE.test(reference ?? ''))
+    return {
+      field: 'external.reference',
+      message: `must be 1 to ${EXTERNAL_REFERENCE_LENGTH_MAX} printable characters`,
+    };
+  return (
+    countProblem('external.amount', amount, 0, AMOUNT_MAX) ?? currencyProblem(currency, 'external.currency')
+  );
+}
 
 /** Checks that the fares, the currency, the refund terms and the hold time of a purchase are consistent. */
 export function priceProblem(purchase: pb.Purchase.$Properties): Problem | undefined {

@@ -3,6 +3,7 @@
 import { fail } from '../../../env/invariant.js';
 import { commandOrderId } from '../../../proto/commands.js';
 import type { pb } from '../../../proto/index.js';
+import { externalOf } from '../../../rules/orders/external-sale.js';
 import { payerLink, usesLinks } from '../../../rules/orders/order-links.js';
 import { hasDeparted } from '../../../rules/trains/expected-times.js';
 import { requestRow } from '../buckets.js';
@@ -16,6 +17,7 @@ import type { Run } from '../runs/run.js';
 import { catchUp } from './amendment-pass.js';
 import type { Applying, ApplyingCommand } from './applying.js';
 import { requestFeeRefund } from './links/review.js';
+import { aboutOrder, refuseStep } from './order-refusals.js';
 import { applyStep, refundPrepayment, refundTickets } from './order-steps.js';
 import { runNotFound } from './purchase.js';
 
@@ -78,16 +80,17 @@ export function refuseHold(at: Applying, run: Run, order: Order): Result | undef
 export function endHold(
   at: ApplyingCommand,
   run: Run,
-  ref: pb.OrderRef.$Properties | null | undefined,
+  { order: ref, external }: pb.Confirm.$Properties,
   on: 'Confirm' | 'Cancel',
 ): Result {
   const record = findOrder(at, at.caller, run, ref);
   if (!isRecord(record)) return record;
   const { order } = record.outcome;
   const refused = on === 'Confirm' ? refuseHold(at, run, order) : refuseSecondary(order);
-  if (refused !== undefined) return refused;
+  if (refused !== undefined) return aboutOrder(at, record, refused);
   const step = transitionFor(order, orderState(order), on);
-  if (typeof step === 'string') return refuse(step);
+  if (typeof step === 'string') return aboutOrder(at, record, refuseStep(at, run, order, step));
+  if (external) order.external = externalOf(external);
   applyStep(
     at,
     run,
@@ -100,10 +103,18 @@ export function endHold(
 
 export function refund(at: ApplyingCommand, run: Run, command: pb.Refund.$Properties): Result {
   const record = findOrder(at, at.caller, run, command.order);
-  if (!isRecord(record)) return record;
+  return isRecord(record) ? aboutOrder(at, record, refundOrder(at, run, record, command)) : record;
+}
+
+function refundOrder(
+  at: ApplyingCommand,
+  run: Run,
+  record: OrderRecord,
+  command: pb.Refund.$Properties,
+): Result {
   const { order } = record.outcome;
   const step = transitionFor(order, orderState(order), 'Refund');
-  if (typeof step === 'string') return refuse(step);
+  if (typeof step === 'string') return refuseStep(at, run, order, step);
   const named = command.passengerIds ?? [];
   const tickets: number[] = [];
   for (const [ticket, ticketState] of order.states.entries())
@@ -111,7 +122,7 @@ export function refund(at: ApplyingCommand, run: Run, command: pb.Refund.$Proper
   for (const passenger of named) {
     const ticket = order.passengers.indexOf(passenger);
     if (ticket < 0) return refuse('ORDER_NOT_FOUND', { passenger });
-    if (order.states[ticket] !== SOLD) return refuse('ALREADY_REFUNDED', { passenger });
+    if (order.states[ticket] !== SOLD) return refuseStep(at, run, order, 'ALREADY_REFUNDED', { passenger });
     tickets.push(ticket);
   }
   if (tickets.length === 0) fail('a sold order without a sold ticket');
@@ -123,7 +134,8 @@ export function refund(at: ApplyingCommand, run: Run, command: pb.Refund.$Proper
     tickets,
     amount: command.owed ?? 0,
   });
-  return show(run, record);
+  if (!at.state.keepsBooks) return show(run, record);
+  return { order: run.describe(record), refundedTickets: tickets, refundedAmount: command.owed ?? 0 };
 }
 
 /** Refuses the refund of a ticket that staff have checked, because its passenger may be on the train. */

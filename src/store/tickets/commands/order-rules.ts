@@ -13,7 +13,7 @@ import {
   requestIdProblem,
   runProblem,
 } from './field-rules.js';
-import { priceProblem } from './ledger-rules.js';
+import { externalProblem, priceProblem } from './ledger-rules.js';
 import { linksProblem } from './links/link-rules.js';
 import { choicesProblem } from './purchase-choices.js';
 
@@ -50,7 +50,19 @@ export const purchaseProblem = (purchase: pb.Purchase.$Properties): Problem | un
   termsProblem(purchase) ??
   passengersProblem(purchase.passengers ?? []) ??
   (purchase.corrects ? correctionProblem(purchase) : undefined) ??
-  (usesLinks(purchase) ? linksProblem(purchase) : undefined);
+  (usesLinks(purchase) ? linksProblem(purchase) : undefined) ??
+  (purchase.external ? (purchase.currency ? TWO_PRICES : externalProblem(purchase.external)) : undefined);
+
+const TWO_PRICES: Problem = {
+  field: 'external',
+  message: 'must be absent if there are fares, because railkv then takes the payment',
+};
+
+export const confirmProblem = ({ order, external }: pb.Confirm.$Properties): Problem | undefined =>
+  orderProblem(order) ?? (external ? externalProblem(external) : undefined);
+
+export const extensionProblem = ({ order, holdMs }: pb.ExtendHold.$Properties): Problem | undefined =>
+  orderProblem(order) ?? countProblem('hold_ms', holdMs, 1, HOLD_MS_MAX);
 
 const correctionProblem = (purchase: pb.Purchase.$Properties): Problem | undefined =>
   usesLinks(purchase)

@@ -24,7 +24,17 @@ export function recordsOf({ state }: Applying, home: Home, requestId: string, is
 }
 
 /** @param run the record's run, or undefined for plain keys */
-export function recordedAnswer(record: RequestRecord, run: Run | undefined): pb.Answer.$Properties {
+export function recordedAnswer(
+  { state }: Applying,
+  record: RequestRecord,
+  run: Run | undefined,
+): pb.Answer.$Properties {
+  const answer = firstAnswer(record, run);
+  if (state.keepsBooks && record.outcome.kind !== 'abandoned') answer.firstNotAfterMs = record.notAfterMs;
+  return answer;
+}
+
+function firstAnswer(record: RequestRecord, run: Run | undefined): pb.Answer.$Properties {
   const { requestId, outcome } = record;
   const position = { group: record.group, index: record.index };
   switch (outcome.kind) {
@@ -93,7 +103,7 @@ export function getOutcome(at: ApplyingCommand, home: Home, asked: pb.GetOutcome
   if (found !== undefined && !(onlyReads && hasPassed(found, askedNotAfterMs))) {
     if (isOwnId ? !onlyReads : at.rules.keepsOutcomes && !cannotCome)
       keepUntil(table, found, untilMs, at.state.countsForgotten);
-    return { asked: recordedAnswer(found, run) };
+    return { asked: recordedAnswer(at, found, run) };
   }
   // The request has expired and can never run, so no record is needed. If it did run, its record may have been deleted.
   const expired = { requestId, position: { group, index }, refusal: refusal('REQUEST_EXPIRED') };
@@ -121,5 +131,5 @@ export function getOutcome(at: ApplyingCommand, home: Home, asked: pb.GetOutcome
     untilMs,
   };
   table.add(record);
-  return { asked: recordedAnswer(record, run) };
+  return { asked: recordedAnswer(at, record, run) };
 }

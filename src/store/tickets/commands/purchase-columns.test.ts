@@ -99,7 +99,7 @@ describe('purchases in columns', () => {
       'toStation',
       'toStop',
     ];
-    const sentWhole = ['links', 'waitUntilMs', 'corrects']; // a purchase with one of these does not use the columns
+    const sentWhole = ['links', 'waitUntilMs', 'corrects', 'external']; // a purchase with one of these does not use the columns
     expect(fields.sort()).toEqual([...journey, ...sentWhole, 'fares', 'holdMs', 'passengers'].sort());
   });
 

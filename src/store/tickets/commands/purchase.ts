@@ -5,6 +5,7 @@
 
 import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
+import { externalOf } from '../../../rules/orders/external-sale.js';
 import { payerLink, usesLinks } from '../../../rules/orders/order-links.js';
 import { formatOrderReference } from '../../../rules/orders/order-reference.js';
 import { hasChoices } from '../../../rules/orders/passenger-choices.js';
@@ -84,6 +85,7 @@ export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Pro
     revision: at.state.runChanged(run),
     soldBy: at.soldBy,
   };
+  if (wanted.external) order.external = externalOf(wanted.external);
   if (exchange?.borrowed) order.borrowed = exchange.borrowed;
   const { rowKey: key, caller, requestId, hash, notAfterMs, group, index } = at;
   const record: OrderRecord = {

@@ -27,6 +27,8 @@ export function orderKeptMs(order: Order, rules: RetentionRules): number | undef
   if (rules.keepsBooks && (money?.state === PAID || hasRefund)) return undefined;
   // An application with its own payments must find the refunds that an amendment has made due, however late it looks.
   if (rules.keepsBooks && order.amended?.withdrawnVersion && states.includes(REFUNDED)) return undefined;
+  // Reports show the refunded part of an external amount.
+  if (order.external !== undefined && states.includes(REFUNDED)) return undefined;
   if (tasks !== 0) return GIVEN_UP_KEPT_MS;
   const sharesPayment = links !== undefined && money?.state === PAID;
   if (!hasRefund && !sharesPayment) return ENDED_ORDER_KEPT_MS;

@@ -4,6 +4,7 @@
  */
 import type { pb } from '../../../proto/index.js';
 import { NO_CONTACT } from '../../../proto/order-reports.js';
+import { externalOf } from '../../../rules/orders/external-sale.js';
 import { damage } from '../damage.js';
 import { linkOf } from './link.js';
 import {
@@ -75,6 +76,7 @@ export function decodeOrder(row: pb.OrderRow.$Properties): Order {
     }));
   if (row.reviewMs) order.reviewMs = row.reviewMs;
   if (row.correctedBy) order.correctedBy = row.correctedBy;
+  if (row.external) order.external = externalOf(row.external);
   if (!addsUp(order)) throw damage('an order row whose money does not add up');
   return order;
 }
@@ -238,6 +240,7 @@ export function encodeOrder(order: Order): pb.OrderRow.$Properties {
   if (order.waivers !== undefined) row.waivers = order.waivers;
   if (order.reviewMs !== undefined) row.reviewMs = order.reviewMs;
   if (order.correctedBy !== undefined) row.correctedBy = order.correctedBy;
+  if (order.external !== undefined) row.external = order.external;
   if (history === undefined) return row;
   row.changes = history.changes.map(({ kind, atMs, amount, tickets, planVersion, reason = '' }) => ({
     kind: kind.number,

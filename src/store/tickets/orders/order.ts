@@ -2,6 +2,7 @@
 
 import { fail } from '../../../env/invariant.js';
 import type { pb } from '../../../proto/index.js';
+import type { External } from '../../../rules/orders/external-sale.js';
 import { payerLink } from '../../../rules/orders/order-links.js';
 import { formatOrderReference } from '../../../rules/orders/order-reference.js';
 import { labelJourney } from '../../../rules/trains/stop-labels.js';
@@ -83,6 +84,8 @@ export interface Order extends BoughtJourney {
   reviewMs?: number;
   /** The id of the order whose purchase cancelled this hold. See correction.ts. */
   correctedBy?: string;
+  /** The seller's own reference and amount. Absent if it has set none. */
+  external?: External;
 }
 
 /** See borrowed-seats.ts. */
@@ -296,6 +299,7 @@ export function describeOrder(
   if (order.choices)
     described.tickets?.forEach((ticket, at) => void Object.assign(ticket, order.choices?.[at]));
   if (order.soldBy !== '') described.soldBy = order.soldBy;
+  if (order.external !== undefined) described.external = order.external;
   if (plan.version > 1) described.planVersion = plan.version;
   if (order.waitUntilMs !== undefined) {
     described.waitUntilMs = order.waitUntilMs;
@@ -382,6 +386,7 @@ export function recordedPart(order: pb.Order.$Properties): pb.Order.$Properties 
     links,
     waivers,
     reviewMs,
+    external,
     ...rest
   } = order;
   return rest;

@@ -120,6 +120,11 @@ export const report = (orderId: string, body: ReportBody): pb.Command.$Propertie
   return { notAfterMs: T0 + 10 * MINUTE, [kind ?? '']: { order: { run: RUN, orderId }, ...said } };
 };
 
+export const extendHold = (orderId: string, holdMs: number, more: Envelope = {}): pb.Command.$Properties => ({
+  ...envelope(more),
+  extendHold: { order: { run: RUN, orderId }, holdMs },
+});
+
 export const check = (checked: pb.Checked.$Properties, more: Envelope = {}): pb.Command.$Properties => ({
   ...envelope(more),
   checked: { run: RUN, ...checked },

@@ -10,7 +10,7 @@ export function agree(condition: boolean, message: string): asserts condition {
 export const reasonOf = (answer: pb.Answer.$Properties): string => answer.refusal?.reason ?? 'done';
 export const seatName = (ticket: pb.Ticket.$Properties): string => `${ticket.coach}-${ticket.seat}`;
 
-/** The parts of an answer that must be equal for a retry. */
+/** The parts of an answer that must be equal for a retry. A hold's deadline is left out, because an extension moves it. */
 export function signature(answer: pb.Answer.$Properties): string {
   const { position, refusal, order } = answer;
   return JSON.stringify([
@@ -18,7 +18,6 @@ export function signature(answer: pb.Answer.$Properties): string {
     position?.index,
     refusal?.reason,
     order?.state,
-    order?.deadlineMs,
     order?.departureMs,
     order?.boarding,
     order?.tickets?.map((ticket) => [ticket.passengerId, seatName(ticket), ticket.state]),

@@ -21,7 +21,7 @@ export interface ModelOrder {
   readonly from: number;
   readonly to: number;
   readonly createdMs: number;
-  readonly deadline: number;
+  deadline: number;
   readonly tickets: { readonly passenger: string; seat: string; state: string; isChecked?: boolean }[];
   /** The latest time at which one of its tickets ended. */
   endedAt: number;
@@ -100,7 +100,7 @@ export function orderOf(
 ): ModelOrder | undefined {
   const { checked } = command;
   const report = command.openPayment ?? command.paid ?? command.unpaid ?? command.moneyBack ?? command.told;
-  const orderId = (checked ?? (command.confirm ?? command.cancel ?? command.refund ?? report)?.order)
+  const orderId = (checked ?? (command.confirm ?? command.extendHold ?? command.cancel ?? command.refund ?? report)?.order)
     ?.orderId;
   return orders.find(({ caller: owner, id }) => owner === (checked?.buyer ?? caller) && id === orderId);
 }

@@ -108,6 +108,8 @@ export class ModelRequests {
       );
       return;
     }
+    const isLeftOpen = command.getOutcome?.leavesOpen === true && reasonOf(found) === 'REQUEST_EXPIRED';
+    if (isLeftOpen && (known === undefined || this.#maySweep(known))) return;
     if (known === undefined) {
       agree(reasonOf(found) === 'ABANDONED', `${asked}: an id that never ran is abandoned`);
       this.#requests.set(asked, {

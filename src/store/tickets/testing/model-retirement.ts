@@ -66,7 +66,7 @@ export class ModelRetirement {
       'none',
       ...refunds,
       ...(this.#hadRefundResult ? ['refund'] : []),
-      ...(hadNotes ? ['messages'] : []),
+      ...(hadNotes || orders.some(({ money }) => money.fares.length > 0) ? ['messages'] : []),
     ];
   }
 }

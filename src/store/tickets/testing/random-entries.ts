@@ -8,6 +8,7 @@ import {
   amend,
   check,
   delayed,
+  extendHold,
   flatFee,
   follow,
   getOutcome,
@@ -294,6 +295,32 @@ export const livesOfAnOrder = fc
   });
 
 const firstOrders = fc.constantFrom('r0', 'r1', 'r2');
+
+const extending = fc
+  .tuple(id, fc.constantFrom(1, STEP, 2 * STEP, 4 * STEP, 200 * STEP), envelope)
+  .map(([orderId, holdMs, more]) => extendHold(orderId, holdMs, more));
+
+/** Holds that are extended, among purchases, amendments and changes of the sale. */
+export const extendedHolds = fc
+  .tuple(
+    start,
+    fc.array(
+      entryOf(
+        fc
+          .oneof(
+            { weight: 8, arbitrary: command },
+            { weight: 6, arbitrary: extending },
+            { weight: 1, arbitrary: fc.oneof(amending, timingSale) },
+          )
+          .map((each) => ({ caller: 'ann', command: each })),
+      ),
+      { minLength: 5, maxLength: 25, size: 'max' },
+    ),
+  )
+  .map(([startMs, drawn]) => {
+    const holds = ['r0', 'r1', 'r2'].map((requestId) => purchase({ holdMs: 2 * STEP }, { requestId }));
+    return entriesOf(startMs, holds.map((each) => ({ caller: 'ann', command: each })), drawn);
+  });
 
 const checking = fc
   .tuple(firstOrders, start, fc.constantFrom(0, 0, 1), envelope)

@@ -26,6 +26,7 @@ import { ModelRequests } from './model-requests.js';
 import { ModelRetirement } from './model-retirement.js';
 
 const CLOSING = 10 * 60_000;
+const LONGEST_HOLD = 24 * 3_600_000;
 
 /** The model of one run. */
 export class ReferenceModel {
@@ -86,7 +87,27 @@ export class ReferenceModel {
     this.blocks.expire(this.now);
     this.hadNotes ||= this.notes;
     agree(answers.length === sent.length, 'one answer a command');
-    for (const [at, { caller, command }] of sent.entries()) this.#followOne(caller, command, answers[at]!);
+    for (const [at, { caller, command }] of sent.entries()) {
+      const answer = answers[at]!;
+      this.#followOne(caller, command, answer);
+      if (!answer.unrecorded) this.#checkPresent(command.checked?.buyer ?? caller, answer.asked ?? answer);
+    }
+  }
+
+  /** Checks the present order of a replay or a refusal. Like every command on an order, these adjust the order first. */
+  #checkPresent(owner: string, { present, order: first, firstNotAfterMs, isCheck }: pb.Answer.$Properties): void {
+    agree(!!present || !(firstNotAfterMs && first && !isCheck), 'a replay has the present order');
+    if (!present) return;
+    const name = `${owner} ${present.ref?.orderId}`;
+    const order = this.orders.findLast(({ caller, id }) => `${caller} ${id}` === name);
+    const shown = (present.tickets ?? []).map(({ state }) => ({ state: state ?? '' }));
+    if (order === undefined || maySweep(order, this.now)) {
+      agree(!shown.some(isLive), `${name}: a deleted order has ended`);
+      return;
+    }
+    this.#catchUp(order);
+    const statesOf = (tickets: typeof shown): string => tickets.map(({ state }) => state).join();
+    agree(statesOf(shown) === statesOf(order.tickets), `${name}: the tickets as they are now`);
   }
 
   /** Drops the orders that the machine has deleted in an entry, which it may do at any time from a day after their end. */
@@ -296,8 +317,20 @@ export class ReferenceModel {
     if (command.checked) return predictCheck(order, command.checked);
     if (command.refund) return predictRefund(order, command.refund);
     const end = predictEnd(order);
+    if (end === 'done' && command.extendHold) return this.#predictExtension(order, command.extendHold);
     if (end !== 'done' || !command.confirm) return end;
     return this.#predictHold(order) ?? (order.money.fares.length > 0 ? 'PAYMENT_REQUIRED' : 'done');
+  }
+
+  #predictExtension(order: ModelOrder, { holdMs }: pb.ExtendHold.$Properties): string {
+    if (order.money.fares.length > 0) return 'HOLD_LIMIT';
+    const [departure = 0] = this.plan.times(order.from, order.to) ?? [];
+    const offSale =
+      this.#predictHold(order) ?? (this.open ? this.plan.predictSale(order.from, departure, this.now) : 'SALE_CLOSED');
+    if (offSale !== undefined) return offSale;
+    const until = this.now + (holdMs ?? 0);
+    const isAllowed = until <= departure && until <= order.createdMs + LONGEST_HOLD;
+    return isAllowed || until <= order.deadline ? 'done' : 'HOLD_LIMIT';
   }
 
   /** Predicts why a hold may not become a sale. */
@@ -380,6 +413,10 @@ export class ReferenceModel {
     if (command.checked)
       agree(noteCheck(order, command.checked) === !!answer.isFirstCheck, 'a sold ticket has one first check');
     if (command.confirm) for (const ticket of order.tickets) ticket.state = 'sold';
+    if (command.extendHold) {
+      order.deadline = Math.max(order.deadline, this.now + (command.extendHold.holdMs ?? 0));
+      agree(answer.order?.deadlineMs === order.deadline, 'an extension gives the new deadline');
+    }
     if (command.cancel) this.#cancel(order);
     if (command.refund) {
       order.money.kept += paidFor(order, command.refund) - (command.refund.owed ?? 0);

@@ -142,7 +142,9 @@ export function encodeEntry(
   return entry.encode({ timeMs, latestMs, nameDigest: false, notes });
 }
 
-/** Encodes an answer as hex without its `repeated` flag. A retry of the request must give the same bytes. */
+/** Encodes an answer as hex without the fields that only a replay has. A retry of the request must give the same bytes. */
 export function answerBytes(answer: pb.Answer.$Properties): string {
-  return Buffer.from(pb.Answer.encode({ ...answer, repeated: false }).finish()).toString('hex');
+  return Buffer.from(
+    pb.Answer.encode({ ...answer, repeated: false, present: null, firstNotAfterMs: 0 }).finish(),
+  ).toString('hex');
 }

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { TTL_MS_MAX, TTL_MS_MIN } from '../../../../proto/kv-txn.js';
 import { about, count, flag, list, named, readLevel, text, time } from './fields.js';
+import { replayed } from './shared-fields.js';
 
 /** The longest wait for a change. It is shorter than the time that a gateway's shutdown allows a request. */
 const WAIT_S_MAX = 10;
@@ -39,14 +40,21 @@ export const keyRequest = named(
     .meta({ examples: [{ value: 'Welcome' }] }),
 );
 
+const repeated = replayed(
+  'Present if this is the result of an earlier request with the same `Idempotency-Key`.',
+);
 const written = revision('The revision of the changed keys, or 0 if none changed.');
 
-export const keyWritten = named('KeyWritten', 'The result of a write.', z.object({ revision: written }));
+export const keyWritten = named(
+  'KeyWritten',
+  'The result of a write.',
+  z.object({ revision: written, replayed: repeated }),
+);
 
 export const keyDeleted = named(
   'KeyDeleted',
   'The result of a deletion.',
-  z.object({ found: flag('Whether the key existed.', true), revision: written }),
+  z.object({ found: flag('Whether the key existed.', true), revision: written, replayed: repeated }),
 );
 
 export const keysQuery = z.strictObject({
@@ -113,6 +121,7 @@ export const transactionResult = named(
   z.object({
     succeeded: flag('Whether the conditions held.', true),
     revision: written,
+    replayed: repeated,
     results: list(
       z.object({
         found: flag('Whether the key exists, or existed before a `delete`.', true),

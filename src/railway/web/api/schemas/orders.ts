@@ -8,7 +8,14 @@ import { LANGUAGES } from '../../../sales/texts/language.js';
 import { about, count, list, name, named, readLevel, text, time } from './fields.js';
 import { journey } from './offers.js';
 import { partyOf, passenger, passengerIds, train } from './order-fields.js';
-import { currency, EXAMPLE_ORDER_ID, EXAMPLE_PASSENGER_ID, passText, seatClass } from './shared-fields.js';
+import {
+  currency,
+  EXAMPLE_ORDER_ID,
+  EXAMPLE_PASSENGER_ID,
+  passText,
+  replayed,
+  seatClass,
+} from './shared-fields.js';
 
 export const orderRequest = named(
   'OrderRequest',
@@ -171,6 +178,18 @@ export const order = named(
     freeRefundUntil: time(
       'Present while a delay, new times or a stored waiver make the refund free until this time.',
     ).optional(),
+    external: about(
+      z.object({
+        reference: text("The seller's id of the booking or payment.", 'booking-7'),
+        amount: count('The amount for all tickets.', 2_450),
+        currency,
+      }),
+      'Present if a seller with its own payments has recorded its reference and amount.',
+      { reference: 'booking-7', amount: 2_450, currency: 'CNY' },
+    ).optional(),
+    replayed: replayed(
+      'Present in the result of a write if the order was already placed, cancelled or refunded, so that this request changed nothing.',
+    ),
     confirming: about(
       z.boolean(),
       'Present if the money has arrived, and this order or a linked one is not sold yet. Poll the order.',

@@ -1,11 +1,18 @@
 /** The schema of every error response. */
 import { z } from 'zod';
 import { about, count, list, named, text, time } from './fields.js';
-import { currency, EXAMPLE_ORDER_ID, EXAMPLE_PASSENGER_ID, EXAMPLE_ROOM_ID } from './shared-fields.js';
+import { order } from './orders.js';
+import {
+  currency,
+  EXAMPLE_ORDER_ID,
+  EXAMPLE_PASSENGER_ID,
+  EXAMPLE_ROOM_ID,
+  replayed,
+} from './shared-fields.js';
 
 export const problem = named(
   'Problem',
-  'An error, in the format of RFC 9457. The fields after `retry` depend on the reason.',
+  'An error, in the format of RFC 9457. The fields after `retry` depend on the reason. An error that is due to the state of an order has that `order` as it is now.',
   z.object({
     type: text(
       'A link to the explanation of the reason.',
@@ -31,6 +38,10 @@ export const problem = named(
       'The invalid parts of the request.',
     ).optional(),
     orderId: text('The order that the error is about.', EXAMPLE_ORDER_ID).optional(),
+    order: order.optional(),
+    replayed: replayed(
+      'Present if this is the refusal of an earlier request with the same `Idempotency-Key`.',
+    ),
     price: count('The current total price.', 58_000).optional(),
     refundAmount: count('The current amount of the refund.', 49_770).optional(),
     amountDue: count('The current payment for the change.', 58_000).optional(),

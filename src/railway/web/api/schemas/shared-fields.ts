@@ -1,6 +1,6 @@
 /** The example values and the fields that several schemas of the API share. */
 import { z } from 'zod';
-import { about, text } from './fields.js';
+import { about, flag, text } from './fields.js';
 
 export const EXAMPLE_OFFER_ID = 'amluZ2h1CkcxCjIwMjYtMTItMDIKMApWTlAKMwpBT0g';
 export const EXAMPLE_ORDER_ID = 'amluZ2h1L0cxLzIwMjYtMTItMDIvZjgxZDRmYWU';
@@ -21,3 +21,5 @@ export const run = {
   train: text('The train number.', 'G1'),
   date: text('The date on which the train leaves its first stop.', '2026-12-02'),
 };
+
+export const replayed = (description: string) => flag(description, true).optional();

@@ -1,0 +1,203 @@
+/** Tests the calls of a backend with its own payments on three whole nodes: replays, refusals, extensions and external amounts. */
+import { describe, expect, it, onTestFinished } from 'vitest';
+import type { RailkvError } from '../../src/client/index.js';
+import type { pb } from '../../src/proto/index.js';
+import type { CallerRole } from '../../src/proto/principal.js';
+import { LEVEL_OF, VERSIONS } from '../../src/proto/versions.js';
+import type { ClusterOptions } from '../sim/cluster.js';
+import { notAfter, purchase, RUN } from '../sim/sample-commands.js';
+import { connect, runOf } from '../sim/split-world.js';
+import { trainOnSale } from '../sim/train-on-sale.js';
+
+const MINUTE = 60_000;
+const run = runOf('G1');
+const offer = { run, from: { station: 'VNP', stop: 0 }, to: { station: 'AOH', stop: 3 } };
+const external = { reference: 'booking-7', amount: 2_450, currency: 'EUR' };
+const referenceOf = (id: string): string => `jinghu/G1/2026-12-02/${id}`;
+const REFERENCE = referenceOf('o');
+
+async function backend(options: Partial<ClusterOptions> = {}) {
+  const { cluster, group } = await trainOnSale(options);
+  onTestFinished(() => cluster.shutDown());
+  const railkv = await connect(cluster, 'backend');
+  const done = <T>(call: Promise<T>): Promise<T> => cluster.finish(call);
+  const failed = (call: Promise<unknown>): Promise<RailkvError> =>
+    done(call).then(
+      () => expect.unreachable('the call succeeded'),
+      (error: RailkvError) => error,
+    );
+  const hold = (more: object = {}) =>
+    railkv.tickets.hold({
+      offer,
+      class: 'second',
+      passengers: ['a', 'b'],
+      holdMs: MINUTE,
+      requestId: 'o',
+      ...more,
+    });
+  return { cluster, group, railkv, tickets: railkv.tickets, done, failed, hold };
+}
+
+describe('a repeated call', () => {
+  it('and settle say that they are replays, and show that the hold has expired', async () => {
+    const { cluster, tickets, done, hold } = await backend();
+    expect(await done(hold())).not.toHaveProperty('replayed');
+    expect(await done(hold())).toMatchObject({ replayed: true, state: 'held' });
+    await cluster.run(MINUTE + 1_000);
+    const again = await done(hold());
+    expect([again.replayed, again.state, again.holdUntilMs]).toEqual([true, 'expired', undefined]);
+    expect(await done(tickets.settle(REFERENCE))).toMatchObject({
+      outcome: 'done',
+      replayed: true,
+      order: { state: 'expired' },
+    });
+  });
+
+  it('shows later refunds, and names only the tickets that its own request refunded', async () => {
+    const { tickets, done, hold } = await backend();
+    await done(hold());
+    const confirm = () => done(tickets.confirm(REFERENCE, { requestId: 'c' }));
+    const refundOne = () => done(tickets.refund(REFERENCE, { requestId: 'r1', passengers: ['b'] }));
+    const refundRest = () => done(tickets.refund(REFERENCE, { requestId: 'r2' }));
+    await confirm();
+    expect(await refundOne()).toMatchObject({ state: 'sold', refunded: { passengers: ['b'] } });
+    expect((await refundRest()).refunded).toEqual({ passengers: ['a'] });
+    const replay = { replayed: true, state: 'refunded' };
+    expect(await confirm()).toMatchObject(replay);
+    expect(await refundOne()).toMatchObject({ ...replay, refunded: { passengers: ['b'] } });
+    expect(await done(tickets.settle(referenceOf('r2')))).toMatchObject({
+      order: { refunded: { passengers: ['a'] } },
+    });
+  });
+
+  it('of a key or a run says that it is a replay', async () => {
+    const { railkv, tickets, done } = await backend();
+    const writes = [
+      () => railkv.kv.put('k', '5', { requestId: 'put' }),
+      () => railkv.kv.put('t', '5', { requestId: 'ttl', ttlMs: MINUTE }),
+      () => railkv.kv.add('k', { requestId: 'add' }),
+      () => railkv.kv.decrement('k', { requestId: 'less' }),
+      () => railkv.kv.compareAndSet('k', { expected: 'other', value: '1' }, { requestId: 'swap' }),
+      () => railkv.kv.delete('k', { requestId: 'delete' }),
+      () => tickets.setSale(run, false, { requestId: 'close' }),
+      () => tickets.cancelRun({ run, reason: 'storm' }, { requestId: 'storm' }),
+    ];
+    for (const write of writes) {
+      const first = await done(write());
+      expect(first).not.toHaveProperty('replayed');
+      expect(await done(write())).toEqual({ ...first, replayed: true });
+    }
+    expect(await done(railkv.kv.settle('k', 'add'))).toMatchObject({ outcome: 'done', replayed: true });
+  });
+});
+
+describe('a refused step', () => {
+  it('carries the order as it is now, also in a replay and in settle', async () => {
+    const { tickets, done, failed, hold } = await backend();
+    await done(hold());
+    await done(tickets.confirm(REFERENCE, { external }));
+    const second = () =>
+      failed(
+        tickets.confirm(REFERENCE, { requestId: 'second', external: { ...external, reference: 'other' } }),
+      );
+    const refused = await second();
+    expect([refused.reason, refused.metadata['replayed']]).toEqual(['NOT_A_HOLD', undefined]);
+    expect(refused.message).toContain('already confirmed by an earlier request');
+    expect(refused.order).toMatchObject({ state: 'sold', external });
+    await done(tickets.refund(REFERENCE));
+    const again = await second();
+    expect([again.reason, again.metadata['replayed'], again.order?.state]).toEqual([
+      'NOT_A_HOLD',
+      'true',
+      'refunded',
+    ]);
+    expect(await done(tickets.settle(referenceOf('second')))).toMatchObject({
+      outcome: 'refused',
+      order: { state: 'refunded' },
+    });
+    const twice = await failed(tickets.refund(REFERENCE));
+    expect([twice.message, twice.order?.state]).toEqual([
+      'the ticket was already refunded by an earlier request',
+      'refunded',
+    ]);
+  });
+
+  it('says that the railway has suspended or cancelled the train', async () => {
+    const { tickets, done, failed, hold } = await backend();
+    await done(hold());
+    await done(tickets.suspendRun({ run, reason: 'snow' }));
+    const suspended = await failed(tickets.confirm(REFERENCE));
+    expect([suspended.reason, suspended.order?.suspension?.reason]).toEqual(['SALE_CLOSED', 'snow']);
+    await done(tickets.cancelRun({ run, reason: 'storm' }));
+    const cancelled = await failed(tickets.confirm(REFERENCE));
+    expect([cancelled.reason, cancelled.order?.withdrawn]).toEqual(['ALREADY_CANCELLED', 'storm']);
+    expect(cancelled.message).toContain('the railway cancelled the train: storm');
+  });
+
+  it("shows no other buyer's order", async () => {
+    const { tickets, done, failed, hold } = await backend();
+    await done(hold({ buyer: 'alice' }));
+    const refused = await failed(tickets.confirm(REFERENCE, { buyer: 'bob' }));
+    expect([refused.reason, refused.order]).toEqual(['ORDER_NOT_FOUND', undefined]);
+  });
+});
+
+describe('an extension and an external amount', () => {
+  it('reach the feed, and let a slow payment confirm', async () => {
+    const { cluster, railkv, tickets, done, hold } = await backend();
+    const held = await done(hold({ external }));
+    const extended = await done(tickets.extendHold(REFERENCE, { holdMs: 5 * MINUTE }));
+    expect(extended.holdUntilMs).toBeGreaterThanOrEqual(held.createdMs + 5 * MINUTE);
+    const feed = railkv.staff.changes()[Symbol.asyncIterator]();
+    const { value } = await done(feed.next());
+    expect(value.changes).toMatchObject([{ order: { external, holdUntilMs: extended.holdUntilMs } }]);
+    await done(feed.return!());
+    await cluster.run(2 * MINUTE);
+    expect(await done(tickets.confirm(REFERENCE))).toMatchObject({ state: 'sold', external });
+  });
+
+  it('are allowed only to the roles that take their own payments', async () => {
+    const { cluster, group, railkv, done } = await backend();
+    const reasons = async (caller: string, role: CallerRole): Promise<string[]> => {
+      const id = `${caller}-${cluster.time.nowMs}`;
+      const who = { caller, role, ...(role !== 'buyer' && { buyer: 'alice' }) };
+      const send = async (command: pb.Command.$Properties): Promise<string> => {
+        const envelope = { notAfterMs: notAfter(cluster.time.nowMs), ...command };
+        const { answer, failure } = await cluster.execute(group, envelope, who);
+        return failure?.reason ?? answer?.refusal?.reason ?? 'done';
+      };
+      const order = { run: RUN, orderId: id };
+      await send(purchase(cluster.time.nowMs, id, { holdMs: MINUTE }));
+      const bought = purchase(cluster.time.nowMs, `${id}-b`);
+      return [
+        await send({ requestId: `${id}-e`, extendHold: { order, holdMs: 2 * MINUTE } }),
+        await send({ requestId: `${id}-c`, confirm: { order, external } }),
+        await send({ ...bought, purchase: { ...bought.purchase, external } }),
+      ];
+    };
+    const [allowed, denied] = [Array(3).fill('done'), Array(3).fill('PERMISSION_DENIED')];
+    expect(await reasons('alice', 'buyer')).toEqual(denied);
+    expect(await reasons('north', 'agency')).toEqual(denied);
+    expect(await reasons('kiosk', 'seller')).toEqual(allowed);
+    await done(railkv.operations.setSettings({ trustedAgencies: { names: ['north'] } }));
+    await cluster.run(3_000);
+    expect(await reasons('north', 'agency')).toEqual(allowed);
+  });
+
+  it('are refused below their level, where a replay returns its first result', async () => {
+    const versions = { ...VERSIONS, level: LEVEL_OF.ownPayments - 1 };
+    const { cluster, group, tickets, done, failed, hold } = await backend({ versions });
+    const first = await done(hold());
+    for (const call of [
+      () => tickets.extendHold(REFERENCE, { holdMs: MINUTE }),
+      () => tickets.confirm(REFERENCE, { external }),
+      () => hold({ requestId: 'other', external }),
+    ])
+      expect((await failed(call())).reason).toBe('VERSION_TOO_OLD');
+    const raw = purchase(cluster.time.nowMs, 'raw');
+    const { failure } = await cluster.execute(group, { ...raw, purchase: { ...raw.purchase, external } });
+    expect(failure?.reason).toBe('VERSION_TOO_OLD');
+    await done(tickets.cancel(REFERENCE));
+    expect(await done(hold())).toEqual(first);
+  });
+});
