@@ -190,9 +190,10 @@ export interface TicketsApi {
   /**
    * Finds out the outcome of a command that failed with UNKNOWN. The result is final: a command that has not run can no longer
    * run.
-   * @param reference The error's `metadata.reference`. For a purchase, this is the order reference.
-   * @throws RailkvError REQUEST_EXPIRED if the command is so old that its result is no longer stored. Read the order in that
-   *   case. This never happens for a purchase, because its order is kept.
+   * @param reference The error's `metadata.reference`. It is the run and the request id, as `line/train/date/id`, so for a purchase it
+   *   is the order reference. An id of your own can be settled for 24 hours.
+   * @throws RailkvError REQUEST_EXPIRED if the id was generated and has expired, and no order has it. Read the order in that case. A
+   *   purchase can be settled for almost a day.
    */
   settle(reference: string, options?: SettleOptions & BuyerOption): Promise<Settlement>;
 

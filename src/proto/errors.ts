@@ -107,7 +107,7 @@ export const ERRORS = {
   RUN_NOT_FOUND: { grpc: NOT_FOUND, retry: 'never' },
   RUN_EXISTS: { grpc: ALREADY_EXISTS, retry: 'never' },
   RUN_CANCELLED: { grpc: FAILED_PRECONDITION, retry: 'never' },
-  RUN_CHANGING: { grpc: FAILED_PRECONDITION, retry: 'never' }, // The rejection is stored, so a later attempt needs a new request id.
+  RUN_CHANGING: { grpc: FAILED_PRECONDITION, retry: 'never' }, // The rejection is stored for the attempts of this call.
   RUN_RETIRED: { grpc: FAILED_PRECONDITION, retry: 'never' }, // The run is deleted. An earlier attempt may or may not have succeeded.
   RUN_IN_USE: { grpc: FAILED_PRECONDITION, retry: 'never' },
   PLAN_CHANGED: { grpc: ABORTED, retry: 'never' },

@@ -59,6 +59,7 @@ export const CANCELLATION_PROTOCOL = 5;
  *   a resend records the channels that still fail, and an offline check from before an undone check is not recorded.
  *   A suspension and its end give every live order a new revision, and a sold order that an amendment ends stays until it is archived.
  *   A hold can be extended, and an order stores its seller's own reference and amount. Replays and refusals show the order as it is now.
+ *   A request id that the caller chose is recorded for a day, and a generated one expires at the time that it contains.
  */
 export const ENTRY_FORMAT = 1;
 export const SPLIT_ENTRY_FORMAT = 2;

@@ -169,7 +169,7 @@ describe('an id that the caller chose', () => {
 
 describe('the records of a busy run', () => {
   const COUNT = 8_000;
-  function busy(): Replica {
+  function busy(afterEntry: (replica: Replica) => void = () => undefined): Replica {
     const replica = published();
     for (let from = 0; from < COUNT; from += 500) {
       const sent = Array.from({ length: 500 }, (_, at) => ({
@@ -178,6 +178,7 @@ describe('the records of a busy run', () => {
         maybeDone: true,
       }));
       replica.send(START, ...sent);
+      afterEntry(replica);
     }
     replica.restart();
     return replica;
@@ -191,6 +192,15 @@ describe('the records of a busy run', () => {
     expect(replica.store.reads.length).toBeLessThan(15);
     expect(replica.run().shrink()).toBeLessThan(20_000);
     expect(replica.store.dump().join()).not.toContain(Buffer.from('erased-buyer').toString('hex'));
+  });
+
+  it('can all be evicted from memory, which changes no row', () => {
+    const evict = ({ cache }: Replica): void => {
+      cache.trim(0);
+      expect(cache.bytes).toBe(0);
+    };
+    const [evicted, kept] = [busy(evict), busy()];
+    expect(evicted.store.dump()).toEqual(kept.store.dump());
   });
 
   it('are deleted in small steps after a day', () => {

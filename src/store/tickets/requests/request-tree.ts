@@ -54,7 +54,7 @@ export class RequestTree {
   logOf(run: BucketId, table: RequestLog, addsToTree: boolean): RequestLog {
     let last = { row: '', key: '' };
     const keyOf = (row: RowKey): string => {
-      if (row !== last.row) last = { row, key: requestTreePlace(run) + hashOf(row) };
+      if (row !== last.row) last = { row, key: treeKeyOf(run, row) };
       return last.key;
     };
     return {
@@ -100,5 +100,8 @@ export class RequestTree {
   }
 }
 
-const hashOf = (row: RowKey): string =>
-  createHash('sha256').update(row, 'latin1').digest().toString('latin1', 0, HASH_BYTES);
+/** The result is a copy, because V8 compares a concatenated string more slowly. */
+function treeKeyOf(run: BucketId, row: RowKey): string {
+  const hash = createHash('sha256').update(row, 'latin1').digest().toString('latin1', 0, HASH_BYTES);
+  return toLatin1(bytesOf(requestTreePlace(run) + hash));
+}
