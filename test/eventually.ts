@@ -12,7 +12,7 @@ export async function eventually<T>(
   withinMs = TIMEOUT_MS,
 ): Promise<T> {
   let last = '';
-  for (const endMs = Date.now() + withinMs; Date.now() < endMs; await sleep(pauseMs)) {
+  for (const endMs = performance.now() + withinMs; performance.now() < endMs; await sleep(pauseMs)) {
     try {
       const found = await read();
       if (found !== false && found !== undefined) return found;

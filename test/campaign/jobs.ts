@@ -99,6 +99,7 @@ const DEMOS: readonly (readonly [name: string, args: string, paths: readonly str
   ['alipay', 'paid-sale --provider alipay --cache 16KiB', src('railway/services/')],
   ['apart', 'paid-sale --orders 10000 --apart', src('server/host/outbox/')],
   ['bookings', 'bookings', MONEY],
+  ['own-payments', 'own-payments', [...src('client/', 'store/tickets/'), 'examples/own-payments/']],
   ['disaster', 'disaster', RECOVERY],
   ['images', 'images', RECOVERY],
   ['recovery', 'recovery', RECOVERY],

@@ -37,6 +37,11 @@ it('hold-and-pay holds, sells, and refunds one of two', async () => {
   );
 });
 
+it('own-payments pays back a returned ticket, and the ticket of a cancelled train', async () => {
+  const out = 'paid, with 2 tickets\npaid back 1250\nthe train is cancelled\npaid back 1250\n';
+  expect(await run('own-payments/main')).toEqual({ code: 0, err: '', out });
+});
+
 it('count-down sells exactly ten items to twenty buyers', async () => {
   expect(await run('count-down')).toMatchObject({ code: 0, err: '', out: 'sold 10, refused 10, left 0\n' });
 });

@@ -66,7 +66,11 @@ export const withOptions = (command: Command): Command =>
     .option('--line <id...>', 'only these lines of the feed')
     .option('--minutes <m>', 'the sale before and after the operation, together (default: 0.5)', positive)
     .optionsGroup('Paid orders:')
-    .option('--orders <n>', 'the number of buyers (default: 300; 5000 in the storm)', count)
+    .option(
+      '--orders <n>',
+      'the number of buyers (default: 300; 2000 with own payments; 5000 in the storm)',
+      count,
+    )
     .option('--at-once <n>', 'the buyers in flight (default: 32, or a hundredth of them)', count)
     .addOption(
       new Option('--provider <name>', 'Stripe and Alipay are local fakes behind their SDKs').choices(

@@ -8,6 +8,7 @@ import { IMAGES } from './images.js';
 import { MEASUREMENTS } from './measure.js';
 import { NODE_CHANGES } from './node-changes.js';
 import { OUTAGES } from './outages.js';
+import { OWN_PAYMENTS } from './own-payments/own-payments.js';
 import { PAID_SALES } from './paid-sales.js';
 import { RECOVER } from './recover.js';
 import { RECOVERY } from './recovery.js';
@@ -36,6 +37,7 @@ export const SCENES: readonly Scene[] = [
   ...OPERATIONS,
   WALK,
   ...PAID_SALES,
+  OWN_PAYMENTS,
   DISASTER,
   IMAGES,
   RECOVERY,

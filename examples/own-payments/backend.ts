@@ -1,0 +1,178 @@
+/**
+ * The backend of a railway that takes its own payments. docs/own-payments.md explains it.
+ * It may crash between any two lines, because every call that it makes can be repeated, and money follows only the order's present state.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type Order, type RailkvClient, RailkvError, type TicketsApi } from 'railkv/client';
+import {
+  type Booking,
+  type BookingRequest,
+  type Database,
+  externalOf,
+  owedIn,
+  type Provider,
+  soldIn,
+} from './booking.js';
+
+export class Backend {
+  constructor(
+    private readonly railkv: Pick<RailkvClient, 'tickets' | 'staff'>,
+    private readonly database: Database,
+    private readonly provider: Provider,
+    private readonly holdMs = 10 * 60_000,
+  ) {}
+
+  /** Stores the booking before anything else happens. A second call with the same id continues the first. */
+  async book(request: BookingRequest): Promise<Booking | undefined> {
+    await this.database.withLock(request.id, async () => {
+      if (!(await this.database.get(request.id)))
+        await this.database.save({ ...request, state: 'new', paidBack: [] });
+    });
+    return this.advance(request.id);
+  }
+
+  /** Takes every step that is possible now. After an error, `run` calls it again. */
+  advance(id: string): Promise<Booking | undefined> {
+    return this.database.withLock(id, async () => {
+      let booking = await this.database.get(id);
+      if (booking?.state === 'new') booking = await this.#hold(booking);
+      else if (booking?.order) booking = await this.#read(booking, booking.order);
+      if (booking?.state === 'paying') booking = await this.#pay(booking);
+      return booking && this.#payBack(booking);
+    });
+  }
+
+  /** Returns tickets at the buyer's request. If the backend crashes after the refund, `run` pays the money back. */
+  async returnTickets(id: string, passengers: readonly string[]): Promise<Booking | undefined> {
+    const booking = await this.database.get(id);
+    if (booking?.state !== 'paid' || !booking.order) throw new Error(`booking ${id} has no tickets`);
+    await orderAfter(
+      this.railkv.tickets.refund(booking.order.reference, { buyer: booking.buyer, passengers }),
+    );
+    return this.advance(id);
+  }
+
+  /** Finishes the open bookings and follows the orders, until the signal stops it. It reports each error, and tries again. */
+  async run(signal: AbortSignal, report: (error: unknown) => void): Promise<void> {
+    const everySecond = async (work: () => Promise<void>): Promise<void> => {
+      while (!signal.aborted) {
+        await work().catch((error) => signal.aborted || report(error));
+        await sleep(1_000);
+      }
+    };
+    await Promise.all([
+      everySecond(async () => {
+        await Promise.all((await this.database.openIds()).map((id) => this.advance(id).catch(report)));
+      }),
+      everySecond(() => this.#follow(signal)),
+    ]);
+  }
+
+  /** Follows the changes that others make, such as a cancelled train. */
+  async #follow(signal: AbortSignal): Promise<void> {
+    const cursor = await this.database.cursor();
+    try {
+      for await (const batch of this.railkv.staff.changes({ signal, ...(cursor && { cursor }) })) {
+        await Promise.all(
+          batch.changes.map(({ order }) => order.external && this.advance(order.external.reference)),
+        );
+        await this.database.saveCursor(batch.cursor);
+      }
+    } catch (error) {
+      if (error instanceof RailkvError && error.reason === 'CURSOR_EXPIRED')
+        await this.database.saveCursor(undefined);
+      throw error;
+    }
+  }
+
+  async #hold(booking: Booking): Promise<Booking> {
+    const { id, buyer, offer, passengers } = booking;
+    try {
+      const order = await this.railkv.tickets.hold({
+        offer,
+        class: booking.class,
+        passengers,
+        buyer,
+        holdMs: this.holdMs,
+        noPrice: true,
+        requestId: id,
+        external: externalOf(booking),
+      });
+      return await this.#save({ ...booking, state: 'paying', order });
+    } catch (error) {
+      // Nothing is charged yet, so giving up is safe. A hold that exists after all expires by itself.
+      if (!(error instanceof RailkvError) || error.retry !== 'never') throw error;
+      return this.#save({ ...booking, state: 'refused', refusal: error.reason });
+    }
+  }
+
+  async #read(booking: Booking, known: Order): Promise<Booking> {
+    const order = await readOrder(this.railkv.tickets, known, booking.buyer);
+    if (isBehind(order, known))
+      throw new Error(`order ${known.reference} has lost a sale or a refund: run repairAfterRestore`);
+    return this.#save({ ...booking, order });
+  }
+
+  async #pay(booking: Booking): Promise<Booking> {
+    const { tickets } = this.railkv;
+    const { id, buyer } = booking;
+    const { amount, currency } = externalOf(booking);
+    let order = booking.order as Order;
+    const { reference } = order;
+    if (order.state === 'held' && (await this.provider.isPending(id, amount, currency))) {
+      if ((order.holdUntilMs ?? 0) - Date.now() > this.holdMs / 2) return booking;
+      order = await orderAfter(tickets.extendHold(reference, { buyer, holdMs: this.holdMs }));
+      return this.#save({ ...booking, order });
+    }
+    const isPaid = await this.provider.close(id);
+    if (order.state === 'held' && isPaid)
+      order = await orderAfter(
+        tickets.confirm(reference, { buyer, noPrice: true, requestId: `${id}.confirm` }),
+      );
+    // A hold that is left, for example on a suspended train, must end before its money goes back.
+    if (order.state === 'held') order = await orderAfter(tickets.cancel(reference, { buyer }));
+    if (order.state === 'held') throw new Error(`order ${reference} could not be ended`);
+    return this.#save({ ...booking, state: isPaid ? 'paid' : 'unpaid', order });
+  }
+
+  /** Pays back the fare of every passenger who has no valid ticket, whatever the cause is. */
+  async #payBack(paid: Booking): Promise<Booking> {
+    let booking = paid;
+    for (const passenger of owedIn(paid)) {
+      await this.provider.refund(paid.id, `${paid.id}.${paid.passengers.indexOf(passenger)}`, paid.fare);
+      booking = await this.#save({ ...booking, paidBack: [...booking.paidBack, passenger] });
+    }
+    return booking;
+  }
+
+  async #save(booking: Booking): Promise<Booking> {
+    await this.database.save(booking);
+    return booking;
+  }
+}
+
+/** Reads an order. One that the store lacks has no tickets, because the store deletes an order about a day after it has ended unsold. */
+export async function readOrder(tickets: TicketsApi, known: Order, buyer: string): Promise<Order> {
+  try {
+    return await tickets.order(known.reference, { buyer });
+  } catch (error) {
+    if (!(error instanceof RailkvError) || error.reason !== 'ORDER_NOT_FOUND') throw error;
+    return { ...known, state: 'expired', tickets: [] };
+  }
+}
+
+/** Returns the order as it is after a call, also if its state made the call fail. Any other error proves nothing, so it is thrown. */
+async function orderAfter(call: Promise<Order>): Promise<Order> {
+  try {
+    return await call;
+  } catch (error) {
+    if (error instanceof RailkvError && error.order) return error.order;
+    throw error;
+  }
+}
+
+/** Only a restore can make a sold order unsold, or a refunded ticket valid. */
+const isBehind = (order: Order, known: Order): boolean =>
+  order.state === 'sold'
+    ? known.state !== 'held' && soldIn(order).some((passenger) => !soldIn(known).includes(passenger))
+    : known.state === 'sold' && order.state !== 'refunded';

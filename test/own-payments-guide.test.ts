@@ -1,0 +1,13 @@
+/** The guide to own payments shows the code that the tests and the campaign run. */
+import { expect, it } from 'vitest';
+import { codeBlocks, readPage } from './markdown.js';
+
+/** Removes the white space and the trailing commas, which depend on the indentation. */
+const bare = (code: string): string => code.replaceAll(/\s+/g, '').replaceAll(/,(?=[)}])/g, '');
+
+it('takes each snippet from the example', () => {
+  const source = bare(readPage('examples/own-payments/backend.ts'));
+  const snippets = codeBlocks(readPage('docs/own-payments.md')).map(({ code }) => code);
+  expect(snippets.length).toBeGreaterThan(4);
+  expect(snippets.filter((code) => !source.includes(bare(code)))).toEqual([]);
+});
