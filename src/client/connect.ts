@@ -60,10 +60,10 @@ function assemble(context: ClientContext, placement: Placement): RailkvClient {
   const reads = new Reads(context, router, session);
   const feeds = new Feeds(context, placement, reads);
   const search = new Search(context, placement, reads);
-  const orderCommands = new OrderCommands(context, commands, search, placement);
+  const orderCommands = new OrderCommands(context, commands, () => tickets, placement);
   const services = new ServiceCalls(context, placement);
   const ledger = new Ledger(context, placement, orderCommands);
-  const tickets = new Tickets(context, placement, commands, reads, search, orderCommands, feeds);
+  const tickets: Tickets = new Tickets(context, placement, commands, reads, search, orderCommands, feeds);
   const cluster = new ClusterCalls(context, placement);
   const orders = new Orders(context, services, orderCommands);
   return {

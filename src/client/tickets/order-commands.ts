@@ -5,7 +5,6 @@ import { LEVEL_OF } from '../../proto/versions.js';
 import { parseOrderReference } from '../../rules/orders/order-reference.js';
 import { hasChoices } from '../../rules/orders/passenger-choices.js';
 import { passengerIdRefusal } from '../../rules/orders/passenger-id.js';
-import { matchingTrains } from '../../rules/trains/train-names.js';
 import { checkObject, checkString } from '../arguments.js';
 import type { BuyerOption, CallOptions, CommandOptions, HoldOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
@@ -23,9 +22,9 @@ import type {
   Trip,
   TripChoice,
 } from '../types/ticket-types.js';
+import { findTrip, type NamedTrip, type Timetable } from './find-trip.js';
 import { amountOf } from './money-results.js';
 import { presentOrderFrom, showOrder } from './order-results.js';
-import type { Search } from './search.js';
 import { orderFrom } from './ticket-results.js';
 
 export type OrderOptions = CommandOptions & BuyerOption;
@@ -45,7 +44,7 @@ export class OrderCommands {
   constructor(
     private readonly context: ClientContext,
     private readonly commands: Commands,
-    private readonly search: Search,
+    private readonly timetable: () => Timetable,
     private readonly placement: Placement,
   ) {}
 
@@ -93,7 +92,7 @@ export class OrderCommands {
 
   /**
    * Returns the request's offer, or searches for its train.
-   * @throws RailkvError RUN_NOT_FOUND, or INVALID_REQUEST if several trains have that number.
+   * @throws RailkvError A reason of `findTrip`.
    */
   async tripOf(request: TripChoice & CallOptions, timeoutMs: number): Promise<Trip> {
     return 'offer' in request ? request.offer : await this.#find(request, timeoutMs);
@@ -130,37 +129,15 @@ export class OrderCommands {
     return checked;
   }
 
-  async #find(
-    request: Exclude<TripChoice, { readonly offer: Trip }> & CallOptions,
-    timeoutMs: number,
-  ): Promise<Trip> {
-    const { train, date, from, to, signal } = request;
-    const { offers, unanswered } = await this.search.run({
-      train,
-      date,
-      from,
-      to,
-      read: 'session',
-      timeoutMs,
+  #find(named: NamedTrip & CallOptions, timeoutMs: number): Promise<Trip> {
+    const { clock } = this.context.env;
+    const { signal } = named;
+    const endMs = clock.monotonicMs() + timeoutMs;
+    const call = (): CallOptions => ({
+      timeoutMs: Math.max(1, endMs - clock.monotonicMs()),
       ...(signal && { signal }),
     });
-    const matches = matchingTrains(offers, train);
-    const [offer] = matches;
-    const names = new Set(matches.map(({ run }) => `${run.train} of line ${run.line}`));
-    if (names.size > 1)
-      throw new RailkvError(
-        'INVALID_REQUEST',
-        `${names.size} trains are called ${train}: ${[...names].join(', ')}; search first, and buy one of the offers`,
-        { metadata: { field: 'train' } },
-      );
-    if (offer !== undefined) return offer;
-    const [failedLine] = unanswered;
-    if (failedLine !== undefined) {
-      throw new RailkvError('UNREACHABLE', `line ${failedLine.line} did not respond: ${failedLine.message}`);
-    }
-    throw new RailkvError('RUN_NOT_FOUND', `no train ${train} runs from ${from} to ${to} on ${date}`, {
-      metadata: { train, date, from, to },
-    });
+    return findTrip(this.timetable(), named, call);
   }
 }
 

@@ -199,6 +199,8 @@ describe('buying', () => {
   test('reports a train that does not run', async () => {
     const { cluster, railkv, run } = await onLines();
     cluster.answer(TICKETS.queryLine, () => ({ offers: [] }));
+    cluster.addLine('huning', 4);
+    cluster.answer(TICKETS.listRuns, () => ({ runs: [] }));
     const bought = railkv.tickets.buy({ ...RIDE, train: 'G9', passengers: ['p1'] });
     await expect(run(bought)).rejects.toMatchObject({ reason: 'RUN_NOT_FOUND' });
   });

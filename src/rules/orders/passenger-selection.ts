@@ -15,3 +15,11 @@ export function checkPassengerSelection({ allPassengers, passengerIds }: Passeng
     { metadata: { field: 'passenger_ids' } },
   );
 }
+
+/** The refusal of a passenger who is not in the order. ORDER_NOT_FOUND would make a program believe that the order's tickets are gone. It is stored, so a change needs a new entry format. */
+export const noSuchPassenger = (passenger: string) =>
+  ({
+    reason: 'INVALID_REQUEST',
+    message: `the order has no passenger ${passenger}: take the id from the order's tickets`,
+    metadata: { field: 'passengers', passenger },
+  }) as const;

@@ -2,7 +2,6 @@
 
 import { readOptionOf } from '../../client/delivery/default-read.js';
 import type { Offer, Order, Passenger, Trip, TripChoice } from '../../client/types/ticket-types.js';
-import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { CALLER_SHAPE } from '../../proto/principal.js';
 import type { SALES_CALLS } from '../../proto/services.js';
@@ -41,14 +40,7 @@ export const SALES_HANDLERS: Handlers<typeof SALES_CALLS> = {
       buyer: buyerOf(request),
       ...commandOptions(call, request.requestId),
     };
-    try {
-      return orderToWire(await tickets.buy(purchase));
-    } catch (error) {
-      if ('offer' in trip || !isFailedLookup(error)) throw error;
-      // A lagging replica may lack the train, which an earlier attempt may have bought. The session includes this search from here on.
-      await tickets.search({ ...trip, ...call.options, read: 'linearizable' });
-      return orderToWire(await tickets.buy(purchase));
-    }
+    return orderToWire(await tickets.buy(purchase));
   },
 
   async getOrder({ client, options }, request) {
@@ -69,12 +61,6 @@ export const SALES_HANDLERS: Handlers<typeof SALES_CALLS> = {
     return orderToWire(await call.client.tickets.refund(reference, options));
   },
 };
-
-/** Whether the search for a train found none. The same reasons have a request id if they are the result of a command. */
-const isFailedLookup = (error: unknown): boolean =>
-  error instanceof RailkvError &&
-  (error.reason === 'RUN_NOT_FOUND' || error.reason === 'STATION_NOT_FOUND') &&
-  error.metadata['requestId'] === undefined;
 
 function journeyOf({ fromStation, toStation, date }: pb.SearchTrainsRequest | pb.BuyTicketsRequest) {
   check(nameProblem('from_station', fromStation) ?? nameProblem('to_station', toStation));

@@ -148,13 +148,16 @@ describe('the machine and the reference model', () => {
 describe('two replicas of one log', () => {
   it('have the same answers and the same rows, whenever each flushed, trimmed or restarted', () => {
     fc.assert(
-      fc.property(fc.oneof(randomEntries, extendedHolds, livesOfAnOrder, livesOfARun, journeysOfARun), (entries) => {
-        const steady = play(entries, () => 'nothing');
-        const restless = play(entries, (entry) => entry.afterwards);
-        const restarted = play(entries, () => 'restart');
-        expect(restless).toEqual(steady);
-        expect(restarted).toEqual(steady);
-      }),
+      fc.property(
+        fc.oneof(randomEntries, extendedHolds, livesOfAnOrder, livesOfARun, journeysOfARun),
+        (entries) => {
+          const steady = play(entries, () => 'nothing');
+          const restless = play(entries, (entry) => entry.afterwards);
+          const restarted = play(entries, () => 'restart');
+          expect(restless).toEqual(steady);
+          expect(restarted).toEqual(steady);
+        },
+      ),
       { numRuns: 90 },
     );
   });

@@ -3,6 +3,7 @@
 import { formatAmount } from '../../../client/currency.js';
 import type { Order, RefundQuote, RefundTerms } from '../../../client/index.js';
 import { RailkvError } from '../../../proto/errors.js';
+import { noSuchPassenger } from '../../../rules/orders/passenger-selection.js';
 import { expectedDepartureMs, hasDeparted } from '../../../rules/trains/expected-times.js';
 import { formatDuration } from '../../../text/quantities.js';
 import { freeRefundOf, waivedUntilMs } from './free-refund.js';
@@ -32,14 +33,14 @@ export interface Quote {
 /**
  * Returns the ids of the passengers whose tickets can be refunded.
  * @param asked The passengers to refund. If it is empty, all sold tickets are refunded.
- * @throws RailkvError ORDER_NOT_FOUND if a passenger is not in the order, NOT_SOLD or ALREADY_REFUNDED.
+ * @throws RailkvError INVALID_REQUEST if a passenger is not in the order, NOT_SOLD or ALREADY_REFUNDED.
  */
 export function soldTickets({ tickets, state }: Order, asked: readonly string[]): readonly string[] {
   const unknownId = asked.find((id) => !tickets.some(({ passengerId }) => passengerId === id));
-  if (unknownId !== undefined)
-    throw new RailkvError('ORDER_NOT_FOUND', `the order has no passenger ${unknownId}`, {
-      metadata: { passenger: unknownId },
-    });
+  if (unknownId !== undefined) {
+    const { reason, message, metadata } = noSuchPassenger(unknownId);
+    throw new RailkvError(reason, message, { metadata });
+  }
   const meant = tickets.filter(({ passengerId }) => asked.length === 0 || asked.includes(passengerId));
   const sold = meant.filter((ticket) => ticket.state === 'sold').map(({ passengerId }) => passengerId);
   if (sold.length > 0 && (asked.length === 0 || sold.length === meant.length)) return sold;

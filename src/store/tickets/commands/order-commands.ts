@@ -17,7 +17,7 @@ import type { Run } from '../runs/run.js';
 import { catchUp } from './amendment-pass.js';
 import type { Applying, ApplyingCommand } from './applying.js';
 import { requestFeeRefund } from './links/review.js';
-import { aboutOrder, refuseStep } from './order-refusals.js';
+import { aboutOrder, refusePassenger, refuseStep } from './order-refusals.js';
 import { applyStep, refundPrepayment, refundTickets } from './order-steps.js';
 import { runNotFound } from './purchase.js';
 
@@ -121,7 +121,7 @@ function refundOrder(
     if (ticketState === SOLD && named.length === 0) tickets.push(ticket);
   for (const passenger of named) {
     const ticket = order.passengers.indexOf(passenger);
-    if (ticket < 0) return refuse('ORDER_NOT_FOUND', { passenger });
+    if (ticket < 0) return refusePassenger(at, passenger);
     if (order.states[ticket] !== SOLD) return refuseStep(at, run, order, 'ALREADY_REFUNDED', { passenger });
     tickets.push(ticket);
   }

@@ -1,5 +1,6 @@
 /** The refusals of a command whose order exists. From entry format 23 they name the order, and say what has ended or sold it. */
 
+import { noSuchPassenger } from '../../../rules/orders/passenger-selection.js';
 import type { Order } from '../orders/order.js';
 import { type RefusalReason, type Result, refuse, refuseWith } from '../refusals.js';
 import type { OrderRecord } from '../requests/request-record.js';
@@ -36,3 +37,6 @@ function earlierStep({ presentPlan }: Run, order: Order, reason: RefusalReason):
   const { cancelled, reason: why } = presentPlan.at(version);
   return `${done}, because the railway ${cancelled ? 'cancelled' : 'changed'} the train: ${why}`;
 }
+
+export const refusePassenger = ({ state }: Applying, passenger: string): Result =>
+  state.keepsBooks ? { refusal: noSuchPassenger(passenger) } : refuse('ORDER_NOT_FOUND', { passenger });

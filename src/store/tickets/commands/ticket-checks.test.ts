@@ -77,6 +77,6 @@ describe('undoing a check', () => {
     const train = sold();
     train.send(checking);
     expect(train.send(undo('a', 'p0'), undo('b', 'p1', ''))).toBe('INVALID_REQUEST');
-    expect(train.send(undo('c', 'p9'))).toBe('ORDER_NOT_FOUND');
+    expect(train.send(undo('c', 'p9'))).toBe('INVALID_REQUEST');
   });
 });

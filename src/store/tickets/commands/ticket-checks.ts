@@ -11,6 +11,7 @@ import { type Result, refuse, refuseWith } from '../refusals.js';
 import type { Run } from '../runs/run.js';
 import type { ApplyingCommand } from './applying.js';
 import { findOrder, isRecord, show } from './order-commands.js';
+import { refusePassenger } from './order-refusals.js';
 import { changed } from './order-steps.js';
 
 export function checked(at: ApplyingCommand, run: Run, command: pb.Checked.$Properties): Result {
@@ -41,7 +42,7 @@ export function undoCheck(at: ApplyingCommand, run: Run, command: pb.UndoCheck.$
   const { order } = record.outcome;
   const passenger = command.passengerId ?? '';
   const ticket = order.passengers.indexOf(passenger);
-  if (ticket < 0) return refuse('ORDER_NOT_FOUND', { passenger });
+  if (ticket < 0) return refusePassenger(at, passenger);
   if (order.states[ticket] !== SOLD) return refuse('NOT_SOLD', { passenger });
   if (!order.checks?.some((check) => check.ticket === ticket))
     return refuseWith('INVALID_REQUEST', 'this ticket has no check to undo', { passenger });

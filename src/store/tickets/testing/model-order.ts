@@ -81,7 +81,7 @@ export function predictRefund(order: ModelOrder, refund: pb.Refund.$Properties):
   if (!states.includes('sold')) return states[0] === 'refunded' ? 'ALREADY_REFUNDED' : 'NOT_SOLD';
   for (const passenger of named) {
     const ticket = order.tickets.find((one) => one.passenger === passenger);
-    if (ticket === undefined) return 'ORDER_NOT_FOUND';
+    if (ticket === undefined) return 'INVALID_REQUEST';
     if (ticket.state !== 'sold') return 'ALREADY_REFUNDED';
   }
   if (!refund.evenIfChecked && givenBack(order, refund).some(({ isChecked }) => isChecked))
@@ -100,8 +100,9 @@ export function orderOf(
 ): ModelOrder | undefined {
   const { checked } = command;
   const report = command.openPayment ?? command.paid ?? command.unpaid ?? command.moneyBack ?? command.told;
-  const orderId = (checked ?? (command.confirm ?? command.extendHold ?? command.cancel ?? command.refund ?? report)?.order)
-    ?.orderId;
+  const orderId = (
+    checked ?? (command.confirm ?? command.extendHold ?? command.cancel ?? command.refund ?? report)?.order
+  )?.orderId;
   return orders.find(({ caller: owner, id }) => owner === (checked?.buyer ?? caller) && id === orderId);
 }
 

@@ -319,7 +319,11 @@ export const extendedHolds = fc
   )
   .map(([startMs, drawn]) => {
     const holds = ['r0', 'r1', 'r2'].map((requestId) => purchase({ holdMs: 2 * STEP }, { requestId }));
-    return entriesOf(startMs, holds.map((each) => ({ caller: 'ann', command: each })), drawn);
+    return entriesOf(
+      startMs,
+      holds.map((each) => ({ caller: 'ann', command: each })),
+      drawn,
+    );
   });
 
 const checking = fc

@@ -95,7 +95,10 @@ export class ReferenceModel {
   }
 
   /** Checks the present order of a replay or a refusal. Like every command on an order, these adjust the order first. */
-  #checkPresent(owner: string, { present, order: first, firstNotAfterMs, isCheck }: pb.Answer.$Properties): void {
+  #checkPresent(
+    owner: string,
+    { present, order: first, firstNotAfterMs, isCheck }: pb.Answer.$Properties,
+  ): void {
     agree(!!present || !(firstNotAfterMs && first && !isCheck), 'a replay has the present order');
     if (!present) return;
     const name = `${owner} ${present.ref?.orderId}`;
@@ -326,7 +329,8 @@ export class ReferenceModel {
     if (order.money.fares.length > 0) return 'HOLD_LIMIT';
     const [departure = 0] = this.plan.times(order.from, order.to) ?? [];
     const offSale =
-      this.#predictHold(order) ?? (this.open ? this.plan.predictSale(order.from, departure, this.now) : 'SALE_CLOSED');
+      this.#predictHold(order) ??
+      (this.open ? this.plan.predictSale(order.from, departure, this.now) : 'SALE_CLOSED');
     if (offSale !== undefined) return offSale;
     const until = this.now + (holdMs ?? 0);
     const isAllowed = until <= departure && until <= order.createdMs + LONGEST_HOLD;
