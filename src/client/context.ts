@@ -4,6 +4,7 @@ import { RailkvError } from '../proto/errors.js';
 import { CALLER_SHAPE } from '../proto/principal.js';
 import type { CallOptions } from './call-options.js';
 import type { CallMetadata, ClientTransport } from './client-transport.js';
+import { Backlog } from './delivery/backlog.js';
 import { Queries } from './delivery/queries.js';
 import { RetryBudget } from './delivery/retry-budget.js';
 import { Lifetime } from './lifetime.js';
@@ -24,6 +25,7 @@ import { RouteCache } from './routing/route-cache.js';
 export class ClientContext {
   readonly lifetime = new Lifetime();
   readonly budget: RetryBudget;
+  readonly backlog = new Backlog();
   readonly directory: NodeDirectory;
   readonly leaders: Leaders;
   readonly paths: LeaderPaths;

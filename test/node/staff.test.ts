@@ -236,6 +236,7 @@ describe('railkv check', () => {
     await cluster.finish(
       shop.railkv.tickets.publish({ run, stops, coaches, timezone: 'UTC', dayStartMs: Date.parse(run.date) }),
     );
+    await cluster.run(1_000); // The command lists the runs at any replica.
     const signer = new BarcodeSigner(createPrivateKey(readFileSync(ensureBarcodeKey(directory))));
     const code = signer.sign({ ...ticket!, run });
     // The run's date has begun in the CLI's default time zone, but not in the train's.

@@ -306,4 +306,5 @@ class DeliveryAttempt implements Destination<Answer>, CommandAttempt {
 
 const NONE_TRIED: ReadonlySet<string> = new Set();
 
-const settleMsOf = ({ timeoutMs }: Deadline): number => Math.min(SETTLE_MS_MAX, timeoutMs * SETTLE_SHARE);
+export const settleMsOf = ({ timeoutMs }: Deadline): number =>
+  Math.min(SETTLE_MS_MAX, timeoutMs * SETTLE_SHARE);

@@ -6,10 +6,12 @@ import { attachOrderMessage } from '../../proto/error-order.js';
 import { pb } from '../../proto/index.js';
 import type { BuyerOption, CommandOptions, SettleOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
+import type { Deadline } from '../retry/deadline.js';
 import type { Router } from '../routing/router.js';
 import type { Session } from '../routing/session.js';
 import { Command, type CommandBody, NOT_AFTER_MS_MAX } from './command.js';
-import { type Answer, CommandDelivery } from './command-delivery.js';
+import { type Answer, CommandDelivery, settleMsOf } from './command-delivery.js';
+import { GroupCalls } from './group-calls.js';
 import { isReplay } from './replay.js';
 import { notAfterOf } from './request-id.js';
 import { refusalError, type Subject } from './unknown-outcome.js';
@@ -28,6 +30,7 @@ export interface ResultMapping<T> {
 
 export class Commands {
   readonly #delivery: CommandDelivery;
+  readonly #queue: GroupCalls;
 
   constructor(
     private readonly context: ClientContext,
@@ -35,6 +38,7 @@ export class Commands {
     session: Session,
   ) {
     this.#delivery = new CommandDelivery(context, router, session);
+    this.#queue = new GroupCalls(context, router);
   }
 
   /**
@@ -54,7 +58,7 @@ export class Commands {
     let command = Command.of(env, subject, body, options, deadline.timeoutMs);
     let answer = await (isUrgent
       ? this.#delivery.deliverUrgently(command, deadline)
-      : this.#delivery.deliver(command, deadline));
+      : this.#deliver(command, deadline));
     const isLate = ({ refusal }: Answer): boolean => refusal?.reason === 'REQUEST_EXPIRED';
     if (isLate(answer) && !command.repeated && !command.maybeDone) {
       // The node rejected the command as expired. Either this machine's clock is behind, or the Raft group's clock was set back,
@@ -62,7 +66,7 @@ export class Commands {
       // so the command has certainly not run. It is therefore sent once more, with a later expiry.
       const laterThanMs = answer.refusal?.metadata?.laterThanMs ?? env.clock.wallMs() + NOT_AFTER_MS_MAX;
       command = command.renewed(env, deadline.timeoutMs, Number(laterThanMs) + 1);
-      answer = await this.#delivery.deliver(command, deadline);
+      answer = await this.#deliver(command, deadline);
       if (isLate(answer))
         answer = new pb.Answer({
           ...answer,
@@ -78,6 +82,14 @@ export class Commands {
     return replayed ? Object.assign(result(answer, true), { replayed }) : result(answer, false);
   }
 
+  /** The report of a payment or a notification does not wait behind new sales. The outbox bounds the number of such commands. */
+  #deliver(command: Command, deadline: Deadline): Promise<Answer> {
+    const begin = (): Promise<Answer> => this.#delivery.deliver(command, deadline);
+    if (command.isIdempotent) return begin();
+    const call = { deadline, bytes: command.bytes.length, reservedMs: settleMsOf(deadline), begin };
+    return this.#queue.run(command.subject.key, call);
+  }
+
   /**
    * Finds out the final outcome of a request id. A command that has not run can no longer run afterwards.
    * @returns The result that is recorded for the id. Its `refusal.reason` is ABANDONED if the command never ran, and REQUEST_EXPIRED
@@ -86,7 +98,8 @@ export class Commands {
   settle(subject: Subject, requestId: string, options: SettleOptions & BuyerOption): Promise<Answer> {
     const notAfterMs = options.notAfterMs ?? notAfterOf(requestId) ?? 0;
     const asked = { subject, requestId, notAfterMs, buyer: options.buyer ?? '' };
-    return this.#delivery.settle(asked, this.context.commandDeadline(options));
+    const deadline = this.context.commandDeadline(options);
+    return this.#queue.run(subject.key, { deadline, begin: () => this.#delivery.settle(asked, deadline) });
   }
 
   close(): void {

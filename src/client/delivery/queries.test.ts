@@ -3,7 +3,7 @@ import { RailkvError } from '../../proto/errors.js';
 import { KV, TICKETS } from '../../proto/services.js';
 import { addressOf, FakeCluster } from '../testing/fake-cluster.js';
 import { VirtualClock } from '../testing/virtual-clock.js';
-import { Queries } from './queries.js';
+import { Queries, UNARY_CALLS_MAX } from './queries.js';
 
 const ADDRESS = addressOf('n1');
 
@@ -69,4 +69,16 @@ test('caller-specific queries do not use the stream if the token may change', as
     KV.get.path,
     TICKETS.queryStream.path,
   ]);
+});
+
+test('many concurrent queries share a stream before the node has advertised one', async () => {
+  const clock = new VirtualClock();
+  const cluster = new FakeCluster(clock);
+  const metadata = { caller: 'alice' };
+  const queries = new Queries(cluster, clock, () => metadata);
+  for (let n = 0; n < 500; n += 1)
+    queries.ask(ADDRESS, KV.get, { key: 'k' }, { metadata, timeoutMs: 500 }).catch(() => {});
+  await clock.advance(10);
+  expect(cluster.calls.filter(({ path }) => path === KV.get.path)).toHaveLength(UNARY_CALLS_MAX);
+  expect(cluster.openStreams).toBe(1);
 });

@@ -6,9 +6,15 @@ import type { Attempt, CallMetadata, ClientTransport } from '../client-transport
 import { CallStream } from './call-stream.js';
 import { hasStaleCredentials } from './shared-stream.js';
 
+/** With this many unary calls in progress, a node's stream is tried before the node has advertised it, because a unary call costs far more. */
+export const UNARY_CALLS_MAX = 64;
+
 export class Queries {
   /** The streams to the nodes that have advertised QueryStream, by address. */
   readonly #streams = new Map<string, CallStream>();
+  /** The nodes that have turned out to lack QueryStream. */
+  readonly #lacking = new Set<string>();
+  #unaryCalls = 0;
 
   constructor(
     private readonly transport: ClientTransport,
@@ -23,17 +29,26 @@ export class Queries {
     request: Q,
     attempt: Attempt,
   ): Promise<DR> {
+    if (!this.#mayShare(method.path)) return this.transport.unary(address, method, request, attempt);
+    if (this.#unaryCalls >= UNARY_CALLS_MAX && !this.#lacking.has(address)) this.hasStream(address);
     const stream = this.#streams.get(address);
-    if (stream === undefined || !this.#mayShare(method.path))
-      return this.transport.unary(address, method, request, attempt);
+    if (stream === undefined) {
+      this.#unaryCalls += 1;
+      try {
+        return await this.transport.unary(address, method, request, attempt);
+      } finally {
+        this.#unaryCalls -= 1;
+      }
+    }
     const endMs = this.clock.monotonicMs() + attempt.timeoutMs;
     try {
       return await stream.call(method, request, attempt);
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
-      if (error.reason === 'NOT_IMPLEMENTED')
-        this.#streams.delete(address); // The node now runs an older version.
-      else if (!hasStaleCredentials(error)) throw error; // A unary call presents a fresh token.
+      if (error.reason === 'NOT_IMPLEMENTED') {
+        this.#streams.delete(address); // The node runs an older version.
+        this.#lacking.add(address);
+      } else if (!hasStaleCredentials(error)) throw error; // A unary call presents a fresh token.
     }
     const timeoutMs = Math.max(1, endMs - this.clock.monotonicMs());
     return this.transport.unary(address, method, request, { ...attempt, timeoutMs });

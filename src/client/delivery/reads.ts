@@ -10,6 +10,7 @@ import { callWithRetries } from '../retry/retrying.js';
 import type { Route } from '../routing/cluster-types.js';
 import type { Located, Router } from '../routing/router.js';
 import type { Session } from '../routing/session.js';
+import { GroupCalls } from './group-calls.js';
 
 /** The timeout of one read attempt. A replica that takes longer is presumed unhealthy or too far behind. */
 const ATTEMPT_MS = 1_500;
@@ -31,17 +32,37 @@ export interface Answered<R> {
 }
 
 export class Reads {
+  readonly #latest: GroupCalls;
+  /** Weaker reads have their own queue, because they continue while the linearizable reads of their group wait for a quorum. */
+  readonly #weaker: GroupCalls;
+
   constructor(
     private readonly context: ClientContext,
     private readonly router: Router,
     private readonly session: Session,
-  ) {}
+  ) {
+    this.#latest = new GroupCalls(context, router);
+    this.#weaker = new GroupCalls(context, router);
+  }
 
   /**
    * Reads from the group that holds `key`.
    * @param request Builds the request message from its routing and consistency fields.
    */
   at<Q, DQ extends Q, R, DR extends R & WithAsOf>(
+    key: Uint8Array,
+    level: ReadLevel,
+    deadline: Deadline,
+    method: Method<Q, DQ, R, DR>,
+    request: (read: GroupRead) => Q,
+  ): Promise<Answered<DR>> {
+    const begin = (): Promise<Answered<DR>> => this.#read(key, level, deadline, method, request);
+    // A search has passed its own gate, and a payment or a refund must not wait behind other reads.
+    if (deadline.permit !== undefined || deadline.settles) return begin();
+    return (level === 'linearizable' ? this.#latest : this.#weaker).run(key, { deadline, begin });
+  }
+
+  #read<Q, DQ extends Q, R, DR extends R & WithAsOf>(
     key: Uint8Array,
     level: ReadLevel,
     deadline: Deadline,

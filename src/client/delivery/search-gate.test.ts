@@ -5,13 +5,14 @@ import { Lifetime } from '../lifetime.js';
 import { Deadline } from '../retry/deadline.js';
 import { testClient } from '../testing/test-client.js';
 import { VirtualClock } from '../testing/virtual-clock.js';
+import { Backlog } from './backlog.js';
 import { SEARCHES_FLOOR, SearchGate } from './search-gate.js';
 
 /** A gate in front of a cluster that serves one search after another, each in `costMs`. */
 function gated(costMs: number) {
   const clock = new VirtualClock();
   const lifetime = new Lifetime();
-  const gate = new SearchGate(clock, { areAllUnavailable: () => false });
+  const gate = new SearchGate(clock, { areAllUnavailable: () => false }, new Backlog());
   const served = { count: 0, untilMs: 0 };
   const search = (timeoutMs: number, signal?: AbortSignal): Promise<number | RailkvError> => {
     const deadline = new Deadline(clock, lifetime, timeoutMs, signal);
@@ -74,6 +75,7 @@ test('a waiting search ends when it is aborted or the client closes', async () =
 /** Starts 300 searches of two lines. `second` produces the responses of the second line. */
 async function searchTwoLines(second: () => object) {
   const { cluster, railkv, run } = await testClient();
+  cluster.lackingStreams.add(TICKETS.queryStream.path);
   cluster.addLine('first', 2);
   cluster.addLine('second', 3);
   cluster.answer(PLACEMENT.findStations, ({ stations }) => ({

@@ -9,8 +9,10 @@ import { DelayLimit } from '../../edge/admission/delay-limit.js';
 import type { Clock, Timer } from '../../env/env.js';
 import { RailkvError, type Reason } from '../../proto/errors.js';
 import { BACKOFF_CAP_MS } from '../retry/backoff.js';
-import type { Deadline, SearchPermit } from '../retry/deadline.js';
+import type { Deadline, Pacing, SearchPermit } from '../retry/deadline.js';
 import type { NodeDirectory } from '../routing/node-directory.js';
+import type { Backlog } from './backlog.js';
+import { WaitingCalls } from './waiting-calls.js';
 
 export const SEARCHES_FLOOR = 16;
 const TARGET_MS = 200;
@@ -24,16 +26,12 @@ const STARVED_MS = 5_000;
 /** The errors that show a stalled line to a search whose timeout ends before it can become overdue. */
 const OUTAGES: ReadonlySet<Reason> = new Set(['UNREACHABLE', 'NO_LEADER', 'DEADLINE_EXCEEDED']);
 
-interface Waiter {
-  readonly sinceMs: number;
-  /** Undefined once the search no longer waits. */
-  begin: (() => void) | undefined;
-}
+/** The searches of a burst slow down to the caller's rate limit. Each keeps its place while it waits, so its retry adds no load. */
+const WAITED: Pacing = { coversRetry: ({ reason }) => reason === 'RATE_LIMITED' };
 
 export class SearchGate {
   readonly #limit = new DelayLimit({ floor: SEARCHES_FLOOR, targetMs: TARGET_MS });
-  /** Oldest first. */
-  readonly #waiting: Waiter[] = [];
+  readonly #waiting: WaitingCalls;
   /** The lines that made a search overdue or were unreachable, and have not responded since. */
   readonly #stalled = new Set<string>();
   #running = 0;
@@ -42,14 +40,17 @@ export class SearchGate {
   constructor(
     private readonly clock: Clock,
     private readonly directory: Pick<NodeDirectory, 'areAllUnavailable'>,
-  ) {}
+    backlog: Backlog,
+  ) {
+    this.#waiting = new WaitingCalls(clock, backlog, () => this.#refusal());
+  }
 
   /**
    * Runs `search` once it is admitted, and sets `deadline.permit` for its reads.
    * @throws RailkvError SERVER_BUSY or UNREACHABLE without having called `search`, or the error of `search`.
    */
   async run<T>(deadline: Deadline, search: () => Promise<T>): Promise<T> {
-    if (this.#waiting.length === 0 && this.#hasCapacity()) this.#running += 1;
+    if (this.#waiting.oldest === undefined && this.#hasCapacity()) this.#running += 1;
     else await this.#wait(deadline);
     const beganMs = this.clock.monotonicMs();
     const wasLight = this.#running <= SEARCHES_FLOOR;
@@ -66,28 +67,23 @@ export class SearchGate {
   }
 
   /** Resolves once the search counts as running. */
-  async #wait(deadline: Deadline): Promise<void> {
-    const waiter: Waiter = { sinceMs: this.clock.monotonicMs(), begin: undefined };
-    const admitted = new Promise<void>((resolve) => {
-      waiter.begin = resolve;
-    });
-    this.#waiting.push(waiter);
+  #wait(deadline: Deadline): Promise<void> {
+    const reserveMs = Math.min(RESERVE_MS_MAX, RESERVE_SHARE * deadline.timeoutMs);
+    const admitted = this.#waiting.add(deadline, deadline.atMs - reserveMs);
+    deadline.pacing = WAITED;
     this.#dispatch();
-    try {
-      await deadline.lessBy(Math.min(RESERVE_MS_MAX, RESERVE_SHARE * deadline.timeoutMs)).wait(admitted);
-    } catch {
-      if (waiter.begin === undefined) this.#leave(); // It was admitted just after its wait had ended.
-      waiter.begin = undefined;
-      deadline.throwIfEnded();
-      if (this.directory.areAllUnavailable())
-        throw new RailkvError('UNREACHABLE', 'no node responds: check the nodes and the network');
-      this.#floodedUntilMs = this.clock.monotonicMs() + FLOODED_MS;
-      throw new RailkvError(
-        'SERVER_BUSY',
-        'this client starts more searches than the cluster answers in time: search less often, or pass a longer timeoutMs',
-        { retryAfterMs: FLOODED_MS },
-      );
-    }
+    return admitted;
+  }
+
+  #refusal(): RailkvError {
+    if (this.directory.areAllUnavailable())
+      return new RailkvError('UNREACHABLE', 'no node responds: check the nodes and the network');
+    this.#floodedUntilMs = this.clock.monotonicMs() + FLOODED_MS;
+    return new RailkvError(
+      'SERVER_BUSY',
+      'this client starts more searches than the cluster answers in time: search less often, or pass a longer timeoutMs',
+      { retryAfterMs: FLOODED_MS, metadata: { sent: 'false' } },
+    );
   }
 
   #hasCapacity(): boolean {
@@ -101,15 +97,10 @@ export class SearchGate {
 
   #dispatch(): void {
     const nowMs = this.clock.monotonicMs();
-    for (let [oldest] = this.#waiting; oldest !== undefined; [oldest] = this.#waiting) {
-      const isGone = oldest.begin === undefined;
-      if (!isGone && !this.#hasCapacity()) return;
-      const isOldestNext = isGone || nowMs >= this.#floodedUntilMs || nowMs - oldest.sinceMs >= STARVED_MS;
-      const next = isOldestNext ? this.#waiting.shift() : this.#waiting.pop();
-      if (next?.begin === undefined) continue;
-      this.#running += 1;
-      next.begin();
-      next.begin = undefined;
+    while (this.#waiting.oldest !== undefined && this.#hasCapacity()) {
+      const { atMs, timeoutMs } = this.#waiting.oldest;
+      const isOldestNext = nowMs >= this.#floodedUntilMs || nowMs - (atMs - timeoutMs) >= STARVED_MS;
+      if (this.#waiting.admitNext(isOldestNext ? 'oldest' : 'newest')) this.#running += 1;
     }
   }
 }

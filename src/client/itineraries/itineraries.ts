@@ -42,7 +42,7 @@ export class Itineraries implements ItinerariesApi {
     private readonly services: Pick<ServiceCalls, 'ask'>,
     private readonly orders: Pick<OrdersApi, 'fares'>,
   ) {
-    this.#gate = new SearchGate(context.env.clock, context.directory);
+    this.#gate = new SearchGate(context.env.clock, context.directory, context.backlog);
   }
 
   async search(request: ItinerarySearchRequest): Promise<ItinerarySearchResult> {

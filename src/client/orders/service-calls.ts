@@ -3,12 +3,15 @@
  * unreachable or not ready. The frequent calls share a batching stream to each process.
  */
 import { RailkvError, type Reason } from '../../proto/errors.js';
+import type { pb } from '../../proto/index.js';
 import { isNotReady } from '../../proto/not-ready.js';
 import { CALLS, type Method, NOTIFICATIONS, ORDERS, PAYMENTS, STREAMED_CALLS } from '../../proto/services.js';
 import type { CallOptions } from '../call-options.js';
 import type { Attempt } from '../client-transport.js';
 import type { ClientContext } from '../context.js';
+import { CallQueue } from '../delivery/call-queue.js';
 import { CallStream } from '../delivery/call-stream.js';
+import type { Deadline } from '../retry/deadline.js';
 import { callWithRetries } from '../retry/retrying.js';
 import type { Placement } from '../routing/placement.js';
 import { showOrder } from '../tickets/order-results.js';
@@ -47,6 +50,7 @@ export interface ServiceCallOptions extends CallOptions {
 
 export class ServiceCalls {
   readonly #directory: ServiceDirectory;
+  readonly #queue: CallQueue;
   /** The shared stream to each address. */
   readonly #streams = new Map<string, CallStream>();
 
@@ -55,6 +59,8 @@ export class ServiceCalls {
     placement: Placement,
   ) {
     this.#directory = new ServiceDirectory(context, placement);
+    // RATE_LIMITED concerns one buyer, whose retries must not take the places of the other buyers.
+    this.#queue = new CallQueue(context.env.clock, context.backlog, ['SERVER_BUSY']);
   }
 
   /**
@@ -70,9 +76,21 @@ export class ServiceCalls {
     failed: (error: RailkvError) => void = () => {},
     lastResort = request,
   ): Promise<DR> {
+    const deadline = this.context.commandDeadline(options);
+    const begin = (): Promise<DR> => this.#ask(method, request, options, deadline, failed, lastResort);
+    return this.#queue.run(`${method.path} ${lineOf(request as LineRequest)}`, { deadline, begin });
+  }
+
+  #ask<Q, DQ extends Q, R, DR extends R>(
+    method: Method<Q, DQ, R, DR>,
+    request: Q,
+    options: ServiceCallOptions,
+    deadline: Deadline,
+    failed: (error: RailkvError) => void,
+    lastResort: Q,
+  ): Promise<DR> {
     const { context } = this;
     const { path } = method;
-    const deadline = context.commandDeadline(options);
     const unsupported = new Set<string>();
     const hedging = new Hedging<DR>(
       context.env.clock,
@@ -213,6 +231,14 @@ export class ServiceCalls {
     return stream;
   }
 }
+
+type LineRequest = Pick<pb.PlaceRequest.$Properties, 'purchase' | 'purchaseWithChoices'> & {
+  readonly reference?: string | null;
+};
+
+/** Returns the line of a request that names one run, so that the calls for a stalled line wait apart from the others. */
+const lineOf = ({ reference, purchase, purchaseWithChoices }: LineRequest): string =>
+  reference?.split('/', 1)[0] ?? (purchase ?? purchaseWithChoices)?.run?.line ?? '';
 
 const isGone = ({ reason }: RailkvError): boolean => reason === 'UNREACHABLE' || reason === 'SHUTTING_DOWN';
 

@@ -16,7 +16,15 @@ export interface SearchPermit {
   coversRetry(afterMs: number): boolean;
 }
 
+/** The queue through which a call has begun (delivery/call-queue.ts). */
+export interface Pacing {
+  /** Returns true if the retry after this error needs no budget, because the queue bounds it. */
+  coversRetry(error: RailkvError): boolean;
+}
+
 export class Deadline {
+  /** Set once the call has left a queue. */
+  pacing: Pacing | undefined;
   /** Set if the call is a search that has begun. */
   permit: SearchPermit | undefined;
   /** Whether a payment, cancellation or refund waits for the call's reads (`ReadOptions.settles`). */
@@ -54,6 +62,7 @@ export class Deadline {
     const timeoutMs = Math.max(1, this.remainingMs - reserveMs);
     const earlier = new Deadline(this.clock, this.lifetime, timeoutMs, this.signal);
     earlier.permit = this.permit;
+    earlier.pacing = this.pacing;
     earlier.settles = this.settles;
     return earlier;
   }

@@ -172,7 +172,9 @@ class Rounds {
    */
   async #wait(): Promise<void> {
     const last = this.#last ?? this.deadline.exceeded();
-    const isCovered = last.reason === 'SERVER_BUSY' && this.deadline.permit?.coversRetry(last.retryAfterMs);
+    const { permit, pacing } = this.deadline;
+    const isCovered =
+      (last.reason === 'SERVER_BUSY' && permit?.coversRetry(last.retryAfterMs)) || pacing?.coversRetry(last);
     const affordable = isCovered || this.context.budget.take();
     if (!affordable && ERRORS[last.reason].grpc === RESOURCE_EXHAUSTED) throw last;
     this.#backoff ??= new Backoff(this.context.env.random);

@@ -58,6 +58,8 @@ export class FakeCluster implements ClientTransport {
   readonly groups = new Map<number, FakeGroup>();
   readonly commands: CommandRecord[] = [];
   readonly calls: CallRecord[] = [];
+  /** The streams that are rejected, so that only unary calls are served, as in older versions. */
+  readonly lackingStreams = new Set([CALLS.stream.path]);
   /** The number of commands in each message, in order of arrival. */
   readonly batches: number[] = [];
   readonly down = new Set<string>();
@@ -175,8 +177,7 @@ export class FakeCluster implements ClientTransport {
       if (open) this.#streams.add(stream);
       else this.#streams.delete(stream);
     });
-    // The fake services reject Calls.Stream and serve only unary calls, as older versions of the real services do.
-    if (method.path === CALLS.stream.path)
+    if (this.lackingStreams.has(method.path))
       this.clock.soon(() => stream.break(new RailkvError('NOT_IMPLEMENTED', `${method.path} is not served`)));
     return {
       write: (message) => {

@@ -51,7 +51,7 @@ export class Search {
     private readonly reads: Reads,
   ) {
     this.#cache = new StationCache(context.env.clock);
-    this.#gate = new SearchGate(context.env.clock, context.directory);
+    this.#gate = new SearchGate(context.env.clock, context.directory, context.backlog);
   }
 
   async run(request: SearchRequest): Promise<SearchResult> {

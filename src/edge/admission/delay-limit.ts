@@ -26,8 +26,9 @@ export interface DelayPolicy {
 }
 
 export class DelayLimit {
-  /** The times of the recent completions, oldest first. */
+  /** The times of the completions, oldest first. The recent ones begin at the index `#oldest`. */
   readonly #completedMs: number[] = [];
+  #oldest = 0;
   #baseMs = BASE_MS_MAX;
   #meanMs = 0;
   #shortestMs = BASE_MS_MAX;
@@ -42,8 +43,12 @@ export class DelayLimit {
 
   current(nowMs: number): number {
     const sinceMs = nowMs - this.policy.targetMs - 2 * this.#baseMs;
-    while ((this.#completedMs[0] ?? nowMs) < sinceMs) this.#completedMs.shift();
-    return Math.max(this.policy.floor, this.#completedMs.length);
+    while ((this.#completedMs[this.#oldest] ?? nowMs) < sinceMs) this.#oldest += 1;
+    if (2 * this.#oldest > this.#completedMs.length) {
+      this.#completedMs.splice(0, this.#oldest);
+      this.#oldest = 0;
+    }
+    return Math.max(this.policy.floor, this.#completedMs.length - this.#oldest);
   }
 
   /**
