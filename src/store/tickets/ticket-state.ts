@@ -36,13 +36,13 @@ import { eventsBucket, groupBucket, groupLineRow, lineBucket, overlaps } from '.
 import { decodeOrFail } from './damage.js';
 import { FormatMarkers } from './format-markers.js';
 import { PlainKeys } from './keys/plain-keys.js';
+import { RequestTree } from './keys/request-tree.js';
 import { type EntryEvents, EventRows } from './legacy/entry-events.js';
 import { NOT_AFTER_AHEAD_MS_MAX } from './limits.js';
 import { DueRuns } from './orders/due-runs.js';
 import { heldUntilMs } from './orders/order.js';
 import { GroupOutbox, NO_TASKS } from './orders/outbox.js';
 import { RETIRED_MESSAGE } from './refusals.js';
-import { RequestTree } from './requests/request-tree.js';
 import { earlier } from './requests/run-index-page.js';
 import { Revisions } from './revisions.js';
 import { GroupLines } from './runs/group-lines.js';

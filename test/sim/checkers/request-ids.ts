@@ -29,7 +29,9 @@ export class RequestIds {
       return true;
     }
     // A result is kept until its `notAfterMs`, and an order much longer. After that the store may delete it.
-    const mayBeForgotten = nowMs > known.notAfterMs;
+    // RUN_CHANGING binds only the attempts of its own call.
+    const hasPassed = known.answer.includes('RUN_CHANGING') && notAfterMs > known.notAfterMs;
+    const mayBeForgotten = nowMs > known.notAfterMs || hasPassed;
     const same = known.body === body || known.body === ABANDONED;
     if (!same) {
       if (reason !== 'REQUEST_ID_REUSED' && !mayBeForgotten)

@@ -1,6 +1,6 @@
 /**
  * The plain keys of a group and their request ids, in a B+tree whose nodes are rows of the store. A second tree of this kind
- * holds request records of runs (`../requests/request-tree.ts`).
+ * holds request records of runs (`request-tree.ts`).
  *
  * LevelDB is ordered already, so one row for each key would be simpler. But LevelDB can lose a row without reporting it, and a lost row
  * would then read as "no such key" or "this request has not run". Here each branch stores the digest of all rows below each child, and

@@ -14,9 +14,9 @@ import type { CutDigests } from '../../state/bucket-digest.js';
 import { REQUEST_TREE_BUCKET, requestTreePlace } from '../../state/physical-key.js';
 import type { CacheOwner } from '../../state/row-cache.js';
 import { rowComponents } from '../buckets.js';
-import { bytesOf } from '../keys/key-store.js';
-import { KeyTree } from '../keys/key-tree.js';
-import { encodeRecord, type RequestLog, type RequestRecord, recordOf } from './request-record.js';
+import { encodeRecord, type RequestLog, type RequestRecord, recordOf } from '../requests/request-record.js';
+import { bytesOf } from './key-store.js';
+import { KeyTree } from './key-tree.js';
 
 /** Part of the row format. */
 const HASH_BYTES = 16;
