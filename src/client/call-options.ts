@@ -52,8 +52,8 @@ export interface CommandOptions extends CallOptions {
   /**
    * The idempotency key (1 to 64 printable ASCII characters). For a purchase, it also becomes the order's id.
    *
-   * Pass your own to be able to repeat the call after a crash. For 24 hours, a call with the same id and arguments then has the first
-   * result and no second effect, and one with other arguments fails with REQUEST_ID_REUSED. A rejection such as SOLD_OUT is a result too.
+   * Pass your own to be able to repeat the call after a crash. For 24 hours, a call with the same id and arguments then has no second
+   * effect and says `replayed`, and one with other arguments fails with REQUEST_ID_REUSED. A rejection such as SOLD_OUT is a result too.
    *
    * By default the SDK generates an id for each call, which errors report. Repeat such an id within a minute. After that, the call fails
    * with REQUEST_EXPIRED, unless it has placed an order that is still stored.

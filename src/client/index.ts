@@ -44,6 +44,7 @@ export { planHash } from './tickets/ticket-results.js';
 export type * from './types/amendment-requests.js';
 export type * from './types/amendment-types.js';
 export type * from './types/delay-types.js';
+export type * from './types/error-types.js';
 export type * from './types/export-types.js';
 export type { GatewayReport, ReportedGateway } from './types/gateway-types.js';
 export type * from './types/link-types.js';

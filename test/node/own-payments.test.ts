@@ -1,13 +1,18 @@
 /** Tests the calls of a backend with its own payments on three whole nodes: replays, refusals, extensions and external amounts. */
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { RailkvError } from '../../src/client/index.js';
-import type { pb } from '../../src/proto/index.js';
+import { failureOf } from '../../src/edge/failure.js';
+import { silentLogger } from '../../src/env/env.js';
+import { pb, rpc } from '../../src/proto/index.js';
 import type { CallerRole } from '../../src/proto/principal.js';
+import { KEYS, type Method, SALES_CALLS } from '../../src/proto/services.js';
+import { statusFromFailure } from '../../src/proto/status-details.js';
 import { LEVEL_OF, VERSIONS } from '../../src/proto/versions.js';
 import type { ClusterOptions } from '../sim/cluster.js';
 import { notAfter, purchase, RUN } from '../sim/sample-commands.js';
 import { connect, runOf } from '../sim/split-world.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
+import { runOn } from './simulated-cli.js';
 
 const MINUTE = 60_000;
 const run = runOf('G1');
@@ -68,6 +73,19 @@ describe('a repeated call', () => {
     expect(await done(tickets.settle(referenceOf('r2')))).toMatchObject({
       order: { refunded: { passengers: ['a'] } },
     });
+  });
+
+  it("does not count the SDK's own retry after a lost response, which shows the present order too", async () => {
+    const { cluster, group, done, hold } = await backend();
+    const { tickets } = (await cluster.waitForLeader(group)).services;
+    const execute = tickets.executeBatch.bind(tickets);
+    const repeats: unknown[] = [];
+    tickets.executeBatch = (caller, batch, deadlineMs, reply) =>
+      execute(caller, batch, deadlineMs, (outcomes) => {
+        if (repeats.push(outcomes[0]?.answer?.repeated === true) > 1) reply(outcomes);
+      });
+    const order = await done(hold({ holdMs: 1_000 }));
+    expect([repeats, order.state, order.replayed]).toEqual([[false, true], 'expired', undefined]);
   });
 
   it('of a key or a run says that it is a replay', async () => {
@@ -199,5 +217,93 @@ describe('an extension and an external amount', () => {
     expect(failure?.reason).toBe('VERSION_TOO_OLD');
     await done(tickets.cancel(REFERENCE));
     expect(await done(hold())).toEqual(first);
+  });
+});
+
+describe('the other interfaces', () => {
+  it('mark replays in the typed calls, whose refusal has the order as a detail of its status', async () => {
+    const { cluster, done, failed } = await backend();
+    const [node] = cluster.nodes;
+    const call = async <Q, DQ extends Q, R, DR extends R>(
+      method: Method<Q, DQ, R, DR>,
+      request: NoInfer<Q>,
+    ): Promise<DR> => {
+      const decoded = method.requestDeserialize(method.requestSerialize(request));
+      const caller = { id: 'app', role: 'operator' } as const;
+      const response = await node!.services.typed.call(
+        method.path,
+        caller,
+        '',
+        decoded,
+        node!.clock.wallMs() + 10_000,
+      );
+      return method.responseDeserialize(method.responseSerialize(response as R));
+    };
+    const journey = {
+      train: 'G1',
+      date: run.date,
+      fromStation: 'VNP',
+      toStation: 'AOH',
+      seatClass: 'second',
+    };
+    const writes = [
+      () => call(KEYS.put, { key: 'k', text: '1', requestId: 'put' }),
+      () => call(KEYS.txn, { success: [{ key: 'k', add: { by: 1 } }], requestId: 'txn' }),
+      () => call(KEYS.delete, { key: 'k', requestId: 'delete' }),
+      () => call(SALES_CALLS.buy, { ...journey, passengers: [{ passengerId: 'a' }], requestId: 'o' }),
+      () => call(SALES_CALLS.refund, { reference: REFERENCE, allPassengers: true, requestId: 'r' }),
+    ];
+    for (const replayed of [false, true])
+      for (const write of writes)
+        expect((await done<{ replayed: boolean }>(write())).replayed).toBe(replayed);
+    expect(await done<object>(writes[3]!())).toMatchObject({ state: 'refunded' });
+    expect(await done<object>(writes[4]!())).toMatchObject({ refundedPassengerIds: ['a'] });
+    const error = await failed(call(SALES_CALLS.refund, { reference: REFERENCE, allPassengers: true }));
+    const { details } = rpc.Status.decode(statusFromFailure(failureOf(error, silentLogger)).details);
+    const detail = details.find(({ type_url }) => type_url === 'type.googleapis.com/railkv.v1.Order');
+    expect(pb.Order.decode(detail!.value!)).toMatchObject({ reference: REFERENCE, state: 'refunded' });
+  });
+
+  it('extend a hold in the CLI, mark its replays, and print the order of an error', async () => {
+    const { cluster, done, hold } = await backend();
+    const held = await done(hold({ buyer: 'ann', external }));
+    const json = async (line: string) => JSON.parse((await runOn(cluster, `${line} -o json`)).out);
+    const on = `${REFERENCE} --buyer ann`;
+    const { order } = await json(`extend ${on} --for 10m`);
+    expect(Date.parse(order.holdUntil)).toBeGreaterThan(held.createdMs + 9 * MINUTE);
+    expect(order.external).toEqual(external);
+    const sale = `--train G1 --date ${run.date}`;
+    for (const line of [
+      `confirm ${on}`,
+      `refund ${on} --passenger b`,
+      'kv put k 1',
+      'kv add k',
+      `sale close ${sale}`,
+    ]) {
+      const once = `${line} --request-id ${line.replaceAll(/\W/g, '').slice(0, 6)}`;
+      expect([(await json(once)).replayed, (await json(once)).replayed], line).toEqual([undefined, true]);
+    }
+    expect((await json(`confirm ${on}`)).error).toMatchObject({
+      reason: 'NOT_A_HOLD',
+      order: { state: 'sold', external },
+    });
+  });
+
+  it('report external amounts apart from payments, without holds and refunded tickets', async () => {
+    const { cluster, railkv, tickets, done, hold } = await backend();
+    await done(hold({ passengers: ['a', 'b', 'c'], external: { ...external, amount: 1_000 } }));
+    await done(tickets.confirm(REFERENCE));
+    await done(tickets.refund(REFERENCE, { passengers: ['a'] }));
+    await done(hold({ requestId: 'held', passengers: ['d'], external }));
+    await done(hold({ requestId: 'cancelled', passengers: ['e'], external }));
+    await done(tickets.cancel(referenceOf('cancelled')));
+    const totals = { money: [], external: [{ currency: 'EUR', revenue: 666, refunds: 334 }] };
+    expect((await done(railkv.staff.report({ date: run.date }))).totals).toMatchObject(totals);
+    const report = async (flags = '') => (await runOn(cluster, `report --date ${run.date}${flags}`)).out;
+    expect(JSON.parse(await report(' -o json'))).toMatchObject({ totals, runs: [totals], sellers: [totals] });
+    expect(await report()).toMatch(
+      /EXTERNAL REVENUE.*external revenue +EUR 6.66, after refunds of EUR 3.34/s,
+    );
+    expect(await report(' -o csv')).toMatch(/waiting,externalRevenue,externalRefunds.*,EUR,{9}0,6.66,3.34/s);
   });
 });

@@ -65,6 +65,8 @@ describe('railkv doctor before an upgrade', () => {
   it.each([
     ['stop-after-restore', { apis: selling() }, { apis: selling('recorded') }],
     ['contradictory-plans', { apis: selling() }, { apis: noLines }],
+    ['present-replays', { apis: selling() }, { apis: noLines }],
+    ['run-results', { apis: selling() }, { apis: noLines }],
     ['all-passengers', { apis: selling() }, { apis: noLines }],
     ['relative-changes', { apis: selling() }, { apis: noLines }],
     ['latest-reads', {}, { cluster: { nodes: sampleCluster.nodes.slice(0, 1) } }],

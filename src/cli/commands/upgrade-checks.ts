@@ -164,6 +164,10 @@ const CHECKS: Record<BreakId, Check> = {
     lines.length > 0 ? 'it has lines, whose runs a program of your own may publish' : undefined,
   // A cluster does not see how programs choose their ids.
   'own-ids': () => 'a program of your own may reuse a request id, or repeat a generated one',
+  'present-replays': ({ lines }) =>
+    lines.length > 0 ? 'it has lines, whose purchases a program of your own may repeat' : undefined,
+  'run-results': ({ lines }) =>
+    lines.length > 0 ? 'it has lines, whose runs a program of your own may change' : undefined,
   'retry-option': takesPayments,
 };
 

@@ -3,7 +3,8 @@
 import { compareText } from '../../env/sorted.js';
 import { externalShare } from '../../rules/orders/external-sale.js';
 import { payerLink } from '../../rules/orders/order-links.js';
-import type { ExternalSale, Order, RunDetail } from '../types/ticket-types.js';
+import type { ExternalSale } from '../types/money-types.js';
+import type { Order, RunDetail } from '../types/ticket-types.js';
 import type { ExternalTotals, Load, MoneyTotals, SalesTotals, SegmentLoad } from './report-types.js';
 
 interface Amounts {

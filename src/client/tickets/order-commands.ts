@@ -12,10 +12,10 @@ import type { CommandBody } from '../delivery/command.js';
 import type { Commands, ResultMapping } from '../delivery/commands.js';
 import { runSubject } from '../delivery/unknown-outcome.js';
 import type { Placement } from '../routing/placement.js';
+import type { ExternalSale } from '../types/money-types.js';
 import type {
   BuyRequest,
   ExternalOption,
-  ExternalSale,
   Order,
   Passenger,
   RunKey,

@@ -93,3 +93,24 @@ export interface FailedNotification {
 
 /** @deprecated Use `FailedNotification`. */
 export type Untold = FailedNotification;
+
+/**
+ * The application's own reference and amount of an order whose payment it takes itself. railkv stores and reports them, and moves no
+ * money.
+ */
+export interface ExternalSale {
+  /** The application's id of the booking or payment: 1 to 128 printable characters. It must not contain personal data. */
+  readonly reference: string;
+  /** The amount for all tickets of the order, in the currency's smallest unit: a whole number from 0 to 10^12. */
+  readonly amount: number;
+  /** The ISO 4217 currency code, such as `EUR`. */
+  readonly currency: string;
+}
+
+/** The tickets that one call of `refund` has refunded. */
+export interface RefundedTickets {
+  /** The ids of their passengers. */
+  readonly passengers: readonly string[];
+  /** The amount that railkv's payment service pays back for them. Absent if the order has no price. */
+  readonly amount?: number;
+}

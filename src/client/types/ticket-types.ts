@@ -8,7 +8,13 @@ import type { AsOf, ReadCallOptions } from '../call-options.js';
 import type { AmendmentEffects, AmendmentSummary, SaleTimes, Suspension } from './amendment-types.js';
 import type { JourneyDelay, RunDelays } from './delay-types.js';
 import type { OrderLink, Waiting, Waiver } from './link-types.js';
-import type { FailedNotification, OrderChange, OrderMoney } from './money-types.js';
+import type {
+  ExternalSale,
+  FailedNotification,
+  OrderChange,
+  OrderMoney,
+  RefundedTickets,
+} from './money-types.js';
 import type { Replayable } from './replay-types.js';
 
 /** Identifies a run: one train on one date of origin. */
@@ -169,19 +175,6 @@ export type BuyRequest = TripChoice & {
   readonly passengers: readonly (Passenger | string)[];
 };
 
-/**
- * The application's own reference and amount of an order whose payment it takes itself. railkv stores and reports them, and moves no
- * money.
- */
-export interface ExternalSale {
-  /** The application's id of the booking or payment: 1 to 128 printable characters. It must not contain personal data. */
-  readonly reference: string;
-  /** The amount for all tickets of the order, in the currency's smallest unit: a whole number from 0 to 10^12. */
-  readonly amount: number;
-  /** The ISO 4217 currency code, such as `EUR`. */
-  readonly currency: string;
-}
-
 /** Lets an application that takes its own payments record them in an order. */
 export interface ExternalOption {
   /**
@@ -189,21 +182,6 @@ export interface ExternalOption {
    * `service` and trusted agencies may set it, and it needs cluster level 32.
    */
   readonly external?: ExternalSale | undefined;
-}
-
-/** The tickets that one call of `refund` has refunded. */
-export interface RefundedTickets {
-  /** The ids of their passengers. */
-  readonly passengers: readonly string[];
-  /** The amount that railkv's payment service pays back for them. Absent if the order has no price. */
-  readonly amount?: number;
-}
-
-declare module '../../proto/errors.js' {
-  interface RailkvError {
-    /** The order as it is now, if the error is due to the state of that order or its run. It needs cluster level 32. */
-    readonly order?: Order;
-  }
 }
 
 /** The parameters of `tickets.hold`. */

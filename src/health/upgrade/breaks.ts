@@ -237,6 +237,35 @@ export const BREAKS = {
       'railkv/client type PlaceOptions > retry was removed',
     ],
   },
+  'present-replays': {
+    title:
+      'From level 32, a repeated call and `settle` return the order as it is now, and not as the first call returned it.',
+    gain: 'A repeated `hold` reported `held` for a hold that had expired or was cancelled, so a backend charged for it.',
+    step: "With the SDK of 0.10, the typed gRPC calls and the CLI, check the order's `state` after every call that has a request id of your own. Take the tickets of a refund from `refunded`.",
+  },
+  'run-results': {
+    title: '`tickets.publish` and the other writes of a run return an object, and not `undefined`.',
+    gain: 'The object says whether the call was a replay.',
+    step: 'When you upgrade the SDK, change each TypeScript function that returns such a result as `Promise<void>`, and let each mock of these calls return `{}`.',
+    surface: [
+      'railkv/client connect > result > Promise[0] > tickets > block > result > Promise[0] changed from void to object',
+      'railkv/client connect > result > Promise[0] > tickets > unblock > result > Promise[0] changed from void to object',
+      'railkv/client connect > result > Promise[0] > tickets > publish > result > Promise[0] changed from void to object',
+      'railkv/client connect > result > Promise[0] > tickets > setSale > result > Promise[0] changed from void to object',
+      'railkv/client connect > result > Promise[0] > tickets > setSaleTimes > result > Promise[0] changed from void to object',
+      'railkv/client connect > result > Promise[0] > tickets > setDelays > result > Promise[0] changed from void to object',
+      'railkv/client connect > result > Promise[0] > tickets > suspendRun > result > Promise[0] changed from void to object',
+      'railkv/client connect > result > Promise[0] > tickets > resumeRun > result > Promise[0] changed from void to object',
+      'railkv/client type RailkvClient > tickets > block > result > Promise[0] changed from void to object',
+      'railkv/client type RailkvClient > tickets > unblock > result > Promise[0] changed from void to object',
+      'railkv/client type RailkvClient > tickets > publish > result > Promise[0] changed from void to object',
+      'railkv/client type RailkvClient > tickets > setSale > result > Promise[0] changed from void to object',
+      'railkv/client type RailkvClient > tickets > setSaleTimes > result > Promise[0] changed from void to object',
+      'railkv/client type RailkvClient > tickets > setDelays > result > Promise[0] changed from void to object',
+      'railkv/client type RailkvClient > tickets > suspendRun > result > Promise[0] changed from void to object',
+      'railkv/client type RailkvClient > tickets > resumeRun > result > Promise[0] changed from void to object',
+    ],
+  },
 } as const satisfies Record<string, Break>;
 
 export type BreakId = keyof typeof BREAKS;

@@ -128,8 +128,9 @@ function localDay(date: string, timezone: string): CashPeriod {
 
 function reportJson({ runs, totals, sellers, load }: SalesReport): Record<string, Json> {
   return {
-    runs: runs.map(({ run, segments, load: own, ...rest }) => ({
+    runs: runs.map(({ run, cancelled, segments, load: own, ...rest }) => ({
       ...run,
+      cancelled,
       ...totalsJson(rest),
       load: own === undefined ? null : { ...own },
       segments: segments.map((each) => ({ ...each })),

@@ -447,3 +447,42 @@ describe('a problem', () => {
     expect(await get(`/orders/${(body as { orderId?: string }).orderId}`)).toMatchObject({ state: 'held' });
   });
 });
+
+describe('a step that was taken before', () => {
+  it('is marked as a replay, and shows the order as it is now', async () => {
+    const headers = { 'idempotency-key': 'key-of-the-buyer' };
+    const first = (await place({}, headers)).body;
+    const cancel = async () => (await send<Json<'order'>>('POST', `/orders/${first.id}/cancel`)).body;
+    expect([first.replayed, (await cancel()).replayed, (await cancel()).replayed]).toEqual([
+      undefined,
+      undefined,
+      true,
+    ]);
+    expect((await place({}, headers)).body).toMatchObject({
+      id: first.id,
+      state: 'cancelled',
+      replayed: true,
+    });
+    expect(await get<'order'>(`/orders/${first.id}`)).not.toHaveProperty('replayed');
+  });
+
+  it('is refused with the order', async () => {
+    const { id } = await buy();
+    expect(await send('POST', `/orders/${id}/cancel`)).toMatchObject(
+      refusal(409, 'NOT_A_HOLD', { order: { id, state: 'sold' } }),
+    );
+    const { refundAmount } = await get<'refundQuote'>(`/orders/${id}/refund-quote`);
+    const refund = async () =>
+      (await send<Json<'order'>>('POST', `/orders/${id}/refund`, { body: { refundAmount } })).body;
+    expect([(await refund()).replayed, (await refund()).replayed]).toEqual([undefined, true]);
+    const refunded = refusal(409, 'ALREADY_REFUNDED', { order: { id, state: 'refunded' } });
+    expect(await send('GET', `/orders/${id}/refund-quote`)).toMatchObject(refunded);
+  });
+
+  it('is refused with the order if a cancelled order is to be paid', async () => {
+    const { id } = (await place()).body;
+    await send('POST', `/orders/${id}/cancel`);
+    const cancelled = refusal(409, 'ALREADY_CANCELLED', { order: { id, state: 'cancelled' } });
+    expect(await send('POST', `/orders/${id}/payment`)).toMatchObject(cancelled);
+  });
+});

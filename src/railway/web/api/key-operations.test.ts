@@ -50,7 +50,12 @@ it('runs a write with an idempotency key once, although it is repeated after 23 
   const first = await put('old', 'first-write');
   await put('new', 'second-write');
   sim.cluster.time.skipTo(sim.cluster.time.nowMs + 23 * 3_600_000);
-  expect(await put('old', 'first-write')).toMatchObject({ status: first.status, etag: first.etag });
+  expect(await put('old', 'first-write')).toMatchObject({
+    status: first.status,
+    etag: first.etag,
+    replayed: true,
+  });
+  expect(first).not.toHaveProperty('replayed');
   expect(await put('other', 'first-write')).toMatchObject({ reason: 'REQUEST_ID_REUSED' });
   expect(await send('GET', '/key?name=once')).toMatchObject({ value: 'new' });
 });

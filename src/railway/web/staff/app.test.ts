@@ -55,6 +55,23 @@ const refunds = async (): Promise<number[] | undefined> =>
   );
 
 describe('the staff site', () => {
+  it("shows a seller's own amount, and its reference as text", async () => {
+    const { tickets } = sim.gateway.railkv;
+    const [offer] = (await tickets.search(JOURNEY)).offers;
+    const external = { reference: '<b>booking-7</b>', amount: 2_450, currency: 'EUR' };
+    const bought = await tickets.buy({
+      offer: offer!,
+      class: 'second',
+      passengers: ['p'],
+      noPrice: true,
+      external,
+      ...ALICE,
+    });
+    const text = await find({ text: bought.reference });
+    expect(text).toContain('24.50');
+    expect(visitor.markup).toContain('&lt;b&gt;booking-7');
+  });
+
   it('ends a session when its token expires or its owner signs out, and returns to the page afterwards', async () => {
     isExpired = true;
     await openTrain('passengers');
