@@ -16,6 +16,7 @@ import { CALLER_SHAPE, type Caller } from '../../../proto/principal.js';
 import { formatOrderReference, parseOrderReference } from '../../../rules/orders/order-reference.js';
 import { presentStops } from '../../../rules/trains/added-stops.js';
 import { findOrder, ifPresent } from '../../sales/booking/read.js';
+import { hasReason } from '../../sales/public-error.js';
 import { sum } from '../../sales/rules/refund-quote.js';
 import type { Rooms } from '../rooms/rooms.js';
 import type { Turn } from '../rooms/turn.js';
@@ -48,12 +49,16 @@ export interface PlacingParts {
 
 export type HoldTerms = Price & LinkOptions & { readonly holdMs: number; readonly corrects?: string };
 
+/** Whether the SDK has refused a hold as repeated although only its own retry has found the order, which it then names. */
+const isOwnRetry = (error: unknown): boolean =>
+  hasReason(error, 'REQUEST_ID_REUSED') && 'reference' in error.metadata && !('replayed' in error.metadata);
+
 export class PlacingSteps {
   readonly #placers = new WeakSet<CallOptions>();
 
   constructor(readonly parts: PlacingParts) {}
 
-  /** Whether this call has placed an order, and has not only found those of an earlier call. */
+  /** Whether this call has placed an order or may have, and has not only found those of an earlier call. */
   hasPlaced(call: CallOptions): boolean {
     return this.#placers.has(call);
   }
@@ -260,10 +265,14 @@ export class PlacingSteps {
     // The first attempt keeps the caller's deadline, so that the caller learns in time why a line takes no orders.
     const first = { ...call };
     call.detach();
+    this.#placers.add(call);
     try {
       return await this.#hold(intent, buyer, terms, first);
     } catch (doubt) {
-      if (!(doubt instanceof RailkvError) || doubt.retry !== 'same-id') throw doubt;
+      if (!(doubt instanceof RailkvError) || doubt.retry !== 'same-id') {
+        if (!isOwnRetry(doubt)) this.#placers.delete(call);
+        throw doubt;
+      }
       // Repeating the hold settles it. Unlike `tickets.settle`, that leaves the key usable for the caller's own retry.
       const again = (): Promise<Order | undefined> =>
         this.#hold({ ...intent, keyUse: KEY_USE_OPEN }, buyer, terms, call);
@@ -294,12 +303,8 @@ export class PlacingSteps {
       corrects: terms.corrects,
     };
     try {
-      const isFree = isFreeByRule(intent, terms);
-      const order = await (isFree
-        ? tickets.buy({ ...request, noPrice: true })
-        : ledger.hold({ ...request, ...terms }));
-      this.#placers.add(call);
-      if (isFree) return order;
+      if (isFreeByRule(intent, terms)) return await tickets.buy({ ...request, noPrice: true });
+      const order = await ledger.hold({ ...request, ...terms });
       if (!intent.waits) this.parts.soldOut.forget(journeyOf(intent));
       // The node returns the result that it stores for retries of the key. That result omits the payment state, because the state
       // changes later. Add the initial payment state here.
@@ -312,9 +317,6 @@ export class PlacingSteps {
       );
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
-      // The SDK names the order of a repeated hold. Without `replayed`, its own retry has found the order that it had just placed.
-      const { reference, replayed } = error.metadata;
-      if (error.reason === 'REQUEST_ID_REUSED' && reference && !replayed) this.#placers.add(call);
       if (error.metadata['room'] !== undefined) {
         await this.parts.rooms.refresh();
         throw new RailkvError('SERVER_BUSY', 'the waiting rooms have just changed: try again');

@@ -88,12 +88,12 @@ it('runs a transaction once for each idempotency key', async () => {
 });
 
 it('refuses an addition that a retry would repeat', async () => {
-  const success = [{ op: 'add', key: 'once' }];
+  const success = [{ op: 'add', key: 'counter' }];
   expect(await send('POST', '/transactions', { success })).toMatchObject({
     status: 400,
     detail: expect.stringContaining('Idempotency-Key'),
   });
-  const conditions = [{ key: 'once', revision: 0 }];
+  const conditions = [{ key: 'counter', revision: 0 }];
   expect(await send('POST', '/transactions', { conditions, success })).toMatchObject({ succeeded: true });
 });
 
