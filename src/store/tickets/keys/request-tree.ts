@@ -5,9 +5,10 @@
  * A record's key is its run, which decides the side of a split, and a hash of its caller and request id. The key therefore does not
  * keep the name of an erased buyer.
  */
-import { createHash } from 'node:crypto';
+
 import { pb } from '../../../proto/index.js';
 import { SPACE_LINES } from '../../../proto/keys.js';
+import { requestNameHash } from '../../../rules/orders/request-name-hash.js';
 import { toLatin1 } from '../../latin1.js';
 import type { BucketId, PagedStore, RowKey } from '../../state/bucket.js';
 import type { CutDigests } from '../../state/bucket-digest.js';
@@ -17,9 +18,6 @@ import { rowComponents } from '../buckets.js';
 import { encodeRecord, type RequestLog, type RequestRecord, recordOf } from '../requests/request-record.js';
 import { bytesOf } from './key-store.js';
 import { KeyTree } from './key-tree.js';
-
-/** Part of the row format. */
-const HASH_BYTES = 16;
 
 export class RequestTree {
   /** When the first record expires, or 0 if there is none. It is a field, because every command on a run tests it. */
@@ -101,7 +99,5 @@ export class RequestTree {
 }
 
 /** The result is a copy, because V8 compares a concatenated string more slowly. */
-function treeKeyOf(run: BucketId, row: RowKey): string {
-  const hash = createHash('sha256').update(row, 'latin1').digest().toString('latin1', 0, HASH_BYTES);
-  return toLatin1(bytesOf(requestTreePlace(run) + hash));
-}
+const treeKeyOf = (run: BucketId, row: RowKey): string =>
+  toLatin1(bytesOf(requestTreePlace(run) + requestNameHash(row)));
