@@ -6,7 +6,7 @@ import type { RailkvError } from '../../src/proto/errors.js';
 import { pb } from '../../src/proto/index.js';
 import { plainKey } from '../../src/proto/keys.js';
 import type { Caller } from '../../src/proto/principal.js';
-import { KEYS, type Method, type Rpc, SALES_CALLS } from '../../src/proto/services.js';
+import { KEYS, type Rpc, SALES_CALLS } from '../../src/proto/services.js';
 import { VERSIONS } from '../../src/proto/versions.js';
 import { WATCH_READS_MAX } from '../../src/rules/cluster/changes.js';
 import { WATCHES_MAX } from '../../src/server/typed/typed-service.js';
@@ -15,10 +15,9 @@ import { changeGroup } from '../sim/change-group.js';
 import type { Cluster, ClusterOptions } from '../sim/cluster.js';
 import type { SimNode } from '../sim/sim-node.js';
 import { at, connect, onSale, runOf, soldOf } from '../sim/split-world.js';
+import { FROM, OPERATOR, typedCaller } from './typed-caller.js';
 
-const OPERATOR: Caller = { id: 'app', role: 'operator' };
 const ALICE: Caller = { id: 'alice', role: 'buyer' };
-const FROM = '192.0.2.7:40000';
 const JOURNEY = { train: 'G5', date: runOf('G5').date, fromStation: 'VNP', toStation: 'AOH' };
 const PURCHASE = { ...JOURNEY, seatClass: 'second', passengers: [{ passengerId: 'p' }] };
 
@@ -37,23 +36,7 @@ async function other(of = PLAIN_GROUP): Promise<SimNode> {
   return cluster.nodes.find((node) => node !== leader && node.up)!;
 }
 
-async function call<Q, DQ extends Q, R, DR extends R>(
-  node: SimNode,
-  method: Method<Q, DQ, R, DR>,
-  request: NoInfer<Q>,
-  caller = OPERATOR,
-  timeoutMs = 10_000,
-): Promise<DR> {
-  const decoded = method.requestDeserialize(method.requestSerialize(request));
-  const served = node.services.typed.call(
-    method.path,
-    caller,
-    FROM,
-    decoded,
-    node.clock.wallMs() + timeoutMs,
-  );
-  return method.responseDeserialize(method.responseSerialize((await cluster.finish(served)) as R));
-}
+const call = typedCaller(() => cluster);
 
 function watch(node: SimNode, request: pb.WatchKeysRequest.$Properties, caller = OPERATOR) {
   const stop = new AbortController();
@@ -178,50 +161,6 @@ describe('a request id', () => {
     });
     expect(Buffer.from(results[0]!.value).toString()).toBe('2');
   });
-});
-
-it('an addition needs a request id, or a condition on the revision of its key', async () => {
-  await start();
-  const node = await other();
-  const add = [{ key: '{t}n', add: { by: 1 } }];
-  const guard = [{ key: '{t}n', revision: 0 }];
-  for (const request of [
-    { success: add },
-    { conditions: [{ key: '{t}other', revision: 0 }], success: add },
-    { conditions: guard, failure: add },
-  ])
-    await expect(call(node, KEYS.txn, request)).rejects.toMatchObject({ metadata: { field: 'request_id' } });
-  for (const succeeded of [true, false])
-    expect(await call(node, KEYS.txn, { conditions: guard, success: add })).toMatchObject({ succeeded });
-});
-
-it('a node that is cut off reads keys and orders only if the caller asks for a stale read', async () => {
-  await start();
-  const node = await other();
-  await call(node, KEYS.put, { key: 'k', text: 'v' });
-  const { reference } = await call(node, SALES_CALLS.buy, PURCHASE);
-  await cluster.run(1_000);
-  isolate(node);
-  await cluster.run(5_000);
-  for (const ask of [
-    (read: string) => call(node, KEYS.get, { key: 'k', read }),
-    (read: string) => call(node, KEYS.scan, { read }),
-    (read: string) => call(node, SALES_CALLS.getOrder, { reference, read }),
-  ]) {
-    await expect(ask('')).rejects.toThrow('set the option read to stale');
-    await expect(ask('session')).rejects.toMatchObject({ metadata: { field: 'read' } });
-    await ask('stale');
-  }
-  const raw = (read: pb.ReadOptions.$Properties | null) =>
-    cluster.finish(
-      node.services.kv.get(
-        OPERATOR,
-        { routed: { group: PLAIN_GROUP }, key: 'k', read },
-        node.clock.wallMs() + 2_000,
-      ),
-    );
-  await expect(raw(null)).rejects.toMatchObject({ reason: expect.stringMatching(/NO_LEADER|DEADLINE/) });
-  expect(await raw({ level: pb.ReadLevel.READ_LEVEL_STALE })).toMatchObject({ found: true });
 });
 
 describe('tickets', () => {
