@@ -1,14 +1,18 @@
 /** `railkv buy` and `railkv hold`: buy seats on a train, or hold them until a deadline. */
 
 import type { Command } from '@commander-js/extra-typings';
-import type {
-  BuyerOption,
-  BuyRequest,
-  CommandOptions,
-  Offer,
-  PlacedOrder,
-  RailkvClient,
+import {
+  type BuyerOption,
+  type BuyRequest,
+  type CallOptions,
+  type CommandOptions,
+  formatOrderReference,
+  type Offer,
+  type PlacedOrder,
+  type RailkvClient,
+  RailkvError,
 } from '../../client/index.js';
+import { hasReason } from '../../railway/sales/public-error.js';
 import { placeIfPriced, placeOrder } from '../../railway/sales/purchase.js';
 import { HOLD_MS_MAX } from '../../rules/trains/run-limits.js';
 import { UsageError } from '../../text/usage-error.js';
@@ -147,7 +151,9 @@ function purchase(
       if (isFree) invocation.note('the tickets are free, so the order needs no payment or confirmation\n');
       if (hold !== undefined || isFree)
         return await orderResult(placed, offer.timezone, invocation, values.buyer);
-      return await payNewOrder(client, reference, values, invocation);
+      const paid = await payNewOrder(client, reference, values, invocation);
+      // A repeat that has only now paid for the order is no replay, because it changed the order.
+      return state === 'sold' ? { ...paid, replayed: placed.order.replayed } : paid;
     }
     const order = await settled(
       holdMs === undefined ? client.tickets.buy(request) : client.tickets.hold({ ...request, holdMs }),
@@ -160,7 +166,7 @@ function purchase(
 /**
  * Places the order through the order service.
  * @param holdMs How long to hold the seats. If undefined, they are held until the railway's payment deadline.
- * @returns Undefined if the ticket needs no payment, because its line has no fares.
+ * @returns Undefined if the ticket needs no payment, because its line has no fares or an earlier attempt bought it without a price.
  * @throws CommandFailed SERVICES_AWAY or NO_FARE if the line has fares, but the ticket's price is unavailable.
  */
 async function placeAtPrice(
@@ -184,8 +190,29 @@ async function placeAtPrice(
     const inTurn = () => throughRooms(client, values, invocation, place);
     return await placeIfPriced(client, request.offer.run.line, invocation.call, inTurn);
   } catch (error) {
+    if (requestId !== undefined && error instanceof RailkvError && error.reason === 'REQUEST_ID_REUSED') {
+      const reference = formatOrderReference({ ...request.offer.run, orderId: requestId });
+      const call = { ...invocation.call, ...buyerOf(values) };
+      // The order service rejects the key of an order that it did not place. Only the store can compare the request with that order.
+      if (error.metadata.reference === reference && (await isUnpriced(client, reference, call)))
+        return undefined;
+    }
     throw adviseOnPrice(error, (reason) =>
       reason === 'NO_FARE' ? NEXT_STEPS.NO_FARE : 'find out why, then try again: railkv status',
     );
+  }
+}
+
+/** Whether the order exists and has no price. A purchase with its id then cannot take another seat. */
+async function isUnpriced(
+  { tickets }: RailkvClient,
+  reference: string,
+  call: CallOptions & BuyerOption,
+): Promise<boolean> {
+  try {
+    return (await tickets.order(reference, call)).money === undefined;
+  } catch (error) {
+    if (hasReason(error, 'ORDER_NOT_FOUND')) return false;
+    throw error;
   }
 }

@@ -71,6 +71,45 @@ const payable = (orders: FakeApis['orders'] = {}): FakeApis => ({
   },
 });
 
+describe('a purchase that is repeated with its request id', () => {
+  const REPEAT = [...G1, '--request-id', 'o1', '-o', 'json'];
+  /** The order service rejects the key of every order that it did not place. */
+  const rejecting = (reference: string, stored: () => Promise<Order>): FakeApis => {
+    const replay = () => Promise.resolve(sampleOrder({ replayed: true }));
+    const reused = new RailkvError('REQUEST_ID_REUSED', 'use a new key', { metadata: { reference } });
+    return {
+      tickets: { search, order: stored, buy: replay, hold: replay },
+      orders: { place: () => Promise.reject(reused) },
+    };
+  };
+
+  it.each(['buy', 'hold'])('%s is replayed by the store if its order has no price', async (command) => {
+    const ran = await runWith(
+      [command, ...REPEAT],
+      rejecting(REF, () => Promise.resolve(sampleOrder())),
+    );
+    expect([ran.code, JSON.parse(ran.stdout).replayed]).toEqual([EXIT.ok, true]);
+  });
+
+  it.each([
+    ['has a price', rejecting(REF, () => Promise.resolve(SOLD.order))],
+    ['is on another train', rejecting('jinghu/G3/2026-12-01/o1', () => Promise.resolve(sampleOrder()))],
+    ['was deleted', rejecting(REF, () => Promise.reject(new RailkvError('ORDER_NOT_FOUND', 'no order')))],
+  ])('does not reach the store if the order with that id %s', async (_, apis) => {
+    const ran = await runWith(['buy', ...REPEAT], apis);
+    expect([ran.code, JSON.parse(ran.stdout).error.reason]).toEqual([EXIT.refused, 'REQUEST_ID_REUSED']);
+  });
+
+  it.each([
+    ['sold', true],
+    ['held', undefined],
+  ] as const)('is a replay only if it has nothing left to pay: %s', async (state, replayed) => {
+    const place = () => Promise.resolve(placed({ state, replayed: true }));
+    const ran = await runWith(['buy', ...REPEAT], payable({ place }));
+    expect([ran.code, JSON.parse(ran.stdout).replayed]).toEqual([EXIT.ok, replayed]);
+  });
+});
+
 describe('with an order service', () => {
   it('query shows what each class costs', async () => {
     const fares = () =>
