@@ -1,6 +1,6 @@
 /** The methods that `Forwarding.Forward` carries, and its limit. */
 import { ADMIN, CHANGES, KV, PLACEMENT, queryName, type Rpc, TICKETS } from './services.js';
-import { FORWARDED_READS_PROTOCOL, FORWARDING_PROTOCOL } from './versions.js';
+import { FORWARDED_READS_PROTOCOL, FORWARDED_RUNS_PROTOCOL, FORWARDING_PROTOCOL } from './versions.js';
 
 /** The limit of a forwarded request or response. It is half of the smallest limit that a message between nodes can have. */
 export const FORWARDED_BYTES_MAX = 512 * 1_024;
@@ -29,4 +29,5 @@ const rowsFor = (protocol: number, methods: readonly Rpc[]) =>
 export const FORWARDABLE: ReadonlyMap<string, Rpc & { readonly protocol: number }> = new Map([
   ...rowsFor(FORWARDING_PROTOCOL, [TICKETS.execute, ADMIN.changeGroup, ...Object.values(OF_LEADER)]),
   ...rowsFor(FORWARDED_READS_PROTOCOL, READS),
+  ...rowsFor(FORWARDED_RUNS_PROTOCOL, [TICKETS.listRuns, TICKETS.getRun]),
 ]);

@@ -13,12 +13,14 @@
  * - 3: calls that a node forwards for a client, and their results.
  * - 4: forwarded reads, which a node needs to serve typed calls for the groups that it does not host.
  * - 5: the cancellation of forwarded calls. Forwarded reads of the change feed no longer count towards the limit for commands.
+ * - 6: forwarded reads of runs, with which a typed purchase finds a train that no search offers.
  */
 const PROTOCOL_MIN = 1;
-const PROTOCOL_MAX = 5;
+const PROTOCOL_MAX = 6;
 export const FORWARDING_PROTOCOL = 3;
 export const FORWARDED_READS_PROTOCOL = 4;
 export const CANCELLATION_PROTOCOL = 5;
+export const FORWARDED_RUNS_PROTOCOL = 6;
 
 // --- log entries ---
 

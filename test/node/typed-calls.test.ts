@@ -124,6 +124,26 @@ describe('keys', () => {
   });
 });
 
+describe('a purchase that names a train which no search offers', () => {
+  it.each([
+    ['without a replica of its line', { replicas: 1, ackQuorum: 1 }],
+    ['whose peers accept no forwarded reads of runs', { versions: { ...VERSIONS, protocolMax: 5 } }],
+  ])('is replayed, or fails with the real cause, at a node %s', async (_, options) => {
+    await start(options);
+    const node = await other(group);
+    const purchase = { ...PURCHASE, requestId: 'buy' };
+    await call(node, SALES_CALLS.buy, purchase);
+    const { tickets } = await connect(cluster, 'app');
+    await cluster.finish(tickets.cancelRun({ run: runOf('G5'), reason: 'Landslide' }));
+    await cluster.run(5_000);
+    expect(await call(node, SALES_CALLS.buy, purchase)).toMatchObject({ state: 'refunded', replayed: true });
+    await expect(call(node, SALES_CALLS.buy, PURCHASE)).rejects.toMatchObject({ reason: 'RUN_CANCELLED' });
+    await expect(call(node, SALES_CALLS.buy, { ...PURCHASE, train: 'X9' })).rejects.toMatchObject({
+      reason: 'RUN_NOT_FOUND',
+    });
+  });
+});
+
 describe('a request id', () => {
   it('returns the first result at every node, 13 minutes later and after a split', async () => {
     await start();
@@ -136,8 +156,8 @@ describe('a request id', () => {
     await cluster.run(13 * 60_000);
     await call(await other(), KEYS.put, { key: 'o' }); // A command sweeps the expired results.
     for (const node of cluster.nodes) {
-      expect(await call(node, KEYS.txn, addition)).toEqual(sum);
-      expect(await call(node, SALES_CALLS.buy, purchase)).toEqual(order);
+      expect(await call(node, KEYS.txn, addition)).toEqual({ ...sum, replayed: true });
+      expect(await call(node, SALES_CALLS.buy, purchase)).toEqual({ ...order, replayed: true });
     }
     expect(await soldOf(cluster, await connect(cluster, 'app'), runOf('G5'))).toBe(1);
   });

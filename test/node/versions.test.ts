@@ -69,7 +69,7 @@ describe('a cluster of the first version', () => {
       expect(levels()).toEqual([1, 1, 1]);
       await expect(split()).rejects.toMatchObject({ reason: 'VERSION_TOO_OLD' });
     }
-    expect(cluster.node('n1').running.core.versions.protocolWith('n2')).toBe(5);
+    expect(cluster.node('n1').running.core.versions.protocolWith('n2')).toBe(6);
     expect(cluster.node('n1').running.core.versions.protocolWith('n3')).toBe(1);
 
     await restart('n3', VERSIONS);
@@ -293,7 +293,7 @@ describe('a process that an upgrade has left behind', () => {
     const refusal = versions.check(hello, view);
     expect(refusal?.reason).toBe('PROTOCOL');
     expect(refusal?.message).toBe(
-      "node n2 (railkv 9.0) speaks versions 7 to 9 of the protocol between nodes, node n1 (railkv sim) 1 to 5: upgrade n1 to a version that speaks one of the other's",
+      "node n2 (railkv 9.0) speaks versions 7 to 9 of the protocol between nodes, node n1 (railkv sim) 1 to 6: upgrade n1 to a version that speaks one of the other's",
     );
   });
 });
