@@ -114,7 +114,7 @@ export interface KvApi {
   /**
    * Finds out the outcome of a command that failed with UNKNOWN. The result is final: a command that has not run can no longer
    * run.
-   * @param key The error's `metadata.key`.
+   * @param key The error's `metadata.key`. For a transaction, that is the first key that it names, and any other key gets `never`.
    * @param requestId The error's `metadata.requestId`.
    * @throws RailkvError REQUEST_EXPIRED if the id was generated and has expired. Read the key in that case. An id of your own can be
    *   settled for 24 hours.
