@@ -2,6 +2,7 @@
  * Holds seats, confirms them, and refunds one: node dist/examples/hold-and-pay.js [seeds] [date]
  * railkv charges nothing here. This is the flow of an application that takes the money itself, between the hold and the confirmation.
  * It also shows how to handle a purchase whose outcome is unknown. It needs the sample timetable.
+ * own-payments/ has a whole backend, which also survives a crash.
  */
 import { connect, type Order, RailkvError } from 'railkv/client';
 
@@ -35,7 +36,7 @@ console.log(`sold: ${seatsOf(sold)}`);
 const left = await railkv.tickets.refund(held.reference, { passengers: family.slice(1) });
 console.log(`after the refund: ${seatsOf(left)}`);
 
-// This is a session read: it includes this client's own writes, whichever replica serves it.
+// This read returns the latest state of the order, or fails.
 const order = await railkv.tickets.order(held.reference);
 console.log(`${order.reference}: ${order.tickets.map(({ state }) => state).join(', ')}`);
 await railkv.close();

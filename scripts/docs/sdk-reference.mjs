@@ -11,6 +11,13 @@ This page lists everything that \`railkv/client\` exports. Start with [\`connect
 
 `;
 
+/** Completes the list of reasons of each call that has one. */
+const withCommonReasons = (page) =>
+  page.replaceAll(
+    /^###### Throws\n\nRailkvError(?:.+\n)+/gm,
+    '$&\nThe [common reasons](#sdk-railkvclient) apply too.\n',
+  );
+
 export async function sdkReference(root) {
   const out = mkdtempSync(join(tmpdir(), 'railkv-docs-'));
   try {
@@ -41,7 +48,7 @@ export async function sdkReference(root) {
     if (project !== undefined) await app.generateOutputs(project);
     if (project === undefined || app.logger.hasErrors())
       throw new Error('TypeDoc failed: see its errors above');
-    return INTRODUCTION + readFileSync(join(out, 'README.md'), 'utf8');
+    return INTRODUCTION + withCommonReasons(readFileSync(join(out, 'README.md'), 'utf8'));
   } finally {
     rmSync(out, { recursive: true, force: true });
   }

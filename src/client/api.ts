@@ -69,13 +69,24 @@ export type { KvApi };
 /**
  * A connection to a railkv cluster. It routes, batches and retries calls, and is meant to be shared by the whole application.
  *
- * A failed call rejects with a `RailkvError` whose `reason` is listed in docs/errors.md. Any call can fail with these reasons:
- * - UNREACHABLE, NO_LEADER, ACK_QUORUM_AWAY, SERVER_BUSY, RATE_LIMITED: the call had no effect, and the deadline or the retry
- *   budget ran out.
+ * A failed call rejects with a `RailkvError`, whose `reason` docs/errors.md explains. Each call lists its own reasons. Any call can also
+ * fail with these *common reasons*:
+ * - UNREACHABLE, NO_LEADER, ACK_QUORUM_AWAY, SERVER_BUSY, RATE_LIMITED or SHUTTING_DOWN: this attempt had no effect. Try again later.
+ * - NOT_LEADER, NOT_PLACEMENT, EPOCH_STALE, GROUP_NOT_FOUND, READ_TOO_OLD, REPLICA_DAMAGED, CLOCK_SUSPECT or RECOVERY_PENDING: the same, if
+ *   the SDK found no replica that could serve the call before its deadline.
  * - DEADLINE_EXCEEDED: the call did not finish in time.
- * - UNKNOWN (commands only): the command may or may not have run. To find out, pass `metadata.reference` (or `metadata.key` and
- *   `metadata.requestId`) to `settle`, immediately or after a restart.
- * - INVALID_REQUEST, UNAUTHENTICATED, PERMISSION_DENIED: change the request or the credentials.
+ * - UNKNOWN or INTERNAL: a write may or may not have run. Repeat it with the same request id, or pass `metadata.reference` (or
+ *   `metadata.key` and `metadata.requestId`) to `settle`.
+ * - INVALID_REQUEST, MESSAGE_TOO_LARGE, UNAUTHENTICATED, TOKEN_EXPIRED, TLS_REQUIRED, PERMISSION_DENIED or WRONG_CLUSTER: change the request,
+ *   the credentials or the seeds.
+ * - VERSION_TOO_OLD or NOT_IMPLEMENTED: a node or a service is too old for the call. Finish the upgrade.
+ *
+ * A call that takes a `requestId` can also fail with REQUEST_ID_REUSED, REQUEST_EXPIRED, NOT_AFTER_TOO_FAR or ABANDONED.
+ *
+ * A call of `tickets`, `itineraries`, `orders`, `rooms`, `ledger`, `messages`, `payments` or `staff` that names a run or an order can also fail with
+ * LINE_NOT_FOUND or RUN_NOT_FOUND, and with RUN_RETIRED once the run is archived.
+ *
+ * A call of `itineraries`, `orders`, `rooms`, `messages` or `payments` can also fail with SERVICES_AWAY.
  *
  * The only other rejection is the reason of an AbortSignal, which is thrown unchanged.
  */
@@ -124,7 +135,8 @@ export interface TicketsApi {
   /**
    * Buys seats without a hold, and returns the order in the state `sold`.
    * @throws RailkvError SOLD_OUT, SEAT_TAKEN, SEAT_NOT_FOUND, NOT_YET_ON_SALE, SALE_CLOSED, DEPARTED, RUN_NOT_FOUND, RUN_CANCELLED, RUN_CHANGING,
-   *   CLASS_NOT_FOUND, STATION_MISMATCH or PASSENGER_HOLDS_TRAIN, or PAYMENT_REQUIRED on a line with fares unless `noPrice` is set.
+   *   CLASS_NOT_FOUND, STATION_NOT_FOUND, STATION_MISMATCH, FROM_NOT_BEFORE_TO or PASSENGER_HOLDS_TRAIN,
+   *   or PAYMENT_REQUIRED on a line with fares unless `noPrice` is set.
    *   With `external`, also PERMISSION_DENIED, or VERSION_TOO_OLD below cluster level 32.
    */
   buy(request: BuyRequest & CommandOptions & BuyerOption & NoPriceOption & ExternalOption): Promise<Order>;

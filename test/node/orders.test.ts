@@ -289,7 +289,7 @@ describe('a refund', () => {
     const reference = await bought('k1', ['ann', 'ben']);
     await done(shop.refund(reference, 55_300, ['ann']));
     expect(await reasonOf(shop.quote(reference, ['ann']))).toBe('ALREADY_REFUNDED');
-    expect(await reasonOf(shop.quote(reference, ['eve']))).toBe('ORDER_NOT_FOUND');
+    expect(await reasonOf(shop.quote(reference, ['eve']))).toBe('INVALID_REQUEST');
     expect(await done(shop.quote(reference))).toMatchObject({ paid: 55_300 });
   });
 

@@ -49,8 +49,8 @@ export interface OrdersApi {
 
   /**
    * Places an order, which holds seats until it is paid or its payment deadline passes.
-   * @throws RailkvError NO_FARE, PRICE_CHANGED, ORDER_LIMIT, PASS_REQUIRED, NOT_YOUR_TURN, or a reason of `tickets.buy`. After
-   *   UNKNOWN the order may exist: repeat the call with the error's `metadata.requestId` as `key` to find out.
+   * @throws RailkvError NO_FARE, PRICE_CHANGED, ORDER_LIMIT, PASS_REQUIRED, NOT_YOUR_TURN, or a reason of `tickets.buy`, and
+   *   with `replaces` also ORDER_NOT_FOUND or NOT_A_HOLD. After UNKNOWN the order may exist: repeat the call with the error's `metadata.requestId` as `key` to find out.
    */
   place(request: BuyRequest & PlaceOptions): Promise<PlacedOrder>;
 
@@ -128,7 +128,7 @@ export interface OrdersApi {
 
   /**
    * Calculates the refund that cancelling the tickets would yield now, by the terms under which they were sold. It changes nothing.
-   * @throws RailkvError NOT_SOLD, ALREADY_REFUNDED or DEPARTED.
+   * @throws RailkvError ORDER_NOT_FOUND, NOT_SOLD, ALREADY_REFUNDED, ALREADY_CHECKED or DEPARTED.
    */
   quoteRefund(reference: string, options?: RefundOptions): Promise<RefundQuote>;
 

@@ -49,7 +49,7 @@ describe('acting for a buyer', () => {
 
   it('is limited to order commands', () => {
     const orders = new Set([
-      ...['purchase', 'confirm', 'cancel', 'refund', 'getOutcome'],
+      ...['purchase', 'confirm', 'extendHold', 'cancel', 'refund', 'getOutcome'],
       ...['openPayment', 'paid', 'unpaid', 'moneyBack', 'transfer', 'linked', 'review', 'told'],
     ]);
     for (const kind of COMMAND_KINDS) {

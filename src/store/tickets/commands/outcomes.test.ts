@@ -4,7 +4,7 @@
 import { describe, expect, it } from 'vitest';
 import { pb } from '../../../proto/index.js';
 import { trainKey } from '../../../proto/keys.js';
-import { ENTRY_FORMAT } from '../../../proto/versions.js';
+import { ENTRY_FORMAT, ENTRY_FORMAT_MAX } from '../../../proto/versions.js';
 import { requestRow } from '../buckets.js';
 import { follow, getOutcome, MINUTE, plain, publish, purchase, RUN, T0 } from '../testing/commands.js';
 import { cut } from '../testing/cut.js';
@@ -18,8 +18,9 @@ const late = (ahead = 5): pb.Command.$Properties =>
   purchase({ class: 'business', passengers: ['p'] }, { requestId: 'x', notAfterMs: T0 + ahead * MINUTE });
 
 /** The only seat of business is taken. */
-function soldOut(): Replica {
+function soldOut(format = ENTRY_FORMAT_MAX): Replica {
   const replica = new Replica();
+  replica.format = format;
   replica.one(T0, publish());
   expect(reasonOf(replica.one(T0, purchase({ class: 'business' }, { requestId: 'taken' })))).toBe('done');
   return replica;
@@ -117,8 +118,7 @@ describe('an outcome that GetOutcome has returned', () => {
   });
 
   it('is forgotten below entry format 23 once no duplicate can arrive any more', () => {
-    const replica = soldOut();
-    replica.format = 22;
+    const replica = soldOut(22);
     replica.one(T0, late(1));
     ask(replica, 5);
     const at = T0 + 30 * MINUTE;
@@ -132,7 +132,7 @@ describe('an outcome that GetOutcome has returned', () => {
 
 describe('an entry of the previous format', () => {
   it('writes the same rows as the previous version', () => {
-    const replica = soldOut();
+    const replica = soldOut(ENTRY_FORMAT);
     replica.one(T0, late(1));
     replica.checkpoint();
     const before = replica.store.dump();
