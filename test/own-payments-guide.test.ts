@@ -6,7 +6,9 @@ import { codeBlocks, readPage } from './markdown.js';
 const bare = (code: string): string => code.replaceAll(/\s+/g, '').replaceAll(/,(?=[)}])/g, '');
 
 it('takes each snippet from the example', () => {
-  const source = bare(readPage('examples/own-payments/backend.ts'));
+  const source = ['backend', 'restore', 'main']
+    .map((name) => bare(readPage(`examples/own-payments/${name}.ts`)))
+    .join();
   const snippets = codeBlocks(readPage('docs/own-payments.md')).map(({ code }) => code);
   expect(snippets.length).toBeGreaterThan(4);
   expect(snippets.filter((code) => !source.includes(bare(code)))).toEqual([]);

@@ -26,7 +26,7 @@ export class Backend {
   async book(request: BookingRequest): Promise<Booking | undefined> {
     await this.database.withLock(request.id, async () => {
       if (!(await this.database.get(request.id)))
-        await this.database.save({ ...request, state: 'new', paidBack: [] });
+        await this.database.save({ ...request, holdMs: this.holdMs, state: 'new', paidBack: [] });
     });
     return this.advance(request.id);
   }
@@ -42,13 +42,13 @@ export class Backend {
     });
   }
 
-  /** Returns tickets at the buyer's request. If the backend crashes after the refund, `run` pays the money back. */
+  /** Returns tickets at the buyer's request. The buyer repeats it after an error. If the backend crashes after the refund, `run` pays the money back. */
   async returnTickets(id: string, passengers: readonly string[]): Promise<Booking | undefined> {
-    const booking = await this.database.get(id);
+    const booking = await this.advance(id);
     if (booking?.state !== 'paid' || !booking.order) throw new Error(`booking ${id} has no tickets`);
-    await orderAfter(
-      this.railkv.tickets.refund(booking.order.reference, { buyer: booking.buyer, passengers }),
-    );
+    const { buyer, order } = booking;
+    const sold = passengers.filter((passenger) => soldIn(order).includes(passenger));
+    if (sold.length > 0) await this.railkv.tickets.refund(order.reference, { buyer, passengers: sold });
     return this.advance(id);
   }
 
@@ -93,7 +93,7 @@ export class Backend {
         class: booking.class,
         passengers,
         buyer,
-        holdMs: this.holdMs,
+        holdMs: booking.holdMs,
         noPrice: true,
         requestId: id,
         external: externalOf(booking),

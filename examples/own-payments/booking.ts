@@ -17,6 +17,8 @@ export interface BookingRequest {
 export interface Booking extends BookingRequest {
   /** `new` has no hold yet, and `paying` waits for the buyer. The other three are final, although `paid` can still get refunds. */
   readonly state: 'new' | 'paying' | 'refused' | 'unpaid' | 'paid';
+  /** It is stored because a repeated hold must have the same arguments, even after the setting has changed. */
+  readonly holdMs: number;
   /** The order as the backend last saw it. */
   readonly order?: Order;
   /** The passengers whose fare was paid back. */

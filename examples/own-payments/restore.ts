@@ -1,5 +1,5 @@
 /** Brings a restored cluster up to date from the backend's own records. Run it with the role `operator`, while the backend is stopped. */
-import type { TicketsApi } from 'railkv/client';
+import { RailkvError, type TicketsApi } from 'railkv/client';
 import { readOrder } from './backend.js';
 import { type Booking, type Database, externalOf, soldIn } from './booking.js';
 
@@ -26,14 +26,23 @@ async function enterSale(tickets: TicketsApi, booking: Booking): Promise<Booking
   const valid = known.tickets.filter(({ state }) => state === 'sold');
   if (valid.length === 0 || order.state === 'sold' || order.state === 'refunded')
     return { ...booking, order };
-  const entered = await tickets.enterLost({
-    // An order that was restored as a hold keeps its id, so its tickets need another one.
-    orderId: order.tickets.length === 0 ? known.orderId : `${booking.id}.restored`,
-    buyer,
-    offer,
-    class: booking.class,
-    passengers: valid.map(({ passengerId, coach, seat }) => ({ id: passengerId, seat: `${coach}-${seat}` })),
-    external: externalOf(booking, valid.length),
-  });
+  const entered = await tickets
+    .enterLost({
+      // An order that was restored as a hold keeps its id, so its tickets need another one.
+      orderId: order.tickets.length === 0 ? known.orderId : `${booking.id}.restored`,
+      buyer,
+      offer,
+      class: booking.class,
+      passengers: valid.map(({ passengerId, coach, seat }) => ({
+        id: passengerId,
+        seat: `${coach}-${seat}`,
+      })),
+      external: externalOf(booking, valid.length),
+    })
+    .catch((error) => {
+      // The booking then has no tickets, so the backend pays it back.
+      if (error instanceof RailkvError && error.reason === 'RUN_CANCELLED') return order;
+      throw error;
+    });
   return { ...booking, order: entered };
 }

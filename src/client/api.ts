@@ -84,7 +84,7 @@ export type { KvApi };
  * A call that takes a `requestId` can also fail with REQUEST_ID_REUSED, REQUEST_EXPIRED, NOT_AFTER_TOO_FAR or ABANDONED.
  *
  * A call of `tickets`, `itineraries`, `orders`, `rooms`, `ledger`, `messages`, `payments` or `staff` that names a run or an order can also fail with
- * LINE_NOT_FOUND or RUN_NOT_FOUND, and with RUN_RETIRED once the run is archived.
+ * LINE_NOT_FOUND, RUN_NOT_FOUND or ORDER_NOT_FOUND, and with RUN_RETIRED once the run is archived.
  *
  * A call of `itineraries`, `orders`, `rooms`, `messages` or `payments` can also fail with SERVICES_AWAY.
  *
@@ -164,7 +164,7 @@ export interface TicketsApi {
 
   /**
    * Lets a hold end `holdMs` milliseconds from now, and never shortens it. A hold can be extended to 24 hours from its start, and until its
-   * train departs. Only the roles `seller`, `operator` and `service` and trusted agencies may call it. Use a new `requestId` for each extension.
+   * train departs. Only the roles `seller`, `operator` and `service` and trusted agencies may call it. A `requestId` is optional, and must be new for each extension.
    * @throws RailkvError HOLD_LIMIT beyond those limits or for an order with a price, ORDER_NOT_FOUND, RUN_NOT_FOUND, RUN_RETIRED, HOLD_EXPIRED,
    *   NOT_A_HOLD, ALREADY_CANCELLED, ALREADY_REFUNDED, DEPARTED, SALE_CLOSED, NOT_YET_ON_SALE, PERMISSION_DENIED, or VERSION_TOO_OLD below cluster level 32.
    */
@@ -370,7 +370,7 @@ export interface TicketsApi {
 
   /**
    * Starts the reversible first stage of a cancellation. The sale stops, and buyers are notified and may return their tickets without
-   * a fee, but no order ends. `cancelRun` confirms it. The call changes nothing if the run is suspended or its suspension was lifted.
+   * a fee, but no order ends. `cancelRun` confirms it. The call changes nothing if the run is suspended, or after `resumeRun` with `lift`.
    * @throws RailkvError RUN_NOT_FOUND, RUN_CANCELLED, or VERSION_TOO_OLD if a node or a connected service is too old.
    */
   suspendRun(request: SuspensionRequest, options?: CommandOptions): Promise<Replayable>;
@@ -546,7 +546,7 @@ export interface ClusterApi {
    * @param options.onProgress Called whenever the status text of the change (`doing`) differs from that of the previous poll.
    * @param options.route The group's route, if known. It saves a lookup and may be out of date.
    * @throws RailkvError CHANGE_PENDING, NODE_AWAY, NODE_NOT_FOUND, NOT_A_MEMBER, ALREADY_MEMBER, LAST_COPY, ACK_QUORUM_INVALID,
-   *   GROUP_NOT_FOUND or INVALID_REQUEST. After DEADLINE_EXCEEDED the change is still in progress: repeat the call to keep waiting.
+   *   NODE_STATE_CONFLICT, SPLIT_KEY_INVALID, GROUP_NOT_FOUND or INVALID_REQUEST. After DEADLINE_EXCEEDED the change is still in progress: repeat the call to keep waiting.
    *   CHANGE_SUPERSEDED means that the request was recorded and then cancelled, superseded or timed out.
    */
   changeGroup(

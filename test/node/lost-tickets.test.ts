@@ -159,7 +159,9 @@ describe('entering a lost ticket', () => {
     const { cluster, tickets } = await afterLoss('restore');
     const enter = (id: string, seat: string) => cluster.finish(tickets.enterLost(lostOrder(id, seat)));
     expect((await enter(makeOrderId(cluster.random, EPOCH_MS - 3_600_000), '1-2A')).state).toBe('sold');
-    await expect(enter('other', '1-1A')).rejects.toMatchObject({ reason: 'SEAT_TAKEN' });
+    // A command deletes only a few expired refusals, and the oldest first.
+    for (const id of [...'abcdefghijklmnopqrst', 'other'])
+      await expect(enter(id, '1-1A')).rejects.toMatchObject({ reason: 'SEAT_TAKEN' });
     await cluster.run(120_000);
     expect((await enter('other', '1-2B')).state).toBe('sold');
   });

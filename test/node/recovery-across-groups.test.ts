@@ -318,6 +318,7 @@ describe('a recovered group 0', () => {
       await cluster.join('n5'),
       await cluster.join('n6'),
     ];
+    await cluster.run(2_000); // The group's leader must hear from the new nodes.
     for (const [from, to] of [
       [survivor, kept],
       [doomed[0], alsoKept],

@@ -81,14 +81,14 @@ describe('a ticket', () => {
     for (const node of cluster.live()) expect([...node.running.core.damaged]).toEqual([]);
   });
 
-  it('is not refunded for an empty list of passengers', async () => {
+  it.each([[[]], [null as never]])('is not refunded for the passengers %j', async (passengers) => {
     await start();
     const reference = await bought('k1', ['ann', 'ben']);
     const { tickets, ledger, orders } = shop.railkv;
-    const nobody = { buyer: ALICE.id, passengers: [] };
+    const nobody = { buyer: ALICE.id, passengers };
     for (const call of [
       () => tickets.refund(reference, nobody),
-      () => ledger.refund(reference, { owed: 0, passengers: [] }, nobody),
+      () => ledger.refund(reference, { owed: 0, passengers }, nobody),
       () => orders.quoteRefund(reference, nobody),
       () => orders.refund(reference, { back: 0 }, nobody),
       () => orders.refundInFull(reference, 'late', nobody),

@@ -135,6 +135,7 @@ describe('a suspended run', () => {
       'Storm; refundable without a fee',
     );
     expect((await railkv(`${BUY} --no-price`)).err).toContain('railkv run resume');
+    expect((await railkv(`sale open ${TRAIN}`)).out).toContain('railkv run resume');
     const { problems } = await cluster.finish(askStatus(shop.railkv, {}));
     expect(problems.find(({ kind }) => kind === 'run-suspended')?.message).toContain('G1 on 2026-12-02');
     expect(await cluster.finish(shop.quote(reference))).toMatchObject({ back: FARE, waiver: 'suspended' });

@@ -158,7 +158,8 @@ it('after all clocks are corrected, a typed call gets advice that it can follow'
   const node = await cluster.waitForLeader(PLAIN_GROUP);
   const put = (requestId: string) => typed(node, KEYS.put, { key: 'k', text: 'v', requestId });
   await put('before');
-  for (const hours of [8, -8]) {
+  // The jump must outlast the day for which the ids of callers are kept.
+  for (const hours of [30, -30]) {
     for (const each of cluster.nodes) each.clock.offsetMs += hours * HOUR;
     await cluster.run(15_000);
     await put('');

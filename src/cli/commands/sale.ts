@@ -1,5 +1,6 @@
 /** `railkv sale open|close|times|enter-lost`: starts, stops or schedules ticket sales for a run (one train on one date). */
 import type { Command } from '@commander-js/extra-typings';
+import { shellWord } from '../../text/shell-word.js';
 import { addExamples, type Cli } from '../cli.js';
 import { checkDate } from '../dates.js';
 import { findRun } from '../find-run.js';
@@ -35,12 +36,16 @@ function addSetSale(sale: Command, cli: Cli, name: string, description: string, 
       checkDate(values.date);
       const client = await invocation.client();
       const { run, title, json } = await findRun(client, values, invocation);
+      const isSuspended = open && (await client.tickets.run(run, invocation.call)).suspension !== undefined;
       const { replayed } = await settled(
         client.tickets.setSale(run, open, { ...invocation.call, ...requestIdOf(values) }),
       );
       const state = open ? 'open' : 'closed';
+      const suspended = isSuspended
+        ? `, but the train is suspended and sells nothing until you resume it: railkv run resume --train ${shellWord(run.train)} --date ${run.date}`
+        : '';
       return {
-        human: `sale of ${title} ${replayed ? 'was set to' : 'is'} ${state}\n`,
+        human: `sale of ${title} ${replayed ? 'was set to' : 'is'} ${state}${suspended}\n`,
         json: { ...json, open },
         replayed,
       };

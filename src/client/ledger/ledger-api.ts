@@ -20,14 +20,14 @@ type OrderOptions = CommandOptions & BuyerOption;
 export interface LedgerApi {
   /**
    * Holds seats at a price until the order is paid or `holdMs` has passed.
-   * @throws RailkvError with the same reasons as `tickets.buy`, or WAITLIST_FULL, WAITLIST_CLOSED or VERSION_TOO_OLD.
+   * @throws RailkvError with the same reasons as `tickets.buy`, or WAITLIST_FULL, WAITLIST_CLOSED, NOT_A_HOLD for the order that it replaces, or VERSION_TOO_OLD.
    */
   hold(request: HoldRequest & Price & LinkOptions & OrderOptions & HoldOptions): Promise<Order>;
 
   /**
    * Attaches a payment that was created at the provider to the order. Call it before showing the payment link to the buyer. An order
    * keeps its first payment permanently, so check `money.payment` of the result to see which one it has.
-   * @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED, ALREADY_CANCELLED or LINKED_ORDER.
+   * @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED, ALREADY_CANCELLED, LINKED_ORDER or SALE_CLOSED.
    */
   openPayment(reference: string, payment: string, options?: OrderOptions): Promise<Order>;
 

@@ -95,7 +95,8 @@ export interface OrdersApi {
 
   /**
    * Returns the payment link of an order. The call is idempotent: it always returns the same payment.
-   * @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED, ALREADY_CANCELLED or NOT_A_HOLD.
+   * @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED, ALREADY_CANCELLED, NOT_A_HOLD or SALE_CLOSED, and for a change also
+   *   ALREADY_CHECKED or TRANSFER_REFUSED.
    */
   pay(reference: string, options?: PayOptions): Promise<PaymentLink>;
 

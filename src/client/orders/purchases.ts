@@ -49,7 +49,7 @@ export class Purchases {
   ): Promise<pb.ChangePurchase.$Properties> {
     const { passengers, seats = [] } = request;
     // Protobuf cannot distinguish an empty list from an absent one, which means all passengers.
-    if (passengers?.length === 0)
+    if (passengers !== undefined && !passengers?.length)
       throw invalid(
         'passengers',
         'passengers is empty: name at least one, or omit passengers to change all tickets',

@@ -7,7 +7,9 @@ import { RailkvError } from '../../proto/errors.js';
  * @throws RailkvError INVALID_REQUEST.
  */
 export function selectedPassengers({ passengers }: { readonly passengers?: readonly string[] }): string[] {
-  if (passengers?.length !== 0) return [...(passengers ?? [])];
+  if (passengers === undefined) return [];
+  // A JavaScript caller can pass null, as a database returns it for an empty aggregate.
+  if (passengers?.length) return [...passengers];
   throw new RailkvError(
     'INVALID_REQUEST',
     'passengers is empty, so nothing was refunded: name at least one passenger, or omit passengers to refund all tickets',

@@ -15,7 +15,7 @@ import { NOT_AFTER_AHEAD_MS_MAX } from '../limits.js';
 import { type Result, refuse, refuseForgotten, refuseLateId, refuseUnrecorded } from '../refusals.js';
 import { commandHash } from '../requests/command-hash.js';
 import { generatedExpiry, hasPassed } from '../requests/id-lifetime.js';
-import { keepUntil, type RequestRecord } from '../requests/request-record.js';
+import { keepUntil, lastNotAfterMs, type RequestRecord } from '../requests/request-record.js';
 import { refuseIfRetired, scheduleSweep } from '../runs/retirement.js';
 import type { Applying, ApplyingCommand, Home } from './applying.js';
 import type { DecodedCommand } from './command.js';
@@ -59,7 +59,14 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
   const idExpiryMs = isGiven ? generatedExpiry(requestId, at.nowMs) : undefined;
   const isOwnId = isGiven && idExpiryMs === undefined;
   const records = recordsOf(at, home, requestId, isOwnId);
-  const known = command.getOutcome ? undefined : records.get(rowKey);
+  let known = command.getOutcome ? undefined : records.get(rowKey);
+  // A lost ticket keeps its order id. Its corrected entry must not wait until the sweep has reached the expired refusal.
+  const isCorrection = at.state.keepsBooks && command.purchase && !isGiven && home.kind === 'run';
+  if (known?.outcome.kind === 'answer' && isCorrection && known.untilMs < at.nowMs && table.get(rowKey)) {
+    at.state.forget(lastNotAfterMs(known));
+    home.run.requests.remove(known);
+    known = undefined;
+  }
   if (known !== undefined && !(isOwnId && hasPassed(known, notAfterMs) && table.get(rowKey) === undefined)) {
     if (!isSame(known, hash) && !(isGiven && isRenumbered(known, command)))
       return { requestId, position, ...refuse('REQUEST_ID_REUSED') };
