@@ -20,7 +20,7 @@ const tickets = (set: unknown[]) => ({
         stops: 2,
       })),
     ),
-  run: () => Promise.resolve({}),
+  run: () => Promise.resolve({} as never),
   setSale: (...args: unknown[]) => {
     set.push(args.slice(0, 2));
     return Promise.resolve({});
