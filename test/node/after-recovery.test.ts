@@ -1,13 +1,13 @@
 /** Tests the stop of sales after a recovery that has lost sales: what `status` reports, and how an operator ends it. */
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { endLosses, surveyLosses } from '../../src/client/admin/possible-losses.js';
-import { connectOver } from '../../src/client/connect.js';
 import type { RailkvClient, ReconcileOptions } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
 import type { pb } from '../../src/proto/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import { returnedBy } from '../../src/railway/services/payments/refund-coverage.js';
 import { DAY_MS } from '../../src/rules/dates.js';
+import { connectOver } from '../sim/connect-over.js';
 import { OPERATOR } from '../sim/operators.js';
 import { OrderServices } from '../sim/order-services.js';
 import { apply, planned } from '../sim/recover.js';

@@ -1,7 +1,6 @@
 /** The fixture of the booking tests: connecting trains on two lines, the order and payment services, and an SDK that calls them. */
 
 import { it } from 'vitest';
-import { connectOver } from '../../src/client/connect.js';
 import type {
   ChangeRequest,
   PlacedOrder,
@@ -15,6 +14,7 @@ import { salesToWire } from '../../src/proto/placement-names.js';
 import type { Caller } from '../../src/proto/principal.js';
 import { readRules } from '../../src/railway/sales/rules/rules.js';
 import { Cluster } from '../sim/cluster.js';
+import { connectOver } from '../sim/connect-over.js';
 import { ALICE, OrderServices } from '../sim/order-services.js';
 import { lineEntry, publish } from '../sim/sample-commands.js';
 import { ServicesTransport } from '../sim/services-transport.js';

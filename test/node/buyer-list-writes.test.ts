@@ -50,7 +50,7 @@ it('a write from before an upgrade keeps its recorded result', async () => {
   const isRaised = () => cluster.live().every((node) => node.running.core.view.level === VERSIONS.level);
   await cluster.until(isRaised, 'the level is raised');
   await swap('A', 'AB');
-  expect(await swap(null, 'A')).toEqual(first);
+  expect(await swap(null, 'A')).toEqual({ ...first, replayed: true });
   expect(await cluster.finish(client.kv.settle(LIST, 'A'))).toMatchObject({ outcome: 'done' });
 });
 

@@ -4,11 +4,11 @@
  */
 import { afterEach, expect, it } from 'vitest';
 import type { RailkvClient } from '../../src/client/api.js';
-import { connectOver } from '../../src/client/connect.js';
 import { silentLogger } from '../../src/env/env.js';
 import { changeGroup } from '../sim/change-group.js';
 import { CLUSTER_NAME, SimClientTransport } from '../sim/client-transport.js';
 import type { Cluster } from '../sim/cluster.js';
+import { connectOver } from '../sim/connect-over.js';
 import { ask } from '../sim/operators.js';
 import { connect, onSale, runOf } from '../sim/split-world.js';
 import { NodeClock } from '../sim/virtual-clock.js';

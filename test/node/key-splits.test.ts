@@ -96,7 +96,7 @@ describe('a split of plain keys', () => {
     const first = await swap();
     await splitAt(PLAIN_GROUP, 'm');
     await cluster.finish(client.kv.put('x', 'second'));
-    expect(await swap()).toEqual(first);
+    expect(await swap()).toEqual({ ...first, replayed: true });
     expect(await cluster.finish(client.kv.settle('x', 'once'))).toMatchObject({ outcome: 'done' });
     expect(await textOf('x')).toBe('second');
   });

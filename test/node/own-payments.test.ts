@@ -85,7 +85,8 @@ describe('a repeated call', () => {
         if (repeats.push(outcomes[0]?.answer?.repeated === true) > 1) reply(outcomes);
       });
     const order = await done(hold({ holdMs: 1_000 }));
-    expect([repeats, order.state, order.replayed]).toEqual([[false, true], 'expired', undefined]);
+    // The lost response said `held`, so only a retry can have returned this state.
+    expect([repeats[0], order.state, order.replayed]).toEqual([false, 'expired', undefined]);
   });
 
   it('of a key or a run says that it is a replay', async () => {

@@ -1,6 +1,7 @@
 /** SDK clients that a test can crash. Closing a client is not a crash, because it releases the client's locks. */
-import { connectOver } from '../../src/client/connect.js';
+
 import type { RailkvClient } from '../../src/client/index.js';
+import { connectOver } from './connect-over.js';
 
 const transports = new WeakMap<RailkvClient, { close(): Promise<void> }>();
 

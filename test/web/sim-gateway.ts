@@ -5,7 +5,6 @@
 
 import { createPrivateKey, createPublicKey } from 'node:crypto';
 import { join } from 'node:path';
-import { connectOver } from '../../src/client/connect.js';
 import { BarcodeVerifier, type RailkvClient } from '../../src/client/index.js';
 import { type Clock, silentLogger } from '../../src/env/env.js';
 import type { Caller } from '../../src/proto/principal.js';
@@ -17,6 +16,7 @@ import { Sales } from '../../src/railway/web/sales/sales.js';
 import { SearchView } from '../../src/railway/web/search/view.js';
 import { BarcodeSigner } from '../../src/rules/orders/barcode.js';
 import type { Cluster, ClusterOptions } from '../sim/cluster.js';
+import { connectOver } from '../sim/connect-over.js';
 import { OrderServices } from '../sim/order-services.js';
 import { projectRoot } from '../sim/planted/project-root.js';
 import { ServicesTransport } from '../sim/services-transport.js';

@@ -1,6 +1,5 @@
 /** Runs the production backup process in a simulation, and crashes it before and after its writes. */
 
-import { connectOver } from '../../../src/client/connect.js';
 import { type RailkvClient, RailkvError } from '../../../src/client/index.js';
 import { type Clock, silentLogger } from '../../../src/env/env.js';
 import { Shipper } from '../../../src/ops/backup/continuous/shipper.js';
@@ -9,6 +8,7 @@ import { LogGap, LogTail, type Round } from '../../../src/ops/backup/log/log-tai
 import { DAY_MS } from '../../../src/rules/dates.js';
 import { CLUSTER_NAME } from '../client-transport.js';
 import type { Cluster } from '../cluster.js';
+import { connectOver } from '../connect-over.js';
 import type { SeededRandom } from '../seeded-random.js';
 import { pause } from '../workload/until-done.js';
 import type { World } from '../world.js';

@@ -1,5 +1,6 @@
 /** A worker process that runs the seeds that it is sent and returns their results. */
 
+import { takeUnlistedReasons } from '../../listed-reasons.js';
 import { simulateCore } from '../core/core-simulation.js';
 import type { Figures } from '../figures.js';
 import { simulateAdvice } from '../lasting/advice.js';
@@ -64,6 +65,9 @@ export async function perform({ seed, run, twice }: Task): Promise<Report> {
   const startedMs = Date.now();
   const ran = await runOnce(seed, run);
   let { failure } = ran;
+  const unlisted = takeUnlistedReasons();
+  if (unlisted.length > 0)
+    failure ??= { property: 'ListedReasons', message: unlisted.join('\n'), dialogue: [] };
   if (twice && failure === undefined) {
     const again = await runOnce(seed, { ...run, diary: false });
     if (again.hash !== ran.hash)

@@ -2,12 +2,12 @@
 import { runCli } from '../../../src/cli/program.js';
 import { FakeTerminal } from '../../../src/cli/testing/fakes.js';
 import type { ClientTransport } from '../../../src/client/client-transport.js';
-import { connectOver } from '../../../src/client/connect.js';
 import type { RailkvClient } from '../../../src/client/index.js';
 import { type Env, silentLogger } from '../../../src/env/env.js';
 import { VERSIONS } from '../../../src/proto/versions.js';
 import { CLUSTER_NAME, SimClientTransport } from '../client-transport.js';
 import type { Cluster, SimNode } from '../cluster.js';
+import { connectOver } from '../connect-over.js';
 import { ServicesTransport, type SimServices } from '../services-transport.js';
 import { TimeDriver } from '../time-driver.js';
 import { NodeClock } from '../virtual-clock.js';

@@ -8,7 +8,6 @@ import { join } from 'node:path';
 import { runCli } from '../../../src/cli/program.js';
 import type { Terminal } from '../../../src/cli/terminal.js';
 import type { ClientTransport } from '../../../src/client/client-transport.js';
-import { connectOver } from '../../../src/client/connect.js';
 import { BarcodeVerifier, type RailkvClient, RailkvError } from '../../../src/client/index.js';
 import { type Env, silentLogger } from '../../../src/env/env.js';
 import { readGroup, verifyGroup } from '../../../src/ops/backup/group-file.js';
@@ -29,6 +28,7 @@ import { planRestore, restoreReplica, takePlacementRows } from '../../../src/ser
 import { NodeStore } from '../../../src/store/node-store.js';
 import { SimClientTransport } from '../client-transport.js';
 import { Cluster, SimNode } from '../cluster.js';
+import { connectOver } from '../connect-over.js';
 import { projectRoot } from '../planted/project-root.js';
 import { ServicesTransport } from '../services-transport.js';
 import { TimeDriver } from '../time-driver.js';

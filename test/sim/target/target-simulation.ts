@@ -2,7 +2,7 @@
  * Runs competing backup processes, their retention and restores against a target that damages its objects. The cluster is one healthy
  * node, and idle minutes are skipped, so that a seed covers hours. test/sim/README.md lists the properties.
  */
-import { connectOver } from '../../../src/client/connect.js';
+
 import type { RailkvClient } from '../../../src/client/index.js';
 import { describe } from '../../../src/env/describe.js';
 import { silentLogger } from '../../../src/env/env.js';
@@ -21,6 +21,7 @@ import { testEnv } from '../../../src/store/testing/world.js';
 import { CommandFailed } from '../../../src/text/command-failed.js';
 import { SimClientTransport } from '../client-transport.js';
 import { Cluster } from '../cluster.js';
+import { connectOver } from '../connect-over.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { Failure } from '../simulation.js';
 import { connect } from '../split-world.js';
