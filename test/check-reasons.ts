@@ -2,7 +2,7 @@
 import { tracingChannel } from 'node:diagnostics_channel';
 import { afterEach, beforeAll, expect } from 'vitest';
 import type { TracedCall } from '../src/client/index.js';
-import { noteError, takeUnlistedReasons } from './listed-reasons.js';
+import { noteError, takeUnlistedReasons } from './sim/listed-reasons.js';
 
 const { error: errors } = tracingChannel<unknown, TracedCall>('railkv');
 const note = (message: unknown): void =>

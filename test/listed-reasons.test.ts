@@ -2,8 +2,8 @@
 import { expect, it } from 'vitest';
 import { testClient } from '../src/client/testing/test-client.js';
 import { RailkvError } from '../src/proto/errors.js';
-import { noteError, parseListedReasons, takeUnlistedReasons, watchingReasons } from './listed-reasons.js';
 import { readPage } from './markdown.js';
+import { noteError, parseListedReasons, takeUnlistedReasons, watchingReasons } from './sim/listed-reasons.js';
 
 const listed = parseListedReasons(readPage('docs/reference/sdk.md'));
 

@@ -1,10 +1,10 @@
 /** A worker process that runs the seeds that it is sent and returns their results. */
 
-import { takeUnlistedReasons } from '../../listed-reasons.js';
 import { simulateCore } from '../core/core-simulation.js';
 import type { Figures } from '../figures.js';
 import { simulateAdvice } from '../lasting/advice.js';
 import { simulateLasting } from '../lasting/lasting.js';
+import { takeUnlistedReasons } from '../listed-reasons.js';
 import { simulateOverload } from '../overload/overload.js';
 import { simulateRepeats } from '../repeats/repeats.js';
 import { simulateRevert } from '../reverts/reverts.js';

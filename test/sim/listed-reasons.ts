@@ -1,9 +1,9 @@
 /** Checks every error of the SDK that a test or a simulation sees against the reasons that docs/reference/sdk.md lists for the call. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RailkvClient } from '../src/client/api.js';
-import { isReason } from '../src/proto/errors.js';
-import { projectRoot } from './sim/planted/project-root.js';
+import type { RailkvClient } from '../../src/client/api.js';
+import { isReason } from '../../src/proto/errors.js';
+import { projectRoot } from './planted/project-root.js';
 
 const reasonsIn = (text: string): string[] => (text.match(/\b[A-Z][A-Z_]+\b/g) ?? []).filter(isReason);
 
