@@ -1,5 +1,6 @@
 /** Tests bookings whose trains or tickets change between two of the buyer's steps. */
 import { describe, expect, vi } from 'vitest';
+import { RailkvError } from '../../src/client/index.js';
 import { change, FARE, refusalOf, ride, runOf, scene } from './booking-office.js';
 
 const passengers = ['ann'];
@@ -14,6 +15,10 @@ describe('a ticket change', () => {
       const { reference } = sold.order;
       const held = await change(office, reference, ride('D1', 0, 2));
       const { payment } = await orders.pay(held.order.reference);
+      // The order service cannot reach the change, which it would otherwise cancel.
+      vi.spyOn(office.services.railkv.tickets, 'cancel').mockRejectedValueOnce(
+        new RailkvError('NO_LEADER', 'no leader'),
+      );
       await orders.refund(reference, { back: FARE }, { passengers: ['bob'] });
       expect(await refusalOf(orders.pay(held.order.reference))).toMatchObject({ reason: 'TRANSFER_REFUSED' });
       await office.services.bank.pay(payment);
@@ -60,6 +65,43 @@ describe('a ticket change', () => {
 });
 
 describe('an unpaid change', () => {
+  scene(
+    'ends with the refund of its own tickets only, and a later payment for it is returned',
+    async (office) => {
+      const { orders } = office;
+      const sold = await office.paid(orders.place({ ...ride('G1', 0, 1), passengers: ['ann', 'bob'] }));
+      const { reference } = sold.order;
+      const held = await change(office, reference, { ...ride('D1', 0, 2), passengers });
+      const { payment } = await orders.pay(held.order.reference);
+      await orders.refund(reference, { back: FARE }, { passengers: ['bob'] });
+      expect(await refusalOf(orders.refund(reference, { back: 1 }))).toMatchObject({
+        reason: 'PRICE_CHANGED',
+      });
+      expect((await orders.get(held.order.reference)).order.state).toBe('held');
+      await office.services.bank.pay(payment);
+      await orders.refund(reference, { back: FARE });
+      const ended = await orders.get(held.order.reference);
+      expect([ended.order.state, await office.kept(sold, ended), await office.free('G1', 'D1')]).toEqual([
+        'cancelled',
+        0,
+        [5, 5],
+      ]);
+    },
+  );
+
+  scene('that has just been paid holds up the refund of its old ticket', async (office) => {
+    const { orders, services } = office;
+    const { reference } = (await office.paid(orders.place({ ...ride('G1', 0, 1), passengers }))).order;
+    const held = await change(office, reference, ride('D1', 0, 2));
+    vi.spyOn(services.railkv.ledger, 'transfer').mockRejectedValue(new RailkvError('NO_LEADER', 'no leader'));
+    await services.bank.pay((await orders.pay(held.order.reference)).payment);
+    await orders.get(held.order.reference);
+    expect(await refusalOf(orders.refund(reference, { back: FARE }))).toMatchObject({
+      reason: 'SERVER_BUSY',
+    });
+    expect((await orders.get(reference)).order.state).toBe('sold');
+  });
+
   scene('blocks a change of the next leg, which might not connect with it', async (office) => {
     const { order, booking } = await office.paid(
       office.orders.placeItinerary({ legs: [ride('G1', 1, 2), ride('D3', 2, 3)], passengers }),

@@ -1,5 +1,5 @@
 /** Refunds the fees for the earlier changes of tickets that were refunded in full. Each fee returns from the order that kept it. */
-import type { ChangeFee, LedgerApi, Order } from '../../../client/index.js';
+import type { ChangeFee, LedgerApi, Order, RefundRecord } from '../../../client/index.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { CHANGE_FEE, returnsChangeFee } from '../../../rules/orders/order-links.js';
 import { CHANGES_MAX } from '../rules/booking-limits.js';
@@ -8,16 +8,57 @@ import { percentageOf } from '../rules/rounding.js';
 import { changedFrom, changedTo, successorsOf } from './links.js';
 import { findOrder, isRetired, type OrderSource } from './read.js';
 
-const refundedWith = ({ money }: Order, isMeant: (waiver: string | undefined) => boolean): string[] =>
-  money?.debts.flatMap(({ waiver, passengers = [] }) => (isMeant(waiver) ? passengers : [])) ?? [];
-
 /** The passengers of a change's new order who get their change fees back. */
 export const owedChangeFees = (order: Order): string[] =>
-  changedFrom(order) ? refundedWith(order, returnsChangeFee) : [];
+  (changedFrom(order) &&
+    order.money?.debts.flatMap(({ waiver, passengers = [] }) =>
+      returnsChangeFee(waiver) ? passengers : [],
+    )) ??
+  [];
 
-/** The change fees that an old order still keeps. A party shares a fee by its fares, and the running total is rounded, so the shares add up. */
-export function keptChangeFees(old: Order): ChangeFee[] {
-  const refunded = refundedWith(old, (waiver) => waiver === CHANGE_FEE);
+/** The change fees that an old order still keeps. */
+export const keptChangeFees = (old: Order): ChangeFee[] =>
+  chargedChangeFees(old).filter(({ passengerId }) => feeRefundOf(old, passengerId) === undefined);
+
+const feeRefundOf = ({ money }: Order, passenger: string): RefundRecord | undefined =>
+  money?.debts.find(({ waiver, passengers }) => waiver === CHANGE_FEE && passengers?.includes(passenger));
+
+export interface EarlierChangeFee extends ChangeFee {
+  /** The order that has charged the fee. */
+  readonly old: Order;
+  /** The record that refunds it, possibly together with the fees of other passengers. */
+  readonly refund: RefundRecord | undefined;
+}
+
+/** Returns the fees for all changes that have led to these tickets. @param linked The result of `readLinked`. */
+export function earlierChangeFees(
+  order: Order,
+  passengers: readonly string[],
+  linked: readonly Order[],
+): EarlierChangeFee[] {
+  const old = linked.find(({ reference }) => reference === changedFrom(order)?.reference);
+  const moved = passengers.filter((id) => old && changedTo(old, id)?.reference === order.reference);
+  if (old === undefined || moved.length === 0) return [];
+  const others = linked.filter((each) => each !== old);
+  return chargedChangeFees(old)
+    .filter(({ passengerId }) => moved.includes(passengerId))
+    .map((fee): EarlierChangeFee => ({ ...fee, old, refund: feeRefundOf(old, fee.passengerId) }))
+    .concat(earlierChangeFees(old, moved, others));
+}
+
+/** The change fees that a refund with this waiver would return besides the fares. No quote includes them. */
+export const changeFeesBack = (
+  order: Order,
+  passengers: readonly string[],
+  waiver: string | undefined,
+  linked: readonly Order[],
+): number =>
+  returnsChangeFee(waiver)
+    ? sum(earlierChangeFees(order, passengers, linked).map(({ amount }) => amount))
+    : 0;
+
+/** A party shares a fee by its fares, and the running total is rounded, so the shares add up. */
+function chargedChangeFees(old: Order): ChangeFee[] {
   const shares = successorsOf(old).flatMap(({ passengers = [], amount, refund = 0, lost = 0 }) => {
     const fares = sum(faresOf(old, passengers));
     const fee = fares - amount - lost - refund;
@@ -29,7 +70,7 @@ export function keptChangeFees(old: Order): ChangeFee[] {
     };
     return passengers.map((passengerId, at) => ({ passengerId, amount: ofFirst(at + 1) - ofFirst(at) }));
   });
-  return shares.filter(({ passengerId, amount }) => amount > 0 && !refunded.includes(passengerId));
+  return shares.filter(({ amount }) => amount > 0);
 }
 
 /**

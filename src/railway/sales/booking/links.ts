@@ -20,9 +20,14 @@ export const successorsOf = ({ links = [] }: Order): OrderLink[] =>
       role === 'primary' && (kind === 'change' || (kind === 'choice' && amount > 0)),
   );
 
-/** The part of an order's payment that has paid for its successors. */
-export const movedAmount = (order: Order): number =>
-  successorsOf(order).reduce((total, { amount }) => total + amount, 0);
+/** Whether an order is a change of any of these tickets of another order. */
+export const changesAnyOf = (change: Order, old: Order, passengers: readonly string[]): boolean =>
+  changedFrom(change)?.reference === old.reference &&
+  change.tickets.some(({ passengerId }) => passengers.includes(passengerId));
+
+/** Whether an order is a change that waits for the buyer's payment. */
+export const isUnpaidChange = (order: Order): boolean =>
+  order.state === 'held' && changedFrom(order)?.share === 0;
 
 /** Whether the order's tickets still have the one change that needs no disruption. */
 export function hasChangeLeft(order: Order): boolean {

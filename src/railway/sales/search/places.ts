@@ -29,6 +29,12 @@ export function placeOf(matched: readonly StationLines[], name: string): Place {
   };
 }
 
+/** Whether two names, such as Beijing and 北京, mean the same stations. */
+export const isSamePlace = ({ from, to }: Places): boolean =>
+  from.stations.length > 0 &&
+  from.stations.length === to.stations.length &&
+  from.stations.every(({ code }) => to.stations.some((other) => other.code === code));
+
 /** Returns the text that searches the station's whole city and nothing else. */
 export const cityQuery = ({ code, city }: Station): string =>
   city === undefined ? code : `${CITY_PREFIX}${city}`;

@@ -4,14 +4,28 @@
  */
 
 import type { Order, RailkvClient } from '../../../client/index.js';
-import { RailkvError } from '../../../proto/errors.js';
+import { ignoreRefusal, RailkvError } from '../../../proto/errors.js';
 import { serviceKey } from '../../../rules/cluster/service-records.js';
 import { DAY_MS } from '../../../rules/dates.js';
-import { changedFrom } from '../../sales/booking/links.js';
-import { type BuyerCall, findOrFence } from '../../sales/booking/read.js';
+import { parseOrderReference } from '../../../rules/orders/order-reference.js';
+import { bookingIdOf } from '../../sales/booking/booking-id.js';
+import { changedFrom, changesAnyOf, isUnpaidChange } from '../../sales/booking/links.js';
+import { type BuyerCall, findOrder, findOrFence, ifPresent } from '../../sales/booking/read.js';
+import { hasReason } from '../../sales/public-error.js';
 
 /** A claim outlives its hold, which lasts at most a day. */
 const CLAIM_TTL_MS = 2 * DAY_MS;
+/** A refund waits this long for each step of ending a change, because the change may be on a line that is unavailable. */
+const ENDING_MS_MAX = 1_000;
+
+type Store = Pick<RailkvClient, 'kv' | 'tickets'>;
+
+async function readClaimed({ kv }: Store, booking: string, { buyer, ...call }: BuyerCall) {
+  const key = serviceKey('changes/', `${buyer} ${parseOrderReference(booking)?.orderId ?? ''}`);
+  const stored = await kv.get(key, { ...call, read: 'linearizable' });
+  const claimed = stored === undefined ? [] : new TextDecoder().decode(stored.value).split('\n');
+  return { key, revision: stored?.revision ?? 0, claimed };
+}
 
 export interface ChangeClaims {
   /** The other changes of the booking that may still end their old tickets. */
@@ -21,18 +35,16 @@ export interface ChangeClaims {
 }
 
 /**
- * @param booking The id of the order that was bought first, which all legs of an itinerary share.
+ * @param booking The result of `bookingIdOf`.
  * @param own The reference of the new order.
  */
 export async function readChangeClaims(
-  { kv, tickets }: Pick<RailkvClient, 'kv' | 'tickets'>,
+  { kv, tickets }: Store,
   booking: string,
   own: string,
   { buyer, ...call }: BuyerCall,
 ): Promise<ChangeClaims> {
-  const key = serviceKey('changes/', `${buyer} ${booking}`);
-  const stored = await kv.get(key, { ...call, read: 'linearizable' });
-  const claimed = stored === undefined ? [] : new TextDecoder().decode(stored.value).split('\n');
+  const { key, revision, claimed } = await readClaimed({ kv, tickets }, booking, { ...call, buyer });
   const orders = await Promise.all(
     claimed.filter((each) => each !== own).map((each) => findOrFence(tickets, each, { ...call, buyer })),
   );
@@ -41,7 +53,7 @@ export async function readChangeClaims(
     const value = [...open.map(({ reference }) => reference), own].join('\n');
     const { succeeded } = await kv.txn(
       {
-        conditions: [{ key, revision: stored?.revision ?? 0 }],
+        conditions: [{ key, revision }],
         success: [{ op: 'put', key, value, ttlMs: CLAIM_TTL_MS }],
       },
       call,
@@ -50,6 +62,38 @@ export async function readChangeClaims(
       throw new RailkvError('SERVER_BUSY', 'another change of this booking is in progress: try again');
   };
   return { open, claim };
+}
+
+/**
+ * Cancels the unpaid changes of tickets that are about to be refunded, because their payment would buy new tickets without the quoted
+ * refund of the old ones. A change that cannot be reached stays, and does not hold up the refund.
+ * @throws RailkvError SERVER_BUSY if such a change has been paid and has yet to end the tickets.
+ */
+export async function cancelOpenChanges(
+  store: Store,
+  old: Order,
+  passengers: readonly string[],
+  call: BuyerCall,
+): Promise<void> {
+  const brief = { ...call, timeoutMs: Math.min(call.timeoutMs ?? Infinity, ENDING_MS_MAX) };
+  const isPaid = async (reference: string): Promise<boolean> => {
+    const change = ifPresent(await findOrder(store, reference, call.buyer, brief));
+    if (change === undefined || !changesAnyOf(change, old, passengers)) return false;
+    if (!isUnpaidChange(change)) return change.state === 'sold' && isOpenChange(change);
+    return await store.tickets.cancel(reference, brief).then(
+      () => false,
+      (error: unknown) => hasReason(error, 'NOT_A_HOLD') || Promise.reject(error),
+    );
+  };
+  const claims = await bookingIdOf(store, old, brief)
+    .then((booking) => readClaimed(store, booking, brief))
+    .catch(ignoreRefusal);
+  const paid = await Promise.all((claims?.claimed ?? []).map((each) => isPaid(each).catch(ignoreRefusal)));
+  if (paid.includes(true))
+    throw new RailkvError(
+      'SERVER_BUSY',
+      `nothing was refunded, because a paid change of ${old.reference} is being confirmed: read the order again`,
+    );
 }
 
 function isOpenChange(order: Order): boolean {

@@ -18,6 +18,7 @@ import {
 } from '../../sales/rules/refund-quote.js';
 import { type Rules, refundTermsOf } from '../../sales/rules/rules.js';
 import type { BuyerOrders, Page } from './buyer-orders.js';
+import { cancelOpenChanges } from './change-claims.js';
 import { finishStep, type OperationCall } from './operation-call.js';
 
 /** A request to refund tickets of an order. */
@@ -54,7 +55,7 @@ export const termsOf = ({ order, rules }: Pick<TicketReturn, 'order' | 'rules'>)
 
 export class Refunds {
   constructor(
-    private readonly railkv: Pick<RailkvClient, 'tickets' | 'ledger'>,
+    private readonly railkv: Pick<RailkvClient, 'tickets' | 'ledger' | 'kv'>,
     private readonly listed: BuyerOrders,
     private readonly clock: Clock,
   ) {}
@@ -83,6 +84,7 @@ export class Refunds {
     };
     const page = await this.#freeOnes(returned);
     const { passengers, free, waiver = 'none' } = checked(page);
+    await cancelOpenChanges(this.railkv, returned.order, passengers, { ...call, buyer });
     if (free && page !== undefined) {
       // Record the free refund first, so that two concurrent refunds cannot both use the buyer's last free one.
       const again = async (): Promise<Page> => {
@@ -103,6 +105,7 @@ export class Refunds {
    */
   async makeInFull({ order, asked, buyer, call }: TicketReturn, reason: string): Promise<Order> {
     const passengers = soldTickets(order, asked);
+    await cancelOpenChanges(this.railkv, order, passengers, { ...call, buyer });
     const owed = sum(faresOf(order, passengers));
     const refund = { owed, passengers, reason, evenIfChecked: true, waiver: 'staff' };
     return await this.railkv.ledger.refund(order.reference, refund, { ...call, buyer });

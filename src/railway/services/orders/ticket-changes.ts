@@ -10,7 +10,7 @@ import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import type { Caller } from '../../../proto/principal.js';
 import { payerLink } from '../../../rules/orders/order-links.js';
-import { formatOrderReference, parseOrderReference } from '../../../rules/orders/order-reference.js';
+import { formatOrderReference } from '../../../rules/orders/order-reference.js';
 import { expectedDepartureMs } from '../../../rules/trains/expected-times.js';
 import { bookingIdOf } from '../../sales/booking/booking-id.js';
 import { changedFrom, changedTo, hasChangeLeft } from '../../sales/booking/links.js';
@@ -99,12 +99,7 @@ export class TicketChanges {
     await payments.checkSalesOpen();
     const booking = await this.#bookingOf(buyer, change, call);
     // The open changes are read before the old order is priced, so that a change which completes meanwhile shows in one of the two reads.
-    const claims = await readChangeClaims(
-      railkv,
-      parseOrderReference(booking)?.orderId ?? '',
-      train.reference,
-      { ...call, buyer },
-    );
+    const claims = await readChangeClaims(railkv, booking, train.reference, { ...call, buyer });
     const { reader, old, intent, quote, terms } = await this.#price(buyer, change, train, tariff, call);
     if (old.orderId === intent.key) throw reused(old.reference);
     for (const other of claims.open) checkIndependent(other, intent);

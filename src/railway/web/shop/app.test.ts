@@ -174,7 +174,7 @@ describe('an order', () => {
     await alice.follow('Pay ¥');
     expect(pay.mock.calls[0]?.[2]?.returnUrl).toBe(`http://localhost${order}?from=bank`);
     expect((await alice.open(`${order}?from=bank`)).text).toMatch(
-      /has not confirmed a payment yet.*Pay ¥553/,
+      /Nothing was charged.*Check again.*Pay ¥553/,
     );
   });
 

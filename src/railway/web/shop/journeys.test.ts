@@ -242,7 +242,8 @@ describe('a journey of several trains', () => {
       .mockImplementationOnce(refund)
       .mockRejectedValueOnce(new RailkvError('SERVER_BUSY', 'busy'));
     expect((await alice.open(...request)).text).toMatch(/tickets for G1 are refunded.*You get back ¥553.00/);
-    for (const _ of [1, 2]) expect((await alice.open(...request)).text).toContain('Refunded −¥1,106.00');
+    for (const _ of [1, 2])
+      expect((await alice.open(...request)).text).toContain('Refund on its way −¥1,106.00');
     expect(await states()).toEqual(['G1 refunded', 'G5 refunded']);
   });
 
@@ -269,7 +270,7 @@ describe('a journey of several trains', () => {
     await sim.railway.tickets.setDelays(runOf('G1'), { stops });
     await sim.cluster.run(2_000);
     expect((await alice.open(`${url}/refund`)).text).toContain('You get back ¥1,106.00');
-    expect((await alice.press(en.refundNow)).text).toContain('Refunded −¥1,106.00');
+    expect((await alice.press(en.refundNow)).text).toContain('Refund on its way −¥1,106.00');
   });
 
   it.each(['late', 'cancelled'])(

@@ -134,7 +134,7 @@ it('lists upcoming trips first, by departure, and counts a partial refund', asyn
     /Upcoming trips.*1 passenger · 1 refunded · ¥1,106.00 paid, refund of ¥[\d.]+.*Past and cancelled/,
   );
   expect((await alice.open(`/en/orders/${early.id}`)).text).toMatch(
-    /Paid ¥1,106.00 Refunded −¥[\d.]+ Total after refunds/,
+    /Paid ¥1,106.00 Refund on its way −¥[\d.]+ Total after refunds/,
   );
 });
 

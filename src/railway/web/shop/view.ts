@@ -3,7 +3,7 @@
 import type { Context } from 'hono';
 import type { SavedPassenger, Station } from '../../../client/index.js';
 import { mapPacked } from '../../../client/itineraries/map-packed.js';
-import { ignoreRefusal } from '../../../proto/errors.js';
+import { ignoreRefusal, RailkvError } from '../../../proto/errors.js';
 import { isolate } from '../../../text/isolate.js';
 import { FORMAT_IN, type Format } from '../../sales/texts/format.js';
 import { acceptedLanguage, isLanguage, type Language } from '../../sales/texts/language.js';
@@ -15,6 +15,7 @@ import type { Sales } from '../sales/sales.js';
 import type { OfferList, OfferQuery } from '../sales/types.js';
 import type { DraftStore } from './checkout/draft-store.js';
 import { Fragments } from './fragments.js';
+import { isRefusal } from './texts/error-texts.js';
 import { TEXTS_IN, type Texts } from './texts/texts.js';
 
 export type { Html };
@@ -29,7 +30,13 @@ export interface Shop {
 /** Thrown when a page needs a buyer and the visitor has not signed in. */
 export class SignInRequired extends Error {}
 
-/** Awaits a read that a page can do without. Returns undefined if the cluster refuses it or does not respond. */
+/** The name of a text that says which part of a page could not be read. */
+export type Unread = Extract<keyof Texts, `unread${string}`>;
+
+/**
+ * Awaits a read whose result only adds a suggestion, or whose absence the caller reports. Returns undefined if the cluster refuses it
+ * or does not respond.
+ */
 export async function optional<Value>(read: Promise<Value>): Promise<Value | undefined> {
   return await read.catch(ignoreRefusal);
 }
@@ -70,6 +77,8 @@ export class View {
   #saved: readonly SavedPassenger[] = [];
   /** Notices about the visitor's trips, which come before the page's own content. */
   alerts: Html | undefined;
+  /** The parts that the page lacks because their reads have failed. Every page begins with a notice about them. */
+  readonly unread = new Set<Unread>();
   readonly names: Names;
   readonly #stations = new Map<string, Station>();
   /** The results of `nameOf` by station code, because a list names the same few stations in every row. */
@@ -137,6 +146,17 @@ export class View {
     return buyer;
   }
 
+  /** Awaits a read that the page can do without, but not silently. Returns undefined if it fails. */
+  async orWarn<Value>(part: Unread, read: Promise<Value>): Promise<Value | undefined> {
+    try {
+      return await read;
+    } catch (error) {
+      if (!(error instanceof RailkvError)) throw error;
+      if (!isRefusal(error)) this.unread.add(part);
+      return undefined;
+    }
+  }
+
   async form(): Promise<URLSearchParams> {
     return new URLSearchParams(await this.context.req.text());
   }
@@ -167,7 +187,7 @@ export class View {
 
   /** Loads the buyer's saved passengers, whose labels `passenger` shows. Returns undefined if they cannot be read. */
   async loadPassengers(buyer: Buyer): Promise<readonly SavedPassenger[] | undefined> {
-    const saved = await optional(this.shop.sales.savedPassengers(buyer));
+    const saved = await this.orWarn('unreadPassengers', this.shop.sales.savedPassengers(buyer));
     this.#saved = saved ?? [];
     return saved;
   }

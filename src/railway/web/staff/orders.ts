@@ -17,6 +17,7 @@ import { journeyWithBarcodes, readLinked } from '../../sales/booking/journey.js'
 import { statusOf as orderStatusOf, type TicketStatus, ticketStatusOf } from '../../sales/booking/status.js';
 import { bookingCode, parseBookingCode } from '../../sales/booking-code.js';
 import { ordersOfReference, scannedOrder, searchOrders } from '../../sales/order-lookup.js';
+import { sumsOf } from '../../sales/order-sums.js';
 import { isChanged, type OrderView, type TicketView, viewOrder } from '../../sales/order-view.js';
 import { lookUpNames, shownTrainLabel } from '../../sales/texts/names.js';
 import { referenceMarkup } from '../../sales/ticket/reference-markup.js';
@@ -25,7 +26,7 @@ import { downloadResponse } from '../http/download.js';
 import { embed, html } from '../http/html.js';
 import { icon } from '../shop/parts/icons.js';
 import { badge, field, hidden, notice, select } from '../shop/parts/layout.js';
-import { isMixed, STATES } from '../shop/parts/order-status.js';
+import { isMixed, STATES, statusName } from '../shop/parts/order-status.js';
 import { TEXTS_IN as SHOP_TEXTS_IN } from '../shop/texts/texts.js';
 import type { Html } from '../shop/view.js';
 import { attempt, fact, hiddenFields, type Page, type Query, reasonField, statusOf } from './page.js';
@@ -47,11 +48,8 @@ export const orderLink = (page: Page, order: ListedOrder): string =>
 
 /** Staff see the same words as the buyer. An order that has ended is red, because it is not valid for travel. */
 export function stateBadge({ language }: Page, order: ListedOrder): Html {
-  const { tone, name } = STATES[orderStatusOf(order)];
-  return badge(
-    tone === 'plain' ? 'bad' : tone,
-    SHOP_TEXTS_IN[language][isMixed(order) ? 'stateMixed' : name],
-  );
+  const { tone } = STATES[orderStatusOf(order)];
+  return badge(tone === 'plain' ? 'bad' : tone, SHOP_TEXTS_IN[language][statusName(order)]);
 }
 
 /** The search is a POST, which keeps document numbers out of addresses, and therefore out of logs and the browser's history. */
@@ -173,6 +171,7 @@ export async function showOrder(page: Page, railkv: RailkvClient, failure?: Rail
   const order = await readOrder(page, railkv);
   const view = viewOrder({ order }, page.nowMs);
   const names = await lookUpNames(railkv.tickets, [order], page.language);
+  const linked = await readLinkedOrders(railkv, order);
   const title = texts.order(bookingCode(order.orderId));
   const outcome = page.query('outcome');
   const sign = format.sign(names.signs(order));
@@ -180,7 +179,7 @@ export async function showOrder(page: Page, railkv: RailkvClient, failure?: Rail
   const minutes = Math.floor(Math.max(order.delay?.departureS ?? 0, order.delay?.arrivalS ?? 0) / 60);
   const content = html`<div class="row"><h1>${title}</h1>${stateBadge(page, order)}</div>
 ${hasRefund && outcome === 'refunded' && notice('good', texts.refundDone)}${hasRefund && outcome === 'repeated' && notice('plain', texts.refundRepeated)}
-${successorNotice(page, order)}${outcome === 'none' && notice('bad', texts.chooseTicket)}${order.withdrawn && notice('warn', texts.withdrawn(order.withdrawn))}
+${hasRefund && outcome === 'changed' && notice('bad', texts.refundOfChanged)}${successorNotice(page, order)}${outcome === 'none' && notice('bad', texts.chooseTicket)}${order.withdrawn && notice('warn', texts.withdrawn(order.withdrawn))}
 ${failure && page.failure(failure)}${view.freeRefund && notice('plain', view.freeRefund.untilMs ? texts.freeRefundUntil(format.moment(view.fromZone, view.freeRefund.untilMs)) : texts.freeWhileSuspended)}
 <div class="split"><div class="stack">
 <section class="card stack"><div class="row"><h2>${texts.journey(names.stop(order.from), names.stop(order.to))}</h2>${order.suspension ? badge('bad', texts.reportedCancelled) : minutes > 0 && badge('warn', texts.late(minutes))}</div>
@@ -188,8 +187,8 @@ ${sign && html`<p class="hint">${sign}</p>`}
 <dl class="facts">${fact(texts.train, html`<a href="${page.link('/trains/run', { ...order.run })}">${shownTrainLabel(order)}</a>`)}${fact(texts.seatClass, format.seatClass(order.class))}
 ${order.waiting && fact(texts.waitsUntil, format.moment(view.fromZone, order.waiting.untilMs))}
 ${fact(texts.departs, format.moment(view.fromZone, order.departureMs))}${fact(texts.arrives, format.moment(view.toZone, order.arrivalMs))}</dl></section>
-${ticketForm(page, order, view)}${checkForm(page, order, view)}${waitlistForm(page, view)}${undoForm(page, view)}${await linkedOrders(page, railkv, order)}</div>
-<section class="card stack"><h2>${texts.payment}</h2>${payments(page, view)}
+${ticketForm(page, order, view)}${checkForm(page, order, view)}${waitlistForm(page, view)}${undoForm(page, view)}${await linkedOrders(page, order, linked)}</div>
+<section class="card stack"><h2>${texts.payment}</h2>${payments(page, view, linked ?? [])}
 <dl class="stack hint">${fact(texts.placed, format.moment(view.fromZone, order.createdMs))}${fact(texts.reference, embed(referenceMarkup(order.reference)))}${fact(texts.buyer, order.buyer)}${order.soldBy && fact(texts.soldBy, order.soldBy)}</dl></section>
 </div>`;
   return page.render(title, content, failure ? statusOf(failure) : 200);
@@ -220,13 +219,25 @@ function checkForm(page: Page, order: ListedOrder, { tickets, fromZone, toZone }
 ${!isToday && notice('warn', texts.journeyNotToday)}<p class="hint">${texts.compareDocument}</p><div class="row actions">${buttons}</div></form>`;
 }
 
-/** Lists the other legs or choices of the order's booking, and the old and new orders of its ticket changes. */
-async function linkedOrders(page: Page, railkv: RailkvClient, order: ListedOrder): Promise<Html | false> {
+/** Returns the order and all that are linked to it, or undefined if one cannot be read. */
+export async function readLinkedOrders(
+  railkv: RailkvClient,
+  order: ListedOrder,
+): Promise<ListedOrder[] | undefined> {
   const all = await attempt(
     readLinked({ order }, async (reference) => ({ order: await orderOf(railkv, reference, order.buyer) })),
   );
-  if (all instanceof RailkvError) return notice('warn', page.texts.linkedUnavailable);
-  const others = all.flatMap((each) => (each.order === order ? [] : each.order));
+  return all instanceof RailkvError ? undefined : all.map((each) => each.order);
+}
+
+/** Lists the other legs or choices of the order's booking, and the old and new orders of its ticket changes. */
+async function linkedOrders(
+  page: Page,
+  order: ListedOrder,
+  linked: readonly ListedOrder[] | undefined,
+): Promise<Html | false> {
+  if (linked === undefined) return notice('warn', page.texts.linkedUnavailable);
+  const others = linked.filter((each) => each !== order);
   return others.length > 0 && (await orderList(page, page.texts.linkedOrders, others));
 }
 
@@ -297,16 +308,20 @@ export function ticketLine(page: Page, { order, currency, fromZone }: OrderView,
 ${currency && html`<b class="amount">${format.money(ticket.fare, currency)}</b>`}`;
 }
 
-function payments({ texts, format }: Page, { order, currency, price, paid, refunds }: OrderView): Html {
+function payments({ texts, format }: Page, view: OrderView, linked: readonly ListedOrder[]): Html {
+  const { order, currency, price, paid, refunds } = view;
   const { external } = order;
   if (external !== undefined && currency === undefined)
     return html`<dl class="stack">${fact(texts.externalAmount, format.money(external.amount, external.currency))}${fact(texts.externalReference, external.reference)}</dl>`;
   if (currency === undefined) return html`<p>${texts.noPrice}</p>`;
   const moved = forwarded(order);
+  const { changeFees, returned, pending, failed, fees } = sumsOf([view], linked);
+  const row = (name: string, amount: number): Html | false =>
+    amount > 0 && fact(name, format.money(amount, currency));
   const states = { owed: texts.refundPending, back: texts.refundPaid, failed: texts.refundFailed };
   return html`<dl class="sums">${fact(texts.price, format.money(price, currency))}${fact(texts.paid, format.money(paid + moved, currency))}
-${moved > 0 && fact(texts.forwarded, format.money(moved, currency))}
-${refunds.map((each) => fact(each.note === undefined ? states[each.state] : texts.refundSettled, format.money(each.amount, each.currency)))}</dl>`;
+${row(texts.earlierChangeFee, changeFees)}${row(texts.forwarded, moved)}${row(states.back, returned)}${row(states.owed, pending)}${row(states.failed, failed)}${row(texts.feesKept, fees)}
+${refunds.map((each) => (each.note !== undefined || each.currency !== currency) && fact(each.note === undefined ? states[each.state] : texts.refundSettled, format.money(each.amount, each.currency)))}</dl>`;
 }
 
 export async function downloadTicket(page: Page, railkv: RailkvClient): Promise<Response> {

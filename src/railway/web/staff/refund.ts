@@ -8,24 +8,29 @@ import {
   type RefundQuote,
   type Ticket,
 } from '../../../client/index.js';
+import { changeFeesBack } from '../../sales/booking/change-fees.js';
+import { changedFrom } from '../../sales/booking/links.js';
 import { bookingCode } from '../../sales/booking-code.js';
-import { viewOrder } from '../../sales/order-view.js';
+import { isChanged, viewOrder } from '../../sales/order-view.js';
 import { refundOnce } from '../../sales/refund.js';
 import { sum } from '../../sales/rules/refund-quote.js';
 import { shownTrainLabel } from '../../sales/texts/names.js';
 import { html } from '../http/html.js';
-import { hidden } from '../shop/parts/layout.js';
+import { hidden, notice } from '../shop/parts/layout.js';
 import { isUncertain } from '../shop/texts/error-texts.js';
 import type { Html } from '../shop/view.js';
-import { addressOf, orderLink, readOrder, ticketLine } from './orders.js';
+import { addressOf, orderLink, readLinkedOrders, readOrder, ticketLine } from './orders.js';
 import { attempt, fact, type Page, reasonField, statusOf } from './page.js';
 
 /** The address identifies tickets by their position in the order, which keeps passenger ids out of logs. */
 const chosenOf = <Each extends Ticket>({ context }: Page, tickets: readonly Each[]): Each[] =>
   tickets.filter((_, at) => context.req.queries('ticket')?.includes(String(at)));
 
-const backToOrder = (page: Page, order: ListedOrder, outcome: 'none' | 'refunded' | 'repeated'): Response =>
-  page.redirect('/orders/order', { ...addressOf(order), outcome });
+const backToOrder = (
+  page: Page,
+  order: ListedOrder,
+  outcome: 'none' | 'refunded' | 'repeated' | 'changed',
+): Response => page.redirect('/orders/order', { ...addressOf(order), outcome });
 
 export async function showRefund(page: Page, railkv: RailkvClient, failure?: RailkvError): Promise<Response> {
   const { texts, format } = page;
@@ -33,25 +38,32 @@ export async function showRefund(page: Page, railkv: RailkvClient, failure?: Rai
   const view = viewOrder({ order }, page.nowMs);
   const chosen = chosenOf(page, view.tickets);
   if (chosen.length === 0) return backToOrder(page, order, 'none');
+  if (chosen.some((ticket) => isChanged(order, ticket))) return backToOrder(page, order, 'changed');
   if (chosen.some(({ state }) => state !== 'sold')) return backToOrder(page, order, 'repeated');
   const passengers = chosen.map(({ passengerId }) => passengerId);
   const quote = await attempt(railkv.orders.quoteRefund(order.reference, { buyer: order.buyer, passengers }));
+  const linked = changedFrom(order) ? await readLinkedOrders(railkv, order) : [];
+  const changeFees = (waiver: string | undefined): number =>
+    changeFeesBack(order, passengers, waiver, linked ?? []);
   const money = (amount: number): string =>
     view.currency === undefined ? '' : format.money(amount, view.currency);
-  const byTerms = ({ paid, fee, back }: RefundQuote): Html =>
-    html`${view.currency === undefined ? html`<p>${texts.noPrice}</p>` : html`<dl class="sums">${fact(texts.paid, money(paid))}${fact(texts.fee, money(fee))}${fact(texts.refundAmount, money(back))}</dl>`}
-${hidden('back', back)}<button class="button primary">${texts.refundNow(money(back))}</button>`;
+  const feeRow = (waiver: string | undefined): Html | false =>
+    changeFees(waiver) > 0 && fact(texts.earlierChangeFee, money(changeFees(waiver)));
+  const fares = sum(chosen.map(({ fare }) => fare));
+  const byTerms = ({ paid, fee, back, waiver }: RefundQuote): Html =>
+    html`${view.currency === undefined ? html`<p>${texts.noPrice}</p>` : html`<dl class="sums">${fact(texts.paid, money(paid))}${feeRow(waiver)}${fact(texts.fee, money(fee))}${fact(texts.refundAmount, money(back + changeFees(waiver)))}</dl>`}
+${hidden('back', back)}<button class="button primary">${texts.refundNow(money(back + changeFees(waiver)))}</button>`;
   const title = texts.refundOrder(bookingCode(order.orderId));
   const content = html`<div><h1>${title}</h1><p class="lead">${shownTrainLabel(order)} · ${format.moment(view.fromZone, order.departureMs)}</p></div>
-${failure && page.failure(failure)}
+${failure && page.failure(failure)}${linked === undefined && notice('warn', texts.changeFeeUnknown)}
 <div class="card">${chosen.map((ticket) => html`<p class="choice">${ticketLine(page, view, ticket)}</p>`)}</div>
 <div class="split even">
 <form class="card stack" method="post"><h2>${texts.byTerms}</h2>${quote instanceof RailkvError ? page.failure(quote) : byTerms(quote)}</form>
-<form class="card stack" method="post"><h2>${texts.withoutFee}</h2>
+<form class="card stack" method="post"><h2>${texts.withoutFee}</h2>${feeRow('staff') && html`<dl class="sums">${fact(texts.paid, money(fares))}${feeRow('staff')}</dl>`}
 ${reasonField('reason', texts.waiverReason, page.posted('reason') ?? '', 'required')}<p class="hint">${texts.waiverHint}</p>
-<button class="button">${texts.refundInFull(money(sum(chosen.map(({ fare }) => fare))))}</button></form>
+<button class="button">${texts.refundInFull(money(fares + changeFees('staff')))}</button></form>
 </div>
-<p class="hint">${texts.refundIsFinal} <a href="${orderLink(page, order)}">${texts.backToOrder}</a></p>`;
+<p class="hint">${texts.refundIsFinal} ${texts.refundEndsChange} <a href="${orderLink(page, order)}">${texts.backToOrder}</a></p>`;
   return page.render(title, content, failure ? statusOf(failure) : 200);
 }
 
@@ -60,6 +72,8 @@ export async function refund(page: Page, railkv: RailkvClient): Promise<Response
   const { reference, buyer } = order;
   const passengers = chosenOf(page, order.tickets).map(({ passengerId }) => passengerId);
   if (passengers.length === 0) return backToOrder(page, order, 'none');
+  if (chosenOf(page, order.tickets).some((ticket) => isChanged(order, ticket)))
+    return backToOrder(page, order, 'changed');
   const back = page.posted('back') ?? '';
   const send = (): Promise<PlacedOrder> =>
     /^\d{1,15}$/.test(back)

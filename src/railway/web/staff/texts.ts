@@ -376,6 +376,20 @@ export const TEXTS_IN = byLanguage({
   ),
   backToOrder: both('Back to the order', '返回订单'),
   refundDone: both('The selected tickets are refunded.', '所选车票已退票。'),
+  refundOfChanged: both(
+    'Nothing was refunded, because a selected ticket was changed. Its new ticket is in a linked order below.',
+    '尚未退票：所选车票中有车票已改签。新车票见下方的关联订单。',
+  ),
+  refundEndsChange: both(
+    'It also cancels any unpaid change of these tickets.',
+    '这些车票如有未支付的改签订单，将一并取消。',
+  ),
+  earlierChangeFee: both('Fee for an earlier change', '此前的改签费'),
+  changeFeeUnknown: both(
+    'An earlier order cannot be read, so the amounts lack any fee for a change. A refund without a fee returns that fee too.',
+    '暂时无法读取原订单，下列金额不含改签费。免手续费退票时，改签费也将退还。',
+  ),
+  feesKept: both('Fees kept', '已收手续费'),
   refundRepeated: both(
     'A selected ticket was already refunded, so nothing more was changed.',
     '所选车票中已有退票，本次未作更改。',
@@ -383,7 +397,7 @@ export const TEXTS_IN = byLanguage({
   refundPending: both('Refund in progress', '退款处理中'),
   refundPaid: both('Refund paid', '已退款'),
   refundFailed: both('Refund failed: contact an operator', '退款失败，请联系管理员'),
-  refundSettled: both('Refund settled separately', '已另行退款'),
+  refundSettled: both('Of the refunds, settled separately', '其中已另行退款'),
 });
 
 export type Texts = typeof TEXTS_IN.en;

@@ -6,14 +6,16 @@
  */
 import { RailkvError, type Reason } from '../../../../client/index.js';
 import { PASSENGERS_MAX } from '../../../../rules/orders/passenger-choices.js';
+import { tripOfOfferId } from '../../../sales/ids.js';
 import { isLanguage } from '../../../sales/texts/language.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder } from '../../sales/sales.js';
-import { kindOf } from '../booking-form.js';
+import { kindOf, ridesOf } from '../booking-form.js';
 import { mayUseAddress } from '../pages/contact.js';
 import { logFault } from '../pages/errors.js';
 import { draftLink } from '../parts/booking-link.js';
 import { departureDate } from '../parts/journey.js';
+import { ORDERS_EXAMINED } from '../parts/order-status.js';
 import { isRefusal, isUncertain } from '../texts/error-texts.js';
 import { optional, type View } from '../view.js';
 import { changeQuotePage } from './change-quote.js';
@@ -30,6 +32,7 @@ import {
 import { isSameForm } from './draft-store.js';
 import type { Draft } from './draft-types.js';
 import { passengersPage } from './passengers.js';
+import { savePassengers } from './saved-passengers.js';
 import { earlierFallback, fallbackOf, isSeatGone } from './seat-fallback.js';
 import { isAheadOfPlace, isTemporary } from './wait-status.js';
 import { leftWaitNotice, pendingPage, successorLink } from './waiting-page.js';
@@ -49,7 +52,8 @@ const SCRIPT_HEADER = 'railkv-script';
 
 export async function showBooking(view: View): Promise<Response> {
   const buyer = await view.buyer();
-  const { draft, held } = await openDraft(view, buyer);
+  const { draft: opened, held } = await openDraft(view, buyer);
+  const draft = withAskedRows(view, opened);
   for (const offer of await offersOf(view, draft)) if (offer?.room) await joinEarly(view, buyer, offer.room);
   view.alerts = leftWaitNotice(view, draft);
   return await formPage(view, buyer, draft, view.query.check !== undefined, held);
@@ -79,7 +83,7 @@ async function openDraft(view: View, buyer: Buyer): Promise<{ draft: Draft; held
   const kept = keptDraft(view, buyer.name);
   const id = view.query.change ?? kept?.replaces;
   if (id === undefined) return { draft: kept ?? newDraft(view, buyer) };
-  const placed = await optional(view.shop.sales.order(buyer, id));
+  const placed = await view.orWarn('unreadOrder', view.shop.sales.order(buyer, id));
   if (placed === undefined) return { draft: kept ?? newDraft(view, buyer) };
   const { state, tickets } = placed.order;
   if (state === 'sold' || state === 'refunded' || placed.status === 'served')
@@ -98,6 +102,13 @@ async function openDraft(view: View, buyer: Buyer): Promise<{ draft: Draft; held
   return { draft, held: placed };
 }
 
+/** Adds a row for each further passenger that the search has asked for. */
+function withAskedRows({ query }: View, draft: Draft): Draft {
+  const asked = Math.min(Number.parseInt(query.passengers ?? '', 10) || 1, PASSENGERS_MAX);
+  const length = Math.max(asked, draft.travellers.length, 1);
+  return { ...draft, travellers: Array.from({ length }, (_, at) => draft.travellers[at] ?? NEW_TRAVELLER) };
+}
+
 /** A new form starts with the passengers of the newest draft that was not ordered, such as that of a class that has sold out. */
 function newDraft(view: View, { name: owner }: Buyer): Draft {
   const { gateway, drafts } = view.shop;
@@ -105,13 +116,7 @@ function newDraft(view: View, { name: owner }: Buyer): Draft {
     .of(view.context, owner)
     .find((draft) => draft.replaces === undefined && kindOf(draft) !== 'change');
   const typed = earlier?.travellers.filter((traveller) => !isBlank(traveller)) ?? [];
-  const asked = Number.parseInt(view.query.passengers ?? '', 10) || 1;
-  const length = Math.min(Math.max(asked, typed.length, 1), PASSENGERS_MAX);
-  const travellers = Array.from({ length }, (_, at) => ({
-    ...(typed[at] ?? NEW_TRAVELLER),
-    seat: undefined,
-    heldSeat: undefined,
-  }));
+  const travellers = typed.map((each) => ({ ...each, seat: undefined, heldSeat: undefined }));
   return { ...formOf(view), owner, key: gateway.newKey(), travellers, email: earlier?.email };
 }
 
@@ -175,29 +180,48 @@ async function order(view: View, buyer: Buyer, submitted: Draft): Promise<Respon
       travellers,
       rides: draft.rides,
       replaces: id,
+      isPlaced: true,
       ...(draft.hasOtherSeats && { hasOtherSeats: true }),
     });
     return goTo(view, view.link(`/orders/${id}`));
   } catch (error) {
     if (!(error instanceof RailkvError)) throw error;
-    return await afterFailure(view, draft, error, true);
+    return await afterFailure(view, draft, await withOwnOrder(view, buyer, draft, error), true);
   }
 }
 
 /** Saves the e-mail address and the labelled passengers. This precedes the order, so that its first notification is delivered. */
-async function saveDetails(view: View, buyer: Buyer, { email, travellers }: Draft): Promise<void> {
+async function saveDetails(view: View, buyer: Buyer, draft: Draft): Promise<void> {
+  const { email } = draft;
   const { sales } = view.shop;
   if (email !== undefined && email.wanted !== email.stored && mayUseAddress(view, buyer, email.wanted))
     await sales.updateContact(buyer, { email: email.wanted, language: view.language });
-  const save = travellers.flatMap(({ label, document, id, kind }) =>
-    label && !id ? [{ label, document, kind }] : [],
+  await savePassengers(view, buyer, draft);
+}
+
+/** Adds the buyer's own order that has the passenger's seat. The store does not name the order, because it may be another buyer's. */
+async function withOwnOrder(
+  view: View,
+  buyer: Buyer,
+  draft: Draft,
+  error: RailkvError,
+): Promise<RailkvError> {
+  const { reason, message, metadata } = error;
+  if (reason !== 'PASSENGER_HOLDS_TRAIN') return error;
+  const runs = (draft.rides ?? ridesOf(draft)).map(({ offer }) => tripOfOfferId(offer).run);
+  const page = await optional(view.shop.sales.orders(buyer, { limit: ORDERS_EXAMINED }));
+  const own = page?.orders.find(
+    ({ id, order: { run, tickets } }) =>
+      id !== (draft.order ?? draft.replaces) &&
+      runs.some(({ line, train, date }) => line === run.line && train === run.train && date === run.date) &&
+      tickets.some(
+        ({ passengerId, state }) =>
+          passengerId === metadata['passenger'] && (state === 'held' || state === 'sold'),
+      ),
   );
-  if (save.length === 0) return;
-  // A label that is used again names the same person, whose number was mistyped or whose document is new.
-  const renamed = (await sales.savedPassengers(buyer)).filter(({ label }) =>
-    save.some((each) => each.label === label),
-  );
-  await sales.updateSavedPassengers(buyer, { save, remove: renamed.map(({ id }) => id) });
+  return own
+    ? new RailkvError(reason, message, { metadata: { ...metadata, orderId: own.id, status: own.status } })
+    : error;
 }
 
 async function afterFailure(

@@ -51,6 +51,8 @@ export interface Draft extends BookingForm {
   readonly email?: { readonly wanted: string; readonly stored: string } | undefined;
   /** True if the address and the labelled passengers have been saved. */
   readonly isSaved?: boolean;
+  /** The ids of the saved passengers whose replacement the form has announced. */
+  readonly replacesSaved?: readonly string[];
   /** The id of the unpaid order that was placed from this draft. Only a single train's order can be corrected. */
   readonly replaces?: string | undefined;
   /** True if an earlier attempt with this key may have placed the order. */
@@ -63,6 +65,8 @@ export interface Draft extends BookingForm {
   readonly hasOtherSeats?: boolean;
 
   // Only the gateway sets the remaining fields. They are never read from a form.
+  /** True while the draft is exactly as it was ordered. */
+  readonly isPlaced?: true;
   /** The folded part of the form whose button was pressed last, which stays open. */
   readonly unfolded?: 'seats' | 'classes';
   /** The local date of departure of a waiting order, for which other trains are offered if its own can no longer be read. */

@@ -115,6 +115,12 @@ export function readDraft(view: View, form: URLSearchParams): Draft {
     room: form.get('room') ?? undefined,
     waitId: form.get('wait')?.slice(0, TYPED_LENGTH_MAX),
     ...(form.has('saved') && { isSaved: true }),
+    ...(form.has('replace-saved') && {
+      replacesSaved: form
+        .getAll('replace-saved')
+        .slice(-PASSENGERS_MAX)
+        .map((id) => id.slice(0, TYPED_LENGTH_MAX)),
+    }),
     ...(form.has('uncertain') && { uncertain: true }),
     ...(form.has('other-seats') && { hasOtherSeats: true }),
   };
@@ -247,7 +253,7 @@ export function editDraft(draft: Draft, edit: string): Draft {
         unfolded: 'seats',
       };
     case 'clear':
-      return { ...withTravellers([]), legSeats: undefined, replaces: undefined };
+      return { ...withTravellers([]), legSeats: undefined };
     default:
       return draft;
   }

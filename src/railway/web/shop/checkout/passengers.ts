@@ -26,7 +26,7 @@ import {
 import { errorNotice, field, fold, hidden, notice, render, select, steps } from '../parts/layout.js';
 import { changeNote } from '../parts/timeline.js';
 import { errorText } from '../texts/error-texts.js';
-import { type Html, optional, type View } from '../view.js';
+import type { Html, View } from '../view.js';
 import { alternatives } from './alternatives.js';
 import {
   checkDraft,
@@ -45,6 +45,7 @@ import {
   TYPED_LENGTH_MAX,
 } from './draft.js';
 import type { Draft, Traveller } from './draft-types.js';
+import { looksLike } from './saved-passengers.js';
 import { seatMap } from './seat-map.js';
 import {
   type ChosenTrain,
@@ -94,9 +95,9 @@ export async function passengersPage(
   const priced = faresOf(typed, trains);
   const mapped = trains[typed.seatLeg ?? 0] ?? offer;
   const [map, terms, contact, saved] = await Promise.all([
-    kind === 'waitlist' ? undefined : optional(sales.catalogue.seats(mapped.id)),
-    optional(sales.terms()),
-    optional(sales.contact(buyer)),
+    kind === 'waitlist' ? undefined : view.orWarn('unreadSeats', sales.catalogue.seats(mapped.id)),
+    view.orWarn('unreadTerms', sales.terms()),
+    view.orWarn('unreadContact', sales.contact(buyer)),
     view.loadPassengers(buyer),
     view.translate(kind === 'single' ? callingPoints(offer) : trains.flatMap(({ from, to }) => [from, to])),
   ]);
@@ -154,6 +155,7 @@ export async function passengersPage(
     own.length > 0 &&
     held?.tickets.some((each) => fareOf(priced, each).amount !== each.fare) &&
     texts.pricedAgain(view.format.money(held.price, held.currency ?? offer.currency));
+  const announced = failure?.metadata['rule'] === 'replacesSaved' && failure.metadata['passenger'];
   view.formId = FORM_ID;
   const content = html`<div class="wrap page stack">
 ${steps(view, 'stepPassengers')}
@@ -166,7 +168,7 @@ ${hasEnded && notice('warn', texts.reservationEnded)}
 ${failure?.reason !== 'SEAT_TAKEN' && typed.travellers.some(isLost) && notice('warn', texts.seatsLost)}
 ${offersOthers && (await alternatives(view, offer, draft))}
 <form class="columns" id="${FORM_ID}" method="post" action="${draftLink(view, draft)}" autocomplete="off" data-checkout data-autosave>
-${stateFields(draft)}
+${stateFields(draft)}${[...(draft.replacesSaved ?? []), announced].map((id) => id && hidden('replace-saved', id))}
 <div class="stack">
 ${kind === 'waitlist' && (await choiceSection(view, draft, trains))}
 ${passengerSection(view, booking)}
@@ -237,7 +239,7 @@ function passengerSection(view: View, booking: Booking): Html {
   const hasRoom = travellers.length < PASSENGERS_MAX;
   const chips = saved
     .filter(() => hasRoom || travellers.some(isBlank))
-    .filter(({ id, label }) => !travellers.some((each) => each.id === id || each.label === label))
+    .filter(({ id, label }) => !travellers.some((each) => each.id === id || looksLike(each, { id, label })))
     .map(({ id, label, kind = '' }) =>
       editButton(
         view,
@@ -245,7 +247,7 @@ function passengerSection(view: View, booking: Booking): Html {
         'chip',
         `pick:${kind}:${id}`,
         'passengers',
-        html`${icon('plus')}<span class="unseen">${texts.addSaved}</span> <bdi>${label}</bdi>`,
+        html`${icon('plus')}<span class="unseen">${texts.addSaved}</span> <bdi>${saved.filter((each) => each.label === label).length > 1 ? view.passenger(id) : label}</bdi>`,
       ),
     );
   return html`<section class="card stack" id="passengers" tabindex="-1"><div><h2>${texts.passengers}</h2><p class="hint">${texts.documentHint}</p></div>

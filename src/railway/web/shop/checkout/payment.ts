@@ -1,6 +1,12 @@
 /** The pages of an order that holds seats and is not paid yet: its payment, and the question before its cancellation. */
 
-import type { Order, OrderContact, RailkvError } from '../../../../client/index.js';
+import {
+  normalizeDocument,
+  type Order,
+  type OrderContact,
+  type RailkvError,
+} from '../../../../client/index.js';
+import { changesAnyOf } from '../../../sales/booking/links.js';
 import { offerIdOf, orderIdOf } from '../../../sales/ids.js';
 import { sum } from '../../../sales/rules/refund-quote.js';
 import { referenceMarkup } from '../../../sales/ticket/reference-markup.js';
@@ -44,13 +50,17 @@ export async function paymentPage(
   const old = placed.links.find(({ relation }) => relation === 'replaces');
   const missing = old ? 0 : (placed.booking?.unanswered.length ?? 0);
   const title = order.waiting ? texts.titlePrepay : texts.titleHeld;
-  const [replaced, terms, contact] = await Promise.all([
-    old && optional(sales.order(buyer, orderIdOf(old.reference))),
-    optional(sales.terms()),
-    optional(sales.contact(buyer)),
+  const [replaced, terms, contact, isUncharged] = await Promise.all([
+    old && view.orWarn('unreadOrder', sales.order(buyer, orderIdOf(old.reference))),
+    view.orWarn('unreadTerms', sales.terms()),
+    view.orWarn('unreadContact', sales.contact(buyer)),
+    cameBackUnpaid(view, placed),
     view.loadPassengers(buyer),
     view.translate(orders.flatMap(({ from, to }) => [from, to])),
   ]);
+  const isWithdrawn = replaced?.order.withdrawn !== undefined;
+  const ended = replaced?.tickets.flatMap(({ state, passengerId }) => (state === 'sold' ? [] : passengerId));
+  const isVoid = replaced && ended && !isWithdrawn && changesAnyOf(order, replaced.order, ended);
   const reduced = placed.tickets.flatMap(({ kind, fare = 0 }) => (kind ? [{ kind, amount: fare }] : []));
   // The refund terms that are stored with the order apply, even if the railway has changed its rules since.
   const card =
@@ -67,8 +77,8 @@ ${steps(view, 'stepPayment')}
 <h1>${title}</h1>
 ${failure && errorNotice(view, failure)}${changeNotices}${missing > 0 && notice('warn', texts.ordersUnanswered(missing))}
 ${order.waiting && notice('plain', texts.waitlistIntro)}
-${old && money && (replaced?.order.withdrawn === undefined ? notice('plain', texts.paysInFull(view.format.money(old.refund ?? 0, money.currency))) : notice('warn', texts.oldTrainCancelled))}
-<div class="columns paying">${reservation(view, placed)}${payment(view, placed, contact, card !== undefined)}${card}</div>
+${old && money && (isWithdrawn || isVoid ? notice('warn', isVoid ? texts.changeIsVoid : texts.oldTrainCancelled) : notice('plain', texts.paysInFull(view.format.money(old.refund ?? 0, money.currency))))}
+<div class="columns paying">${reservation(view, buyer, placed)}${payment(view, placed, { contact, hasTerms: card !== undefined, canPay: placed.can.pay && !isVoid, isUncharged })}${card}</div>
 </div>`;
   return await render(view, {
     title,
@@ -78,14 +88,35 @@ ${old && money && (replaced?.order.withdrawn === undefined ? notice('plain', tex
   });
 }
 
-function reservation(view: View, placed: BuyerOrder): Html {
+/**
+ * Whether the buyer has just come back from the bank without paying. The order does not tell that from a payment in progress, so the
+ * provider is asked. That counts as a change, and the page's polls do not repeat it.
+ */
+async function cameBackUnpaid(view: View, { id, order, can }: BuyerOrder): Promise<boolean> {
+  const { from, again } = view.query;
+  if (from !== 'bank' || again !== undefined || !can.pay || order.money?.payment === undefined) return false;
+  const link = await optional(view.buyer('POST').then((buyer) => view.shop.sales.pay(buyer, id)));
+  return link?.state === 'open';
+}
+
+function reservation(view: View, buyer: Buyer, placed: BuyerOrder): Html {
   const { texts, format } = view;
-  const { order, price } = placed;
+  const { id, order, price } = placed;
+  // Only the browser's draft has the whole numbers, and only until it is edited.
+  const draft = view.shop.drafts
+    .of(view.context, buyer.name)
+    .find((each) => each.isPlaced && each.replaces === id);
+  const typed = (at: number): Html | undefined => {
+    const number = normalizeDocument(draft?.travellers[at]?.document ?? '');
+    return number === undefined
+      ? undefined
+      : html`<br><span class="reference">${texts.typedDocument(number, [...number].length)}</span>`;
+  };
   const { money } = order;
   const legs = order.waitUntilMs === undefined ? ordersOf(placed) : [order];
   const rows = order.tickets.map(
     ({ passengerId, kind, coach, seat }, at) =>
-      html`<div><dt><b><bdi>${view.passenger(passengerId)}</bdi></b><br><span class="hint">${format.fareKind(kind)}${legs.length === 1 && seat && ` · ${texts.seatInCoach(coach, seat)}`}</span></dt>
+      html`<div><dt><b><bdi>${view.passenger(passengerId)}</bdi></b><br><span class="hint">${format.fareKind(kind)}${legs.length === 1 && seat && ` · ${texts.seatInCoach(coach, seat)}`}</span>${typed(at)}</dt>
 <dd>${money && format.money(sum(legs.map((leg) => leg.money?.fares[at] ?? 0)), money.currency)}</dd></div>`,
   );
   const seats = (leg: Order): Html =>
@@ -102,27 +133,33 @@ ${correct && html`<div class="row actions">${correct}</div>`}
 </section>`;
 }
 
+interface PaymentFacts {
+  readonly contact: OrderContact | undefined;
+  readonly hasTerms: boolean;
+  readonly canPay: boolean;
+  readonly isUncharged: boolean;
+}
+
 function payment(
   view: View,
   { id, order, price, payByMs = 0 }: BuyerOrder,
-  contact: OrderContact | undefined,
-  hasTerms: boolean,
+  { contact, hasTerms, canPay, isUncharged }: PaymentFacts,
 ): Html {
   const { texts, format, nowMs } = view;
   const { money } = order;
   const link = view.link(`/orders/${id}`);
   const timezone = timezoneOf(order);
-  const canPay = money !== undefined && nowMs < payByMs;
-  const awaitsBank = money?.payment !== undefined && (!canPay || view.query.from === 'bank');
-  const again = html`<a href="${link}?from=bank" data-awaits-bank>${texts.checkAgain}</a>`;
+  const awaitsBank = money?.payment !== undefined && (nowMs >= payByMs || view.query.from === 'bank');
+  const again = html`<a href="${link}?from=bank&amp;again=1" data-awaits-bank>${texts.checkAgain}</a>`;
   const mail = contact?.email
     ? html`<p class="hint">${texts.mailGoesTo(contact.email)}</p>`
     : contact &&
       notice('warn', html`${texts.noMailWarning} <a href="${view.link('/contact')}">${texts.setEmail}</a>`);
   return html`<section class="card stack summary">
-${awaitsBank && notice('plain', html`${texts.awaitingBank} ${again}`)}
+${awaitsBank && notice(isUncharged ? 'warn' : 'plain', html`${isUncharged ? texts.nothingChargedYet : texts.awaitingBank} ${again}`)}
 ${
   canPay &&
+  money &&
   html`<div><h2>${texts.payBy(format.time(timezone, payByMs))}</h2><p class="hint">${texts.localTimeAt(view.nameOf(order.from))}</p>
 <p class="row with-script lead">${icon('clock')}${texts.timeLeft} <span class="countdown" role="timer" data-left-ms="${payByMs - nowMs}"></span></p></div>
 <div class="stack order-bar"><a class="button primary" href="${link}/pay" rel="nofollow">${texts.payAmount(format.money(price, money.currency))}</a></div>

@@ -1,8 +1,53 @@
-/** The page on which a buyer sees and removes saved passengers. They are saved from the passenger form. */
+/** Saves the labelled passengers of the passenger form, and renders the page on which a buyer sees and removes them. */
+import {
+  documentEnding,
+  normalizeDocument,
+  RailkvError,
+  type SavedPassenger,
+} from '../../../../client/index.js';
+import type { Buyer } from '../../gateway.js';
 import { html } from '../../http/html.js';
 import { icon } from '../parts/icons.js';
 import { render } from '../parts/layout.js';
 import type { View } from '../view.js';
+import type { Draft, Traveller } from './draft-types.js';
+
+/** Whether the pages would show a typed passenger exactly like a saved one. */
+export const looksLike = (
+  { label, document }: Pick<Traveller, 'label' | 'document'>,
+  saved: SavedPassenger,
+): boolean =>
+  label === saved.label && normalizeDocument(document)?.endsWith(documentEnding(saved.id) ?? ' ') === true;
+
+/**
+ * Namesakes are both kept, unless nothing would tell them apart.
+ * @throws RailkvError INVALID_REQUEST if a saved passenger would be renamed or replaced, and the buyer has not been asked.
+ */
+export async function savePassengers(
+  { shop }: View,
+  buyer: Buyer,
+  { travellers, replacesSaved }: Draft,
+): Promise<void> {
+  const save = travellers.flatMap(({ label, document, id, kind }) =>
+    label && !id ? [{ label, document, kind }] : [],
+  );
+  if (save.length === 0) return;
+  const [saved, ids] = await Promise.all([
+    shop.sales.savedPassengers(buyer),
+    shop.gateway.railkv.orders.passengerIds(save.map(({ document }) => document)),
+  ]);
+  const replaced = saved.filter((old) =>
+    ids.includes(old.id)
+      ? save[ids.indexOf(old.id)]?.label !== old.label
+      : save.some((each) => looksLike(each, old)),
+  );
+  const unasked = replaced.find(({ id }) => !replacesSaved?.includes(id));
+  if (unasked)
+    throw new RailkvError('INVALID_REQUEST', 'a saved passenger would be replaced', {
+      metadata: { rule: 'replacesSaved', label: unasked.label, passenger: unasked.id },
+    });
+  await shop.sales.updateSavedPassengers(buyer, { save, remove: replaced.map(({ id }) => id) });
+}
 
 export async function showPassengers(view: View): Promise<Response> {
   const { texts, format } = view;

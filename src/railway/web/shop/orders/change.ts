@@ -4,6 +4,7 @@ import { RailkvError } from '../../../../client/index.js';
 import { isCalendarDate } from '../../../../text/dates.js';
 import { dateIn, timeIn } from '../../../../text/time-zones.js';
 import { offerIdOf } from '../../../sales/ids.js';
+import { isSamePlace } from '../../../sales/search/places.js';
 import { departureTime } from '../../../sales/search/selection.js';
 import type { Buyer } from '../../gateway.js';
 import { html } from '../../http/html.js';
@@ -13,6 +14,7 @@ import { checkChangingParty } from '../checkout/draft.js';
 import { draftLink } from '../parts/booking-link.js';
 import { departureDate, timeline } from '../parts/journey.js';
 import { field, hidden, notice, render } from '../parts/layout.js';
+import { HEADINGS } from '../parts/no-trains.js';
 import { STATION_LENGTH_MAX } from '../parts/search-form.js';
 import { selectionOf, timeField } from '../parts/train-filters.js';
 import { errorText, isRefusal } from '../texts/error-texts.js';
@@ -94,7 +96,12 @@ async function search(view: View, { order }: BuyerOrder, query: Query): Promise<
   const place = (end: 'from' | 'to'): string =>
     query[end] === view.names.stop(order[end]) ? order[end].station : query[end];
   try {
-    return await view.shop.sales.catalogue.search({ from: place('from'), to: place('to'), date: query.date });
+    const found = await view.shop.sales.catalogue.search({
+      from: place('from'),
+      to: place('to'),
+      date: query.date,
+    });
+    return isSamePlace(found.places) ? texts.sameStations : found;
   } catch (error) {
     if (!(error instanceof RailkvError) || error.reason !== 'STATION_NOT_FOUND') throw error;
     return texts.unknownStation(error.metadata['station'] ?? query.from);
@@ -158,9 +165,20 @@ async function results(
     return html`<a class="button" href="${link}#trains">${text}</a>`;
   };
   return html`<div class="stack" id="trains">${found.unanswered.length > 0 && notice('warn', texts.someUnanswered)}
-${list || notice('plain', trains.length > 0 ? texts.noTrainFits : texts.noTrainToChangeTo)}
+${list || notice('plain', trains.length > 0 ? texts.noTrainFits : whyNoTrain(view, found))}
 ${refusals.includes(texts.doesNotConnect) && notice('plain', texts.changeLastLegFirst)}
 <div class="row actions">${start > 0 && turn(start - PAGE_SIZE, texts.earlierTrains)}${start + PAGE_SIZE < trains.length && turn(start + PAGE_SIZE, texts.laterTrains)}</div></div>`;
+}
+
+function whyNoTrain({ texts, format }: View, { noTrains, offers }: OfferList): Html | string {
+  if (noTrains === undefined)
+    return offers.length > 0 && offers.every(({ sale }) => sale === 'not-yet-open')
+      ? texts.dayNotOnSale
+      : texts.noTrainToChangeTo;
+  const { reason, nextDate, lastDate } = noTrains;
+  const next = nextDate && texts.nextDayWithTrains(format.date(nextDate, 'short'));
+  const other = next ?? (lastDate && texts.lastDayOnSale(format.date(lastDate, 'short')));
+  return html`<b>${texts[HEADINGS[reason]]}</b>${other && html`<br>${other}`}`;
 }
 
 /** Returns the position of the page's first train: the one in the address, or else `before` trains before a time of day. */

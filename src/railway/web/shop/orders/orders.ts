@@ -2,8 +2,9 @@
 
 import type { Order } from '../../../../client/index.js';
 import { type Trip, tripsOf } from '../../../sales/booking/journey.js';
-import { movedAmount, successorsOf } from '../../../sales/booking/links.js';
+import { successorsOf } from '../../../sales/booking/links.js';
 import { countTickets } from '../../../sales/booking/status.js';
+import { hasFailedRefund, sumsOf } from '../../../sales/order-sums.js';
 import type { Buyer } from '../../gateway.js';
 import { html } from '../../http/html.js';
 import type { BuyerOrder } from '../../sales/sales.js';
@@ -11,6 +12,7 @@ import { icon } from '../parts/icons.js';
 import { departureDate, remarks, routeOf, timeline } from '../parts/journey.js';
 import { badge, notice, render } from '../parts/layout.js';
 import {
+  type Alert,
   alertOf,
   brokenAlert,
   byDeparture,
@@ -19,9 +21,10 @@ import {
   ORDERS_EXAMINED,
   orderBadge,
   statusBadge,
+  strandedCount,
 } from '../parts/order-status.js';
 import { directions } from '../parts/timeline.js';
-import { type Html, optional, type View } from '../view.js';
+import type { Html, View } from '../view.js';
 
 export async function showOrders(view: View): Promise<Response> {
   const { texts, nowMs } = view;
@@ -71,23 +74,32 @@ async function itineraryRow(view: View, buyer: Buyer, legs: Trip<BuyerOrder>): P
         order.withdrawn ||
         successorsOf(order).length > 0,
     );
-  const read = isDisturbed ? await optional(view.shop.sales.order(buyer, next.id)) : undefined;
+  const read = isDisturbed
+    ? await view.orWarn('unreadTrips', view.shop.sales.order(buyer, next.id))
+    : undefined;
+  if (read?.booking?.unanswered.length) view.unread.add('unreadTrips');
   const alert =
     (read && brokenAlert(view, read)) ??
     (await Promise.all(legs.map((leg) => alertOf(view, leg)))).find(Boolean);
   const returnFrom = legs.filter(({ isReturn }) => !isReturn).length;
   const route = routeOf(view, { ...orders[0]!, to: orders.at(returnFrom - 1)!.to });
-  const countOf = ({ tickets, state }: Order): number =>
-    tickets.filter((ticket) => ticket.state === state).length;
-  const isUneven = new Set(orders.map(countOf)).size > 1;
+  const isUneven = new Set(orders.map(strandedCount)).size > 1;
   const facts = (order: Order): Html =>
-    html`<p class="row">${format.seatClass(order.class)}${isUneven && ` · ${texts.passengerCount(countOf(order))}`} ${order.state !== next.order.state && orderBadge(view, order)}</p>`;
-  return html`<li class="card stack order ${alert && `marked-${alert.tone}`}">
-${alert && html`<p class="row">${badge(alert.tone, alert.title)}</p>`}
-<div class="row spread"><h3>${route}</h3>${orderBadge(view, next.order)}</div>
+    html`<p class="row">${format.seatClass(order.class)}${isUneven && ` · ${texts.passengerCount(strandedCount(order))}`} ${order.state !== next.order.state && orderBadge(view, order)}</p>`;
+  const content = html`<div class="row spread"><h3>${route}</h3>${orderBadge(view, next.order)}</div>
 ${directions(view, orders, returnFrom, facts)}
-<div class="row spread"><p class="hint">${!isUneven && texts.passengerCount(countOf(next.order))}</p>
-${viewLink(view, next.id, route)}</div>
+<div class="row spread"><p class="hint">${!isUneven && texts.passengerCount(strandedCount(next.order))}</p>
+${viewLink(view, next.id, route)}</div>`;
+  return card(view, legs, alert, content);
+}
+
+/** Marks a trip whose train is disrupted, or whose buyer must act to get a refund. */
+function card({ texts }: View, legs: readonly BuyerOrder[], alert: Alert | undefined, content: Html): Html {
+  const marks: Pick<Alert, 'tone' | 'title'>[] = alert ? [alert] : [];
+  if (legs.some(hasFailedRefund)) marks.unshift({ tone: 'bad', title: texts.markRefundFailed });
+  return html`<li class="card stack order ${marks[0] && `marked-${marks[0].tone}`}">
+${marks.length > 0 && html`<p class="row">${marks.map(({ tone, title }) => badge(tone, title))}</p>`}
+${content}
 </li>`;
 }
 
@@ -96,34 +108,35 @@ const viewLink = (view: View, id: string, route: string): Html =>
 
 async function orderRow(view: View, placed: BuyerOrder): Promise<Html> {
   const { texts, format } = view;
-  const { id, order, price, paid, refunded, currency } = placed;
+  const { id, order, price, currency } = placed;
+  const { paid, moved, returned, pending, failed } = sumsOf([placed]);
   const alert = await alertOf(view, placed);
-  const differs = order.state === 'sold' || isMixed(order);
-  const [returned, changed] = differs
-    ? [countTickets(order, 'refunded'), countTickets(order, 'changed')]
-    : [0, 0];
-  const travelling = order.tickets.length - returned - changed;
-  const moved = movedAmount(order);
+  const isWithdrawn = order.withdrawn !== undefined;
+  const differs = order.state === 'sold' || isWithdrawn || isMixed(order);
+  const changed = differs ? countTickets(order, 'changed') : 0;
+  // The tickets that the railway has withdrawn are stored as refunded too, but their passengers still want to travel.
+  const stranded = isWithdrawn && order.state === 'refunded' ? strandedCount(order) : 0;
+  const refunded = differs ? countTickets(order, 'refunded') - stranded : 0;
+  const travelling = order.tickets.length - refunded - changed;
   const { waiting } = order;
   const facts = [
     format.seatClass(order.class),
     travelling > 0 && texts.passengerCount(travelling),
-    returned > 0 && texts.refundedCount(returned),
+    refunded > 0 && texts.refundedCount(refunded),
     changed > 0 && texts.changedCount(changed),
     waiting?.place && texts.placeNumber(waiting.place),
     waiting && `${texts.waitUntil} ${format.moment(placed.fromZone, waiting.untilMs)}`,
     currency &&
-      (refunded > 0
-        ? texts.paidAndRefunded(format.money(paid + moved, currency), format.money(refunded, currency))
-        : format.money(price, currency)),
+      (returned + pending > 0
+        ? texts.paidAndRefunded(format.money(paid, currency), format.money(returned + pending, currency))
+        : format.money(failed > 0 ? paid : price, currency)),
+    currency && failed > 0 && texts.notReturned(format.money(failed, currency)),
     currency && moved > 0 && texts.movedAmount(format.money(moved, currency)),
   ];
   const isLive = order.state === 'held' || order.state === 'sold';
-  return html`<li class="card stack order ${alert && `marked-${alert.tone}`}">
-${alert && html`<p class="row">${badge(alert.tone, alert.title)}</p>`}
-<div class="row spread"><h3>${format.date(departureDate(order))}</h3>${statusBadge(view, order)}</div>
+  const content = html`<div class="row spread"><h3>${format.date(departureDate(order))}</h3>${statusBadge(view, order)}</div>
 ${timeline(view, order)}${isLive && !alert && remarks(view, order)}
 <div class="row spread"><p class="hint">${facts.filter(Boolean).join(' · ')}</p>
-${viewLink(view, id, routeOf(view, order))}</div>
-</li>`;
+${viewLink(view, id, routeOf(view, order))}</div>`;
+  return card(view, [placed], alert, content);
 }

@@ -1,6 +1,7 @@
 /** The notices about a booking's refunds, and the query with which an order's page reports the refund that the buyer has just confirmed. */
 import { changedTo } from '../../../sales/booking/links.js';
 import { ticketStatusOf } from '../../../sales/booking/status.js';
+import { earlierRefunds } from '../../../sales/order-sums.js';
 import type { BuyerOrder } from '../../sales/sales.js';
 import { notice } from '../parts/layout.js';
 import type { Html, View } from '../view.js';
@@ -39,8 +40,14 @@ type Refund = BuyerOrder['refunds'][number];
 /**
  * Adds up the refunds that have the same passengers, cause and state, because the buyer has returned one journey and not several orders.
  * @param recent The refund that the buyer has just confirmed. It comes first as one amount, and earlier refunds appear only if they have failed.
+ * @param linked The linked orders, which have the refunds of the change that has led to a single order.
  */
-export function refundNotices(view: View, legs: readonly BuyerOrder[], recent: readonly Part[] = []): Html[] {
+export function refundNotices(
+  view: View,
+  legs: readonly BuyerOrder[],
+  recent: readonly Part[] = [],
+  linked: readonly BuyerOrder[] = [],
+): Html[] {
   const { texts, format } = view;
   const isParty =
     new Set(legs.flatMap(({ tickets }) => tickets.map(({ passengerId }) => passengerId))).size > 1;
@@ -58,6 +65,16 @@ export function refundNotices(view: View, legs: readonly BuyerOrder[], recent: r
   const all = legs.flatMap((leg) =>
     leg.refunds.map((refund) => ({ ...refund, label: labelOf(leg, refund), isNew: isRecent(leg, refund) })),
   );
+  for (const refund of legs.length === 1
+    ? earlierRefunds(
+        legs[0]!,
+        linked.map(({ order }) => order),
+      )
+    : []) {
+    const label =
+      refund.waiver === 'change-fee' ? texts.changeFeeRefund : texts.changeOf(names(refund.passengers ?? []));
+    all.push({ ...refund, label, isNew: false });
+  }
   const hasNew = all.some(({ isNew }) => isNew);
   const totals = new Map<string, (typeof all)[number]>();
   for (const refund of all.toSorted((a, b) => Number(b.isNew) - Number(a.isNew))) {

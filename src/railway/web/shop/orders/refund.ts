@@ -1,7 +1,10 @@
 /** The refund of a journey: the buyer chooses passengers and trains, and then confirms one amount. A sole passenger starts at the confirmation. */
 
 import { RailkvError, type RefundQuote, type Ticket } from '../../../../client/index.js';
+import { returnsChangeFee } from '../../../../rules/orders/order-links.js';
+import { changeFeesBack } from '../../../sales/booking/change-fees.js';
 import { byWaiver, refundedTogether } from '../../../sales/booking/journey.js';
+import { changedTo, changesAnyOf, isUnpaidChange } from '../../../sales/booking/links.js';
 import { checkPayingPassengerStays } from '../../../sales/rules/passenger-rules.js';
 import { sum } from '../../../sales/rules/refund-quote.js';
 import { shownTrainName, timedTrainName } from '../../../sales/texts/names.js';
@@ -11,16 +14,19 @@ import type { BuyerOrder } from '../../sales/sales.js';
 import { pageStatusOf } from '../pages/errors.js';
 import { departureDate, routeOf, timeline } from '../parts/journey.js';
 import { errorNotice, hidden, notice, render, sumRow } from '../parts/layout.js';
-import { WAIVERS } from '../parts/order-status.js';
+import { ORDERS_EXAMINED, WAIVERS } from '../parts/order-status.js';
 import { errorText } from '../texts/error-texts.js';
 import type { Html, View } from '../view.js';
-import { journeyOf } from './linked.js';
+import { journeyOf, linkedOrders } from './linked.js';
 import { actOnOrder, orderIdOf, redirectToOrder } from './order.js';
 import { type Part, refundedQuery } from './refund-notices.js';
 
 interface QuotedPart extends Part {
   readonly quote: RefundQuote;
 }
+
+/** The refund page waits this long for the buyer's other orders, which may be on a line that is unavailable. */
+const OPEN_CHANGES_TIMEOUT_MS = 2_000;
 
 export const showRefund = (view: View): Promise<Response> =>
   actOnOrder(view, (buyer) => refundPage(view, buyer));
@@ -43,6 +49,10 @@ export const confirmRefund = (view: View): Promise<Response> =>
       throw new RailkvError('INVALID_REQUEST', 'the form lacks the quoted amount or the passengers');
     const placed = await sales.order(buyer, orderIdOf(view));
     const legs = (await journeyOf(view, buyer, placed)).filter(({ id }) => ids.includes(id));
+    if (changedCount(legs, party) > Number(form.get('changed') ?? Infinity))
+      throw new RailkvError('ALREADY_CHANGED', 'a ticket was changed after the quote', {
+        metadata: { action: 'refund' },
+      });
     const parts = partsOf(legs, party);
     const confirmed = ({ leg }: Part): number =>
       sum(amounts.filter((_, at) => ids[at] === leg.id).map(Number));
@@ -70,6 +80,31 @@ export const confirmRefund = (view: View): Promise<Response> =>
       return await refundPage(view, buyer, error, done).catch(() => Promise.reject(error));
     }
   });
+
+/** The form posts this number, so that a change in another tab is noticed before any train is refunded. */
+const changedCount = (legs: readonly BuyerOrder[], party: readonly string[]): number =>
+  sum([...new Set(legs)].map(({ order }) => party.filter((id) => changedTo(order, id)).length));
+
+/** Announces the unpaid changes that the order service cancels with this refund. The old order has no link to them. */
+async function openChanges(view: View, buyer: Buyer, parts: readonly Part[]): Promise<Html[]> {
+  const page = await view.orWarn(
+    'unreadChanges',
+    view.shop.sales.orders(buyer, { limit: ORDERS_EXAMINED, timeoutMs: OPEN_CHANGES_TIMEOUT_MS }),
+  );
+  if (page?.unanswered.length) view.unread.add('unreadChanges');
+  return (page?.orders ?? [])
+    .filter(
+      ({ order }) =>
+        isUnpaidChange(order) &&
+        parts.some(({ leg, passengers }) => changesAnyOf(order, leg.order, passengers)),
+    )
+    .map(({ id, order }) =>
+      notice(
+        'warn',
+        html`${view.texts.refundEndsChange(timedTrainName(order))} <a href="${view.link(`/orders/${id}`)}">${view.texts.viewOrder}</a>`,
+      ),
+    );
+}
 
 /** The amount that a train's tickets get back, or undefined if they have no quote. */
 function backOf(quoted: readonly QuotedPart[], leg: BuyerOrder): number | undefined {
@@ -163,7 +198,12 @@ async function refundPage(
         party.map(({ passengerId }) => passengerId),
       );
   const { quoted, used } = await quoteParts(view, buyer, parts);
-  await Promise.all([
+  const isQuoted = quoted.length > 0;
+  // A single order may have left the fee for its change in an earlier order.
+  const readsEarlier = journey.length === 1 && quoted.some(({ quote }) => returnsChangeFee(quote.waiver));
+  const [changes, linked] = await Promise.all([
+    isQuoted && openChanges(view, buyer, quoted),
+    readsEarlier ? view.orWarn('unreadChangeFees', linkedOrders(view, buyer, placed)) : journey,
     view.translate(legs.flatMap(({ order }) => [order.from, order.to])),
     view.loadPassengers(buyer),
   ]);
@@ -173,11 +213,14 @@ async function refundPage(
     legs.length > 1 ? html`<b>${view.passenger(ticket.passengerId)}</b>` : describeTicket(view, ticket);
   const box = (name: string, value: string, isChecked: boolean, label: Html): Html =>
     html`<label class="choice"><input type="checkbox" name="${name}" value="${value}" ${isChecked && 'checked'}>${label}</label>`;
-  const isQuoted = quoted.length > 0;
+  const changed = changedCount(
+    quoted.map(({ leg }) => leg),
+    party.map(({ passengerId }) => passengerId),
+  );
   const form = isQuoted
     ? html`<form class="card stack" method="post">
 <ul>${party.map((ticket) => html`<li>${hidden('passenger', ticket.passengerId)}${describe(ticket)}</li>`)}</ul>
-${amountList(view, quoted, legs.length > 1)}${journey.some((leg) => leg.order.state === 'held' || (legs.includes(leg) && !trains.includes(leg))) && notice('plain', texts.keepsOtherTrains)}
+${hidden('changed', changed)}${amountList(view, quoted, legs.length > 1, linked ?? [])}${changes}${journey.some((leg) => leg.order.state === 'held' || (legs.includes(leg) && !trains.includes(leg))) && notice('plain', texts.keepsOtherTrains)}
 ${legs.length > 1 && html`<p><a class="link" href="${link}?choose=1">${texts.refundPart}</a></p>`}
 <p class="hint">${texts.refundIsFinal}</p>${buttons(view, placed.id, texts.refundNow)}</form>`
     : html`<form class="card stack" action="${link}">${hidden('chosen', 1)}
@@ -209,22 +252,28 @@ export const describeTicket = (view: View, { passengerId, kind, coach, seat }: T
 const buttons = (view: View, id: string, text: string): Html =>
   html`<div class="row actions"><button class="button primary">${text}</button><a class="button" href="${view.link(`/orders/${id}`)}">${view.texts.keepTickets}</a></div>`;
 
-function amountList(view: View, parts: readonly QuotedPart[], namesTrains: boolean): Html {
+function amountList(
+  view: View,
+  parts: readonly QuotedPart[],
+  namesTrains: boolean,
+  linked: readonly BuyerOrder[],
+): Html {
   const { texts, format } = view;
   const quotes = parts.map(({ quote }) => quote);
   const { currency, feePercent, nextFeePercent } = quotes[0]!;
-  const total = (of: 'paid' | 'fee' | 'back'): string =>
-    format.money(sum(quotes.map((quote) => quote[of])), currency);
+  const orders = linked.map(({ order }) => order);
+  const changeFees = sum(
+    parts.map(({ leg, passengers, quote }) => changeFeesBack(leg.order, passengers, quote.waiver, orders)),
+  );
+  const total = (of: 'paid' | 'fee' | 'back', more = 0): string =>
+    format.money(sum(quotes.map((quote) => quote[of])) + more, currency);
   const common = (of: 'feePercent' | 'waiver'): boolean =>
     quotes.every((quote) => quote[of] === quotes[0]![of]);
   const waiverOf = ({ waiver }: RefundQuote): string | undefined => waiver && texts[WAIVERS[waiver]];
   const untilMs = Math.min(...quotes.map(({ goodUntilMs }) => goodUntilMs || Infinity));
   const terms = [
     common('waiver') && waiverOf(quotes[0]!),
-    parts.some(
-      ({ leg, quote: { waiver } }) =>
-        waiver && waiver !== 'just-paid' && leg.links.some(({ relation }) => relation === 'replaces'),
-    ) && texts.changeFeeBack,
+    changeFees > 0 && texts.changeFeeBack,
     untilMs < Infinity && texts.quoteValid(format.moment(parts[0]!.leg.fromZone, untilMs)),
     parts.length === 1 && nextFeePercent && texts.laterFee(nextFeePercent),
   ].filter(Boolean);
@@ -234,6 +283,6 @@ function amountList(view: View, parts: readonly QuotedPart[], namesTrains: boole
   );
   const fee = `${texts.fee}${feePercent && common('feePercent') ? ` (${feePercent}%)` : ''}`;
   return html`${parts.map(({ leg, quote }) => [hidden('train', leg.id), hidden('back', quote.back)])}
-${currency !== '' && html`<dl class="sums">${namesTrains && trains}${sumRow(texts.paid, total('paid'), namesTrains ? 'subtotal' : undefined)}${sumRow(fee, total('fee'))}${sumRow(texts.back, total('back'), 'total')}</dl>`}
+${currency !== '' && html`<dl class="sums">${namesTrains && trains}${sumRow(texts.paid, total('paid'), namesTrains ? 'subtotal' : undefined)}${changeFees > 0 && sumRow(texts.earlierChangeFee, format.money(changeFees, currency))}${sumRow(fee, total('fee'))}${sumRow(texts.back, total('back', changeFees), 'total')}</dl>`}
 ${terms.length > 0 && notice('plain', terms.join(view.language === 'zh' ? '' : ' '))}`;
 }

@@ -4,9 +4,9 @@ import type { Order, RailkvError, Ticket } from '../../../../client/index.js';
 import { addDays } from '../../../../rules/dates.js';
 import { hasArrived } from '../../../../rules/trains/expected-times.js';
 import { dateIn } from '../../../../text/time-zones.js';
-import { movedAmount } from '../../../sales/booking/links.js';
 import { countTickets, ticketStatusOf } from '../../../sales/booking/status.js';
 import { bookingCode } from '../../../sales/booking-code.js';
+import { wrongPaymentOf } from '../../../sales/order-sums.js';
 import { sum } from '../../../sales/rules/refund-quote.js';
 import { shownTrainName, timedTrainName } from '../../../sales/texts/names.js';
 import { calendarEntry } from '../../../sales/ticket/calendar-entry.js';
@@ -19,8 +19,8 @@ import type { BuyerOrder, PricedOffer } from '../../sales/sales.js';
 import { pageStatusOf } from '../pages/errors.js';
 import { icon } from '../parts/icons.js';
 import { departureDate, remarks, routeOf, timeline, trainsLink } from '../parts/journey.js';
-import { badge, errorNotice, notice, render, steps, sumRow } from '../parts/layout.js';
-import { alertOf, isMixed, STATES, stateBadge, strandedCount } from '../parts/order-status.js';
+import { badge, errorNotice, notice, render, steps } from '../parts/layout.js';
+import { alertOf, isMixed, STATES, stateBadge, statusBadge, strandedCount } from '../parts/order-status.js';
 import { ticketCard } from '../parts/ticket.js';
 import { CHANGE_NAMES } from '../texts/texts.js';
 import { type Html, optional, type View } from '../view.js';
@@ -33,6 +33,7 @@ import {
   partyAlerts,
   replacementLink,
 } from './linked.js';
+import { totals, unpaidNotice } from './money.js';
 import { justRefunded, refundNotices } from './refund-notices.js';
 
 const NEXT_TRAINS_MAX = 3;
@@ -67,15 +68,15 @@ export async function ticketsPage(
   const isReseated = isSold && placed.changes.some(({ kind }) => kind === 'reseated');
   const content = html`<div class="wrap narrow page stack">
 ${isSold && view.query.from === 'bank' && steps(view, 'stepTicket')}
-<div class="row spread screen-only"><h1 class="${alert && `says-${alert.tone}`}">${title}</h1>${hasBadge && stateBadge(view, state)}</div>
+<div class="row spread screen-only"><h1 class="${alert && `says-${alert.tone}`}">${title}</h1>${hasBadge && statusBadge(view, order)}</div>
 ${failure && errorNotice(view, failure)}
 ${warnings.map(({ tone, detail }) => notice(tone, detail))}${broken && itineraryCard(view, placed, journey)}
 ${own && notice(own.tone, own.detail)}${replacementLink(view, order, 'button primary')}
-${refundNotices(view, journey ?? [placed], recent)}${linkNotices(view, placed, linked !== undefined)}
+${unpaidNotice(view, journey ?? [placed])}${refundNotices(view, journey ?? [placed], recent, linked)}${linkNotices(view, placed, linked !== undefined)}
 ${isReseated && notice('warn', texts.reseated)}
 ${isSold && [legTabs(view, placed, '', journey), tickets(view, placed, own !== undefined, journey)]}${!broken && itineraryCard(view, placed, journey)}
 ${others.length > 0 && nextTrainList(view, placed, others)}
-${details(view, placed, journey)}
+${details(view, placed, journey, linked)}
 ${history(view, placed)}
 </div>`;
   return await render(view, {
@@ -89,6 +90,8 @@ ${history(view, placed)}
 /** The heading of an order that the railway has not disrupted. */
 function titleOf({ texts, nowMs }: View, placed: BuyerOrder, linked: readonly BuyerOrder[]): string {
   const { order, status, confirming } = placed;
+  if (linked.some((each) => each.status === status && wrongPaymentOf(each.order)))
+    return texts.titleWrongAmount;
   if (status !== 'sold') return isMixed(order) ? texts.titleMixed : texts[STATES[status].title];
   if (hasArrived(order, nowMs)) {
     const goesOn = linked.some((each) => each.status === 'sold' && !hasArrived(each.order, nowMs));
@@ -177,6 +180,7 @@ async function nextTrains(view: View, { order, fromZone }: BuyerOrder): Promise<
 
 function nextTrainList(view: View, { order }: BuyerOrder, offers: readonly PricedOffer[]): Html {
   const { texts, format } = view;
+  const party = { passengers: String(strandedCount(order)) };
   const rows = offers.map((offer) => {
     const open = offer.classes.filter(
       ({ price, seatsLeft }) => price !== undefined && seatsLeft >= strandedCount(order),
@@ -184,9 +188,9 @@ function nextTrainList(view: View, { order }: BuyerOrder, offers: readonly Price
     const { class: name = '', price = 0 } = open.find((each) => each.class === order.class) ?? open[0] ?? {};
     return html`<li class="card stack order">${timeline(view, offer)}
 <div class="row spread"><p class="hint">${format.date(departureDate(offer), 'short')}</p>
-<a class="link" href="${view.link(`/book/${offer.id}`, { class: name })}"><span class="unseen">${timedTrainName(offer)}</span> ${format.seatClass(name)} · ${format.money(price, offer.currency)}${icon('arrow')}</a></div></li>`;
+<a class="link" href="${view.link(`/book/${offer.id}`, { class: name, ...party })}"><span class="unseen">${timedTrainName(offer)}</span> ${format.seatClass(name)} · ${format.money(price, offer.currency)}${icon('arrow')}</a></div></li>`;
   });
-  return html`<section class="stack screen-only"><div class="row spread"><h2>${texts.otherTrainsWithSeats}</h2><a class="link" href="${trainsLink(view, order)}">${texts.allTrains}</a></div>
+  return html`<section class="stack screen-only"><div class="row spread"><h2>${texts.otherTrainsWithSeats}</h2><a class="link" href="${trainsLink(view, order, party)}">${texts.allTrains}</a></div>
 <ol class="stack">${rows}</ol></section>`;
 }
 
@@ -194,7 +198,12 @@ function nextTrainList(view: View, { order }: BuyerOrder, offers: readonly Price
  * The passengers and fares of every train, and one total. A sold order shows its journey on the tickets instead.
  * @param journey Undefined if a leg cannot be read. The total is then omitted, because it would be too low.
  */
-function details(view: View, placed: BuyerOrder, journey: readonly BuyerOrder[] | undefined): Html {
+function details(
+  view: View,
+  placed: BuyerOrder,
+  journey: readonly BuyerOrder[] | undefined,
+  linked: readonly BuyerOrder[] = [],
+): Html {
   const { texts, format } = view;
   const { order, currency } = placed;
   const { state } = order;
@@ -203,7 +212,11 @@ function details(view: View, placed: BuyerOrder, journey: readonly BuyerOrder[] 
   const badgeOf = (leg: Order, ticket: Ticket): Html | false => {
     const status = ticketStatusOf(leg, ticket);
     if (status === 'checked') return badge('good', texts.ticketChecked);
-    const isUsual = status === state && placed.status !== 'changed';
+    // The heading of the page describes only its own train, unless all is well.
+    const isUsual =
+      status === state &&
+      placed.status !== 'changed' &&
+      (status === 'sold' || leg.reference === order.reference);
     return !isUsual && stateBadge(view, status === 'held' ? 'confirming' : status);
   };
   const rows = legs.flatMap(({ order: leg, tickets: all }) => {
@@ -219,21 +232,10 @@ function details(view: View, placed: BuyerOrder, journey: readonly BuyerOrder[] 
 <dd>${money(ticket.fare)}</dd></div>`,
     );
   });
-  const total = (of: 'price' | 'paid' | 'refunded'): number => sum(legs.map((leg) => leg[of]));
-  const [paid, refunded] = [total('paid'), total('refunded')];
-  // Within a journey, the money of a changed ticket counts for the new order, which is listed too.
-  const moved = legs.length > 1 ? 0 : movedAmount(order);
-  const price = legs.some((leg) => movedAmount(leg.order) > 0) ? paid : total('price');
-  const less = (name: string, amount: number): Html | false =>
-    amount > 0 && sumRow(name, `−${money(amount)}`);
-  const totals =
-    refunded + moved === 0
-      ? sumRow(texts.total, money(price), 'total')
-      : html`${sumRow(texts.amountPaid, money(paid + moved), 'subtotal')}${less(texts.amountMoved, moved)}${less(texts.amountRefunded, refunded)}${sumRow(texts.amountKept, money(paid - refunded), 'total')}`;
   return html`<section class="card stack screen-only">
 <div class="row spread"><h2>${texts.orderDetails}</h2><span class="lead">${format.date(departureDate(order))}</span></div>
 ${state !== 'sold' && legs.length === 1 && timeline(view, order)}
-<dl class="sums">${rows}${currency && journey && totals}</dl>
+${currency && journey ? totals(view, rows, journey, linked, currency) : html`<dl class="sums">${rows}</dl>`}
 <p class="hint">${texts.bookingCode} <b class="reference">${bookingCode(order.orderId)}</b><br>${texts.reference} <span class="reference">${embed(referenceMarkup(order.reference))}</span></p>
 ${state !== 'sold' && html`<div class="row actions"><a class="button" href="${trainsLink(view, order)}">${icon('search')}${texts.findTrains}</a></div>`}
 </section>`;
@@ -242,7 +244,10 @@ ${state !== 'sold' && html`<div class="row actions"><a class="button" href="${tr
 function history(view: View, { order, changes, fromZone }: BuyerOrder): Html | undefined {
   const { texts, format, language } = view;
   const entries = changes.flatMap(({ kind, amount, currency, atMs, reason, passengers }) => {
-    const name = CHANGE_NAMES.get(kind)?.[language];
+    const name =
+      kind === 'expired' && wrongPaymentOf(order)
+        ? texts.titleWrongAmount
+        : CHANGE_NAMES.get(kind)?.[language];
     if (name === undefined || (kind === 'held' && order.waitUntilMs !== undefined)) return [];
     const money = amount ? ` · ${format.money(amount, currency)}` : '';
     return [

@@ -8,7 +8,7 @@ import { foldName } from '../../../../rules/stations/station-names.js';
 import { nameIn } from '../../../../rules/stations/translations.js';
 import { dateIn, timeIn } from '../../../../text/time-zones.js';
 import type { CancelledTrain } from '../../../sales/search/cancelled-trains.js';
-import { cityName, ENDS, type Place } from '../../../sales/search/places.js';
+import { cityName, ENDS, type End, isSamePlace, type Place } from '../../../sales/search/places.js';
 import {
   durationOf,
   type OfferedJourney,
@@ -24,7 +24,7 @@ import { icon } from '../parts/icons.js';
 import { remarks, seasonOf, timeline, timezoneOf } from '../parts/journey.js';
 import { badge, CURRENT, notice, render, steps } from '../parts/layout.js';
 import { type DaySearch, noTrainsCard } from '../parts/no-trains.js';
-import { type ReturnStep, returnStep, type TripQuery } from '../parts/return-trip.js';
+import { type ReturnStep, returnFault, returnStep, type TripQuery } from '../parts/return-trip.js';
 import { openingBadge, roomBadge } from '../parts/sale-opening.js';
 import {
   type SearchErrors,
@@ -49,6 +49,8 @@ export async function showTrains(view: View, starters: Starters): Promise<Respon
   const query: TripQuery = out ? { ...journey, out } : back ? { ...journey, return: back } : journey;
   const errors = checkQuery(view, query);
   const named = await resolveNames(view, query, errors);
+  const fault = Object.keys(errors).length === 0 && (await optional(returnFault(view, query)));
+  if (fault) errors.return = fault;
   if (Object.keys(errors).length > 0) return await searchPage(view, named, await starters.journeys(), errors);
   const { passengers = 1 } = selectionOf(view);
   const asked = { direct: false, passengers, ...journey };
@@ -82,14 +84,18 @@ function checkQuery({ texts }: View, { from, to, date, return: back }: TripQuery
 async function resolveNames(view: View, query: OfferQuery, errors: SearchErrors): Promise<OfferQuery> {
   const { sales } = view.shop;
   const named = { ...query };
+  const places: Partial<Record<End, Place>> = {};
   for (const end of ENDS.filter((each) => query[each] !== '')) {
     const place = await sales.catalogue.locate(query[end]);
+    places[end] = place;
     if (place.stations.length === 0) {
       const { stations } = await sales.catalogue.stations(query[end]);
       errors[end] ??= unknownStation(view, query, end, stations.slice(0, NEAR_NAMES_MAX));
     } else if (place.elsewhere.length > 0) errors[end] ??= whichPlace(view, query, end, place);
     else named[end] = labelOf(view, place, query[end]) ?? query[end];
   }
+  const { from, to } = places;
+  if (from && to && isSamePlace({ from, to })) errors.to ??= view.texts.sameStations;
   return named;
 }
 

@@ -36,9 +36,15 @@ export async function render(
 ${fragments.part('files', needs.join(), () => filesAndBodyStart(view, needs))}
 ${view.formId && defaultButton(view.formId, texts.reserve)}
 ${masthead(view)}
-<main id="content" tabindex="-1">${view.alerts}${view.hasTrialFares && fragments.part('trial', '', () => html`<div class="wrap trial">${notice('warn', texts.trialFares)}</div>`)}${content}</main>
+<main id="content" tabindex="-1">${view.unread.size > 0 && unreadNotice(view)}${view.alerts}${view.hasTrialFares && fragments.part('trial', '', () => html`<div class="wrap trial">${notice('warn', texts.trialFares)}</div>`)}${content}</main>
 ${fragments.part('footer', '', () => footer(view))}`;
   return view.context.body(bytesOf(page), status, { 'content-type': 'text/html; charset=UTF-8' });
+}
+
+function unreadNotice(view: View): Html {
+  const parts = [...view.unread].sort().map((part) => html`${view.texts[part]} `);
+  const again = html`<a class="nowrap" href="${view.link(view.here)}">${view.texts.tryAgain}</a>`;
+  return html`<div class="wrap stack alerts screen-only">${notice('warn', html`${parts}${again}`)}</div>`;
 }
 
 const start = ({

@@ -10,7 +10,7 @@ import { type Html, optional, type View } from '../view.js';
 import { icon } from './icons.js';
 import { trainsLink } from './train-filters.js';
 
-const HEADINGS = {
+export const HEADINGS = {
   'no-direct-train': 'noTrainEver',
   past: 'dayHasPassed',
   departed: 'lastTrainLeft',

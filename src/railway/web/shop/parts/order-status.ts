@@ -4,12 +4,13 @@ import { type Order, parseOrderReference, RailkvError } from '../../../../client
 import { hasArrived } from '../../../../rules/trains/expected-times.js';
 import { countTickets, type OrderStatus, statusOf } from '../../../sales/booking/status.js';
 import { offerIdOf, orderIdOf } from '../../../sales/ids.js';
+import { wrongPaymentOf } from '../../../sales/order-sums.js';
 import { timedTrainName } from '../../../sales/texts/names.js';
 import { type Disruption, disruptionOf } from '../../../sales/ticket/disruption.js';
 import type { Buyer } from '../../gateway.js';
 import { html } from '../../http/html.js';
 import type { BuyerOrder } from '../../sales/sales.js';
-import { type Html, optional, type View } from '../view.js';
+import type { Html, View } from '../view.js';
 import { departureDate, remarks, routeOf, timeline } from './journey.js';
 import { badge, notice, type Tone } from './layout.js';
 
@@ -44,8 +45,16 @@ export const stateBadge = ({ texts }: View, state: OrderStatus): Html =>
 export const isMixed = (order: Order): boolean =>
   statusOf(order) === 'changed' && countTickets(order, 'refunded') > 0;
 
-export const statusBadge = (view: View, order: Order): Html =>
-  isMixed(order) ? badge('plain', view.texts.stateMixed) : stateBadge(view, statusOf(order));
+/** The name of the text for an order's status, which staff see too. */
+export function statusName(
+  order: Order,
+): 'stateMixed' | 'stateWrongAmount' | (typeof STATES)[OrderStatus]['name'] {
+  if (isMixed(order)) return 'stateMixed';
+  return wrongPaymentOf(order) ? 'stateWrongAmount' : STATES[statusOf(order)].name;
+}
+
+export const statusBadge = ({ texts }: View, order: Order): Html =>
+  badge(STATES[statusOf(order)].tone, texts[statusName(order)]);
 
 export const orderBadge = (view: View, order: Order): Html =>
   order.withdrawn === undefined ? statusBadge(view, order) : badge('bad', view.texts.journeyWithdrawn);
@@ -131,9 +140,11 @@ export async function tripAlerts(view: View, buyer: Buyer | undefined): Promise<
   const { texts, format, language, nowMs } = view;
   const page =
     buyer &&
-    (await optional(
+    (await view.orWarn(
+      'unreadTrips',
       view.shop.sales.orders(buyer, { limit: ORDERS_EXAMINED, timeoutMs: FIRST_PAGE_TIMEOUT_MS }),
     ));
+  if (page?.unanswered.length) view.unread.add('unreadTrips');
   const affected = (page?.orders ?? [])
     .filter((placed) => isUpcoming(placed, nowMs) && disruptionOf(placed, language, nowMs) !== undefined)
     .sort(byDeparture)

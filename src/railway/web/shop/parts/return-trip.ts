@@ -21,6 +21,30 @@ export interface ReturnStep {
   readonly afterMs: number;
 }
 
+/** Says that the day of the return is not on sale, before the buyer spends time on the outward journey. */
+export async function returnFault(
+  view: View,
+  { from, to, return: date }: TripQuery,
+): Promise<string | undefined> {
+  const { texts, format } = view;
+  const { catalogue } = view.shop.sales;
+  if (date === undefined) return undefined;
+  const journey = { from: to, to: from, date };
+  const direct = await catalogue.search(journey);
+  let found = direct.noTrains;
+  if (found?.reason === 'no-direct-train') {
+    const asked = { ...journey, direct: false, passengers: 1 };
+    if ((await catalogue.itineraries(asked)).itineraries.length === 0)
+      found = await catalogue.noConnections(asked, direct);
+  }
+  const opensLater =
+    direct.offers.length > 0 && direct.offers.every(({ sale, room }) => sale === 'not-yet-open' && !room);
+  if (opensLater) return texts.returnNotOnSale('');
+  return found?.reason === 'not-on-sale'
+    ? texts.returnNotOnSale(found.lastDate ? texts.lastDayOnSale(format.date(found.lastDate, 'short')) : '')
+    : undefined;
+}
+
 /** Returns undefined for a one-way search. @throws RailkvError with the reasons of `Catalogue.offer`. */
 export async function returnStep(
   view: View,

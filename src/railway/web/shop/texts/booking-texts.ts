@@ -6,6 +6,11 @@ export const BOOKING_TEXTS = {
   // Itineraries
   returnDate: both('Return (optional)', '返程日期（选填）'),
   returnTooEarly: both('Choose the day of departure or a later one.', '返程日期不能早于出发日期。'),
+  returnNotOnSale: both(
+    (lastDay: string) =>
+      `This day is not on sale yet. Choose an earlier one, or buy the return later. ${lastDay}`,
+    (lastDay) => `该日期尚未发售。请选择更早的日期，或稍后再购买返程车票。${lastDay}`,
+  ),
   chooseOutward: both(
     (date: string) => `Choose your outward journey. The return on ${date} comes next.`,
     (date) => `请先选择去程，随后选择 ${date} 的返程。`,
@@ -118,6 +123,10 @@ export const BOOKING_TEXTS = {
   oldTrainCancelled: both(
     'Your old train is cancelled and refunded in full. Pay to buy these tickets, or cancel this order.',
     '原车次已停运，票款将全额退还。您可以支付以购买新车票，或取消本订单。',
+  ),
+  changeIsVoid: both(
+    'This change can no longer be made, because a ticket that it would replace has been refunded or changed. Please cancel this order.',
+    '原车票已退票或改签，本次改签无法继续办理。请取消本订单。',
   ),
   forcedChangeTerms: both(
     'This change does not use up the one change that a ticket allows.',

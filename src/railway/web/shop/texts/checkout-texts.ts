@@ -103,6 +103,10 @@ export const CHECKOUT_TEXTS = {
   ),
 
   // Correcting and cancelling a reservation
+  typedDocument: both(
+    (number: string, length: number) => `Please check: ${number} (${length}\u00a0characters)`,
+    (number, length) => `请核对证件号码：${number}（${length} 位）`,
+  ),
   changePassengers: both('Change passengers or seats', '修改乘车人或座位'),
   reservationKept: both(
     'Your reservation is unchanged, and its seats are still held.',

@@ -4,6 +4,7 @@
  */
 import type { RailkvError, Reason } from '../../../../client/index.js';
 import { WAIT_CLOSES_BEFORE_MS } from '../../../../rules/orders/order-links.js';
+import { isolate } from '../../../../text/isolate.js';
 import { WAITING_REQUESTS_MAX } from '../../../sales/rules/booking-limits.js';
 import { FORMAT_IN, type Format } from '../../../sales/texts/format.js';
 import { both, type Language, type Translated } from '../../../sales/texts/language.js';
@@ -20,6 +21,18 @@ const SUBMIT_AGAIN = both(
   'The order was not placed. Please submit it again.',
   '订单未提交成功，请重新提交。',
 );
+
+/** The next step after PASSENGER_HOLDS_TRAIN, by the status of the buyer's own order that has the seat. */
+const OWN_SEAT: Partial<Record<string, Translated<string>>> = {
+  held: both(
+    ' The seat is in your unpaid order. Pay for that order, or cancel it to choose another class or journey.',
+    '该座位在您未支付的订单中。请支付该订单，或取消后重新选择席别或行程。',
+  ),
+  sold: both(
+    ' You have bought that ticket. Change it to choose another class or journey.',
+    '您已购买该车票，如需更换席别或行程，请办理改签。',
+  ),
+};
 
 /**
  * Returns the text for ORDER_LIMIT. An older order service does not send `limit`. Its limit on unpaid orders is recognised by
@@ -48,7 +61,16 @@ function limitOf({ limit, reference }: RailkvError['metadata']): Translated<stri
 }
 
 /** Returns the text for INVALID_REQUEST. */
-function faultOf({ rule, field }: RailkvError['metadata']): Translated<string> {
+function faultOf(
+  { rule, field, label = '', passenger = '' }: RailkvError['metadata'],
+  format: Format,
+): Translated<string> {
+  const saved = `${isolate(label)} ${format.passenger(passenger)}`;
+  if (rule === 'replacesSaved')
+    return both(
+      `This would replace your saved passenger ${saved}. Submit the form again to do so. To keep the saved passenger, change or empty the field “Save as”.`,
+      `此操作将替换常用乘车人 ${saved}。如确定替换，请再次提交；如需保留，请修改或清空称呼。`,
+    );
   if (rule === 'freeNeedsPaying')
     return both(
       'A passenger who travels free needs a paying passenger in the same order.',
@@ -120,9 +142,10 @@ const REFUSALS: Partial<Record<Reason, ErrorText>> = {
     ({ seat = '' }) => `座位 ${seat} 刚刚被占用，请重新选座。`,
   ),
   PASSENGER_HOLDS_TRAIN: detailed(
-    ({ passenger = '' }, format) =>
-      `Passenger ${format.passenger(passenger)} already has a seat on this train.`,
-    ({ passenger = '' }, format) => `乘车人 ${format.passenger(passenger)} 已有本车次的车票。`,
+    ({ passenger = '', status = '' }, format) =>
+      `Passenger ${format.passenger(passenger)} already has a seat on this train.${OWN_SEAT[status]?.en ?? ''}`,
+    ({ passenger = '', status = '' }, format) =>
+      `乘车人 ${format.passenger(passenger)} 已有本车次的车票。${OWN_SEAT[status]?.zh ?? ''}`,
   ),
   PRICE_CHANGED: detailed(
     ({ price = 0, back, toPay, currency = '' }, format) =>
@@ -146,9 +169,15 @@ const REFUSALS: Partial<Record<Reason, ErrorText>> = {
     (metadata) => `${connectionOf(metadata).en} Please choose another train.`,
     (metadata) => `${connectionOf(metadata).zh}请选择其他车次。`,
   ),
-  ALREADY_CHANGED: both(
-    'These tickets have already been changed. To take another train, refund the new tickets and buy others.',
-    '车票已改签过，不能再次改签。如需乘坐其他车次，请退票后重新购买。',
+  ALREADY_CHANGED: detailed(
+    ({ action }) =>
+      action === 'refund'
+        ? 'Nothing was refunded, because a ticket was changed after you opened the refund. Please check your tickets, and start the refund again.'
+        : 'These tickets have already been changed. To take another train, refund the new tickets and buy others.',
+    ({ action }) =>
+      action === 'refund'
+        ? '尚未退票：您打开退票页面后，有车票已改签。请核对车票后重新办理退票。'
+        : '车票已改签过，不能再次改签。如需乘坐其他车次，请退票后重新购买。',
   ),
   TRANSFER_REFUSED: both(
     'Nothing was changed, because the tickets were refunded, changed or checked meanwhile, or the time ran out. Please check your order.',
@@ -198,8 +227,8 @@ const REFUSALS: Partial<Record<Reason, ErrorText>> = {
   ),
   TOO_MANY_DEBTS: both('Only the railway’s staff can refund this order.', '该订单退票请联系车站工作人员。'),
   INVALID_REQUEST: detailed(
-    (metadata) => faultOf(metadata).en,
-    (metadata) => faultOf(metadata).zh,
+    (metadata, format) => faultOf(metadata, format).en,
+    (metadata, format) => faultOf(metadata, format).zh,
   ),
 };
 

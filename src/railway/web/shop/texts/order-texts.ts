@@ -34,6 +34,22 @@ export const ORDER_TEXTS = {
   downloadHint: both('The downloaded ticket opens without a connection.', '下载的车票无需联网即可打开。'),
   amountPaid: both('Paid', '已支付'),
   amountRefunded: both('Refunded', '退款'),
+  amountPending: both('Refund on its way', '退款处理中'),
+  amountFailed: both('Refund failed, still owed to you', '退款失败，仍应退还'),
+  earlierChangeFee: both('Fee for an earlier change', '此前的改签费'),
+  includesFees: both(
+    (amount: string) => `This total includes ${amount} in fees for refunds and changes.`,
+    (amount) => `合计中含退票及改签手续费 ${amount}。`,
+  ),
+  markRefundFailed: both('Refund failed: contact the railway', '退款失败，请联系铁路客服'),
+  notReturned: both(
+    (amount: string) => `${amount} not returned`,
+    (amount) => `${amount} 尚未退回`,
+  ),
+  refundEndsChange: both(
+    (train: string) => `This refund also cancels your unpaid change to ${train}.`,
+    (train) => `退票的同时，将取消您尚未支付的改签订单（${train}）。`,
+  ),
   amountKept: both('Total after refunds', '退款后合计'),
   refundedCount: both(
     (count: number) => `${count} refunded`,
@@ -43,6 +59,58 @@ export const ORDER_TEXTS = {
     (paid: string, refunded: string) => `${paid} paid, refund of ${refunded}`,
     (paid, refunded) => `已付 ${paid}，退款 ${refunded}`,
   ),
+
+  // An order that was not paid
+  nothingCharged: both('Nothing was charged.', '没有扣款。'),
+  nothingChargedYet: both(
+    'Nothing was charged, because the bank has no payment for this order. You can try again, also with another card.',
+    '银行未收到本订单的付款，没有扣款。您可以重新支付，也可以换一张卡。',
+  ),
+  nothingReceived: both(
+    'We have received no payment. If one still arrives, it is refunded in full.',
+    '我们没有收到付款。如之后收到，将全额退还。',
+  ),
+  paidTooLate: both(
+    'Your payment arrived after the order had ended, so it is refunded in full.',
+    '您的付款在订单关闭后才到账，将全额退还。',
+  ),
+  stateWrongAmount: both('Wrong amount paid', '支付金额有误'),
+  titleWrongAmount: both('The amount paid was wrong', '支付金额有误，订单已关闭'),
+  wrongAmount: both(
+    (paid: string, due: string) =>
+      `The bank sent ${paid} instead of ${due}, so no tickets were issued, and the payment is refunded in full. Please order again.`,
+    (paid, due) => `银行到账 ${paid}，而应付金额为 ${due}，因此未能出票，款项将全额退还。请重新购票。`,
+  ),
+
+  // The parts of a page that could not be read
+  unreadTrips: both(
+    'We could not check whether your trains are cancelled or late.',
+    '暂时无法查询您的车次是否停运或晚点。',
+  ),
+  unreadPassengers: both(
+    'We could not load the names of your saved passengers.',
+    '暂时无法加载常用乘车人的称呼。',
+  ),
+  unreadTerms: both(
+    'We could not load the refund terms and fare conditions.',
+    '暂时无法加载退票规定和优惠票说明。',
+  ),
+  unreadContact: both(
+    'We could not check whether we can notify you by e-mail.',
+    '暂时无法查询您的邮件通知设置。',
+  ),
+  unreadSeats: both('We could not load the seat map.', '暂时无法加载座位图。'),
+  unreadOrder: both('We could not load your earlier order.', '暂时无法加载您的原订单。'),
+  unreadChanges: both(
+    'We could not check whether these tickets have an unpaid change, which a refund would cancel.',
+    '暂时无法查询这些车票是否有未支付的改签订单。如有，退票时将一并取消。',
+  ),
+  unreadChangeFees: both(
+    'We could not load the fee for an earlier change. Any such fee is refunded on top of the amount below.',
+    '暂时无法查询此前的改签费。如有，将在下方金额之外另行退还。',
+  ),
+
+  // My orders
   upcomingTrips: both('Upcoming trips', '待出行'),
   pastOrders: both('Past and cancelled', '历史订单'),
 };
